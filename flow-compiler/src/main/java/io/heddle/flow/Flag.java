@@ -26,7 +26,7 @@ public enum Flag {
   /** The packet replies to a question that the whole physical network got. */
   ASKED_ALL(9, Table.SWITCH_IN_NEIGHBOURS, Table.LOCATE),
   /** No more access rules apply to the frame in this switch. */
-  PASSED(10, Table.SWITCH_IN_FILTER, Table.SWITCH_IN_AFTER_LB),
+  PASSED(10, Table.SWITCH_IN_FILTER, Table.SWITCH_OUT_SESSION),
   /** The router has sent the packet to a back end, and may have to translate its source. */
   BALANCED(11, Table.ROUTER_IN_SERVICES, Table.GATEWAY),
   /** Rows of the router leave the source of the packet as it is. */
@@ -38,7 +38,9 @@ public enum Flag {
    * reply or an ICMP error about a connection that the sender's port knows, or the chassis of the
    * receiver applies them.
    */
-  ANSWER(14, Table.TUNNEL_EXEMPT, Table.SWITCH_OUT_FILTER);
+  ANSWER(14, Table.TUNNEL_EXEMPT, Table.SWITCH_OUT_FILTER),
+  /** The packet is a reply with swapped addresses, which access rules judge as a request. */
+  REVERSED(15, Table.SWITCH_IN_ADMISSION, Table.CONTROL);
 
   private final int number;
   private final Lifetime lifetime;

@@ -314,6 +314,7 @@ public enum Table {
       Set.of(
           DATAPATH,
           INPORT,
+          FLAGS,
           ETH_SRC,
           ETH_DST,
           ETH_TYPE,
@@ -336,7 +337,7 @@ public enum Table {
   /** Finds the port groups and the conntrack zone of ports whose frames are filtered. */
   SWITCH_IN_CLASSIFY(111, Stage.FILTER, Stage.SERVICES, Set.of(DATAPATH, INPORT, ETH_SRC)),
   /** Finds frames that stateless rules accept, which are not tracked. */
-  SWITCH_IN_STATELESS(112, Stage.FILTER, Stage.FILTER, filtered(INPORT)),
+  SWITCH_IN_STATELESS(112, Stage.FILTER, Stage.FILTER, filtered(INPORT, FLAGS)),
   /** Finds the connections of packets that stateful rules are about. */
   SWITCH_IN_TRACK(
       113,
@@ -353,13 +354,13 @@ public enum Table {
   /** Applies the rules of tier 0 to frames that enter the switch. */
   SWITCH_IN_FILTER(116, Stage.FILTER, Stage.FILTER, filtered(INPORT, FLAGS, RULE)),
   /** Applies the rules of tier 1. */
-  SWITCH_IN_FILTER_1(117, Stage.FILTER, Stage.FILTER, filtered(INPORT)),
+  SWITCH_IN_FILTER_1(117, Stage.FILTER, Stage.FILTER, filtered(INPORT, FLAGS, RULE)),
   /** Applies the rules of tier 2. */
   SWITCH_IN_FILTER_2(118, Stage.FILTER, Stage.FILTER, filtered(INPORT)),
   /** Applies the rules of tier 3. */
   SWITCH_IN_FILTER_3(119, Stage.FILTER, Stage.QOS, filtered(INPORT)),
   /** Marks and limits packets that enter the switch. */
-  SWITCH_IN_QOS(120, Stage.QOS, Stage.BALANCING, filtered(INPORT)),
+  SWITCH_IN_QOS(120, Stage.QOS, Stage.BALANCING, filtered(INPORT, FLAGS)),
   /** Finds the service that a packet is for, in the load balancers of the switch. */
   SWITCH_IN_SERVICES(
       121,
@@ -416,7 +417,7 @@ public enum Table {
       133,
       Stage.SESSIONS,
       Stage.HAIRPINS,
-      Set.of(DATAPATH, CLASS, RULE, ETH_TYPE, IP_PROTO, IP_FRAG, CT_STATE, CT_LABEL)),
+      Set.of(DATAPATH, CLASS, FLAGS, RULE, ETH_TYPE, IP_PROTO, IP_FRAG, CT_STATE, CT_LABEL)),
   /** Returns packets of a back end to its own service. */
   SWITCH_IN_HAIRPIN(
       134, Stage.HAIRPINS, Stage.SERVICES, Sets.union(ends(), Set.of(SERVICE)).immutableCopy()),
@@ -428,6 +429,7 @@ public enum Table {
       Set.of(
           DATAPATH,
           INPORT,
+          FLAGS,
           ETH_DST,
           ETH_TYPE,
           VLAN_TCI,
@@ -594,12 +596,12 @@ public enum Table {
    * with the port's groups and conntrack zone. Ports with port security receive only frames for
    * their own MAC addresses and for groups.
    */
-  PHYSICAL_OUT(212, Stage.EGRESS, leaving(IN_PORT, INPORT, ETH_DST)),
+  PHYSICAL_OUT(212, Stage.EGRESS, leaving(IN_PORT, INPORT, FLAGS, ETH_DST)),
   /** Finds the port that a frame from VXLAN or GRE came from. */
   SWITCH_OUT_SENDER(
       213, Stage.EGRESS, Stage.EGRESS, Set.of(DATAPATH, INPORT, Field.TUNNEL_ID, ETH_SRC)),
   /** Finds frames that stateless rules accept, which are not tracked. */
-  SWITCH_OUT_STATELESS(214, Stage.EGRESS, Stage.EGRESS, filtered(INPORT, OUTPORT)),
+  SWITCH_OUT_STATELESS(214, Stage.EGRESS, Stage.EGRESS, filtered(INPORT, OUTPORT, FLAGS)),
   /** Finds the connections of packets that stateful rules are about. */
   SWITCH_OUT_TRACK(
       215,
@@ -613,7 +615,7 @@ public enum Table {
   /** Applies the rules of tier 0 to frames that leave the switch by a port. */
   SWITCH_OUT_FILTER(218, Stage.EGRESS, Stage.EGRESS, filtered(INPORT, OUTPORT, FLAGS, RULE_OUT)),
   /** Applies the rules of tier 1. */
-  SWITCH_OUT_FILTER_1(219, Stage.EGRESS, Stage.EGRESS, filtered(INPORT, OUTPORT)),
+  SWITCH_OUT_FILTER_1(219, Stage.EGRESS, Stage.EGRESS, filtered(INPORT, OUTPORT, FLAGS, RULE_OUT)),
   /** Applies the rules of tier 2. */
   SWITCH_OUT_FILTER_2(220, Stage.EGRESS, Stage.EGRESS, filtered(INPORT, OUTPORT)),
   /** Applies the rules of tier 3. */
@@ -625,9 +627,9 @@ public enum Table {
       222,
       Stage.EGRESS,
       Stage.EGRESS,
-      Set.of(DATAPATH, CLASS, RULE_OUT, ETH_TYPE, IP_PROTO, IP_FRAG, CT_STATE, CT_LABEL)),
+      Set.of(DATAPATH, CLASS, FLAGS, RULE_OUT, ETH_TYPE, IP_PROTO, IP_FRAG, CT_STATE, CT_LABEL)),
   /** Marks and limits packets that leave the switch by a port. */
-  SWITCH_OUT_QOS(224, Stage.EGRESS, Stage.EGRESS, filtered(INPORT, OUTPORT)),
+  SWITCH_OUT_QOS(224, Stage.EGRESS, Stage.EGRESS, filtered(INPORT, OUTPORT, FLAGS)),
   /** Drops packets for IP addresses that a port with port security does not have. */
   SWITCH_OUT_SECURITY(
       225,
@@ -647,7 +649,7 @@ public enum Table {
   /** Chooses the source address of a router's ICMP error. */
   ROUTER_ERROR(240, Stage.ROUTER_ERRORS, Set.of(DATAPATH, INPORT, ETH_TYPE)),
   /** Sends packets to the controller. */
-  CONTROL(245, Stage.CONTROL, Set.of(DATAPATH, INPORT, PUNT, ETH_SRC, ETH_DST, VLAN_TCI)),
+  CONTROL(245, Stage.CONTROL, Set.of(DATAPATH, INPORT, FLAGS, PUNT, ETH_SRC, ETH_DST, VLAN_TCI)),
   /** Finds the mirrors of the port that sends a packet. */
   MIRROR_SENT(246, Stage.SENT_COPIES, copied(INPORT)),
   /** Finds the mirrors of the port that receives a packet. */

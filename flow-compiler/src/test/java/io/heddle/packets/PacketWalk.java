@@ -25,7 +25,7 @@ final class PacketWalk {
   /**
    * The maximum number of combinations of table and packet state in one switch. More take too long.
    */
-  private static final int WAYS = 25_000;
+  private static final int WAYS = 50_000;
 
   /** For each table, a set that contains only this table for each register. */
   private static final List<TableSets> ALONE =
@@ -353,7 +353,9 @@ final class PacketWalk {
             found.after.forEach(
                 (end, later) ->
                     after.merge(
-                        before.with(later.changed(), end), known.then(later), RegisterWriters::or));
+                        state.with(later.changed(), end),
+                        writers.then(later),
+                        RegisterWriters::or));
           });
       return after;
     }

@@ -85,6 +85,7 @@ public final class FilteredSwitches implements Feature {
     Answers.emit(out);
     Sessions.emit(out);
     Fragments.emit(out);
+    ReversedReplies.emit(out);
   }
 
   /** Emits the flows of a switch that has services, but no rules. */
@@ -126,6 +127,7 @@ public final class FilteredSwitches implements Feature {
       emitDirection(filter, true, here, layer, network, out);
       if (filter.tracks()) {
         Answers.emitSwitch(logicalSwitch, here, layer, network, out);
+        ReversedReplies.emitSwitch(filter, here, layer, out);
       }
     }
   }

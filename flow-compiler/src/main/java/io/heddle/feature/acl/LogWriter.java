@@ -1,6 +1,7 @@
 package io.heddle.feature.acl;
 
 import io.heddle.flow.Field;
+import io.heddle.flow.Flag;
 import io.heddle.model.Store;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
@@ -88,7 +89,8 @@ public final class LogWriter implements PacketInHandler {
 
   @Override
   public void punted(UUID chassis, PuntedPacket packet, Injector back) {
-    if (packet.returned()) {
+    // No port has sent a reversed reply.
+    if (packet.returned() || packet.register(Field.FLAGS).overlaps(Flag.REVERSED.bit())) {
       return;
     }
     var snapshot = store.snapshot();

@@ -16,6 +16,7 @@ import io.heddle.flow.Translation;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,7 +25,8 @@ import java.util.UUID;
 /**
  * Flows for connections. A connection is stored with the number of the rule that accepted it. The
  * current rules apply to all packets from the side that opened the connection. Packets from the
- * other side pass as long as the rule that accepted the connection exists.
+ * other side pass as long as the rule that accepted the connection exists; for the time after that,
+ * see {@link ReversedReplies}.
  *
  * <p>The number is in the lowest 32 bits of the connection's label if the port's VM began the
  * connection, and otherwise in the next 32 bits. Containers of one VM may share a zone, and then a
@@ -36,6 +38,7 @@ final class Sessions {
   private static final int INVALID = 64_900;
   private static final int PERSISTENT = 64_850;
   private static final int REPLIES = 64_800;
+  static final int UNRULED_REPLIES = 64_750;
   private static final int OTHER_REPLIES = 64_700;
   private static final int REFUSED_ERRORS = 64_600;
   private static final int ERRORS = 64_500;
@@ -47,7 +50,7 @@ final class Sessions {
 
   // Reasons of decisions that no rule makes, for traces.
   private static final String UNRULED = "reply in a connection that no access rule is about";
-  private static final String REFUSED_CONNECTION =
+  static final String REFUSED_CONNECTION =
       "dropped, because no access rule accepts the connection that it answers";
   private static final String NO_CONNECTION =
       "dropped, because it belongs to no connection and cannot begin one";
@@ -77,12 +80,12 @@ final class Sessions {
     return match.and(Field.CT_LABEL, Bits.of(rule).shiftLeft(position), RULE.shiftLeft(position));
   }
 
-  /** Restricts a match to replies. */
-  static Match replies(Match here) {
-    return state(
-        here,
-        Set.of(ConnectionState.TRACKED, ConnectionState.ESTABLISHED, ConnectionState.REPLY),
-        Set.of());
+  /** Restricts a match to replies, which have these states too. */
+  static Match replies(Match here, ConnectionState... more) {
+    var states =
+        EnumSet.of(ConnectionState.TRACKED, ConnectionState.ESTABLISHED, ConnectionState.REPLY);
+    states.addAll(List.of(more));
+    return state(here, states, Set.of());
   }
 
   private static Match errors(Match here) {
