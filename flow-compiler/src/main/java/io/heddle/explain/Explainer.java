@@ -22,14 +22,18 @@ import java.util.function.Predicate;
  * through the compiled flows, and describes what happens to them.
  */
 public final class Explainer {
-  /** Number of physical networks that a packet passes at most between its ends. */
-  private static final int CROSSINGS = 4;
+  /**
+   * Number of physical networks and network functions that a packet passes at most between its
+   * ends.
+   */
+  private static final int CROSSINGS = 8;
 
   private final Snapshot snapshot;
   private final TracedNetwork network;
   private final Question question;
   private final Places places;
   private final PhysicalNetwork physical;
+  private final FunctionHosts functions;
   private final Arrivals arrivals;
   private final List<Step> steps = new ArrayList<>();
   private final List<Explanation.Leg> legs = new ArrayList<>();
@@ -40,6 +44,7 @@ public final class Explainer {
     this.question = question;
     this.places = new Places(snapshot);
     this.physical = new PhysicalNetwork(snapshot, network);
+    this.functions = new FunctionHosts(snapshot, network);
     this.arrivals = new Arrivals(snapshot, question, physical);
   }
 
@@ -167,7 +172,7 @@ public final class Explainer {
         target
             .map(PortEnd::carrier)
             .<Predicate<Delivery>>map(name -> at -> at.to().logicalPort().equals(name))
-            .orElse(at -> physical.of(at).isEmpty());
+            .orElse(at -> physical.of(at).isEmpty() && !functions.got(at));
     var trace = Tracer.trace(network, start.learned(), start.chassis(), start.ofport(), packet);
     for (int crossing = 0; ; crossing++) {
       var now = trace;
@@ -178,7 +183,9 @@ public final class Explainer {
         return new Arrival(arrived.get(), now.learned());
       }
       var left = now.arrivals().stream().filter(at -> physical.of(at).isPresent()).findFirst();
-      var onward = left.flatMap(at -> physical.carry(at, now.learned(), receiver));
+      var onward =
+          left.flatMap(at -> physical.carry(at, now.learned(), receiver))
+              .or(() -> functions.carry(now));
       if (onward.isEmpty() && left.isPresent() && target.isEmpty()) {
         return new Arrival(left.get(), now.learned());
       }

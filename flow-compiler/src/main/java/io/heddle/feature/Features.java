@@ -22,6 +22,7 @@ import io.heddle.feature.fabric.SenderKeys;
 import io.heddle.feature.fabric.SharedTunnels;
 import io.heddle.feature.fabric.TunnelProbes;
 import io.heddle.feature.fabric.Tunnels;
+import io.heddle.feature.function.NetworkFunctions;
 import io.heddle.feature.gateway.GatewayPorts;
 import io.heddle.feature.gateway.Heartbeats;
 import io.heddle.feature.gateway.LinkHeartbeats;
@@ -99,6 +100,7 @@ public final class Features {
           new QosRules(),
           new Queues(),
           new Mirrors(),
+          new NetworkFunctions(),
           new SwitchServices(),
           new RouterServices(),
           new CheckedBackends(),

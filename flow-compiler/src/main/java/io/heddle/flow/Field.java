@@ -57,6 +57,8 @@ public enum Field {
   ROUTER_ZONE("reg6", 0x0001, 6, 32),
   /** The length in bytes of the largest IP packet that fits through the link or tunnel ahead. */
   MTU("reg8", 0x0001, 8, 32),
+  /** The ID of the group of network functions that access rules send a frame to; 0 for none. */
+  FUNCTION("reg8", 0x0001, 8, 32),
   /** The number of the {@link Punt reason} why the controller gets the packet. */
   PUNT("reg9", 0x0001, 9, 32),
   /**

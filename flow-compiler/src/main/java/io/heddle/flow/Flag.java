@@ -15,8 +15,11 @@ public enum Flag {
   INCOMPLETE(3, Table.SWITCH_IN_ANSWER, Table.SWITCH_IN_LOOKUP),
   /** The neighbour advertisement has room for its link-layer address. */
   HAS_OPTION(4, Table.SWITCH_IN_ANSWER, Table.SWITCH_IN_LOOKUP),
-  /** Access rules let the packet pass, because it answers a packet that they rejected. */
-  EXEMPT(5, Table.TUNNEL_EXEMPT, Table.SWITCH_OUT_FILTER),
+  /**
+   * Access rules let the packet pass, because the controller made it, or it is a copy for a network
+   * function.
+   */
+  EXEMPT(5, Table.TUNNEL_EXEMPT, Table.CONTROL),
   /** The packet leaves a router by a gateway port. */
   BY_GATEWAY(6, Table.ACTIVE_GATEWAY, Table.TO_GATEWAY),
   /** The source of the packet has to be translated. */

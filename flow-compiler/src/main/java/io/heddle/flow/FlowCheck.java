@@ -202,6 +202,7 @@ final class FlowCheck {
     @Override
     public Void punt(Action.Punt punt) {
       punt.reason().registers().forEach(r -> checkLifetime(flow, flow.table(), r, r.all()));
+      punt.reason().flags().forEach(f -> checkLifetime(flow, flow.table(), Field.FLAGS, f.bit()));
       return null;
     }
 

@@ -207,6 +207,15 @@ public enum Punt {
     return registers;
   }
 
+  /** The flags that it reads. */
+  public Set<Flag> flags() {
+    return switch (this) {
+      case ICMPV4_TUNNEL_TOO_NARROW, ICMPV6_TUNNEL_TOO_NARROW -> Set.of(Flag.EXEMPT);
+      case LOGGED_ENTERING, LOGGED_LEAVING -> Set.of(Flag.REVERSED);
+      default -> Set.of();
+    };
+  }
+
   public static Optional<Punt> named(String name) {
     return Arrays.stream(values()).filter(p -> p.name().equals(name)).findFirst();
   }

@@ -63,7 +63,15 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
       case PUNT -> life(Table.PHYSICAL_IN, Table.CONTROL);
       case ECMP_GROUP, ECMP_MEMBER ->
           life(Table.ROUTER_IN_ROUTING, Table.ROUTER_IN_POLICY_ECMP, Table.ROUTER_IN_ECMP);
-      case MTU -> life(Table.ROUTER_IN_LENGTH, Table.CONTROL);
+      case MTU ->
+          Optional.of(
+              Lifetime.of(Table.ROUTER_IN_LENGTH, Table.CONTROL)
+                  .without(Table.SWITCH_IN_CLASSIFY, Table.LOCATE)
+                  .without(Table.PHYSICAL_OUT, Table.SWITCH_OUT_FUNCTION));
+      case FUNCTION ->
+          Optional.of(
+              Lifetime.of(Table.SWITCH_IN_CLASSIFY, Table.SWITCH_OUT_FUNCTION)
+                  .without(Table.ANNOUNCE, Table.DELIVER));
       case OWNER_MAC, OWNER ->
           life(Table.SWITCH_IN_NEIGHBOURS, Table.CONTROL, Table.SWITCH_IN_ANSWER);
       case ROUTER_ZONE ->
@@ -153,7 +161,16 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
   }
 
   private boolean apart(Register other) {
-    return before(other) || other.before(this);
+    return before(other) || other.before(this) || inGapsOf(other) || other.inGapsOf(this);
+  }
+
+  /**
+   * All its tables are in gaps of the other's lifetime. Flows there write it before they read it.
+   */
+  private boolean inGapsOf(Register other) {
+    return Arrays.stream(Table.values())
+        .filter(lifetime::includes)
+        .allMatch(table -> other.lifetime.gaps().stream().anyMatch(gap -> gap.includes(table)));
   }
 
   /** Its lifetime ends first, and no flow of the later one counts on a register that is 0. */

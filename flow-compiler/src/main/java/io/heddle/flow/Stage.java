@@ -32,6 +32,8 @@ public enum Stage {
 
   /** Mirrors get copies of the packets that routers send into a switch. */
   FROM_ROUTERS,
+  /** Frames go to a network function, or return from it. */
+  FUNCTIONS,
 
   /** Frames that a port may not send are dropped. */
   SWITCH_ADMISSION,
@@ -51,7 +53,7 @@ public enum Stage {
   FILTER_AFTER_LB,
   /** Connections of accepted packets are stored. */
   SESSIONS,
-  /** Packets of a back end to its own service return to it. */
+  /** Packets of a back end to its own service return to it; others may go to a network function. */
   HAIRPINS,
   /** ARP requests and neighbour solicitations are answered. */
   SERVICES,
@@ -59,6 +61,8 @@ public enum Stage {
   QUESTIONS,
   /** The controller shows that it is there. */
   PRESENCE,
+  /** Finds the hosts that sent frames to a network function. */
+  ORIGINS,
   /** Frames get an output port or group. */
   LOOKUP,
   /** Routers that forward multicast get a copy. */

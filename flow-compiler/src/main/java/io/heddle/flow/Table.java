@@ -303,6 +303,10 @@ public enum Table {
   LOCATE_NETWORK(90, Stage.NEXT_HOP, Set.of(DATAPATH, FLAGS, ETH_TYPE, NEXTHOP_IPV4, NEXTHOP_IPV6)),
   /** Copies packets that a router sends into a switch by a port with mirrors. */
   FROM_ROUTER(95, Stage.FROM_ROUTERS, Set.of(DATAPATH, ETH_SRC)),
+  /** Sends frames to a port of a network function, and finds the origin of frames from one. */
+  FUNCTION(97, Stage.FUNCTIONS, Set.of(DATAPATH, ETH_SRC)),
+  /** Returns frames from a network function to the host that sent them there. */
+  FUNCTION_RETURN(98, Stage.FUNCTIONS, Set.of(DATAPATH, CHASSIS)),
   /**
    * Drops frames that no port may send, and reports new neighbours of routers and the answers to
    * health checks.
@@ -345,7 +349,8 @@ public enum Table {
       Stage.FILTER,
       Set.of(DATAPATH, FLAGS, ETH_DST, ETH_TYPE, IP_PROTO, ICMPV6_TYPE)),
   /** Finds the rule that accepted the connection of a reply. */
-  SWITCH_IN_REPLIES(114, Stage.FILTER, Set.of(ETH_TYPE, IP_FRAG, CT_STATE, CT_LABEL)),
+  SWITCH_IN_REPLIES(
+      114, Stage.FILTER, Set.of(DATAPATH, CLASS, ETH_TYPE, IP_FRAG, CT_STATE, CT_LABEL)),
   /**
    * Finds it for connections whose last datagram had fragments. Each switch learns these flows by
    * itself; the controller writes none here.
@@ -413,14 +418,13 @@ public enum Table {
   /**
    * Drops refused packets, and stores the connections of others with the rule that accepted them.
    */
-  SWITCH_IN_SESSION(
-      133,
-      Stage.SESSIONS,
-      Stage.HAIRPINS,
-      Set.of(DATAPATH, CLASS, FLAGS, RULE, ETH_TYPE, IP_PROTO, IP_FRAG, CT_STATE, CT_LABEL)),
-  /** Returns packets of a back end to its own service. */
+  SWITCH_IN_SESSION(133, Stage.SESSIONS, Stage.HAIRPINS, stored(RULE)),
+  /** Returns packets of a back end to its own service, and sends others to network functions. */
   SWITCH_IN_HAIRPIN(
-      134, Stage.HAIRPINS, Stage.SERVICES, Sets.union(ends(), Set.of(SERVICE)).immutableCopy()),
+      134,
+      Stage.HAIRPINS,
+      Stage.SERVICES,
+      Sets.union(ends(), Set.of(SERVICE, FLAGS, Field.FUNCTION, ETH_DST)).immutableCopy()),
   /** Answers ARP requests for known addresses, and finds solicitations for them. */
   SWITCH_IN_NEIGHBOURS(
       135,
@@ -489,6 +493,11 @@ public enum Table {
   /** Learns that the controller is there. */
   PRESENCE(148, Stage.PRESENCE, Set.of(PUNT)),
   /**
+   * Finds the host that sent a frame to a network function. The function's host learns these flows
+   * by itself; the controller writes none here.
+   */
+  ORIGINS(150, Stage.ORIGINS, Set.of(DATAPATH, ETH_SRC, ETH_DST)),
+  /**
    * Finds the output port or group, by destination MAC address. Neighbour advertisements from the
    * table before have their output port already; here they get their remaining headers.
    */
@@ -512,7 +521,7 @@ public enum Table {
   /** Flows that each switch learns by itself; the controller writes none here. */
   LEARNED(160, Stage.LOOKUP, Set.of(DATAPATH, ETH_DST, VLAN_TCI)),
   /** Handles frames to an unknown address. */
-  SWITCH_IN_UNKNOWN(165, Stage.LOOKUP, Stage.AFTER_LOOKUP, Set.of(DATAPATH, OUTPORT)),
+  SWITCH_IN_UNKNOWN(165, Stage.LOOKUP, Stage.AFTER_LOOKUP, Set.of(DATAPATH, INPORT, OUTPORT)),
   /** Copies multicast for the routers that forward it. */
   MULTICAST(170, Stage.MULTICAST, Stage.AFTER_LOOKUP, Set.of(DATAPATH, FLAGS)),
   /** Finds the ports of a router that lead to members of a multicast group. */
@@ -526,7 +535,8 @@ public enum Table {
       Stage.MULTICAST_RELAY,
       Set.of(DATAPATH, INPORT, OUTPORT, ETH_TYPE, IP_PROTO, ICMPV6_TYPE)),
   /** Finds the chassis that have the output port or group. */
-  LOCATE(180, Stage.AFTER_LOOKUP, leaving(FLAGS, IPV4_DST, IPV6_DST)),
+  LOCATE(
+      180, Stage.AFTER_LOOKUP, leaving(INPORT, FLAGS, Field.FUNCTION, ETH_DST, IPV4_DST, IPV6_DST)),
   /** Makes frames that show a physical network where the addresses of its routers are. */
   ANNOUNCE(181, Stage.ANNOUNCEMENTS, Set.of(DATAPATH, CHASSIS)),
   /** Finds out whether another gateway speaks for a router in the physical network. */
@@ -552,7 +562,7 @@ public enum Table {
       188,
       Stage.TRANSMISSION,
       Stage.TRANSMISSION,
-      Set.of(DATAPATH, OUTPORT, CHASSIS, FLAGS, ETH_SRC)),
+      Set.of(DATAPATH, INPORT, OUTPORT, CHASSIS, FLAGS, ETH_SRC)),
   /**
    * Chooses the number that VXLAN and GRE carry: that of the network, or that of the port if rules
    * of the receiver need it.
@@ -609,7 +619,8 @@ public enum Table {
       Stage.EGRESS,
       Set.of(DATAPATH, FLAGS, ETH_DST, ETH_TYPE, IP_PROTO, ICMPV6_TYPE)),
   /** Finds the rule that accepted the connection of a reply. */
-  SWITCH_OUT_REPLIES(216, Stage.EGRESS, Set.of(ETH_TYPE, IP_FRAG, CT_STATE, CT_LABEL)),
+  SWITCH_OUT_REPLIES(
+      216, Stage.EGRESS, Set.of(DATAPATH, CLASS, ETH_TYPE, IP_FRAG, CT_STATE, CT_LABEL)),
   /** Finds it for connections whose last datagram had fragments, as SWITCH_IN_FRAGMENTED does. */
   SWITCH_OUT_FRAGMENTED(217, Stage.EGRESS, connections()),
   /** Applies the rules of tier 0 to frames that leave the switch by a port. */
@@ -623,13 +634,15 @@ public enum Table {
   /**
    * Drops refused packets, and stores the connections of others with the rule that accepted them.
    */
-  SWITCH_OUT_SESSION(
-      222,
+  SWITCH_OUT_SESSION(222, Stage.EGRESS, Stage.EGRESS, stored(RULE_OUT)),
+  /** Sends frames to the network function that their rule names. */
+  SWITCH_OUT_FUNCTION(
+      223,
       Stage.EGRESS,
       Stage.EGRESS,
-      Set.of(DATAPATH, CLASS, FLAGS, RULE_OUT, ETH_TYPE, IP_PROTO, IP_FRAG, CT_STATE, CT_LABEL)),
+      Set.of(DATAPATH, INPORT, OUTPORT, FLAGS, Field.FUNCTION, ETH_DST)),
   /** Marks and limits packets that leave the switch by a port. */
-  SWITCH_OUT_QOS(224, Stage.EGRESS, Stage.EGRESS, filtered(INPORT, OUTPORT, FLAGS)),
+  SWITCH_OUT_QOS(224, Stage.EGRESS, Stage.EGRESS, filtered(INPORT, OUTPORT)),
   /** Drops packets for IP addresses that a port with port security does not have. */
   SWITCH_OUT_SECURITY(
       225,
@@ -691,6 +704,13 @@ public enum Table {
     fields.addAll(List.of(Field.CONJUNCTION, Field.PACKET_MARK));
     fields.addAll(List.of(ports));
     return Sets.union(Field.HEADERS, fields).immutableCopy();
+  }
+
+  /** The fields that decide how the connection of a judged packet is stored. */
+  private static Set<Field> stored(Field rule) {
+    var fields = EnumSet.of(DATAPATH, CLASS, FLAGS, Field.FUNCTION, rule);
+    fields.addAll(List.of(ETH_TYPE, IP_PROTO, IP_FRAG, CT_STATE, CT_LABEL));
+    return Sets.immutableEnumSet(fields);
   }
 
   /** The fields that identify connections that are tracked. */
@@ -762,12 +782,12 @@ public enum Table {
   }
 
   /**
-   * Whether earlier datapaths lead here: the first table of a router or switch. Each time a packet
-   * enters counts towards {@link Bounds#DEPTH}.
+   * Whether earlier datapaths lead here: the first table of a router, of a switch or of the way to
+   * a network function. Each time a packet enters counts towards {@link Bounds#DEPTH}.
    */
   public boolean entrance() {
     return switch (stage) {
-      case ROUTER_LENGTH, ROUTER_ADMISSION, SWITCH_ADMISSION -> this == first(stage);
+      case ROUTER_LENGTH, ROUTER_ADMISSION, FUNCTIONS, SWITCH_ADMISSION -> this == first(stage);
       default -> false;
     };
   }
@@ -799,7 +819,7 @@ public enum Table {
   public boolean learned() {
     return switch (this) {
       case SWITCH_IN_FRAGMENTED, SWITCH_OUT_FRAGMENTED -> true;
-      case LEARNED, PRESENT, AFFINITY, ANSWERED, RETURNED, REPLACED -> true;
+      case LEARNED, PRESENT, AFFINITY, ANSWERED, RETURNED, REPLACED, ORIGINS -> true;
       default -> false;
     };
   }

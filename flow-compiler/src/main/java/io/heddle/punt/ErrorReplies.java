@@ -2,6 +2,7 @@ package io.heddle.punt;
 
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
+import io.heddle.flow.Flag;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
 import io.heddle.packet.HeaderOffsets;
@@ -11,8 +12,8 @@ import io.heddle.packet.Packet;
 import io.heddle.packet.ReceivedPacket;
 import io.heddle.packet.Rejection;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -55,11 +56,13 @@ public final class ErrorReplies implements Replies {
         };
     // In a switch INPORT is 0, so that the reply can leave by the port that the packet came by,
     // even if that is a link.
-    var registers =
-        Map.of(
-            Field.DATAPATH, packet.register(Field.DATAPATH),
-            Field.INPORT, inSwitch ? Bits.ZERO : packet.register(Field.INPORT),
-            Field.ROUTE_TABLE, packet.register(Field.ROUTE_TABLE));
+    var registers = new HashMap<Field, Bits>();
+    registers.put(Field.DATAPATH, packet.register(Field.DATAPATH));
+    registers.put(Field.INPORT, inSwitch ? Bits.ZERO : packet.register(Field.INPORT));
+    registers.put(Field.ROUTE_TABLE, packet.register(Field.ROUTE_TABLE));
+    if (inSwitch && packet.register(Field.FLAGS).overlaps(Flag.EXEMPT.bit())) {
+      registers.put(Field.FLAGS, Flag.EXEMPT.bit());
+    }
     var stage = inSwitch ? SWITCHING : routing;
     return to(packet).map(answer -> new Injection(answer, registers, stage));
   }

@@ -188,7 +188,7 @@ public final class Addressing {
   /** MAC addresses from which the VM of a port may send; empty if it may send from any. */
   public static Set<Long> senders(Reads network, Port port) {
     var addresses = network.ask(new AddressesOf(port.uuid()));
-    if (port.unknown() || addresses.held().isEmpty()) {
+    if (port.unknown() || port.ofFunction() || addresses.held().isEmpty()) {
       return Set.of();
     }
     var senders = new LinkedHashSet<Long>(addresses.permitted());

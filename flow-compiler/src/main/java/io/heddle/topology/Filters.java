@@ -49,15 +49,25 @@ public final class Filters {
    * @param tracks whether they track connections
    * @param senders whether frames that leave must have their ingress port
    * @param rejects whether the rule answers packets
+   * @param functions whether the rule sends packets to network functions
    */
-  public record Need(RuleSet set, int tier, boolean tracks, boolean senders, boolean rejects) {
+  public record Need(
+      RuleSet set, int tier, boolean tracks, boolean senders, boolean rejects, boolean functions) {
     static Need of(Acl row) {
       var set = RuleSet.of(row);
       var action = row.getAction();
       boolean rejects = action.equals("reject");
       // Answers are limited by the port that the packet came from.
       boolean senders = set == RuleSet.LEAVING && (rejects || namesSenders(row.getMatch()));
-      return new Need(set, row.getTier(), action.equals("allow-related"), senders, rejects);
+      // Frames from a function must not go there again.
+      boolean functions = FunctionGroups.of(row).isPresent();
+      return new Need(
+          set,
+          row.getTier(),
+          action.equals("allow-related"),
+          senders || functions,
+          rejects,
+          functions);
     }
   }
 
@@ -244,7 +254,7 @@ public final class Filters {
             needs.stream().filter(n -> n.set() == set).mapToInt(n -> n.tier() + 1).max().orElse(0));
       }
       boolean tracks = balances || needs.stream().anyMatch(Need::tracks);
-      boolean always = tracks || drops;
+      boolean always = tracks || drops || needs.stream().anyMatch(Need::functions);
       return new Filter(
           List.copyOf(tiers),
           always || tiers.get(0) + tiers.get(1) > 0 || marks(markings, RuleSet.ENTERING),

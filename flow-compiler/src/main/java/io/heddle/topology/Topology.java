@@ -14,6 +14,7 @@ import io.heddle.model.gateway.ServedMachines;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
@@ -26,6 +27,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Queries about the network that several features share. Each answer contains only what its readers
@@ -61,6 +63,8 @@ public final class Topology {
    *     because its VM does so itself
    * @param flooded whether the port gets frames that go to all ports, or to unknown addresses
    * @param ofRouter whether the port leads to a router or its addresses include "router"
+   * @param ofFunction whether its VM is a network function, which forwards the frames of others
+   * @param learns whether the switch learns the addresses that its VM sends from
    * @param secured whether its row has port_security; see {@link SecuredPorts}
    * @param carrier the port whose interface carries its frames; see {@link PortClaims#carrier}
    * @param tag the VLAN tag that its frames have there; 0 for none
@@ -86,6 +90,8 @@ public final class Topology {
       boolean silent,
       boolean flooded,
       boolean ofRouter,
+      boolean ofFunction,
+      boolean learns,
       Behind behind,
       boolean secured,
       String carrier,
@@ -122,6 +128,8 @@ public final class Topology {
   public record PortOf(UUID uuid) implements Query<Optional<Port>> {
     private static final String FLOODED = "receive_multicast";
     private static final String SILENT = "disable_arp_nd_rsp";
+    private static final String FUNCTION = "is-nf";
+    private static final String LEARNS = "lsp_learn_fdb";
 
     @Override
     public Optional<Port> answer(Reads network) {
@@ -134,6 +142,7 @@ public final class Topology {
                 var behind = behind(row.getType());
                 int datapath = network.ask(new DatapathKey(owner));
                 boolean silent = row.getOptionsOrDefault(SILENT, "").equalsIgnoreCase("true");
+                boolean function = row.getOptionsOrDefault(FUNCTION, "").equalsIgnoreCase("true");
                 var groups = PortGroups.of(row);
                 var vlans = PortVlans.of(row, behind, network);
                 boolean unknown =
@@ -148,8 +157,10 @@ public final class Topology {
                     !row.hasEnabled() || row.getEnabled(),
                     unknown,
                     behind == Behind.VM && (unknown || silent),
-                    !row.getOptionsOrDefault(FLOODED, "").equalsIgnoreCase("false"),
+                    !function && !row.getOptionsOrDefault(FLOODED, "").equalsIgnoreCase("false"),
                     behind == Behind.ROUTER || row.getAddressesList().contains("router"),
+                    function,
+                    !function && !row.getOptionsOrDefault(LEARNS, "").equalsIgnoreCase("false"),
                     behind,
                     row.getPortSecurityCount() > 0,
                     PortClaims.carrier(row),
@@ -234,6 +245,12 @@ public final class Topology {
     public Integer answer(Reads network) {
       return network.get(LogicalSwitch.class, logicalSwitch).orElseThrow().getTunnelKey();
     }
+  }
+
+  /** Whether a switch or router has a VNI. It may have requested one that is meant for ports. */
+  public static boolean isDatapathKey(int key, Reads network) {
+    return Stream.of(LogicalSwitch.class, LogicalRouter.class)
+        .anyMatch(type -> !network.index(type, "tunnel_key", "" + key).isEmpty());
   }
 
   public record ChassisKey(UUID chassis) implements Query<Integer> {

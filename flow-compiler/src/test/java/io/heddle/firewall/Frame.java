@@ -52,6 +52,20 @@ record Frame(
     return new Frame(conversation, byClient, kind, changed, payload);
   }
 
+  /** The same frame with swapped addresses and ports. */
+  Frame reversed() {
+    var swapped = new LinkedHashMap<>(fields);
+    fields.forEach(
+        (name, value) -> {
+          if (name.endsWith(".src")) {
+            var other = name.replace(".src", ".dst");
+            swapped.put(name, fields.get(other));
+            swapped.put(other, value);
+          }
+        });
+    return new Frame(conversation, !byClient, kind, swapped, payload);
+  }
+
   /** A TCP segment with these flags, a datagram, or an echo request or reply. */
   static Frame of(Conversation in, boolean byClient, int flags, int ttl, int dscp) {
     var fields = addressed(in, byClient, ttl, dscp);

@@ -158,7 +158,8 @@ final class Verdicts {
     }
     if (known != null && known.byClient() != frame.byClient()) {
       connections.put(key, new Connection(known.byClient(), true, known.rule()));
-      return lives(known.rule(), rules, passage.end());
+      return lives(known.rule(), rules, passage.end())
+          || (!known.rule().equals(REFUSED) && acceptsReversed(rules, passage, frame));
     }
     var decision = decide(rules, passage, frame);
     boolean answered = known != null && known.answered();
@@ -177,6 +178,24 @@ final class Verdicts {
             .filter(rule -> rule.accepts() && rule.meaning().equals(meaning))
             .anyMatch(
                 rule -> !rule.confined() || firewall.groups.get(rule.owner()).contains(end.name()));
+  }
+
+  /** Whether the rules accept a reply as a request. It gets no answer if they reject it. */
+  private boolean acceptsReversed(List<Rule> rules, Passage passage, Frame reply) {
+    var conversation = reply.conversation().orElseThrow();
+    if (conversation.protocol().equals("icmp")) {
+      return false;
+    }
+    var own = passage.end();
+    var peer = reply.byClient() ? conversation.server() : conversation.client();
+    var sender = peer.network().equals(own.network()) ? peer : End.linkOf(own.network());
+    var other =
+        passage.leaving()
+            ? passage(own, false, own, Optional.empty())
+            : passage(own, true, sender, Optional.of(own));
+    boolean accepted = decide(rules, other, reply.reversed()).isPresent();
+    rejected = false;
+    return accepted;
   }
 
   /** What the rule says that accepts a frame; empty if the frame is dropped. */

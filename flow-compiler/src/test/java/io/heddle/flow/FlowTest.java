@@ -33,7 +33,7 @@ class FlowTest {
 
   @Test
   void aFlowMatchesOnlyWhatItsTableDeclares() {
-    refused(() -> Flow.of(Table.LOCATE, 1, Match.of(Field.ETH_DST, 1)));
+    refused(() -> Flow.of(Table.LOCATE, 1, Match.of(Field.VLAN_TCI, 1)));
   }
 
   @Test
@@ -82,6 +82,11 @@ class FlowTest {
     assertEquals(List.of("counting and other"), Register.conflicts(List.of(counting, other)));
     var longer = register("longer", Field.ECMP_GROUP, Lifetime.of(Table.NEIGHBOUR, Table.LOCATE));
     assertEquals(List.of("early and longer"), Register.conflicts(List.of(early, longer)));
+    var around = Lifetime.of(Table.PHYSICAL_IN, Table.CONTROL);
+    var skipping =
+        register("skipping", Field.ECMP_GROUP, around.without(Table.ROUTER_OUT, Table.NEIGHBOUR));
+    assertEquals(List.of(), Register.conflicts(List.of(early, skipping)));
+    assertEquals(List.of("longer and skipping"), Register.conflicts(List.of(longer, skipping)));
     var wide = register("wide", Field.NEXTHOP_IPV6, Lifetime.of(Table.ROUTER_OUT, Table.LOCATE));
     assertFalse(wide.shares(early));
   }

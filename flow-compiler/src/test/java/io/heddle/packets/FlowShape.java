@@ -304,7 +304,9 @@ record FlowShape(
 
     @Override
     public List<Step> punt(Action.Punt punt) {
-      return reads(punt.reason().registers());
+      var steps = new ArrayList<>(reads(punt.reason().registers()));
+      punt.reason().flags().forEach(flag -> steps.addAll(reads(Field.FLAGS, flag.bit())));
+      return steps;
     }
 
     /**

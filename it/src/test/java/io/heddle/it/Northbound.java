@@ -158,6 +158,10 @@ public final class Northbound implements AutoCloseable {
     return list(type.getSimpleName()).stream().map(row -> unpack(row, type)).toList();
   }
 
+  String uuid(String kind, String name) {
+    return stub().get(GetRequest.newBuilder().setKind(kind).setName(name).build()).getUuid();
+  }
+
   private List<RowMessage> list(String kind) {
     return stub().list(ListRequest.newBuilder().setKind(kind).build()).getRowsList();
   }

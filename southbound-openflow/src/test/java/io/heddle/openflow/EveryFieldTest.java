@@ -101,6 +101,7 @@ class EveryFieldTest {
     field(Field.ECMP_MEMBER, "NXM_NX_REG7", Match.of(Field.ECMP_MEMBER, 1), "reg7=1");
     field(Field.ROUTER_ZONE, "NXM_NX_REG6", Match.of(Field.ROUTER_ZONE, 8), "reg6=8");
     field(Field.MTU, "NXM_NX_REG8", Match.of(Field.MTU, 1500), "reg8=1500");
+    field(Field.FUNCTION, "NXM_NX_REG8", Match.of(Field.FUNCTION, 7), "reg8=7");
     field(Field.PUNT, "NXM_NX_REG9", Match.of(Field.PUNT, 2), "reg9=2");
     field(Field.OWNER_MAC, "NXM_NX_REG11", Match.of(Field.OWNER_MAC, 3), "reg11=3");
     field(Field.OWNER, "NXM_NX_REG12", Match.of(Field.OWNER, 4), "reg12=4");

@@ -49,7 +49,7 @@ public final class AccessRules implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return Stream.concat(
-            Stream.of(Acls.APPLIED, RuleClauses.SAME, Cases.CASES, Acls.STORED),
+            Stream.of(Acls.APPLIED, RuleClauses.SAME, Cases.CASES, Acls.STORED, Functions.GROUPS),
             RuleClauses.CLAUSES.relations().stream())
         .toList();
   }
@@ -68,6 +68,7 @@ public final class AccessRules implements Feature {
         Rule.forEach(Domain.rows(Acl.class), AccessRules::report),
         Rule.forEach(Domain.keys(Acls.APPLIED), AccessRules::emit),
         Rule.forEach(Domain.keys(Acls.STORED), AccessRules::emitStored),
+        Rule.forEach(Domain.keys(Functions.GROUPS), Functions::emitFragments),
         RuleClauses.CLAUSES.rule());
   }
 
@@ -79,6 +80,8 @@ public final class AccessRules implements Feature {
         .ifPresent(fault -> out.problem(Impact.NOTICE, "Acl", label(uuid, network), fault));
     UnusedOptions.of(uuid, network)
         .forEach(fault -> out.problem(Impact.NOTICE, "Acl", label(uuid, network), fault));
+    Functions.fault(uuid, network)
+        .ifPresent(fault -> out.problem(Impact.NOTICE, "Acl", label(uuid, network), fault));
     Rivals.before(uuid, network)
         .map(other -> RIVAL.formatted(label(other, network)))
         .ifPresent(fault -> out.problem("Acl", label(uuid, network), fault));
@@ -134,7 +137,10 @@ public final class AccessRules implements Feature {
     }
     return switch (meaning.verdict()) {
       case ALLOW, ALLOW_STATELESS ->
-          Tables.accept(table, priority, match, set, network.ask(new PacketsOf(applied)).rule());
+          Tables.copying(
+              Tables.accept(
+                  table, priority, match, set, network.ask(new PacketsOf(applied)).rule()),
+              Functions.named(meaning.function()));
       case DROP ->
           network.ask(new Rejects(applied.acl()))
               ? Tables.reject(table, priority, match, set)

@@ -80,9 +80,17 @@ public final class Acls {
    * @param key its acl_key; 0 if it has none yet
    * @param label kept with its connections; 0 for none
    * @param persists whether its connections continue although it no longer matches their packets
+   * @param function the ID of the group of network functions that gets its packets; 0 for none
    */
   record Meaning(
-      RuleSet set, int tier, int priority, Verdict verdict, int key, int label, boolean persists) {
+      RuleSet set,
+      int tier,
+      int priority,
+      Verdict verdict,
+      int key,
+      int label,
+      boolean persists,
+      int function) {
     boolean leaving() {
       return set == RuleSet.LEAVING;
     }
@@ -116,7 +124,8 @@ public final class Acls {
           row.getAclKey(),
           row.getLabel(),
           row.getAction().equals("allow-related")
-              && row.getOptionsOrDefault("persist-established", "false").equalsIgnoreCase("true"));
+              && row.getOptionsOrDefault("persist-established", "false").equalsIgnoreCase("true"),
+          Functions.of(row, network));
     }
   }
 

@@ -183,7 +183,8 @@ final class FilteredPorts {
    */
   private static void emitSender(
       Port port, Filter filter, Layer layer, Reads network, Emission.Sink out) {
-    if (filter.senders()) {
+    // Frames of a function skip rules, so no other frame may be taken for one of them.
+    if (filter.senders() && !port.ofFunction()) {
       macs(port, network)
           .map(mac -> Flow.of(Table.SWITCH_OUT_SENDER, 100, unknown(port, mac), inport(port)))
           .forEach(flow -> out.flow(layer, flow.proceed()));

@@ -156,10 +156,10 @@ final class Fragments {
   private static void emitSearch(boolean leaving, IpAddress.Family family, Emission.Sink out) {
     var replies = Sessions.replies(family.packets()).and(Field.IP_FRAG, Bits.ZERO, NOT_FIRST);
     var stored = Sessions.storedWith(NUMBER, !leaving, replies);
-    var search = Action.resubmit(Tables.fragmented(leaving));
+    var search =
+        Flow.of(Tables.replies(leaving), 20, stored, Action.resubmit(Tables.fragmented(leaving)));
     out.flow(
         new Layer.Pipeline(),
-        Flow.of(Tables.replies(leaving), 20, stored, Sessions.found(leaving), search)
-            .then(Tables.first(leaving)));
+        Tables.copying(search, Sessions.found(leaving)).then(Tables.first(leaving)));
   }
 }

@@ -82,7 +82,7 @@ public final class Rejections implements Feature {
     for (boolean leaving : List.of(false, true)) {
       out.flow(
           layer,
-          Tables.passed(Flow.of(Tables.first(leaving), FIRST, exempt), leaving),
+          Tables.passed(Flow.of(Tables.first(leaving), FIRST, exempt, Functions.NONE), leaving),
           Decision.without("answers a rejected packet"));
     }
     var tag = load(Field.VLAN_TCI, TAG);

@@ -63,7 +63,8 @@ final class RelatedPackets {
         Sessions.storedWith(rule.number(), rule.leaving(), some.here())
             .and(Field.CT_STATE, established, bits(REPLY));
     var first = Tables.first(rule.leaving());
-    var flow = Flow.of(first, PERSISTENT, requests, some.samples());
+    var flow =
+        Tables.copying(Flow.of(first, PERSISTENT, requests, Functions.FOUND), some.samples());
     var decision = Decision.of(row, "its connection persists");
     out.flow(layer, Tables.passed(flow, rule.leaving()), decision);
   }

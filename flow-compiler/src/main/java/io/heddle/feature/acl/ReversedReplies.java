@@ -79,7 +79,8 @@ final class ReversedReplies {
     out.flow(layer, Flow.of(Table.PHYSICAL_OUT, FIRST, REVERSED).then(Table.SWITCH_OUT_SENDER));
     out.flow(layer, Flow.of(Table.SWITCH_IN_QOS, FIRST, REVERSED).then(Stage.FILTER_AFTER_LB));
     // No reversed reply leaves the rules in another way.
-    for (var table : List.of(Table.SWITCH_IN_NEIGHBOURS, Table.SWITCH_OUT_QOS)) {
+    for (var table :
+        List.of(Table.SWITCH_IN_HAIRPIN, Table.SWITCH_IN_NEIGHBOURS, Table.SWITCH_OUT_FUNCTION)) {
       out.flow(layer, Flow.of(table, FIRST, REVERSED));
     }
     // The client has not sent this packet, so it needs no answer.

@@ -20,7 +20,7 @@ final class Rivals {
   static Optional<UUID> before(UUID acl, Reads network) {
     return network.ask(new AppliedOf(acl)).stream()
         .flatMap(applied -> decider(applied, network).stream())
-        .filter(other -> effect(other, network) != effect(acl, network))
+        .filter(other -> !effect(other, network).equals(effect(acl, network)))
         .findFirst();
   }
 
@@ -39,8 +39,11 @@ final class Rivals {
     return Optional.of(Acls.decider(same, network));
   }
 
-  private static Verdict effect(UUID acl, Reads network) {
-    var verdict = network.ask(new MeaningOf(acl)).verdict();
-    return verdict == Verdict.ALLOW_STATELESS ? Verdict.ALLOW : verdict;
+  private record Effect(Verdict verdict, int function) {}
+
+  private static Effect effect(UUID acl, Reads network) {
+    var meaning = network.ask(new MeaningOf(acl));
+    var verdict = meaning.verdict() == Verdict.ALLOW_STATELESS ? Verdict.ALLOW : meaning.verdict();
+    return new Effect(verdict, meaning.function());
   }
 }

@@ -102,14 +102,15 @@ final class Sessions {
 
   /** Stores a connection with a number. */
   static Action store(boolean leaving, long number) {
-    return store(load(Field.CT_LABEL, position(leaving), Integer.SIZE, number));
+    return store(load(Field.CT_LABEL, position(leaving), Integer.SIZE, number), Functions.STORED);
   }
 
   private static Action storeRule(boolean leaving, int label) {
     var rule = Tables.rule(leaving);
     return store(
         new Action.Move(rule, 0, Field.CT_LABEL, position(leaving), rule.width()),
-        load(Field.CT_LABEL, LABEL, Integer.SIZE, Integer.toUnsignedLong(label)));
+        load(Field.CT_LABEL, LABEL, Integer.SIZE, Integer.toUnsignedLong(label)),
+        Functions.STORED);
   }
 
   /** Accepts replies in connections that no rule is about. */
@@ -123,18 +124,21 @@ final class Sessions {
     for (boolean leaving : List.of(false, true)) {
       var table = Tables.replies(leaving);
       var first = Tables.first(leaving);
-      var none = load(Tables.rule(leaving), 0);
-      out.flow(new Layer.Pipeline(), Flow.of(table, 0, Match.ALL, none).then(first));
+      out.flow(new Layer.Pipeline(), Tables.untracked(Flow.of(table, 0, Match.ALL), leaving));
       for (var answers : List.of(replies(Match.ALL), errors(Match.ALL))) {
         out.flow(new Layer.Pipeline(), Flow.of(table, 10, answers, found(leaving)).then(first));
       }
     }
   }
 
-  /** Copies the number from the connection of a reply; requests pass the other way. */
-  static Action found(boolean leaving) {
+  /**
+   * Copies the number and the group of functions from the connection of a reply; requests pass the
+   * other way.
+   */
+  static List<Action> found(boolean leaving) {
     var rule = Tables.rule(leaving);
-    return new Action.Move(Field.CT_LABEL, position(!leaving), rule, 0, rule.width());
+    var number = new Action.Move(Field.CT_LABEL, position(!leaving), rule, 0, rule.width());
+    return List.of(number, Functions.NONE, Functions.FOUND);
   }
 
   /** Accepts replies in connections that are stored with a number. */
@@ -154,8 +158,10 @@ final class Sessions {
             .shiftLeft(position)
             .or(Bits.of(Integer.toUnsignedLong(label)).shiftLeft(LABEL));
     var kept =
-        here.and(Tables.rule(leaving), rule)
-            .and(Field.CT_LABEL, stored, RULE.shiftLeft(position).or(RULE.shiftLeft(LABEL)));
+        Functions.without(
+            here.and(Tables.rule(leaving), rule),
+            stored,
+            RULE.shiftLeft(position).or(RULE.shiftLeft(LABEL)));
     out.flow(layer, Flow.of(Tables.session(leaving), 30, kept).proceed());
   }
 
@@ -174,7 +180,7 @@ final class Sessions {
       var established = Set.of(ConnectionState.TRACKED, ConnectionState.ESTABLISHED);
       var requests = state(here, established, Set.of(ConnectionState.REPLY));
       var stored = storedWith(rule.number(), leaving, requests);
-      var flow = Flow.of(Tables.first(leaving), PERSISTENT, stored);
+      var flow = Flow.of(Tables.first(leaving), PERSISTENT, stored, Functions.FOUND);
       var decision = Decision.of(row, "its connection persists");
       out.flow(layer, Tables.passed(flow, leaving), decision);
     }
@@ -230,12 +236,14 @@ final class Sessions {
       Match here, boolean leaving, boolean balances, Layer layer, Emission.Sink out) {
     var table = leaving ? Table.SWITCH_OUT_TRACK : Table.SWITCH_IN_TRACK;
     var untracked = here.and(Field.FLAGS, Bits.ZERO, Register.ZONE.bits());
-    out.flow(layer, Flow.of(table, 120, untracked).proceed());
+    // Floods have no look-ups to spare, so packets without a connection skip the next table.
+    out.flow(layer, Tables.untracked(Flow.of(table, 120, untracked), leaving));
+    out.flow(layer, Tables.untracked(Flow.of(table, 1, here), leaving));
     // Open vSwitch takes neighbour discovery for invalid.
     for (int type = 133; type <= 136; type++) {
       var neighbours =
           IpAddress.Family.IPV6.of(here).and(Field.IP_PROTO, 58).and(Field.ICMPV6_TYPE, type);
-      out.flow(layer, Flow.of(table, 110, neighbours).proceed());
+      out.flow(layer, Tables.untracked(Flow.of(table, 110, neighbours), leaving));
     }
     var translation = Optional.of(Translation.EXISTING).filter(existing -> leaving && balances);
     var track =

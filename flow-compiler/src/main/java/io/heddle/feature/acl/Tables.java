@@ -118,7 +118,7 @@ final class Tables {
 
   /** Sends packets that are not tracked to the rules. */
   static Flow untracked(Flow flow, boolean leaving) {
-    return copying(flow, List.of(load(rule(leaving), 0))).then(first(leaving));
+    return copying(flow, List.of(load(rule(leaving), 0), Functions.NONE)).then(first(leaving));
   }
 
   /** Decides about packets that no rule is about. */
@@ -135,7 +135,7 @@ final class Tables {
   /** Lets packets pass without further rules, and leaves their connection as it is. */
   static Flow passed(Flow flow, boolean leaving) {
     return leaving
-        ? flow.then(Table.SWITCH_OUT_QOS)
+        ? flow.then(Table.SWITCH_OUT_FUNCTION)
         : copying(flow, List.of(Action.set(Flag.PASSED))).then(Stage.QOS);
   }
 

@@ -14,14 +14,12 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Filters;
 import io.heddle.topology.Filters.FilterOf;
+import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Underlay;
-import io.heddle.v1.LogicalRouter;
-import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * Tells receiving hosts which port a frame is from, where rules for frames that leave a switch need
@@ -48,12 +46,6 @@ public final class SenderKeys implements Feature {
     out.flow(new Layer.Pipeline(), Flow.of(Table.TUNNEL_KEY, 1, Match.ALL, network).proceed());
   }
 
-  /** Whether a switch or router requested the number of a port. */
-  private static boolean isTaken(int key, Reads network) {
-    return Stream.of(LogicalSwitch.class, LogicalRouter.class)
-        .anyMatch(type -> !network.index(type, "tunnel_key", "" + key).isEmpty());
-  }
-
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
     var port = network.ask(new PortOf(uuid)).orElseThrow();
     int key = port.senderKey();
@@ -61,7 +53,7 @@ public final class SenderKeys implements Feature {
       return;
     }
     boolean needed = network.ask(new FilterOf(port.logicalSwitch())).senders();
-    if (isTaken(key, network)) {
+    if (Topology.isDatapathKey(key, network)) {
       if (needed) {
         out.problem("LogicalSwitchPort", port.name(), TAKEN.formatted(key));
       }

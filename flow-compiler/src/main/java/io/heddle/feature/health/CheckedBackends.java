@@ -21,6 +21,7 @@ import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Address;
+import io.heddle.topology.FunctionChecks;
 import io.heddle.topology.HealthChecks;
 import io.heddle.topology.HealthChecks.Check;
 import io.heddle.topology.HealthChecks.Checks;
@@ -29,12 +30,14 @@ import io.heddle.topology.PortChecks;
 import io.heddle.topology.ProtocolLimit;
 import io.heddle.topology.ProtocolLimit.Protocol;
 import io.heddle.topology.Topology.DatapathKey;
+import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Topology.WhereaboutsOf;
 import io.heddle.v1.ChassisTemplateVar;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.LogicalSwitchPortHealthCheck;
+import io.heddle.v1.NetworkFunction;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,7 +49,7 @@ import java.util.stream.Stream;
  * Checks whether the back ends of load balancers and single ports work. The controller sends a TCP
  * SYN, a UDP datagram or a ping to the port, on its own chassis, and gets the answers before access
  * rules see them. VMs that ask for the source address of these probes get a reply, unless it is the
- * address of a port.
+ * address of a port. Network functions are checked in the same way, with pings that they forward.
  */
 public final class CheckedBackends implements Feature {
   /** Priority above flows that drop frames. */
@@ -137,7 +140,8 @@ public final class CheckedBackends implements Feature {
         Rule.forEach(Domain.keys(SOURCES_OF_SERVICES), CheckedBackends::emitReply),
         Rule.forEach(Domain.keys(SOURCES_OF_PORTS), CheckedBackends::emitOtherReply),
         Rule.forEach(Domain.rows(LoadBalancer.class), CheckedBackends::report),
-        Rule.forEach(Domain.rows(LogicalSwitchPortHealthCheck.class), CheckedBackends::reportPort));
+        Rule.forEach(Domain.rows(LogicalSwitchPortHealthCheck.class), CheckedBackends::reportPort),
+        Rule.forEach(Domain.rows(NetworkFunction.class), CheckedBackends::emitForwarded));
   }
 
   @Override
@@ -159,10 +163,8 @@ public final class CheckedBackends implements Feature {
     }
     var port = placed.get().port();
     var layer = new Layer.Host(placed.get().binding().chassis());
-    var here = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
-    var punt =
-        new ProtocolLimit(port.logicalSwitch(), Protocol.SVC_MONITOR)
-            .punt(Punt.SERVICE_CHECK, Meter.share(port.datapath(), port.key()), network);
+    var here = from(port);
+    var punt = punt(port, network);
     var probes = new LinkedHashSet<Probe>(network.related(OF_SERVICES, uuid));
     probes.addAll(network.related(OF_PORTS, uuid));
     for (var probe : probes) {
@@ -190,6 +192,31 @@ public final class CheckedBackends implements Feature {
               ? Flow.of(Table.SWITCH_IN_ADMISSION, FIRST, message, Action.clone(punt)).proceed()
               : Flow.of(Table.SWITCH_IN_ADMISSION, FIRST, message, punt));
     }
+  }
+
+  /** Sends the probes that leave a network function to the controller. */
+  private static void emitForwarded(UUID uuid, Reads network, Emission.Sink out) {
+    var function = network.row(NetworkFunction.class, uuid).orElseThrow();
+    var checks = FunctionChecks.of(function, network);
+    checks.faults().forEach(fault -> out.problem("NetworkFunction", function.name(), fault));
+    var outport = UUID.fromString(function.as(NetworkFunction.class).getOutport());
+    var placed = checks.check().flatMap(check -> network.ask(new WhereaboutsOf(outport)).placed());
+    if (placed.isPresent()) {
+      var port = placed.get().port();
+      var probes = from(port).and(Field.ETH_DST, ServiceProbes.BEYOND);
+      out.flow(
+          new Layer.Host(placed.get().binding().chassis()),
+          Flow.of(Table.SWITCH_IN_ADMISSION, FIRST + 1, probes, punt(port, network)));
+    }
+  }
+
+  private static Match from(Port port) {
+    return Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
+  }
+
+  private static Action punt(Port port, Reads network) {
+    return new ProtocolLimit(port.logicalSwitch(), Protocol.SVC_MONITOR)
+        .punt(Punt.SERVICE_CHECK, Meter.share(port.datapath(), port.key()), network);
   }
 
   private static Match segments(Match answer) {

@@ -5,6 +5,8 @@ import io.heddle.model.PortClaims;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.topology.FunctionChecks;
+import io.heddle.topology.FunctionGroups;
 import io.heddle.topology.HealthChecks;
 import io.heddle.topology.HealthChecks.Check;
 import io.heddle.topology.PortChecks;
@@ -14,6 +16,8 @@ import io.heddle.v1.LoadBalancerHealthCheck;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.LogicalSwitchPortHealthCheck;
+import io.heddle.v1.NbGlobal;
+import io.heddle.v1.NetworkFunction;
 import io.heddle.v1.PortBinding;
 import io.heddle.v1.ServiceMonitor;
 import java.util.LinkedHashMap;
@@ -22,17 +26,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * A service that load balancers or health checks of ports want to have checked.
+ * A service that load balancers or health checks of ports want to have checked, or a network
+ * function.
  *
  * @param place empty if its port is not bound
- * @param balanced whether a load balancer has it
+ * @param type the type of its row
  * @param reports the {@link LogicalSwitchPortHealthCheck} rows that have its status
  */
-record CheckedService(Check check, Optional<Place> place, boolean balanced, List<UUID> reports) {
+record CheckedService(Check check, Optional<Place> place, String type, List<UUID> reports) {
   /**
    * All checked services, by the UUID of their row. The oldest load balancer decides how, or else
    * the oldest check of the port.
@@ -50,11 +56,36 @@ record CheckedService(Check check, Optional<Place> place, boolean balanced, List
             check ->
                 services.computeIfAbsent(
                     check.target().row(),
-                    row -> new CheckedService(check, place(check, snapshot), true, List.of())));
+                    row ->
+                        new CheckedService(
+                            check, place(check, snapshot), "load-balancer", List.of())));
     snapshot.rows(LogicalSwitchPortHealthCheck.class).keySet().stream()
         .sorted()
         .forEach(uuid -> add(uuid, PortChecks.of(uuid, snapshot).checks(), snapshot, services));
+    snapshot.rows(NetworkFunction.class).values().stream()
+        .flatMap(function -> forwarding(function, snapshot).stream())
+        .forEach(service -> services.put(service.check().target().row(), service));
     return services;
+  }
+
+  private static Optional<CheckedService> forwarding(Row function, Snapshot snapshot) {
+    Function<String, Optional<String>> options =
+        name ->
+            snapshot.rows(NbGlobal.class).values().stream()
+                .map(row -> row.as(NbGlobal.class))
+                .filter(global -> global.containsOptions(name))
+                .map(global -> global.getOptionsOrThrow(name))
+                .findFirst();
+    var inport = FunctionGroups.port(function.as(NetworkFunction.class).getInport(), snapshot);
+    return FunctionChecks.of(function, options, snapshot)
+        .check()
+        .map(
+            check -> {
+              var place =
+                  inport.flatMap(
+                      in -> place(check, snapshot).map(at -> at.through(in.getTunnelKey())));
+              return new CheckedService(check, place, FunctionGroups.MONITOR, List.of());
+            });
   }
 
   /** A row of several ports has the status of the first one. */
@@ -65,7 +96,9 @@ record CheckedService(Check check, Optional<Place> place, boolean balanced, List
       var service =
           services.computeIfAbsent(
               check.target().row(),
-              key -> new CheckedService(check, place(check, snapshot), false, List.of()));
+              key ->
+                  new CheckedService(
+                      check, place(check, snapshot), "logical-switch-port", List.of()));
       if (i == 0) {
         services.put(check.target().row(), service.with(row));
       }
@@ -74,7 +107,7 @@ record CheckedService(Check check, Optional<Place> place, boolean balanced, List
 
   private CheckedService with(UUID report) {
     var all = Stream.concat(reports.stream(), Stream.of(report)).toList();
-    return new CheckedService(check, place, balanced, all);
+    return new CheckedService(check, place, type, all);
   }
 
   private static Optional<Place> place(Check check, Snapshot snapshot) {
@@ -109,7 +142,13 @@ record CheckedService(Check check, Optional<Place> place, boolean balanced, List
             check.target().protocol(),
             backend.port());
     return Optional.of(
-        new Place(chassis, name.get(), sender, mac(check, port, binding), check.source()));
+        new Place(
+            chassis,
+            name.get(),
+            sender,
+            mac(check, port, binding),
+            check.source(),
+            port.getTunnelKey()));
   }
 
   /** The MAC address that belongs to the IP address, or else the port's first one; 0 if unknown. */
@@ -141,7 +180,7 @@ record CheckedService(Check check, Optional<Place> place, boolean balanced, List
             .setIp(target.backend().ip().text())
             .setPort(target.backend().port())
             .setProtocol(target.protocol())
-            .setType(balanced ? "load-balancer" : "logical-switch-port")
+            .setType(type)
             .setSrcIp(check.source().text())
             .setChassisName(place.map(Place::chassisName).orElse(""));
     status.ifPresent(row::setStatus);

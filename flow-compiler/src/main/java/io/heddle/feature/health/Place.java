@@ -10,5 +10,18 @@ import java.util.UUID;
  * @param sender the service, as the sender of answers
  * @param mac the MAC address of its VM
  * @param source the source address of probes
+ * @param entrance the key of the port that gets the probes. For a network function it is not the
+ *     port of the sender
  */
-record Place(UUID chassis, String chassisName, Sender sender, long mac, IpAddress source) {}
+record Place(
+    UUID chassis, String chassisName, Sender sender, long mac, IpAddress source, long entrance) {
+  /** The same place for a network function that gets the probes by another port. */
+  Place through(long port) {
+    return new Place(chassis, chassisName, sender, ServiceProbes.BEYOND, source, port);
+  }
+
+  /** Whether the VM forwards the probes instead of answering them. */
+  boolean forwards() {
+    return entrance != sender.inport();
+  }
+}

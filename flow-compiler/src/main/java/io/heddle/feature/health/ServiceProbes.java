@@ -27,6 +27,9 @@ final class ServiceProbes {
   /** The number of source ports, a power of two. */
   static final int PORTS = 8;
 
+  /** The destination MAC address of probes that network functions forward. */
+  static final long BEYOND = HealthChecks.MAC + 1;
+
   private static final String TCP = "tcp";
   private static final String UDP = "udp";
   private static final String ICMP = "icmp";
@@ -121,6 +124,17 @@ final class ServiceProbes {
    */
   static Injection echo(Place place, int number) {
     var sender = place.sender();
+    var packet =
+        place.forwards()
+            ? packet(place, ping(v4(sender) ? ECHO_REQUEST : ECHO_REQUEST_V6, 1, number))
+            : reply(place, number);
+    var registers =
+        Map.of(Field.DATAPATH, Bits.of(sender.datapath()), Field.INPORT, Bits.of(sender.inport()));
+    return new Injection(packet, registers, Stage.SWITCH_ADMISSION);
+  }
+
+  private static Packet reply(Place place, int number) {
+    var sender = place.sender();
     var message =
         switch (sender.protocol()) {
           case TCP -> segment(sender.port(), source(number), 0, number + 1, ACK);
@@ -128,12 +142,8 @@ final class ServiceProbes {
           case ICMP -> ping(v4(sender) ? ECHO_REPLY : ECHO_REPLY_V6, 1, number);
           default -> datagram(sender.port(), source(number));
         };
-    var packet =
-        IpPackets.of(
-            place.mac(), HealthChecks.MAC, sender.ip(), place.source(), sender.number(), message);
-    var registers =
-        Map.of(Field.DATAPATH, Bits.of(sender.datapath()), Field.INPORT, Bits.of(sender.inport()));
-    return new Injection(packet, registers, Stage.SWITCH_ADMISSION);
+    return IpPackets.of(
+        place.mac(), HealthChecks.MAC, sender.ip(), place.source(), sender.number(), message);
   }
 
   private static int source(int number) {
@@ -171,18 +181,21 @@ final class ServiceProbes {
 
   /** Sends a packet to the VM's port. Access rules do not apply to it. */
   private static Injection out(Place place, ByteBuffer message) {
-    var to = place.sender();
-    var packet =
-        IpPackets.of(HealthChecks.MAC, place.mac(), place.source(), to.ip(), to.number(), message);
     var registers =
         Map.of(
             Field.DATAPATH,
-            Bits.of(to.datapath()),
+            Bits.of(place.sender().datapath()),
             Field.OUTPORT,
-            Bits.of(to.inport()),
+            Bits.of(place.entrance()),
             Field.FLAGS,
             Flag.EXEMPT.bit());
-    return new Injection(packet, registers, Stage.AFTER_LOOKUP);
+    return new Injection(packet(place, message), registers, Stage.AFTER_LOOKUP);
+  }
+
+  private static Packet packet(Place place, ByteBuffer message) {
+    var to = place.sender();
+    return IpPackets.of(
+        HealthChecks.MAC, place.mac(), place.source(), to.ip(), to.number(), message);
   }
 
   /** Reads an answer; empty if the packet is none. */
@@ -223,8 +236,11 @@ final class ServiceProbes {
   private static Optional<Answer> pinged(
       PuntedPacket punted, ByteBuffer frame, HeaderOffsets headers) {
     int at = headers.l4();
-    int reply = headers.etherType() == HeaderOffsets.IPV4 ? ECHO_REPLY : ECHO_REPLY_V6;
-    if (headers.length() < at + ECHO_LENGTH || (frame.get(at) & 0xff) != reply) {
+    boolean v4 = headers.etherType() == HeaderOffsets.IPV4;
+    int request = v4 ? ECHO_REQUEST : ECHO_REQUEST_V6;
+    int reply = v4 ? ECHO_REPLY : ECHO_REPLY_V6;
+    int expected = isForwarded(punted.packet()) ? request : reply;
+    if (headers.length() < at + ECHO_LENGTH || (frame.get(at) & 0xff) != expected) {
       return Optional.empty();
     }
     return Optional.of(
@@ -232,6 +248,11 @@ final class ServiceProbes {
             sender(punted, ICMP, Bits.ZERO),
             frame.get(at + 1) == 0 ? Reply.ACCEPTED : Reply.ECHO,
             Optional.of(frame.getInt(at + 4))));
+  }
+
+  /** Whether the packet is a probe itself, which has passed a network function. */
+  private static boolean isForwarded(Packet packet) {
+    return packet.get(Field.ETH_DST).equals(Optional.of(Bits.of(BEYOND)));
   }
 
   private static Optional<Answer> error(PuntedPacket punted) {
@@ -255,7 +276,9 @@ final class ServiceProbes {
     return new Sender(
         punted.register(Field.DATAPATH).low(),
         punted.register(Field.INPORT).low(),
-        new IpAddress(family, packet.get(family.source()).orElseThrow()),
+        new IpAddress(
+            family,
+            packet.get(isForwarded(packet) ? family.destination() : family.source()).orElseThrow()),
         protocol,
         (int) port.low());
   }

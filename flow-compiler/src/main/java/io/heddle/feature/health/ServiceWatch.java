@@ -9,6 +9,7 @@ import io.heddle.model.Ownership;
 import io.heddle.model.PortClaims;
 import io.heddle.model.Store;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.punt.ConnectedSwitches;
@@ -16,12 +17,16 @@ import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.topology.FunctionGroups;
 import io.heddle.v1.ChassisTemplateVar;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerHealthCheck;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.LogicalSwitchPortHealthCheck;
+import io.heddle.v1.NbGlobal;
+import io.heddle.v1.NetworkFunction;
+import io.heddle.v1.NetworkFunctionHealthCheck;
 import io.heddle.v1.ServiceMonitor;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -59,6 +64,7 @@ final class ServiceWatch implements PacketInHandler {
   private final Function<Snapshot, Ownership> ownership;
   private final ConnectedSwitches switches;
   private final MonitorRows rows;
+  private final ActiveFunctions functions;
   private final Store.Subscription subscription;
   private final ScheduledExecutorService clock = PacketInServices.clock("health");
   private final RandomGenerator random = new SplittableRandom();
@@ -78,6 +84,7 @@ final class ServiceWatch implements PacketInHandler {
     this.switches = services.switches();
     var valid = services.store().valid();
     this.rows = new MonitorRows(valid);
+    this.functions = new ActiveFunctions(valid, ownership);
     synchronized (this) {
       this.subscription = valid.subscribe(this::committed);
       this.snapshot = subscription.from();
@@ -100,17 +107,28 @@ final class ServiceWatch implements PacketInHandler {
     if (type == LoadBalancer.class
         || type == LoadBalancerHealthCheck.class
         || type == LogicalSwitchPortHealthCheck.class
+        || type == NetworkFunction.class
+        || type == NetworkFunctionHealthCheck.class
         || type == ChassisTemplateVar.class
         || type == ClusterVersion.class) {
       return true;
     } else if (ports.isEmpty()) {
       return false;
+    } else if (type == NbGlobal.class) {
+      return !change
+          .before()
+          .map(ServiceWatch::options)
+          .equals(change.after().map(ServiceWatch::options));
     } else if (type == LogicalSwitchPort.class) {
       return Stream.concat(change.before().stream(), change.after().stream())
           .anyMatch(row -> ports.contains(row.name()));
     }
     return Ownership.dependsOn(change.kind())
         || PortClaims.moved(after, change).stream().anyMatch(ports::contains);
+  }
+
+  private static Map<String, String> options(Row global) {
+    return global.as(NbGlobal.class).getOptionsMap();
   }
 
   @Override
@@ -170,6 +188,7 @@ final class ServiceWatch implements PacketInHandler {
       }
     }
     rows.write(this::wanted);
+    functions.write();
   }
 
   private void attend(Due due, long now) {
@@ -203,6 +222,11 @@ final class ServiceWatch implements PacketInHandler {
     var owners = ownership.apply(snapshot);
     ports.clear();
     services.values().forEach(service -> ports.add(service.check().target().port()));
+    snapshot.rows(NetworkFunction.class).values().stream()
+        .flatMap(
+            row ->
+                FunctionGroups.port(row.as(NetworkFunction.class).getInport(), snapshot).stream())
+        .forEach(port -> ports.add(port.getName()));
     var before = Map.copyOf(running);
     var begun = new LinkedHashMap<UUID, CheckedService>();
     running.clear();

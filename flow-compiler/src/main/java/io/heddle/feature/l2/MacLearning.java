@@ -42,7 +42,8 @@ import java.util.UUID;
  * the network at the sending chassis, which therefore knows where the address is. Frames that cross
  * the link on this chassis are learned at the link's port.
  *
- * <p>Switches with the option vlan-passthru learn the addresses of each VLAN separately.
+ * <p>Nothing is learned from ports with lsp_learn_fdb=false or is-nf=true. Switches with the option
+ * vlan-passthru learn the addresses of each VLAN separately.
  */
 public final class MacLearning implements Feature {
   /** Seconds after which an address that sends nothing is forgotten; IEEE 802.1Q's default. */
@@ -80,6 +81,9 @@ public final class MacLearning implements Feature {
   private static void emitPort(UUID uuid, Reads network, Emission.Sink out) {
     var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
     var port = placed.port();
+    if (!port.learns()) {
+      return;
+    }
     var sent = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
     boolean vlans = network.ask(new Passes(port.logicalSwitch()));
     var learn = learn(port.name(), vlans, new Spec.LoadField(Field.INPORT, Field.OUTPORT));

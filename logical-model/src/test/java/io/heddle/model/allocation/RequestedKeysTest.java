@@ -66,10 +66,10 @@ class RequestedKeysTest {
     return Stream.of(names).map(name -> rows.port(name).getTunnelKey()).toList();
   }
 
-  /** These are for ports and mirrors. */
+  /** These are for ports, network functions and mirrors. */
   @Test
   void onlyRequestsLeadToTheHighestKeys() {
-    int last = 15_728_639;
+    int last = 13_631_487;
     rows.snapshot = TakenNumbers.after(rows.snapshot, "datapath", last - 1);
     rows.commit(put(TestRows.sw("a")), put(TestRows.sw("b")), logicalSwitch("c", "" + (last + 1)));
     assertEquals(List.of(last, 1, last + 1), List.of(key("a"), key("b"), key("c")));

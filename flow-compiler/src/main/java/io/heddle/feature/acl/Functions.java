@@ -1,0 +1,114 @@
+package io.heddle.feature.acl;
+
+import static io.heddle.flow.Action.load;
+
+import io.heddle.engine.Domain;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.acl.Acls.MeaningOf;
+import io.heddle.flow.Action;
+import io.heddle.flow.Bits;
+import io.heddle.flow.ConnectionState;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.Match;
+import io.heddle.plan.Emission;
+import io.heddle.topology.FunctionGroups;
+import io.heddle.topology.PortGroups.Scope;
+import io.heddle.v1.Acl;
+import io.heddle.v1.NetworkFunctionGroup;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Names the group of network functions that gets a packet, in {@link Field#FUNCTION}. A connection
+ * is stored with the group of its last request, so that replies take the same way.
+ */
+public final class Functions {
+  /** The first of the bits of a connection's label that hold the group's ID. */
+  private static final int POSITION = 64;
+
+  private static final int WIDTH = 8;
+
+  static final Action NONE = load(Field.FUNCTION, 0);
+
+  /** Stores the group with a connection. */
+  static final Action STORED = new Action.Move(Field.FUNCTION, 0, Field.CT_LABEL, POSITION, WIDTH);
+
+  /** Finds it there, if {@link #NONE} came before. */
+  static final Action FOUND = new Action.Move(Field.CT_LABEL, POSITION, Field.FUNCTION, 0, WIDTH);
+
+  private static final String UNUSED =
+      "network_function_group has no effect, because the rule accepts no packets; remove it";
+
+  private Functions() {}
+
+  /** The rules of some ports for one direction. */
+  public record Side(Scope scope, boolean leaving) {}
+
+  /** The IDs of the groups that rules name. */
+  static final Relation<Side, Integer> GROUPS =
+      Relation.inOrder(
+          new Relation<Side, Integer>(
+              "FUNCTIONS_OF_ACLS",
+              Domain.keys(Acls.APPLIED),
+              (applied, network) -> {
+                var meaning = network.ask(new MeaningOf(applied.acl()));
+                var side = new Side(applied.scope(), meaning.leaving());
+                return meaning.function() == 0
+                    ? List.of()
+                    : List.of(new Pair<>(side, meaning.function()));
+              }));
+
+  /** The ID of a rule's group; 0 if it has none. */
+  static int of(Acl rule, Reads network) {
+    return FunctionGroups.of(rule)
+        .flatMap(group -> network.get(NetworkFunctionGroup.class, group))
+        .map(NetworkFunctionGroup::getId)
+        .orElse(0);
+  }
+
+  /** The actions of a rule that accepts a packet. */
+  static List<Action> named(int group) {
+    return group == 0 ? List.of() : List.of(load(Field.FUNCTION, group));
+  }
+
+  /** Restricts a match to packets and connections without a group. */
+  static Match without(Match match, Bits label, Bits mask) {
+    var bits = Bits.ones(WIDTH).shiftLeft(POSITION);
+    return match.and(Field.FUNCTION, 0).and(Field.CT_LABEL, label, mask.or(bits));
+  }
+
+  /**
+   * Gives all fragments of requests a group. Only the first one shows its rule, and Open vSwitch
+   * treats all as the last one (see {@link Fragments}), so they would pass no function otherwise.
+   */
+  static void emitFragments(Side side, Reads network, Emission.Sink out) {
+    boolean leaving = side.leaving();
+    var group = load(Field.FUNCTION, network.first(GROUPS, side).orElseThrow());
+    var tracked = Bits.of(ConnectionState.TRACKED.bit());
+    var here = Acls.here(side.scope(), network).and(Field.CT_STATE, tracked, tracked);
+    int priority = side.scope() instanceof Scope.Switch ? 1 : 2;
+    for (var family : Family.values()) {
+      var fragments = family.of(here).and(Field.IP_FRAG, Bits.of(1), Bits.of(1));
+      out.flow(
+          Acls.layer(side.scope(), network),
+          Flow.of(
+                  Tables.replies(leaving),
+                  priority,
+                  fragments,
+                  load(Tables.rule(leaving), 0),
+                  group)
+              .then(Tables.first(leaving)));
+    }
+  }
+
+  static Optional<String> fault(UUID acl, Reads network) {
+    var row = network.get(Acl.class, acl).orElseThrow();
+    return Optional.of(UNUSED)
+        .filter(text -> row.hasNetworkFunctionGroup() && FunctionGroups.of(row).isEmpty());
+  }
+}

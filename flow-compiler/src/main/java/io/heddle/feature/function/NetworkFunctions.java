@@ -1,0 +1,120 @@
+package io.heddle.feature.function;
+
+import io.heddle.engine.Domain;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.feature.function.Uses.Ends;
+import io.heddle.feature.function.Uses.Use;
+import io.heddle.flow.Action;
+import io.heddle.flow.Bits;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.Match;
+import io.heddle.flow.ReservedPorts;
+import io.heddle.flow.Table;
+import io.heddle.model.net.PortAddresses;
+import io.heddle.plan.Decision;
+import io.heddle.plan.Emission;
+import io.heddle.plan.Feature;
+import io.heddle.plan.Layer;
+import io.heddle.topology.Filters;
+import io.heddle.topology.FunctionGroups;
+import io.heddle.topology.Topology.DatapathKey;
+import io.heddle.topology.Topology.PortOf;
+import io.heddle.topology.Uplinks;
+import io.heddle.v1.NetworkFunctionGroup;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Sends the frames that an access rule accepts, and the replies to them, through the active
+ * function of the rule's group. Frames that enter the switch go to the function's inport, frames
+ * that leave it to its outport. A group with the mode vtap sends copies of both to the inport.
+ * Frames to a group address pass no function, because each receiver would cause another flood.
+ */
+public final class NetworkFunctions implements Feature {
+  /** Priority below that of packets of a back end to itself, which do not leave its VM. */
+  private static final int REDIRECTED = 50;
+
+  /** Priority above those of all ports that a frame can be for. */
+  private static final int LOCATED = 330;
+
+  private static final String CLOSED = "dropped, because no network function of the group %s works";
+  private static final String OPEN = "accepted, although no network function of the group %s works";
+
+  @Override
+  public List<Relation<?, ?>> relations() {
+    return List.of(Uses.RULES, Uses.FUNCTIONS);
+  }
+
+  @Override
+  public List<Rule<?>> rules() {
+    return List.of(
+        Rule.forEach(Domain.keys(Uses.RULES), NetworkFunctions::emit),
+        Rule.forEach(Domain.keys(Uses.RULES), FunctionFaults::reportUse),
+        Rule.forEach(Domain.keys(Uses.FUNCTIONS), FunctionPorts::emit),
+        Rule.forEach(Domain.rows(NetworkFunctionGroup.class), FunctionFaults::reportGroup));
+  }
+
+  private static void emit(Use use, Reads network, Emission.Sink out) {
+    var group = network.get(NetworkFunctionGroup.class, use.group()).orElseThrow();
+    var layer = Filters.layer(use.logicalSwitch(), network);
+    var frames =
+        Match.of(Field.DATAPATH, network.ask(new DatapathKey(use.logicalSwitch())))
+            .and(Field.FUNCTION, group.getId())
+            .and(Field.ETH_DST, Bits.ZERO, Bits.of(PortAddresses.GROUP));
+    var active = Uses.active(use, network);
+    for (var table : List.of(Table.SWITCH_IN_HAIRPIN, Table.SWITCH_OUT_FUNCTION)) {
+      if (active.isPresent()) {
+        out.flow(layer, redirect(table, frames, active.get()), passes(use, active.get(), network));
+      } else if (FunctionFaults.failsOpen(group)) {
+        var flow = Flow.of(table, REDIRECTED, frames).proceed();
+        out.flow(layer, flow, Decision.without(OPEN.formatted(group.getName())));
+      } else {
+        var flow = Flow.of(table, REDIRECTED, frames);
+        out.flow(layer, flow, Decision.without(CLOSED.formatted(group.getName())));
+      }
+    }
+    if (!FunctionGroups.taps(group)) {
+      emitPhysical(use, frames, active, layer, network, out);
+    }
+  }
+
+  private static Flow redirect(Table table, Match frames, Ends ends) {
+    var way = Way.to(table == Table.SWITCH_IN_HAIRPIN ? ends.inner() : ends.outer()).taken();
+    return ends.taps()
+        ? Flow.of(table, REDIRECTED, frames, new Action.Clone(way)).proceed()
+        : Flow.of(table, REDIRECTED, frames, way);
+  }
+
+  private static Decision passes(Use use, Ends ends, Reads network) {
+    var function = network.ask(new Uses.ActiveOf(use.group())).orElseThrow().name();
+    return Decision.without(
+        (ends.taps() ? "copied to" : "sent through") + " the network function " + function);
+  }
+
+  /**
+   * Sends frames from a physical network to the function only if a port has their destination.
+   * Others would return into this network, where all hosts would receive them again.
+   */
+  private static void emitPhysical(
+      Use use, Match frames, Optional<Ends> active, Layer layer, Reads network, Emission.Sink out) {
+    if (active.isEmpty()) {
+      return;
+    }
+    for (var uuid : network.related(Uplinks.NETWORK_PORTS, use.logicalSwitch())) {
+      var physical = frames.and(Field.INPORT, network.ask(new PortOf(uuid)).orElseThrow().key());
+      out.flow(layer, Flow.of(Table.SWITCH_IN_HAIRPIN, REDIRECTED + 1, physical).proceed());
+      for (var family : Family.values()) {
+        var packets = family.of(physical);
+        var unknown = packets.and(Field.OUTPORT, ReservedPorts.UNKNOWN);
+        out.flow(layer, Flow.of(Table.LOCATE, LOCATED + 1, unknown));
+        out.flow(
+            layer,
+            Flow.of(Table.LOCATE, LOCATED, packets, Way.to(active.get().inner()).taken()),
+            passes(use, active.get(), network));
+      }
+    }
+  }
+}
