@@ -175,10 +175,9 @@ class FlowBytesTest {
         Action.decTtl(),
         Action.punt(Punt.ICMPV4_TIME_EXCEEDED));
     sample(
-        Table.SWITCH_IN_NEIGHBOURS,
-        ip,
-        "ip,actions=clone(controller(userdata=%s,meter_id=2))"
-            .formatted(hex("ICMPV6_PACKET_TOO_BIG")),
+        Table.CONTROL,
+        Match.ALL,
+        "actions=clone(controller(userdata=%s,meter_id=2))".formatted(hex("ICMPV6_PACKET_TOO_BIG")),
         Action.clone(Action.punt(Punt.ICMPV6_PACKET_TOO_BIG)));
     sample(
         Table.TRANSMIT,

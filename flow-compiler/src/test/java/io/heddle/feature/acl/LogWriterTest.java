@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
+import io.heddle.flow.Flag;
 import io.heddle.flow.Punt;
 import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
@@ -65,6 +66,10 @@ class LogWriterTest {
   }
 
   private List<String> written(String packet) {
+    return written(packet, Bits.ZERO);
+  }
+
+  private List<String> written(String packet, Bits flags) {
     lines.clear();
     int key =
         store.snapshot().rows(Acl.class).values().stream()
@@ -73,7 +78,7 @@ class LogWriterTest {
             .orElse(1);
     var limit = new Action.Punt(Punt.LOGGED_ENTERING).limit();
     var why = new Action.Punt(Punt.LOGGED_ENTERING, limit, key);
-    var place = Map.of(Field.DATAPATH, Bits.of(1));
+    var place = Map.of(Field.DATAPATH, Bits.of(1), Field.FLAGS, flags);
     writer.punted(new UUID(0, 1), new PuntedPacket(why, Packet.parse(packet), place), back -> {});
     return List.copyOf(lines);
   }
@@ -87,6 +92,12 @@ class LogWriterTest {
                 + MACS
                 + "nw_src=10.0.0.1,nw_dst=10.0.0.2,nw_ttl=64,tp_src=4000,tp_dst=22,tcp_flags=syn"),
         written(IPV4 + "tcp 4000 > 22"));
+  }
+
+  @Test
+  void leavesOutRepliesThatAreJudgedAsRequests() {
+    commit(Edit.put(rule().build()));
+    assertEquals(List.of(), written(IPV4 + "tcp 4000 > 22", Flag.REVERSED.bit()));
   }
 
   @Test
