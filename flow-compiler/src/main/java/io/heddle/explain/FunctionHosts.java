@@ -1,7 +1,10 @@
 package io.heddle.explain;
 
+import io.heddle.flow.Bits;
+import io.heddle.flow.Field;
 import io.heddle.model.PortClaims;
 import io.heddle.model.state.Snapshot;
+import io.heddle.packet.Packet;
 import io.heddle.topology.FunctionGroups;
 import io.heddle.trace.Trace;
 import io.heddle.trace.Trace.Delivery;
@@ -17,6 +20,9 @@ import java.util.stream.Stream;
 
 /** Carries packets through network functions, as if these forwarded everything. */
 record FunctionHosts(Snapshot snapshot, TracedNetwork network) {
+  /** The bit of VLAN_TCI that is set if there is a tag. */
+  private static final int TAGGED = 0x1000;
+
   /** Whether a function has got the packet or a copy. */
   boolean got(Delivery at) {
     return groups().flatMap(this::members).anyMatch(function -> other(function, at).isPresent());
@@ -34,8 +40,13 @@ record FunctionHosts(Snapshot snapshot, TracedNetwork network) {
   }
 
   private Optional<Trace> carry(NetworkFunction function, Delivery at, Trace before) {
-    return other(function, at)
-        .flatMap(port -> PortClaims.of(port, snapshot).holder())
+    return other(function, at).flatMap(port -> send(port, at.packet(), before));
+  }
+
+  private Optional<Trace> send(LogicalSwitchPort port, Packet packet, Trace before) {
+    var sent = isTagged(port) ? packet.with(Field.VLAN_TCI, tag(port)) : packet;
+    return PortClaims.of(port, snapshot)
+        .holder()
         .map(claim -> claim.as(PortBinding.class))
         .map(
             exit ->
@@ -44,7 +55,7 @@ record FunctionHosts(Snapshot snapshot, TracedNetwork network) {
                     before.learned(),
                     UUID.fromString(exit.getChassis()),
                     exit.getOfport(),
-                    at.packet()));
+                    sent));
   }
 
   private Stream<NetworkFunctionGroup> groups() {
@@ -68,6 +79,17 @@ record FunctionHosts(Snapshot snapshot, TracedNetwork network) {
   }
 
   private static boolean has(Optional<LogicalSwitchPort> port, Delivery at) {
-    return port.map(PortClaims::carrier).equals(Optional.of(at.to().logicalPort()));
+    return port.filter(own -> PortClaims.carrier(own).equals(at.to().logicalPort()))
+        .filter(
+            own -> !isTagged(own) || at.packet().get(Field.VLAN_TCI).equals(Optional.of(tag(own))))
+        .isPresent();
+  }
+
+  private static boolean isTagged(LogicalSwitchPort port) {
+    return !port.getParentName().isEmpty();
+  }
+
+  private static Bits tag(LogicalSwitchPort port) {
+    return Bits.of(TAGGED | port.getTag());
   }
 }

@@ -6,9 +6,9 @@ public enum Flag {
   FROM_TUNNEL(0, Table.PHYSICAL_IN, Table.LOCATE),
   /**
    * The packet came by VXLAN or GRE, which carry the network but not the ports: its MAC address is
-   * looked up again.
+   * looked up again. The same holds for a packet that has returned from a network function.
    */
-  LOOK_UP_AGAIN(1, Table.PHYSICAL_IN, Table.TUNNEL_IN),
+  LOOK_UP_AGAIN(1, Table.PHYSICAL_IN, Table.SWITCH_IN_LOOKUP),
   /** The packet is longer than {@link Field#MTU}. */
   TOO_LARGE(2, Table.ROUTER_IN_LENGTH, Table.TUNNEL_OUT),
   /** The packet is a neighbour advertisement that still lacks its link-layer address. */

@@ -61,10 +61,10 @@ public enum Stage {
   QUESTIONS,
   /** The controller shows that it is there. */
   PRESENCE,
-  /** Finds the hosts that sent frames to a network function. */
-  ORIGINS,
   /** Frames get an output port or group. */
   LOOKUP,
+  /** Finds the hosts that sent frames to a network function. */
+  ORIGINS,
   /** Routers that forward multicast get a copy. */
   MULTICAST,
   /** Routers forward multicast into their other switches. */

@@ -493,11 +493,6 @@ public enum Table {
   /** Learns that the controller is there. */
   PRESENCE(148, Stage.PRESENCE, Set.of(PUNT)),
   /**
-   * Finds the host that sent a frame to a network function. The function's host learns these flows
-   * by itself; the controller writes none here.
-   */
-  ORIGINS(150, Stage.ORIGINS, Set.of(DATAPATH, ETH_SRC, ETH_DST)),
-  /**
    * Finds the output port or group, by destination MAC address. Neighbour advertisements from the
    * table before have their output port already; here they get their remaining headers.
    */
@@ -506,6 +501,7 @@ public enum Table {
       Stage.LOOKUP,
       Set.of(
           DATAPATH,
+          INPORT,
           FLAGS,
           ETH_DST,
           ETH_TYPE,
@@ -522,6 +518,11 @@ public enum Table {
   LEARNED(160, Stage.LOOKUP, Set.of(DATAPATH, ETH_DST, VLAN_TCI)),
   /** Handles frames to an unknown address. */
   SWITCH_IN_UNKNOWN(165, Stage.LOOKUP, Stage.AFTER_LOOKUP, Set.of(DATAPATH, INPORT, OUTPORT)),
+  /**
+   * Finds the host that sent a frame to a network function, and there the port that it was for.
+   * Each host learns these flows by itself; the controller writes none here.
+   */
+  ORIGINS(167, Stage.ORIGINS, Set.of(DATAPATH, ETH_SRC, ETH_DST)),
   /** Copies multicast for the routers that forward it. */
   MULTICAST(170, Stage.MULTICAST, Stage.AFTER_LOOKUP, Set.of(DATAPATH, FLAGS)),
   /** Finds the ports of a router that lead to members of a multicast group. */

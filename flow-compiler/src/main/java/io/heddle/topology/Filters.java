@@ -1,5 +1,6 @@
 package io.heddle.topology;
 
+import com.google.common.collect.Sets;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Facts;
 import io.heddle.engine.Query;
@@ -15,14 +16,19 @@ import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Qos;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** Which switches filter frames, and what for. */
 public final class Filters {
+  /** The names of a connection's fields in a match, such as ct.new and ct_label. */
+  private static final Pattern CONNECTION = Pattern.compile("(?<![\\w$@])ct[._]");
+
   private Filters() {}
 
   /** When rules are evaluated. */
@@ -43,31 +49,51 @@ public final class Filters {
     }
   }
 
+  /** What some rules have, so that their switches need more flows. */
+  public enum Trait {
+    /** A rule for frames that leave may match the port that they came in by. */
+    INPORT,
+    /** A rule may match the state of connections. */
+    STATES,
+    /** A rule sends packets to network functions. */
+    FUNCTIONS
+  }
+
   /**
    * What a rule requires of the switches in which it applies.
    *
    * @param tracks whether they track connections
-   * @param senders whether frames that leave must have their ingress port
    * @param rejects whether the rule answers packets
-   * @param functions whether the rule sends packets to network functions
    */
-  public record Need(
-      RuleSet set, int tier, boolean tracks, boolean senders, boolean rejects, boolean functions) {
+  public record Need(RuleSet set, int tier, boolean tracks, boolean rejects, Set<Trait> traits) {
     static Need of(Acl row) {
       var set = RuleSet.of(row);
+      var match = row.getMatch();
+      var traits = EnumSet.noneOf(Trait.class);
+      if (set == RuleSet.LEAVING && namesSenders(match)) {
+        traits.add(Trait.INPORT);
+      }
+      if (CONNECTION.matcher(match).find() || Templates.isMatch(match)) {
+        traits.add(Trait.STATES);
+      }
+      FunctionGroups.of(row).ifPresent(group -> traits.add(Trait.FUNCTIONS));
       var action = row.getAction();
-      boolean rejects = action.equals("reject");
-      // Answers are limited by the port that the packet came from.
-      boolean senders = set == RuleSet.LEAVING && (rejects || namesSenders(row.getMatch()));
-      // Frames from a function must not go there again.
-      boolean functions = FunctionGroups.of(row).isPresent();
       return new Need(
           set,
           row.getTier(),
           action.equals("allow-related"),
-          senders || functions,
-          rejects,
-          functions);
+          action.equals("reject"),
+          Sets.immutableEnumSet(traits));
+    }
+
+    /**
+     * Whether frames that leave must have their ingress port. Answers are limited by this port, and
+     * frames from a function must not go there again.
+     */
+    private boolean senders() {
+      return traits.contains(Trait.INPORT)
+          || traits.contains(Trait.FUNCTIONS)
+          || (rejects && set == RuleSet.LEAVING);
     }
   }
 
@@ -167,6 +193,7 @@ public final class Filters {
    * @param drops whether it drops frames that no rule is about
    * @param senders whether its rules for leaving frames need the ports that frames came in by
    * @param rejects whether any rule or service answers packets that it rejects
+   * @param traits those of all its rules
    * @param markings what its Qos rows require
    */
   public record Filter(
@@ -179,10 +206,21 @@ public final class Filters {
       boolean drops,
       boolean senders,
       boolean rejects,
+      Set<Trait> traits,
       Set<Marking> markings) {
     private static final Filter NONE =
         new Filter(
-            List.of(0, 0, 0), false, false, false, false, false, false, false, false, Set.of());
+            List.of(0, 0, 0),
+            false,
+            false,
+            false,
+            false,
+            false,
+            false,
+            false,
+            false,
+            Set.of(),
+            Set.of());
 
     public int tiers(RuleSet set) {
       return tiers.get(set.ordinal());
@@ -254,7 +292,9 @@ public final class Filters {
             needs.stream().filter(n -> n.set() == set).mapToInt(n -> n.tier() + 1).max().orElse(0));
       }
       boolean tracks = balances || needs.stream().anyMatch(Need::tracks);
-      boolean always = tracks || drops || needs.stream().anyMatch(Need::functions);
+      var traits =
+          needs.stream().flatMap(need -> need.traits().stream()).collect(Sets.toImmutableEnumSet());
+      boolean always = tracks || drops || traits.contains(Trait.FUNCTIONS);
       return new Filter(
           List.copyOf(tiers),
           always || tiers.get(0) + tiers.get(1) > 0 || marks(markings, RuleSet.ENTERING),
@@ -265,6 +305,7 @@ public final class Filters {
           drops,
           needs.stream().anyMatch(Need::senders) || markings.stream().anyMatch(Marking::senders),
           rejects || needs.stream().anyMatch(Need::rejects),
+          traits,
           Set.copyOf(markings));
     }
 

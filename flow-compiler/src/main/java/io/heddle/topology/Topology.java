@@ -220,6 +220,9 @@ public final class Topology {
   public static final Relation<UUID, UUID> VIRTUAL_ENDS =
       ends("VIRTUAL_ENDS", port -> port.behind() == Behind.VIRTUAL);
 
+  /** Ports of network functions, each mapped to itself. */
+  public static final Relation<UUID, UUID> FUNCTION_ENDS = ends("FUNCTION_ENDS", Port::ofFunction);
+
   /** Ports whose rows have port_security, each mapped to itself. */
   public static final Relation<UUID, UUID> SECURED_PORTS = ends("SECURED_PORTS", Port::secured);
 
@@ -412,6 +415,7 @@ public final class Topology {
           LOCAL_PORTS,
           MACHINE_ENDS,
           VIRTUAL_ENDS,
+          FUNCTION_ENDS,
           SECURED_PORTS,
           VLAN_PORTS,
           QUEUED_PORTS,

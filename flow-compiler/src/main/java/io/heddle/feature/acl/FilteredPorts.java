@@ -97,6 +97,9 @@ final class FilteredPorts {
       var zone =
           filter.tracks() ? network.ask(new ZoneOf(uuid)) : Optional.<Action.ZoneOwner>empty();
       emitOwn(port, filter, PORT, zone, site.chassis(), out);
+      if (port.ofFunction() && zone.isPresent()) {
+        Functions.emitReplies(port, new Layer.Host(site.chassis()), out);
+      }
       emitSender(port, filter, new Layer.Datapath(port.logicalSwitch()), network, out);
     }
   }

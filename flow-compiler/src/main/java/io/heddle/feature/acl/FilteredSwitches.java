@@ -127,7 +127,8 @@ public final class FilteredSwitches implements Feature {
       emitDirection(filter, true, here, layer, network, out);
       if (filter.tracks()) {
         Answers.emitSwitch(logicalSwitch, here, layer, network, out);
-        ReversedReplies.emitSwitch(filter, here, layer, out);
+        boolean physical = !network.related(Uplinks.NETWORK_PORTS, logicalSwitch).isEmpty();
+        ReversedReplies.emitSwitch(filter, physical, here, layer, out);
       }
     }
   }

@@ -14,9 +14,12 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
+import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
+import io.heddle.plan.Layer;
 import io.heddle.topology.FunctionGroups;
 import io.heddle.topology.PortGroups.Scope;
+import io.heddle.topology.Topology.Port;
 import io.heddle.v1.Acl;
 import io.heddle.v1.NetworkFunctionGroup;
 import java.util.List;
@@ -43,6 +46,9 @@ public final class Functions {
 
   private static final String UNUSED =
       "network_function_group has no effect, because the rule accepts no packets; remove it";
+
+  private static final String SAME_WAY =
+      "reply that passes a network function the same way as its request";
 
   private Functions() {}
 
@@ -103,6 +109,19 @@ public final class Functions {
                   load(Tables.rule(leaving), 0),
                   group)
               .then(Tables.first(leaving)));
+    }
+  }
+
+  /**
+   * Accepts replies that pass a function's port the same way as their request. A rule for an
+   * untracked port, such as that of a router, sends both to the function as requests.
+   */
+  static void emitReplies(Port port, Layer layer, Emission.Sink out) {
+    for (boolean leaving : List.of(false, true)) {
+      var here =
+          Match.of(Field.DATAPATH, port.datapath())
+              .and(leaving ? Field.OUTPORT : Field.INPORT, port.key());
+      Sessions.emitReplies(here, leaving, 0, Decision.answer(SAME_WAY), layer, out);
     }
   }
 

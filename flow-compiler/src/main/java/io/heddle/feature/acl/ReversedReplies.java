@@ -20,6 +20,7 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Filters.Filter;
 import io.heddle.topology.Filters.RuleSet;
+import io.heddle.topology.Filters.Trait;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -88,11 +89,26 @@ final class ReversedReplies {
         layer, Flow.of(Table.CONTROL, FIRST, REVERSED.and(Field.PUNT, Punt.REJECTED.number())));
   }
 
-  /** Refuses replies that do not show what the rules of a switch may ask about their requests. */
-  static void emitSwitch(Filter filter, Match here, Layer layer, Emission.Sink out) {
-    if (filter.senders()) {
-      // No port has the client's address.
-      var unknown = here.and(Field.INPORT, 0).and(REVERSED);
+  /**
+   * Refuses replies that do not show what the rules of a switch may ask about their requests.
+   *
+   * @param physical whether the switch has a physical network
+   */
+  static void emitSwitch(
+      Filter filter, boolean physical, Match here, Layer layer, Emission.Sink out) {
+    var traits = filter.traits();
+    var reversed = here.and(REVERSED);
+    boolean states = traits.contains(Trait.STATES);
+    boolean inport = traits.contains(Trait.INPORT);
+    if (states) {
+      out.flow(layer, Flow.of(Table.SWITCH_IN_STATELESS, FIRST + 1, reversed));
+    }
+    if (states || (inport && (physical || traits.contains(Trait.FUNCTIONS)))) {
+      // With inport: requests may come by another port than that of their sender.
+      out.flow(layer, Flow.of(Table.SWITCH_OUT_STATELESS, FIRST + 1, reversed));
+    } else if (inport) {
+      // No VM or router of the switch has the client's address.
+      var unknown = reversed.and(Field.INPORT, 0);
       out.flow(layer, Flow.of(Table.SWITCH_OUT_STATELESS, FIRST + 1, unknown));
     }
     if (filter.balances() && filter.tiers(RuleSet.BALANCED) > 0) {
@@ -112,13 +128,16 @@ final class ReversedReplies {
     var layer = new Layer.Pipeline();
     var table = Tables.first(leaving);
     var replies = Sessions.replies(Match.ALL);
-    // A request was refused, or none has passed the port.
-    for (long number : List.of(Tables.REFUSED, 0L)) {
-      out.flow(
-          layer,
-          Flow.of(table, Sessions.UNRULED_REPLIES + 1, replies.and(Tables.rule(leaving), number)),
-          Decision.without(Sessions.REFUSED_CONNECTION));
-    }
+    out.flow(
+        layer,
+        Flow.of(
+            table, Sessions.UNRULED_REPLIES + 1, replies.and(Tables.rule(leaving), Tables.REFUSED)),
+        Decision.without(Sessions.REFUSED_CONNECTION));
+    // No request has passed the port the other way.
+    out.flow(
+        layer,
+        Flow.of(table, Sessions.UNRULED_REPLIES + 1, replies.and(Tables.rule(leaving), 0)),
+        Decision.without(Sessions.REFUSED_CONNECTION));
     for (var family : Family.values()) {
       for (var protocol : PROTOCOLS) {
         var whole =
@@ -170,7 +189,7 @@ final class ReversedReplies {
 
   /**
    * The table that replies reach after they are restored. No other packets have the number {@link
-   * Tables#REFUSED} there.
+   * Tables#REFUSED} or {@link Flag#PASSED} there.
    */
   private static Table verdicts(boolean leaving) {
     return Tables.tiers(leaving ? RuleSet.LEAVING : RuleSet.ENTERING).get(1);
@@ -180,7 +199,7 @@ final class ReversedReplies {
     var layer = new Layer.Pipeline();
     var restored = Match.of(Tables.rule(leaving), Tables.REFUSED);
     var cleared = leaving ? List.of(Action.clear(Flag.PASSED)) : List.<Action>of();
-    var accepted = Flow.of(verdicts(leaving), FIRST + 1, restored.and(Flag.PASSED, true), cleared);
+    var accepted = Flow.of(verdicts(leaving), FIRST + 1, Match.ALL.and(Flag.PASSED, true), cleared);
     out.flow(layer, Tables.answered(accepted, leaving), Decision.answer(ACCEPTED));
     out.flow(
         layer,

@@ -7,6 +7,7 @@ import io.heddle.model.problem.Impact;
 import io.heddle.model.schema.Row;
 import io.heddle.plan.Emission;
 import io.heddle.topology.FunctionGroups;
+import io.heddle.topology.Topology.Port;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.NetworkFunction;
 import io.heddle.v1.NetworkFunctionGroup;
@@ -17,6 +18,11 @@ import java.util.stream.Stream;
 /** Reports groups whose packets reach no function, and functions that cannot be used. */
 final class FunctionFaults {
   private static final String GROUP = "NetworkFunctionGroup";
+
+  private static final String PORT = "LogicalSwitchPort";
+
+  private static final String SECURED =
+      "belongs to the network function %s, but port_security drops the frames of other ports; clear it";
 
   private static final String UNMARKED =
       "belongs to the network function %s, which sends from the addresses of other ports; set"
@@ -58,16 +64,19 @@ final class FunctionFaults {
           group.getName(),
           "packets of its rules in switch %s %s, because %s"
               .formatted(name, effect, cause(active, use, network)));
-    } else if (!ends.get().taps()) {
+    } else {
       Stream.of(ends.get().inner(), ends.get().outer())
-          .filter(port -> !port.ofFunction())
-          .forEach(
-              port ->
-                  out.problem(
-                      Impact.NOTICE,
-                      "LogicalSwitchPort",
-                      port.name(),
-                      UNMARKED.formatted(active.orElseThrow().name())));
+          .distinct()
+          .forEach(port -> reportPort(port, group, active.orElseThrow().name(), out));
+    }
+  }
+
+  private static void reportPort(
+      Port port, NetworkFunctionGroup group, String function, Emission.Sink out) {
+    if (port.secured()) {
+      out.problem(Impact.OUTAGE, PORT, port.name(), SECURED.formatted(function));
+    } else if (!port.ofFunction() && !FunctionGroups.taps(group)) {
+      out.problem(Impact.NOTICE, PORT, port.name(), UNMARKED.formatted(function));
     }
   }
 

@@ -19,6 +19,7 @@ import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Filters;
+import io.heddle.topology.Gateways.PlaceOf;
 import io.heddle.topology.Nodes;
 import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Topology.Placed;
@@ -83,6 +84,9 @@ final class FunctionPorts {
     var to = Match.of(Field.DATAPATH, port.datapath()).and(Field.OUTPORT, port.key());
     // Answers to frames of the function have the addresses of other VMs, too.
     out.flow(layer, Flow.of(Table.LOCATE, LOCATED, to, Way.to(port).taken()));
+    // The function would forward its own frame for ever.
+    out.flow(
+        layer, Flow.of(Table.LOCATE, LOCATED + 1, to.and(Field.INPORT, ends.other(port).key())));
     out.flow(layer, Flow.of(Table.SWITCH_OUT_FUNCTION, HERE, to).proceed());
     Returns.emit(placed.get(), port.equals(ends.inner()), layer, network, out);
   }
@@ -101,7 +105,7 @@ final class FunctionPorts {
     var port = placed.port();
     var frames = Way.to(port).frames();
     var host = new Layer.Host(placed.binding().chassis());
-    // Routers send from all hosts, and need none in particular.
+    // Distributed routers send from all hosts, and need none in particular.
     var routers = port.equals(ends.inner()) ? routers(port, network) : List.<Long>of();
     for (boolean remote : List.of(false, true)) {
       var table = remote ? Table.TUNNEL_IN : Table.FUNCTION;
@@ -120,6 +124,7 @@ final class FunctionPorts {
   private static List<Long> routers(Port port, Reads network) {
     return network.related(Nodes.ROUTER_PORTS_OF, port.logicalSwitch()).stream()
         .flatMap(uuid -> network.ask(new RouterPortBehind(uuid)).stream())
+        .filter(router -> network.ask(new PlaceOf(router.uuid())).everywhere())
         .map(router -> router.mac())
         .distinct()
         .toList();
@@ -150,6 +155,10 @@ final class FunctionPorts {
             new Spec.MatchField(Field.ETH_SRC, Field.ETH_SRC),
             new Spec.MatchField(Field.ETH_DST, Field.ETH_DST),
             origin);
+    return learn(specs);
+  }
+
+  static Action learn(List<Spec> specs) {
     return new Action.Learn(Table.ORIGINS, 1, AGE, PAIRS, specs);
   }
 

@@ -19,13 +19,16 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Filters;
-import io.heddle.topology.FunctionGroups;
+import io.heddle.topology.Segments.CarryingPorts;
 import io.heddle.topology.Topology.DatapathKey;
+import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Uplinks;
 import io.heddle.v1.NetworkFunctionGroup;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Sends the frames that an access rule accepts, and the replies to them, through the active
@@ -76,9 +79,20 @@ public final class NetworkFunctions implements Feature {
         out.flow(layer, flow, Decision.without(CLOSED.formatted(group.getName())));
       }
     }
-    if (!FunctionGroups.taps(group)) {
-      emitPhysical(use, frames, active, layer, network, out);
+    if (active.isPresent() && !active.get().taps()) {
+      var decision = passes(use, active.get(), network);
+      for (var link : links(use.logicalSwitch(), network)) {
+        emitLink(link, frames, active.get(), layer, decision, out);
+      }
     }
+  }
+
+  /** The ports that lead to physical networks and to other switches. */
+  private static List<Port> links(UUID logicalSwitch, Reads network) {
+    var physical =
+        network.related(Uplinks.NETWORK_PORTS, logicalSwitch).stream()
+            .map(uuid -> network.ask(new PortOf(uuid)).orElseThrow());
+    return Stream.concat(physical, network.ask(new CarryingPorts(logicalSwitch)).stream()).toList();
   }
 
   private static Flow redirect(Table table, Match frames, Ends ends) {
@@ -95,26 +109,25 @@ public final class NetworkFunctions implements Feature {
   }
 
   /**
-   * Sends frames from a physical network to the function only if a port has their destination.
-   * Others would return into this network, where all hosts would receive them again.
+   * Keeps frames from returning into the link that they came by, which the function's port hides.
+   * So frames from a link go to the function only if another port has their destination.
    */
-  private static void emitPhysical(
-      Use use, Match frames, Optional<Ends> active, Layer layer, Reads network, Emission.Sink out) {
-    if (active.isEmpty()) {
-      return;
+  private static void emitLink(
+      Port link, Match frames, Ends ends, Layer layer, Decision decision, Emission.Sink out) {
+    var from = frames.and(Field.INPORT, link.key());
+    var to = frames.and(Field.OUTPORT, link.key());
+    var back = from.and(Field.OUTPORT, link.key());
+    out.flow(layer, Flow.of(Table.SWITCH_IN_HAIRPIN, REDIRECTED + 1, from).proceed());
+    out.flow(layer, Flow.of(Table.LOCATE, LOCATED + 1, back));
+    out.flow(
+        layer, Flow.of(Table.LOCATE, LOCATED + 1, from.and(Field.OUTPORT, ReservedPorts.UNKNOWN)));
+    for (var family : Family.values()) {
+      var way = Way.to(ends.inner()).taken();
+      out.flow(layer, Flow.of(Table.LOCATE, LOCATED, family.of(from), way), decision);
     }
-    for (var uuid : network.related(Uplinks.NETWORK_PORTS, use.logicalSwitch())) {
-      var physical = frames.and(Field.INPORT, network.ask(new PortOf(uuid)).orElseThrow().key());
-      out.flow(layer, Flow.of(Table.SWITCH_IN_HAIRPIN, REDIRECTED + 1, physical).proceed());
-      for (var family : Family.values()) {
-        var packets = family.of(physical);
-        var unknown = packets.and(Field.OUTPORT, ReservedPorts.UNKNOWN);
-        out.flow(layer, Flow.of(Table.LOCATE, LOCATED + 1, unknown));
-        out.flow(
-            layer,
-            Flow.of(Table.LOCATE, LOCATED, packets, Way.to(active.get().inner()).taken()),
-            passes(use, active.get(), network));
-      }
-    }
+    var leaving = new ArrayList<>(List.of(Returns.remembered()));
+    leaving.addAll(Way.to(ends.outer()).taken());
+    out.flow(layer, Flow.of(Table.SWITCH_OUT_FUNCTION, REDIRECTED + 2, back));
+    out.flow(layer, Flow.of(Table.SWITCH_OUT_FUNCTION, REDIRECTED + 1, to, leaving), decision);
   }
 }

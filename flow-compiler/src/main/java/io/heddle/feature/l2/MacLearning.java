@@ -42,8 +42,8 @@ import java.util.UUID;
  * the network at the sending chassis, which therefore knows where the address is. Frames that cross
  * the link on this chassis are learned at the link's port.
  *
- * <p>Nothing is learned from ports with lsp_learn_fdb=false or is-nf=true. Switches with the option
- * vlan-passthru learn the addresses of each VLAN separately.
+ * <p>No address is learned at ports with lsp_learn_fdb=false or is-nf=true. Switches with the
+ * option vlan-passthru learn the addresses of each VLAN separately.
  */
 public final class MacLearning implements Feature {
   /** Seconds after which an address that sends nothing is forgotten; IEEE 802.1Q's default. */
@@ -75,7 +75,8 @@ public final class MacLearning implements Feature {
         Rule.forEach(Domain.keys(Topology.UNKNOWN_PORTS), MacLearning::emitPort),
         Rule.forEach(Domain.keys(Topology.UNKNOWN_CHASSIS_OF), MacLearning::emitSwitch),
         Rule.forEach(Domain.keys(Segments.LINKS_OF), MacLearning::emitLinked),
-        Rule.forEach(Domain.keys(Segments.ENDS), MacLearning::emitLink));
+        Rule.forEach(Domain.keys(Segments.ENDS), MacLearning::emitLink),
+        Rule.forEach(Domain.keys(Topology.FUNCTION_ENDS), MacLearning::emitFunction));
   }
 
   private static void emitPort(UUID uuid, Reads network, Emission.Sink out) {
@@ -108,6 +109,16 @@ public final class MacLearning implements Feature {
                 learn(port.name(), vlans, new Spec.LoadField(Field.INPORT, Field.OUTPORT)))
             .proceed());
     emitHeard(port, learnSomewhere(port.name(), vlans), network, out);
+  }
+
+  /** Frames that have passed a network function come from the chassis of their real sender. */
+  private static void emitFunction(UUID uuid, Reads network, Emission.Sink out) {
+    var port = network.ask(new PortOf(uuid)).orElseThrow();
+    if (port.behind() == Topology.Behind.VM
+        && !network.related(Topology.UNKNOWN_CHASSIS_OF, port.logicalSwitch()).isEmpty()) {
+      boolean vlans = network.ask(new Passes(port.logicalSwitch()));
+      emitHeard(port, learnSomewhere(port.name(), vlans), network, out);
+    }
   }
 
   /** Learns from frames of a port that arrive by Geneve. */

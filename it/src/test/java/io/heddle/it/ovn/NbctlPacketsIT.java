@@ -60,6 +60,7 @@ class NbctlPacketsIT {
           "dhcp-relay.packets",
           "explanations-names.packets",
           "functions-groups.packets",
+          "functions-links.packets",
           "functions-networks.packets",
           "functions.packets",
           "health-ports.packets",
