@@ -128,16 +128,13 @@ final class ReversedReplies {
     var layer = new Layer.Pipeline();
     var table = Tables.first(leaving);
     var replies = Sessions.replies(Match.ALL);
-    out.flow(
-        layer,
-        Flow.of(
-            table, Sessions.UNRULED_REPLIES + 1, replies.and(Tables.rule(leaving), Tables.REFUSED)),
-        Decision.without(Sessions.REFUSED_CONNECTION));
-    // No request has passed the port the other way.
-    out.flow(
-        layer,
-        Flow.of(table, Sessions.UNRULED_REPLIES + 1, replies.and(Tables.rule(leaving), 0)),
-        Decision.without(Sessions.REFUSED_CONNECTION));
+    // A request was refused, or none has passed the port the other way.
+    for (long number : List.of(Tables.REFUSED, 0L)) {
+      out.flow(
+          layer,
+          Flow.of(table, Sessions.UNRULED_REPLIES + 1, replies.and(Tables.rule(leaving), number)),
+          Decision.without(Sessions.REFUSED_CONNECTION));
+    }
     for (var family : Family.values()) {
       for (var protocol : PROTOCOLS) {
         var whole =
