@@ -62,6 +62,7 @@ class NbctlPacketsIT {
           "functions-groups.packets",
           "functions-links.packets",
           "functions-networks.packets",
+          "functions-routers.packets",
           "functions.packets",
           "health-ports.packets",
           "mirrors-links.packets",
