@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 /** Processor time to compile one more address of a set that five access rules use. */
 class AddressSetBench {
   private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
-  private static final int WARM_UP = 200;
+
+  /** Enough for Java to optimise the compiler, as in a controller that has run for a while. */
+  private static final int WARM_UP = 3_000;
+
   private static final int REPETITIONS = 200;
 
   @Test
