@@ -150,7 +150,7 @@ final class Graph implements Reads {
     int first = readSoFar;
     boolean answered = false;
     try {
-      Object answer = memo.query().answer(this);
+      Object answer = memo.ask(this);
       memo.answered(answer, distinct(first), orphans);
       answered = true;
     } finally {

@@ -50,6 +50,13 @@ final class Memo extends Cell {
     return state;
   }
 
+  /** Runs the query, without storing its answer. */
+  @SuppressWarnings("unchecked")
+  Object ask(Reads from) {
+    var query = (Query<Object>) query();
+    return answer == null ? query.answer(from) : query.revise(answer, from);
+  }
+
   /** The answer, which must exist. */
   Object held() {
     return answer;

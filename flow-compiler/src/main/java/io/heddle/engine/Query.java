@@ -10,4 +10,12 @@ package io.heddle.engine;
 @FunctionalInterface
 public interface Query<V> {
   V answer(Reads reads);
+
+  /**
+   * Answers again after a change. A query with a large answer may override this to keep parts of
+   * its earlier answer. It must read the same as {@link #answer}, and give the same result.
+   */
+  default V revise(V earlier, Reads reads) {
+    return answer(reads);
+  }
 }

@@ -133,22 +133,12 @@ final class RelationState {
       count(before.get(), -1);
       return;
     }
-    // Long answers usually differ in one place, and comparing is much faster than counting.
     List<Pair<?, ?>> old = List.copyOf(relation.pairs(before.get()));
     List<Pair<?, ?>> now = List.copyOf(relation.pairs(after.get()));
-    int shorter = Math.min(old.size(), now.size());
-    int first = 0;
-    while (first < shorter && old.get(first).equals(now.get(first))) {
-      first++;
-    }
-    int last = 0;
-    while (last < shorter - first
-        && old.get(old.size() - 1 - last).equals(now.get(now.size() - 1 - last))) {
-      last++;
-    }
+    var ends = CommonEnds.of(old, now);
     var net = new LinkedHashMap<Pair<?, ?>, Integer>();
-    old.subList(first, old.size() - last).forEach(pair -> net.merge(pair, -1, Integer::sum));
-    now.subList(first, now.size() - last).forEach(pair -> net.merge(pair, 1, Integer::sum));
+    ends.between(old).forEach(pair -> net.merge(pair, -1, Integer::sum));
+    ends.between(now).forEach(pair -> net.merge(pair, 1, Integer::sum));
     net.forEach(this::count);
   }
 

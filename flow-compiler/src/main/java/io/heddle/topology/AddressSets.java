@@ -1,29 +1,26 @@
 package io.heddle.topology;
 
+import io.heddle.engine.Domain;
+import io.heddle.engine.Facts;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
 import io.heddle.expression.Member;
 import io.heddle.flow.IpAddress;
 import io.heddle.plan.AddressSource;
+import io.heddle.topology.AddressBuckets.Filled;
 import io.heddle.topology.PortGroups.Family;
 import io.heddle.v1.AddressSet;
 import io.heddle.v1.PortGroup;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The address sets that match expressions refer to, with their members in buckets. */
 public final class AddressSets {
-  /**
-   * Number of buckets per set. A change to a member of a large set takes time for each bucket, and
-   * for each member of one bucket.
-   */
-  private static final int BUCKETS = 64;
-
   /**
    * Sets with members in more buckets are large. Rules contain the members of small sets, which
    * often takes fewer flows.
@@ -32,88 +29,55 @@ public final class AddressSets {
 
   private AddressSets() {}
 
-  static int bucket(Object member) {
-    return bucketOf(member.hashCode());
-  }
+  private record Division(UUID set, AddressBuckets buckets) {}
 
-  private static int bucketOf(int hash) {
-    return ((hash * 0x9e37_79b9) >>> 16) % BUCKETS;
-  }
-
-  /**
-   * The members of a row by their buckets. Equals nothing else: {@link Texts} compares the members,
-   * and doing so twice would take most of the time of a change to a large set.
-   */
-  private static final class Buckets {
-    private final List<List<String>> texts;
-
-    Buckets(List<String> members) {
-      int usual = members.size() / BUCKETS;
-      var lists =
-          IntStream.range(0, BUCKETS).mapToObj(i -> new ArrayList<String>(usual * 3 / 2)).toList();
-      for (String text : members) {
-        // Java can inline this call of hashCode, but not the one in bucket.
-        lists.get(bucketOf(text.hashCode())).add(text);
-      }
-      texts = lists.stream().map(List::copyOf).toList();
-    }
-  }
-
-  private record Divided(UUID set) implements Query<Buckets> {
+  private record Divided(UUID set) implements Query<Division> {
     @Override
-    public Buckets answer(Reads network) {
-      return new Buckets(network.get(AddressSet.class, set).orElseThrow().getAddressesList());
+    public Division answer(Reads network) {
+      return revise(new Division(set, AddressBuckets.EMPTY), network);
     }
-  }
 
-  private record Texts(UUID set, int bucket) implements Query<List<String>> {
     @Override
-    public List<String> answer(Reads network) {
-      return network.ask(new Divided(set)).texts.get(bucket);
+    public Division revise(Division earlier, Reads network) {
+      var addresses = network.get(AddressSet.class, set).orElseThrow().getAddressesList();
+      return new Division(set, earlier.buckets().with(addresses));
     }
   }
 
-  /**
-   * The members of one bucket.
-   *
-   * @param faults descriptions of texts that are no members
-   */
-  private record Read(List<Member> members, List<String> faults) {}
+  private record Bucket(UUID set, int number) {}
 
-  private record ReadFrom(UUID set, int bucket) implements Query<Read> {
-    @Override
-    public Read answer(Reads network) {
-      var members = new ArrayList<Member>();
-      var faults = new ArrayList<String>();
-      for (var text : network.ask(new Texts(set, bucket))) {
-        try {
-          members.add(Member.parse(text));
-        } catch (IllegalArgumentException e) {
-          faults.add("ignores the address \"" + text + "\": " + e.getMessage());
-        }
-      }
-      return new Read(List.copyOf(members), List.copyOf(faults));
-    }
-  }
+  /** The contents of a row's bucket, as its only value. */
+  private static final Relation<Bucket, Filled> CONTENTS =
+      new Relation<>(
+          "BUCKET_CONTENTS",
+          new Facts<>(Domain.rows(AddressSet.class), Divided::new),
+          (Division row) ->
+              row.buckets().filled().stream()
+                  .map(bucket -> new Pair<>(new Bucket(row.set(), bucket.number()), bucket))
+                  .toList());
 
-  private record Filled(UUID set) implements Query<List<Integer>> {
-    @Override
-    public List<Integer> answer(Reads network) {
-      var buckets = network.ask(new Divided(set)).texts;
-      return IntStream.range(0, BUCKETS).filter(i -> !buckets.get(i).isEmpty()).boxed().toList();
-    }
-  }
+  /** The buckets of a row that are not empty. */
+  private static final Relation<UUID, Integer> FILLED =
+      new Relation<>(
+          "FILLED_BUCKETS",
+          Domain.keys(CONTENTS),
+          (bucket, network) -> List.of(new Pair<>(bucket.set(), bucket.number())));
+
+  static final List<Relation<?, ?>> RELATIONS = List.of(CONTENTS, FILLED);
 
   /** The addresses of an AddressSet row. */
   private record OfRow(UUID set) implements AddressSource {
     @Override
     public Collection<Integer> buckets(Reads network) {
-      return network.ask(new Filled(set));
+      return network.related(FILLED, set);
     }
 
     @Override
     public List<Member> members(int bucket, Reads network) {
-      return network.ask(new ReadFrom(set, bucket)).members();
+      return network.related(CONTENTS, new Bucket(set, bucket)).stream()
+          .findAny()
+          .map(Filled::members)
+          .orElse(List.of());
     }
   }
 
@@ -192,8 +156,6 @@ public final class AddressSets {
 
   /** Descriptions of what is wrong with the members of an AddressSet row. */
   public static List<String> faults(UUID set, Reads network) {
-    return network.ask(new Filled(set)).stream()
-        .flatMap(bucket -> network.ask(new ReadFrom(set, bucket)).faults().stream())
-        .toList();
+    return network.ask(new Divided(set)).buckets().faults();
   }
 }

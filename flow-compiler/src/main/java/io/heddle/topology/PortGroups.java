@@ -145,11 +145,12 @@ public final class PortGroups {
   /** The IP addresses of a group's ports. */
   static final Relation<Bucket, IpAddress> ADDRESSES_IN =
       ofAddresses(
-          "ADDRESSES_IN", (ports, ip) -> new Pair<>(new Bucket(ports, AddressSets.bucket(ip)), ip));
+          "ADDRESSES_IN",
+          (ports, ip) -> new Pair<>(new Bucket(ports, AddressBuckets.bucket(ip)), ip));
 
   /** The buckets that have addresses of a group's ports. */
   static final Relation<Family, Integer> BUCKETS_OF =
-      ofAddresses("BUCKETS_OF", (ports, ip) -> new Pair<>(ports, AddressSets.bucket(ip)));
+      ofAddresses("BUCKETS_OF", (ports, ip) -> new Pair<>(ports, AddressBuckets.bucket(ip)));
 
   /** The sets of groups of the ports on a chassis. */
   public static final Relation<UUID, Long> SETS_AT =

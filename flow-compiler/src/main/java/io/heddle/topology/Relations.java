@@ -11,6 +11,7 @@ public final class Relations {
   public static final List<Relation<?, ?>> ALL =
       Stream.of(
               List.of(GlobalOptions.OPTIONS),
+              AddressSets.RELATIONS,
               Topology.FIRST_RELATIONS,
               Mirroring.FIRST_RELATIONS,
               Routing.FIRST_RELATIONS,

@@ -103,6 +103,31 @@ class EngineTest {
     }
   }
 
+  /** Shows what it was given, which a real query must not do. */
+  record Notes(UUID uuid) implements Query<String> {
+    @Override
+    public String answer(Reads reads) {
+      return reads.get(LogicalSwitch.class, uuid).orElseThrow().getExternalIdsOrThrow("note");
+    }
+
+    @Override
+    public String revise(String earlier, Reads reads) {
+      return earlier + " " + answer(reads);
+    }
+  }
+
+  @Test
+  void givesAQueryItsEarlierAnswer() {
+    var engine =
+        new Engine(
+            List.of(),
+            List.of(),
+            List.of(new Roots<>(Domain.rows(LogicalSwitch.class), Notes::new)));
+    assertEquals(Optional.of("a"), step(engine, logicalSwitch("s", "a")).get(0).after());
+    assertEquals(Optional.of("a b"), step(engine, logicalSwitch("s", "b")).get(0).after());
+    assertEquals(Optional.of("a b c"), step(engine, logicalSwitch("s", "c")).get(0).after());
+  }
+
   private static Engine greeter() {
     return new Engine(
         List.of(),

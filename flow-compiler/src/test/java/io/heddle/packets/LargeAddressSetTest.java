@@ -146,7 +146,7 @@ class LargeAddressSetTest {
     more.add("11.0.0.0/24");
     set(more);
     assertEquals(1, steps.units(), "one more member takes one flow");
-    assertTrue(steps.queries < 200, steps.queries + " queries");
+    assertTrue(steps.queries < 10, steps.queries + " queries");
     more.add("11.0.0.7/24");
     set(more);
     assertEquals(0, steps.units(), "the same prefix in other words");
