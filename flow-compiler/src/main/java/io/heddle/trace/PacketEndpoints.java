@@ -103,6 +103,9 @@ record PacketEndpoints(
 
   private static Optional<Seen> icmp(
       Packet packet, Field field, Map<Integer, Integer> replies, Set<Integer> errors) {
+    if (packet.headers().length() - packet.headers().l4() < ICMP_HEADER) {
+      return Optional.empty();
+    }
     int type = packet.get(field).map(Bits::low).orElse(-1L).intValue();
     if (errors.contains(type)) {
       return about(packet)
