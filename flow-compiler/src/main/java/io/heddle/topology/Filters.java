@@ -26,8 +26,13 @@ import java.util.regex.Pattern;
 
 /** Which switches filter frames, and what for. */
 public final class Filters {
-  /** The names of a connection's fields in a match, such as ct.new and ct_label. */
-  private static final Pattern CONNECTION = Pattern.compile("(?<![\\w$@])ct[._]");
+  /**
+   * The fields in a match whose values in a request cannot be told from its reply: those of the
+   * connection, such as ct.new and ct_label, and those that each side sets as it likes.
+   */
+  private static final Pattern ONE_SIDED =
+      Pattern.compile(
+          "(?<![\\w$@])(ct[._]|ip\\.(ttl|dscp|ecn)|tcp\\.flags|vlan\\.(pcp|tci)|pkt\\.mark)");
 
   private Filters() {}
 
@@ -53,8 +58,8 @@ public final class Filters {
   public enum Trait {
     /** A rule for frames that leave may match the port that they came in by. */
     INPORT,
-    /** A rule may match the state of connections. */
-    STATES,
+    /** A rule may match something that a reply does not show about its request. */
+    ONE_SIDED,
     /** A rule sends packets to network functions. */
     FUNCTIONS
   }
@@ -73,8 +78,8 @@ public final class Filters {
       if (set == RuleSet.LEAVING && namesSenders(match)) {
         traits.add(Trait.INPORT);
       }
-      if (CONNECTION.matcher(match).find() || Templates.isMatch(match)) {
-        traits.add(Trait.STATES);
+      if (ONE_SIDED.matcher(match).find() || Templates.isMatch(match)) {
+        traits.add(Trait.ONE_SIDED);
       }
       FunctionGroups.of(row).ifPresent(group -> traits.add(Trait.FUNCTIONS));
       var action = row.getAction();

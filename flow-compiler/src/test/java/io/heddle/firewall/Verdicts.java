@@ -183,7 +183,7 @@ final class Verdicts {
   /** Whether the rules accept a reply as a request. It gets no answer if they reject it. */
   private boolean acceptsReversed(List<Rule> rules, Passage passage, Frame reply) {
     var conversation = reply.conversation().orElseThrow();
-    if (conversation.protocol().equals("icmp")) {
+    if (conversation.protocol().equals("icmp") || rules.stream().anyMatch(Verdicts::isOneSided)) {
       return false;
     }
     var own = passage.end();
@@ -196,6 +196,11 @@ final class Verdicts {
     boolean accepted = decide(rules, other, reply.reversed()).isPresent();
     rejected = false;
     return accepted;
+  }
+
+  /** Whether a rule asks for something that a reply does not show about its request. */
+  private static boolean isOneSided(Rule rule) {
+    return Stream.of("ip.ttl", "ip.dscp", "tcp.flags").anyMatch(rule.match()::contains);
   }
 
   /** What the rule says that accepts a frame; empty if the frame is dropped. */

@@ -98,12 +98,12 @@ final class ReversedReplies {
       Filter filter, boolean physical, Match here, Layer layer, Emission.Sink out) {
     var traits = filter.traits();
     var reversed = here.and(REVERSED);
-    boolean states = traits.contains(Trait.STATES);
+    boolean oneSided = traits.contains(Trait.ONE_SIDED);
     boolean inport = traits.contains(Trait.INPORT);
-    if (states) {
+    if (oneSided) {
       out.flow(layer, Flow.of(Table.SWITCH_IN_STATELESS, FIRST + 1, reversed));
     }
-    if (states || (inport && (physical || traits.contains(Trait.FUNCTIONS)))) {
+    if (oneSided || (inport && (physical || traits.contains(Trait.FUNCTIONS)))) {
       // With inport: requests may come by another port than that of their sender.
       out.flow(layer, Flow.of(Table.SWITCH_OUT_STATELESS, FIRST + 1, reversed));
     } else if (inport) {
