@@ -55,26 +55,37 @@ public final class Functions {
   /** The rules of some ports for one direction. */
   public record Side(Scope scope, boolean leaving) {}
 
-  /** The IDs of the groups that rules name. */
-  static final Relation<Side, Integer> GROUPS =
+  /** A group that rules name. Those that can refuse packets are first in order. */
+  record Group(int id, boolean taps) implements Comparable<Group> {
+    @Override
+    public int compareTo(Group other) {
+      return taps == other.taps ? Integer.compare(id, other.id) : Boolean.compare(taps, other.taps);
+    }
+  }
+
+  static final Relation<Side, Group> GROUPS =
       Relation.inOrder(
-          new Relation<Side, Integer>(
+          new Relation<Side, Group>(
               "FUNCTIONS_OF_ACLS",
               Domain.keys(Acls.APPLIED),
               (applied, network) -> {
                 var meaning = network.ask(new MeaningOf(applied.acl()));
                 var side = new Side(applied.scope(), meaning.leaving());
-                return meaning.function() == 0
-                    ? List.of()
-                    : List.of(new Pair<>(side, meaning.function()));
+                if (meaning.function() == 0) {
+                  return List.of();
+                }
+                var rule = network.get(Acl.class, applied.acl()).orElseThrow();
+                boolean taps = FunctionGroups.taps(group(rule, network).orElseThrow());
+                return List.of(new Pair<>(side, new Group(meaning.function(), taps)));
               }));
 
   /** The ID of a rule's group; 0 if it has none. */
   static int of(Acl rule, Reads network) {
-    return FunctionGroups.of(rule)
-        .flatMap(group -> network.get(NetworkFunctionGroup.class, group))
-        .map(NetworkFunctionGroup::getId)
-        .orElse(0);
+    return group(rule, network).map(NetworkFunctionGroup::getId).orElse(0);
+  }
+
+  private static Optional<NetworkFunctionGroup> group(Acl rule, Reads network) {
+    return FunctionGroups.of(rule).flatMap(group -> network.get(NetworkFunctionGroup.class, group));
   }
 
   /** The actions of a rule that accepts a packet. */
@@ -94,7 +105,7 @@ public final class Functions {
    */
   static void emitFragments(Side side, Reads network, Emission.Sink out) {
     boolean leaving = side.leaving();
-    var group = load(Field.FUNCTION, network.first(GROUPS, side).orElseThrow());
+    var group = load(Field.FUNCTION, network.first(GROUPS, side).orElseThrow().id());
     var tracked = Bits.of(ConnectionState.TRACKED.bit());
     var here = Acls.here(side.scope(), network).and(Field.CT_STATE, tracked, tracked);
     int priority = side.scope() instanceof Scope.Switch ? 1 : 2;
