@@ -371,7 +371,7 @@ public enum Table {
       121,
       Stage.BALANCING,
       Stage.FILTER_AFTER_LB,
-      Set.of(DATAPATH, FLAGS, ETH_DST, ETH_TYPE, CT_STATE)),
+      Set.of(DATAPATH, INPORT, FLAGS, ETH_DST, ETH_TYPE, CT_STATE)),
   /** Finds the connections of packets to services, and replies of a back end to itself. */
   SWITCH_IN_SERVICE_TRACK(
       122,

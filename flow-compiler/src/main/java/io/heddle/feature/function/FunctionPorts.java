@@ -26,7 +26,6 @@ import io.heddle.topology.Topology.Placed;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.WhereaboutsOf;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 
@@ -57,14 +56,7 @@ final class FunctionPorts {
     if (placed.isEmpty()) {
       return;
     }
-    // A port that gets copies as well as frames has the flows for the frames.
-    var ends =
-        network.related(Uses.FUNCTIONS, uuid).stream()
-            .min(
-                Comparator.comparing(Ends::taps)
-                    .thenComparingInt(some -> some.inner().key())
-                    .thenComparingInt(some -> some.outer().key()))
-            .orElseThrow();
+    var ends = Uses.endsOf(uuid, network);
     var port = placed.get().port();
     var layer = Filters.layer(port.logicalSwitch(), network);
     var there =

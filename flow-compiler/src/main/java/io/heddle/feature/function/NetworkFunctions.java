@@ -48,7 +48,7 @@ public final class NetworkFunctions implements Feature {
 
   @Override
   public List<Relation<?, ?>> relations() {
-    return List.of(Uses.RULES, Uses.FUNCTIONS);
+    return List.of(Uses.RULES, Uses.FUNCTIONS, Receivers.INPORTS, Receivers.OWNERS);
   }
 
   @Override
@@ -57,6 +57,7 @@ public final class NetworkFunctions implements Feature {
         Rule.forEach(Domain.keys(Uses.RULES), NetworkFunctions::emit),
         Rule.forEach(Domain.keys(Uses.RULES), FunctionFaults::reportUse),
         Rule.forEach(Domain.keys(Uses.FUNCTIONS), FunctionPorts::emit),
+        Rule.forEach(Domain.keys(Receivers.OWNERS), Receivers::emitOwner),
         Rule.forEach(Domain.rows(NetworkFunctionGroup.class), FunctionFaults::reportGroup));
   }
 

@@ -28,7 +28,8 @@ import java.util.List;
  * translates the floating IP of their VM, and physical switches know the VM's address there. Frames
  * that the function has made itself continue on its own host.
  *
- * <p>Frames from a function's inport have passed the rules of their receiver already.
+ * <p>Frames from a function's inport have passed the rules of their receiver already; see {@link
+ * Receivers}.
  */
 final class Returns {
   /** In place of a chassis_key: the host that has the frame. */
@@ -37,16 +38,12 @@ final class Returns {
   /** Priority above those of all other frames that rules have accepted, and of all addresses. */
   private static final int SENT = 200;
 
-  /** Priority above all stateless rules, and below the flows for reversed replies. */
-  private static final int JUDGED = 65_100;
-
   /** Priority between those of floods and of other frames to a physical network. */
   private static final int BY_TUNNEL = 104;
 
   /** Priority above that of other frames to an unknown address. */
   private static final int FLOODED = 60;
 
-  private static final String BACK = "accepted, because it returns from a network function";
   private static final String LOOP =
       "dropped, because a network function sent it to a group address";
 
@@ -74,10 +71,7 @@ final class Returns {
       out.flow(layer, Flow.of(Table.UPLINK, BY_TUNNEL, from).proceed());
     }
     if (inner) {
-      out.flow(
-          layer,
-          Flow.of(Table.SWITCH_OUT_STATELESS, JUDGED, from).then(Table.SWITCH_OUT_QOS),
-          Decision.without(BACK));
+      Receivers.emitInport(port, layer, network, out);
       // Without a remembered port it is dropped, because other ports' rules have not judged it.
       var unknown = from.and(Field.OUTPORT, 0);
       out.flow(
@@ -94,6 +88,8 @@ final class Returns {
 
   private static void emitDeparture(Port port, Match from, Layer host, Emission.Sink out) {
     var back = Way.from(port);
+    // Load balancers have seen it before rules judged it, and must not give it another destination.
+    out.flow(host, Flow.of(Table.SWITCH_IN_SERVICES, SENT + 1, from).proceed());
     // The function would get it again at its other port.
     var several = from.and(Field.ETH_DST, GROUP, GROUP);
     out.flow(host, Flow.of(Table.SWITCH_IN_HAIRPIN, SENT + 1, several), Decision.without(LOOP));

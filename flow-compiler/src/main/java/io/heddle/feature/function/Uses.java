@@ -80,6 +80,19 @@ public final class Uses {
         .toList();
   }
 
+  /**
+   * The function that a port has flows for. A port that gets copies as well as frames has the flows
+   * for the frames.
+   */
+  static Ends endsOf(UUID port, Reads network) {
+    return network.related(FUNCTIONS, port).stream()
+        .min(
+            Comparator.comparing(Ends::taps)
+                .thenComparingInt(some -> some.inner().key())
+                .thenComparingInt(some -> some.outer().key()))
+        .orElseThrow();
+  }
+
   /** The function of a group that works, if any does. */
   record ActiveOf(UUID group) implements Query<Optional<Row>> {
     @Override

@@ -1,0 +1,150 @@
+package io.heddle.feature.function;
+
+import io.heddle.engine.Domain;
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flow;
+import io.heddle.flow.Match;
+import io.heddle.flow.Table;
+import io.heddle.plan.Decision;
+import io.heddle.plan.Emission;
+import io.heddle.plan.Layer;
+import io.heddle.topology.Addressing;
+import io.heddle.topology.Addressing.AddressesOf;
+import io.heddle.topology.Addressing.Held;
+import io.heddle.topology.Filters;
+import io.heddle.topology.Filters.FilterOf;
+import io.heddle.topology.Segments.CarryingPorts;
+import io.heddle.topology.Topology;
+import io.heddle.topology.Topology.Port;
+import io.heddle.topology.Topology.PortOf;
+import io.heddle.topology.Uplinks;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * Decides which frames from a function's inport skip the rules of their receiver. These rules sent
+ * them to the function, but the receiver is looked up again, so it must be certain to be the same.
+ * This is so if a port owns their MAC address, or if only one port gets frames for other addresses.
+ * All other frames meet the rules again.
+ */
+final class Receivers {
+  /** Priority above all stateless rules, and below the flows for reversed replies. */
+  private static final int JUDGED = 65_100;
+
+  /** Priority above those of all flows that send frames to a function. */
+  private static final int NOT_SENT = 110;
+
+  private static final String BACK = "accepted, because it returns from a network function";
+
+  private Receivers() {}
+
+  /** Whether several ports of a switch get frames for addresses that no port owns. */
+  private record Uncertain(UUID logicalSwitch) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      var ofVms = network.counts(Topology.UNKNOWN_CHASSIS_OF, logicalSwitch).values();
+      int links = network.ask(new CarryingPorts(logicalSwitch)).size();
+      // A host uses only one port of a physical network.
+      int physical = network.related(Uplinks.NETWORK_PORTS, logicalSwitch).isEmpty() ? 0 : 1;
+      return ofVms.stream().mapToInt(Integer::intValue).sum() + links + physical > 1;
+    }
+  }
+
+  /** The ports of physical networks whose rules also judge frames for ports on other hosts. */
+  private record OnTheWay(UUID logicalSwitch) implements Query<List<Port>> {
+    @Override
+    public List<Port> answer(Reads network) {
+      if (!network.ask(new FilterOf(logicalSwitch)).balances()) {
+        return List.of();
+      }
+      return network.related(Uplinks.NETWORK_PORTS, logicalSwitch).stream()
+          .sorted()
+          .map(uuid -> network.ask(new PortOf(uuid)).orElseThrow())
+          .toList();
+    }
+  }
+
+  /** The inports of the functions that forward the frames of a switch. */
+  static final Relation<UUID, Port> INPORTS =
+      new Relation<>(
+          "FUNCTION_INPORTS",
+          Domain.keys(Uses.FUNCTIONS),
+          (uuid, network) -> {
+            var ends = Uses.endsOf(uuid, network);
+            var inner = ends.inner();
+            return !ends.taps() && inner.uuid().equals(uuid)
+                ? List.of(new Pair<>(inner.logicalSwitch(), inner))
+                : List.of();
+          });
+
+  /** The ports of those switches that need flows for each address, each mapped to itself. */
+  static final Relation<UUID, UUID> OWNERS =
+      new Relation<>(
+          "FUNCTION_RECEIVERS",
+          Domain.keys(INPORTS),
+          (in, network) ->
+              network.ask(new Uncertain(in)) || !network.ask(new OnTheWay(in)).isEmpty()
+                  ? network.index(LogicalSwitchPort.class, "logical_switch", in.toString()).stream()
+                      .map(port -> new Pair<>(port, port))
+                      .toList()
+                  : List.of());
+
+  static void emitInport(Port inport, Layer layer, Reads network, Emission.Sink out) {
+    if (network.ask(new Uncertain(inport.logicalSwitch()))) {
+      // The rules that judge a frame again would send it to the function for ever.
+      out.flow(layer, Flow.of(Table.SWITCH_OUT_FUNCTION, NOT_SENT + 1, from(inport)).proceed());
+    } else {
+      skipRules(from(inport), layer, out);
+    }
+  }
+
+  static void emitOwner(UUID uuid, Reads network, Emission.Sink out) {
+    var port = network.ask(new PortOf(uuid)).orElseThrow();
+    var in = port.logicalSwitch();
+    var layer = Filters.layer(in, network);
+    var macs =
+        network.ask(new AddressesOf(uuid)).held().stream()
+            .map(Held::mac)
+            .distinct()
+            .filter(mac -> Addressing.owns(port, mac, network))
+            .toList();
+    for (long mac : macs) {
+      if (network.ask(new Uncertain(in))) {
+        network
+            .related(INPORTS, in)
+            .forEach(inport -> skipRules(from(inport).and(Field.ETH_DST, mac), layer, out));
+      }
+      network.ask(new OnTheWay(in)).stream()
+          .filter(uplink -> !uplink.equals(port))
+          .forEach(uplink -> out.flow(layer, passing(uplink, mac)));
+    }
+  }
+
+  /**
+   * Leaves it to the rules of the receiver to send a frame to a function. If the rules of the
+   * physical network did, it would skip those of the receiver.
+   */
+  private static Flow passing(Port uplink, long mac) {
+    var frames =
+        Match.of(Field.DATAPATH, uplink.datapath())
+            .and(Field.OUTPORT, uplink.key())
+            .and(Field.ETH_DST, mac);
+    return Flow.of(Table.SWITCH_OUT_FUNCTION, NOT_SENT, frames).proceed();
+  }
+
+  private static Match from(Port inport) {
+    return Match.of(Field.DATAPATH, inport.datapath()).and(Field.INPORT, inport.key());
+  }
+
+  private static void skipRules(Match frames, Layer layer, Emission.Sink out) {
+    out.flow(
+        layer,
+        Flow.of(Table.SWITCH_OUT_STATELESS, JUDGED, frames).then(Table.SWITCH_OUT_QOS),
+        Decision.without(BACK));
+  }
+}
