@@ -635,7 +635,7 @@ public enum Table {
   /**
    * Drops refused packets, and stores the connections of others with the rule that accepted them.
    */
-  SWITCH_OUT_SESSION(222, Stage.EGRESS, Stage.EGRESS, stored(RULE_OUT)),
+  SWITCH_OUT_SESSION(222, Stage.EGRESS, Stage.EGRESS, stored(RULE_OUT, INPORT)),
   /** Sends frames to the network function that their rule names. */
   SWITCH_OUT_FUNCTION(
       223,
@@ -708,8 +708,9 @@ public enum Table {
   }
 
   /** The fields that decide how the connection of a judged packet is stored. */
-  private static Set<Field> stored(Field rule) {
-    var fields = EnumSet.of(DATAPATH, CLASS, FLAGS, Field.FUNCTION, rule);
+  private static Set<Field> stored(Field... own) {
+    var fields = EnumSet.of(DATAPATH, CLASS, FLAGS, Field.FUNCTION);
+    fields.addAll(List.of(own));
     fields.addAll(List.of(ETH_TYPE, IP_PROTO, IP_FRAG, CT_STATE, CT_LABEL));
     return Sets.immutableEnumSet(fields);
   }

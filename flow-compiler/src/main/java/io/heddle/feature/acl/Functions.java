@@ -1,6 +1,8 @@
 package io.heddle.feature.acl;
 
 import static io.heddle.flow.Action.load;
+import static io.heddle.flow.StoredFunction.POSITION;
+import static io.heddle.flow.StoredFunction.WIDTH;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
@@ -14,6 +16,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
+import io.heddle.flow.StoredFunction;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
@@ -31,11 +34,6 @@ import java.util.UUID;
  * is stored with the group of its last request, so that replies take the same way.
  */
 public final class Functions {
-  /** The first of the bits of a connection's label that hold the group's ID. */
-  private static final int POSITION = 64;
-
-  private static final int WIDTH = 8;
-
   static final Action NONE = load(Field.FUNCTION, 0);
 
   /** Stores the group with a connection. */
@@ -95,8 +93,7 @@ public final class Functions {
 
   /** Restricts a match to packets and connections without a group. */
   static Match without(Match match, Bits label, Bits mask) {
-    var bits = Bits.ones(WIDTH).shiftLeft(POSITION);
-    return match.and(Field.FUNCTION, 0).and(Field.CT_LABEL, label, mask.or(bits));
+    return match.and(Field.FUNCTION, 0).and(Field.CT_LABEL, label, mask.or(StoredFunction.MASK));
   }
 
   /**

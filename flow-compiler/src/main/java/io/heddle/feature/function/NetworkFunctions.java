@@ -82,8 +82,11 @@ public final class NetworkFunctions implements Feature {
     }
     if (active.isPresent() && !active.get().taps()) {
       var decision = passes(use, active.get(), network);
-      for (var link : links(use.logicalSwitch(), network)) {
-        emitLink(link, frames, active.get(), layer, decision, out);
+      var links = links(use.logicalSwitch(), network);
+      links.forEach(link -> emitLink(link, frames, active.get(), layer, decision, out));
+      if (network.ask(new Receivers.Uncertain(use.logicalSwitch()))) {
+        out.flow(layer, Receivers.keeping(active.get().inner(), group.getId()));
+        links.forEach(link -> out.flow(layer, fromLink(link, frames, active.get()), decision));
       }
     }
   }
@@ -128,7 +131,18 @@ public final class NetworkFunctions implements Feature {
     }
     var leaving = new ArrayList<>(List.of(Returns.remembered()));
     leaving.addAll(Way.to(ends.outer()).taken());
-    out.flow(layer, Flow.of(Table.SWITCH_OUT_FUNCTION, REDIRECTED + 2, back));
-    out.flow(layer, Flow.of(Table.SWITCH_OUT_FUNCTION, REDIRECTED + 1, to, leaving), decision);
+    out.flow(layer, Flow.of(Table.SWITCH_OUT_FUNCTION, REDIRECTED + 3, back));
+    out.flow(layer, Flow.of(Table.SWITCH_OUT_FUNCTION, REDIRECTED + 2, to, leaving), decision);
+  }
+
+  /**
+   * The sender of a frame for a VM may have been on this side of the link before. Then the frame
+   * would return from the function into the link, and could circle between two hosts.
+   */
+  private static Flow fromLink(Port link, Match frames, Ends ends) {
+    var actions = new ArrayList<>(List.of(Returns.forgotten()));
+    actions.addAll(Way.to(ends.outer()).taken());
+    return Flow.of(
+        Table.SWITCH_OUT_FUNCTION, REDIRECTED + 1, frames.and(Field.INPORT, link.key()), actions);
   }
 }

@@ -8,6 +8,7 @@ import io.heddle.engine.Relation.Pair;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
+import io.heddle.flow.StoredFunction;
 import io.heddle.flow.Table;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
@@ -29,8 +30,8 @@ import java.util.UUID;
 /**
  * Decides which frames from a function's inport skip the rules of their receiver. These rules sent
  * them to the function, but the receiver is looked up again, so it must be certain to be the same.
- * This is so if a port owns their MAC address, or if only one port gets frames for other addresses.
- * All other frames meet the rules again.
+ * This is so if a port owns their MAC address, or if only one port judges frames for other
+ * addresses. All other frames meet the rules again.
  */
 final class Receivers {
   /** Priority above all stateless rules, and below the flows for reversed replies. */
@@ -39,19 +40,23 @@ final class Receivers {
   /** Priority above those of all flows that send frames to a function. */
   private static final int NOT_SENT = 110;
 
+  /** Priority below those of refused packets, and above those that store a connection. */
+  private static final int KEPT = 35;
+
   private static final String BACK = "accepted, because it returns from a network function";
 
   private Receivers() {}
 
-  /** Whether several ports of a switch get frames for addresses that no port owns. */
-  private record Uncertain(UUID logicalSwitch) implements Query<Boolean> {
+  /** Whether the rules of several ports may judge a frame for an address that no port owns. */
+  record Uncertain(UUID logicalSwitch) implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {
       var ofVms = network.counts(Topology.UNKNOWN_CHASSIS_OF, logicalSwitch).values();
       int links = network.ask(new CarryingPorts(logicalSwitch)).size();
-      // A host uses only one port of a physical network.
-      int physical = network.related(Uplinks.NETWORK_PORTS, logicalSwitch).isEmpty() ? 0 : 1;
-      return ofVms.stream().mapToInt(Integer::intValue).sum() + links + physical > 1;
+      int physical = network.related(Uplinks.NETWORK_PORTS, logicalSwitch).size();
+      // Floating IPs and forwarding groups lead to ports by addresses that these do not own.
+      return ofVms.stream().mapToInt(Integer::intValue).sum() + links + physical > 1
+          || !network.ask(new OnTheWay(logicalSwitch)).isEmpty();
     }
   }
 
@@ -88,7 +93,7 @@ final class Receivers {
           "FUNCTION_RECEIVERS",
           Domain.keys(INPORTS),
           (in, network) ->
-              network.ask(new Uncertain(in)) || !network.ask(new OnTheWay(in)).isEmpty()
+              network.ask(new Uncertain(in))
                   ? network.index(LogicalSwitchPort.class, "logical_switch", in.toString()).stream()
                       .map(port -> new Pair<>(port, port))
                       .toList()
@@ -103,6 +108,15 @@ final class Receivers {
     }
   }
 
+  /**
+   * Keeps the group of a connection whose frame is judged again. A rule that names the sender does
+   * not match this time, and the replies would pass no function.
+   */
+  static Flow keeping(Port inport, int group) {
+    return Flow.of(Table.SWITCH_OUT_SESSION, KEPT, StoredFunction.is(group, from(inport)))
+        .proceed();
+  }
+
   static void emitOwner(UUID uuid, Reads network, Emission.Sink out) {
     var port = network.ask(new PortOf(uuid)).orElseThrow();
     var in = port.logicalSwitch();
@@ -114,11 +128,9 @@ final class Receivers {
             .filter(mac -> Addressing.owns(port, mac, network))
             .toList();
     for (long mac : macs) {
-      if (network.ask(new Uncertain(in))) {
-        network
-            .related(INPORTS, in)
-            .forEach(inport -> skipRules(from(inport).and(Field.ETH_DST, mac), layer, out));
-      }
+      network
+          .related(INPORTS, in)
+          .forEach(inport -> skipRules(from(inport).and(Field.ETH_DST, mac), layer, out));
       network.ask(new OnTheWay(in)).stream()
           .filter(uplink -> !uplink.equals(port))
           .forEach(uplink -> out.flow(layer, passing(uplink, mac)));

@@ -124,12 +124,21 @@ final class Returns {
    * frames for unknown addresses, so a look-up would not find them again.
    */
   static Action remembered() {
+    return remembered(new Spec.LoadField(Field.OUTPORT, Field.OUTPORT));
+  }
+
+  private static Action remembered(Spec outport) {
     var specs =
-        List.<Spec>of(
+        List.of(
             new Spec.MatchField(Field.DATAPATH, Field.DATAPATH),
             new Spec.MatchField(Field.ETH_SRC, Field.ETH_SRC),
             new Spec.MatchField(Field.ETH_DST, Field.ETH_DST),
-            new Spec.LoadField(Field.OUTPORT, Field.OUTPORT));
+            outport);
     return FunctionPorts.learn(specs);
+  }
+
+  /** Undoes {@link #remembered}. */
+  static Action forgotten() {
+    return remembered(new Spec.LoadValue(Bits.ZERO, Field.OUTPORT));
   }
 }
