@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Addresses of switch ports and their owners. */
 public final class Addressing {
@@ -183,6 +184,14 @@ public final class Addressing {
   public static boolean owns(Port port, long mac, Reads network) {
     return owner(network, PORTS_WITH_MAC, new Mac(port.logicalSwitch(), mac))
         .equals(Optional.of(port));
+  }
+
+  /** The MAC addresses that a port {@link #owns}. */
+  public static Stream<Long> macs(Port port, Reads network) {
+    return network.ask(new AddressesOf(port.uuid())).held().stream()
+        .map(Held::mac)
+        .distinct()
+        .filter(mac -> owns(port, mac, network));
   }
 
   /** MAC addresses from which the VM of a port may send; empty if it may send from any. */

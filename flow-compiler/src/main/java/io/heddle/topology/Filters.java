@@ -27,8 +27,8 @@ import java.util.regex.Pattern;
 /** Which switches filter frames, and what for. */
 public final class Filters {
   /**
-   * The fields in a match whose values in a request cannot be told from its reply: those of the
-   * connection, such as ct.new and ct_label, and those that each side sets as it likes.
+   * Match fields that a reply does not show about its request: connection fields, such as ct.new
+   * and ct_label, and header fields that each sender chooses.
    */
   private static final Pattern ONE_SIDED =
       Pattern.compile(

@@ -12,8 +12,6 @@ import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
-import io.heddle.topology.Addressing.AddressesOf;
-import io.heddle.topology.Addressing.Held;
 import io.heddle.topology.Filters;
 import io.heddle.topology.Filters.Filter;
 import io.heddle.topology.Filters.FilterOf;
@@ -31,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * Flows that send the frames of a switch's ports to its rules, with the port's groups and its
@@ -188,7 +185,7 @@ final class FilteredPorts {
       Port port, Filter filter, Layer layer, Reads network, Emission.Sink out) {
     // Frames of a function skip rules, so no other frame may be taken for one of them.
     if (filter.senders() && !port.ofFunction()) {
-      macs(port, network)
+      Addressing.macs(port, network)
           .map(mac -> Flow.of(Table.SWITCH_OUT_SENDER, 100, unknown(port, mac), inport(port)))
           .forEach(flow -> out.flow(layer, flow.proceed()));
     }
@@ -196,14 +193,6 @@ final class FilteredPorts {
 
   private static Action inport(Port port) {
     return load(Field.INPORT, port.key());
-  }
-
-  /** The MAC addresses that only this port has. */
-  private static Stream<Long> macs(Port port, Reads network) {
-    return network.ask(new AddressesOf(port.uuid())).held().stream()
-        .map(Held::mac)
-        .distinct()
-        .filter(mac -> Addressing.owns(port, mac, network));
   }
 
   private static Match unknown(Port port, long mac) {
@@ -228,7 +217,7 @@ final class FilteredPorts {
     if (filter.entering()) {
       var known = new ArrayList<Action>(ofLink(port));
       known.add(inport(port));
-      macs(port, network)
+      Addressing.macs(port, network)
           .map(mac -> classified(filter, false, 100, unknown(port, mac), known))
           .forEach(flow -> out.flow(layer, flow));
     }

@@ -14,8 +14,6 @@ import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
-import io.heddle.topology.Addressing.AddressesOf;
-import io.heddle.topology.Addressing.Held;
 import io.heddle.topology.Filters;
 import io.heddle.topology.Filters.FilterOf;
 import io.heddle.topology.Segments.CarryingPorts;
@@ -60,7 +58,7 @@ final class Receivers {
     }
   }
 
-  /** The ports of physical networks whose rules also judge frames for ports on other hosts. */
+  /** Localnet ports at which the switch also judges frames for ports on other hosts. */
   private record OnTheWay(UUID logicalSwitch) implements Query<List<Port>> {
     @Override
     public List<Port> answer(Reads network) {
@@ -109,8 +107,8 @@ final class Receivers {
   }
 
   /**
-   * Keeps the group of a connection whose frame is judged again. A rule that names the sender does
-   * not match this time, and the replies would pass no function.
+   * Keeps a connection's group when the rules judge its frame again. A rule that names the sender
+   * does not match this time, and the replies would pass no function.
    */
   static Flow keeping(Port inport, int group) {
     return Flow.of(Table.SWITCH_OUT_SESSION, KEPT, StoredFunction.is(group, from(inport)))
@@ -121,13 +119,7 @@ final class Receivers {
     var port = network.ask(new PortOf(uuid)).orElseThrow();
     var in = port.logicalSwitch();
     var layer = Filters.layer(in, network);
-    var macs =
-        network.ask(new AddressesOf(uuid)).held().stream()
-            .map(Held::mac)
-            .distinct()
-            .filter(mac -> Addressing.owns(port, mac, network))
-            .toList();
-    for (long mac : macs) {
+    for (long mac : Addressing.macs(port, network).toList()) {
       network
           .related(INPORTS, in)
           .forEach(inport -> skipRules(from(inport).and(Field.ETH_DST, mac), layer, out));
