@@ -3,7 +3,7 @@
 # processor needs no support for virtual machines. The host's VMs are network namespaces of that machine. Sourced by
 # it/lab/lab.
 
-readonly emulated=$here/../../.run/emulated # what ./prepare makes
+readonly emulated=$here/../../.run/emulated/${LAB_DEBIAN:-12} # what ./prepare makes
 readonly emulator=qemu-system-x86 # as Linux shortens its name
 readonly boots=3 # attempts to start a host; each failure is reported
 readonly boot_timeout=$((LAB_TIMEOUT * 8))
