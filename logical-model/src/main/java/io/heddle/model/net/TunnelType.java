@@ -10,7 +10,7 @@ public enum TunnelType {
   GENEVE("geneve", 6081, 8 + 8 + 8),
   /** RFC 7348 section 5. */
   VXLAN("vxlan", 4789, 8 + 8),
-  /** RFC 2784 with a checksum, and the key of RFC 2890. */
+  /** RFC 2784 with room for a checksum, and the key of RFC 2890. */
   GRE("gre", 0, 4 + 4 + 4);
 
   /** Types for which each host has one port for each other host ({@link TunnelPort}). */

@@ -176,10 +176,12 @@ final class SharedPorts {
   }
 
   private RowValues columns(Encap own, TunnelProtocol protocol) {
+    // Linux drops GRE packets with a checksum at the device that Open vSwitch creates.
     boolean unprotected =
-        snapshot.rows(Encap.class).values().stream()
-            .map(row -> row.as(Encap.class).getOptionsOrDefault(JoinRequest.CSUM, "true"))
-            .allMatch("false"::equals);
+        protocol.type() == TunnelType.GRE
+            || snapshot.rows(Encap.class).values().stream()
+                .map(row -> row.as(Encap.class).getOptionsOrDefault(JoinRequest.CSUM, "true"))
+                .allMatch("false"::equals);
     var options =
         new HashMap<>(
             TunnelOptions.of(

@@ -120,7 +120,7 @@ class SharedPortsTest {
     assertEquals("gre", port.type());
     assertEquals(TunnelProtocol.GRE.ofport(), port.ofport().orElseThrow());
     assertEquals(
-        Map.of("remote_ip", "flow", "local_ip", "192.0.2.1", "key", "flow", "csum", "true"),
+        Map.of("remote_ip", "flow", "local_ip", "192.0.2.1", "key", "flow", "csum", "false"),
         port.options());
     assertEquals("prepared", use("gre"));
     assertTrue(row("gre").as(SharedTunnel.class).getOwn(), "its settings list GRE");
@@ -144,6 +144,7 @@ class SharedPortsTest {
     converge();
     assertEquals("ip6gre", tunnels().get(0).type());
     assertEquals("2001:db8::1", tunnels().get(0).options().get("local_ip"));
+    assertEquals("false", tunnels().get(0).options().get("csum"));
   }
 
   @Test
@@ -155,6 +156,7 @@ class SharedPortsTest {
     assertEquals("prepared", use(GENEVE));
     var port = tunnels().stream().filter(row -> row.options().containsKey("dst_port")).toList();
     assertEquals("4899", port.get(0).options().get("dst_port"));
+    assertEquals("true", port.get(0).options().get("csum"));
     use(GENEVE, "settled");
     other(GENEVE, "preferred");
     converge();
