@@ -115,7 +115,7 @@ class ProviderMulticastTest {
   @ValueSource(booleans = {false, true})
   void membersStayMembersWithAnotherLeader(boolean reports) {
     List.of(
-            "row ClusterVersion version=6",
+            "row ClusterVersion version=7",
             "host hv1 geneve 192.0.2.1",
             "row LogicalSwitch name=s1 other_config.mcast_snoop=true other_config.mcast_querier=true"
                 + " other_config.mcast_eth_src=00:00:5e:00:53:f1 other_config.mcast_ip4_src=192.0.2.1",

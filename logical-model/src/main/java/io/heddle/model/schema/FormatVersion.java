@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 public record FormatVersion(int version, String schema) {
   /** The format version of this build. */
-  public static final int VERSION = 6;
+  public static final int VERSION = 7;
 
   /** From this version on, {@code starts_false} fields of new rows are explicitly false. */
   static final int STARTING_FALSE = 2;
@@ -109,6 +109,9 @@ public record FormatVersion(int version, String schema) {
 
   /** From this version on, a port loses the tag that it requested when the request is removed. */
   public static final int ENDING_TAGS = 6;
+
+  /** The first version after that of release 0.2.0, which is 6. */
+  public static final int AFTER_0_2 = 7;
 
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
