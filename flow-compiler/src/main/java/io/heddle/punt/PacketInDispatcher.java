@@ -8,6 +8,7 @@ import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Snapshot;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
@@ -99,6 +100,13 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
     each(
         "failed to handle the disconnection of a switch",
         handler -> handler.disconnected(chassis, back));
+  }
+
+  @Override
+  public List<Injection> afterFlows() {
+    var packets = new ArrayList<Injection>();
+    each("failed to provide its packets", handler -> packets.addAll(handler.afterFlows()));
+    return packets;
   }
 
   /** Stops the handlers. */

@@ -1,5 +1,6 @@
 package io.heddle.punt;
 
+import java.util.List;
 import java.util.UUID;
 
 /** Receives packet-ins. */
@@ -22,6 +23,14 @@ public interface PacketInReceiver {
    * @param back as in {@link #punted}
    */
   default void connected(UUID chassis, Injector back) {}
+
+  /**
+   * Returns the packets that a switch needs after a change of its flows, before the change counts
+   * as installed. The method must return quickly.
+   */
+  default List<Injection> afterFlows() {
+    return List.of();
+  }
 
   /** This connection has ended. Another one of the same chassis may have begun before. */
   default void disconnected(UUID chassis, Injector back) {}

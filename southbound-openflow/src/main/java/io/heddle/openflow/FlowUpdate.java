@@ -3,8 +3,11 @@ package io.heddle.openflow;
 import com.google.common.collect.Iterators;
 import io.heddle.openflow.wire.ByteSlice;
 import io.heddle.plan.Unit;
+import io.heddle.punt.Injection;
 import java.util.Iterator;
+import java.util.List;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -17,14 +20,21 @@ final class FlowUpdate {
   private final SwitchSession session;
   private final Outbox outbox;
   private final IntSupplier xids;
+  private final Supplier<List<Injection>> afterFlows;
   private ZonePreparation zones = new ZonePreparation(new Bundle(), 0);
   private BundleDelivery delivery = BundleDelivery.ofNothing(0);
   private EndedConnections ended = EndedConnections.NONE;
 
   /**
    * @param xids returns unused transaction IDs
+   * @param afterFlows returns the packets to send between a bundle and its barrier
    */
-  FlowUpdate(SwitchSession session, Outbox outbox, IntSupplier xids) {
+  FlowUpdate(
+      SwitchSession session,
+      Outbox outbox,
+      IntSupplier xids,
+      Supplier<List<Injection>> afterFlows) {
+    this.afterFlows = afterFlows;
     this.session = session;
     this.outbox = outbox;
     this.xids = xids;
@@ -82,6 +92,7 @@ final class FlowUpdate {
             Iterators.singletonIterator(first),
             bundle.messages(encoder),
             ending(delivery),
+            afterFlows.get().stream().map(p -> ByteSlice.of(Requests.packetOut(p))).iterator(),
             Iterators.singletonIterator(barrier)));
   }
 

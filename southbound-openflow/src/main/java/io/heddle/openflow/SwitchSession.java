@@ -88,7 +88,7 @@ final class SwitchSession {
     this.tunnelOptions = new TunnelOptionMapping(this, outbox, xids);
     this.chassis = chassis;
     this.reconciler = new Reconciler();
-    this.update = new FlowUpdate(this, outbox, xids);
+    this.update = new FlowUpdate(this, outbox, xids, board::afterFlows);
     this.counters = new FlowCounters(outbox, xids);
     this.meterDrops = new MeterDrops(outbox, settings.keepalive().multipliedBy(3));
     this.switchProblems = new SwitchProblems(() -> directory.name(chassis));

@@ -11,6 +11,7 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.openflow.wire.ChannelEnd;
 import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.plan.Plans;
+import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInReceiver;
 import io.heddle.tls.TlsPeer;
 import io.heddle.v1.Chassis;
@@ -94,6 +95,11 @@ final class Switchboard {
     var made = new SwitchPackets(channel, chassis, packetInReceiver, puntPool);
     packetInReceiver.connected(chassis, made);
     return made;
+  }
+
+  /** See {@link PacketInReceiver#afterFlows}. */
+  List<Injection> afterFlows() {
+    return packetInReceiver.afterFlows();
   }
 
   OpenflowSettings settings() {

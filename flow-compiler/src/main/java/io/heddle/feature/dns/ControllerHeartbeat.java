@@ -12,6 +12,7 @@ import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.v1.Dns;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ScheduledExecutorService;
@@ -87,6 +88,12 @@ final class ControllerHeartbeat implements PacketInHandler {
     if (needed()) {
       back.inject(EARLY);
     }
+  }
+
+  /** The new flows may be the first that learn from heartbeats, or the first that need them. */
+  @Override
+  public List<Injection> afterFlows() {
+    return needed() ? List.of(early.get() > 0 ? EARLY : LATER) : List.of();
   }
 
   @Override
