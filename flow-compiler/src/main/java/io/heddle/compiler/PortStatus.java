@@ -17,6 +17,7 @@ import io.heddle.v1.HaChassis;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.LostGateway;
 import io.heddle.v1.PortBinding;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -38,7 +39,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes which ports are up: ports whose chassis has confirmed a revision in which they are bound
  * to it, ports that lead to routers or switches, and machines in physical networks that a chassis
- * serves. A port that was up before this controller started, or before it became the chassis'
+ * serves. A bound port also waits until the other chassis can reach it, but no longer than {@link
+ * #OTHERS}. A port that was up before this controller started, or before it became the chassis'
  * owner, stays up while its binding stays. In a cluster the owner of a port's chassis writes its
  * status; one member writes the status of all ports without a chassis.
  */
@@ -48,6 +50,9 @@ public final class PortStatus implements AutoCloseable {
 
   /** How long commits are collected before their ports are checked. */
   private static final long TOGETHER_MILLIS = 5;
+
+  /** How long a port waits for other chassis. Slower ones delay no port until they catch up. */
+  static final Duration OTHERS = Duration.ofSeconds(5);
 
   /** Limit on ports per transaction; a large network that starts at once takes several. */
   private static final int PORTS_AT_ONCE = 1_000;
@@ -61,6 +66,9 @@ public final class PortStatus implements AutoCloseable {
   /** Kinds of row that affect the status of ports. */
   private static final Set<Class<?>> OTHER_KINDS =
       Set.of(PortBinding.class, Chassis.class, Division.class, HaChassis.class, LostGateway.class);
+
+  /** A revision that ports of a chassis need. */
+  private record Need(UUID chassis, long revision) {}
 
   private final Store store;
   private final Progress progress;
@@ -90,6 +98,9 @@ public final class PortStatus implements AutoCloseable {
    * thread.
    */
   private final Map<UUID, Long> movedBy = new HashMap<>();
+
+  /** Ports that wait for more than the flows of their chassis. Used only on this class's thread. */
+  private final Map<Need, Set<UUID>> unreachable = new HashMap<>();
 
   /** Ports to check now. */
   private final Set<UUID> unchecked = new HashSet<>();
@@ -286,13 +297,36 @@ public final class PortStatus implements AutoCloseable {
       movedBy.remove(uuid);
       return Optional.empty();
     }
-    if (progress.installed(chassis).orElse(0) >= needed) {
+    if (progress.installed(chassis).orElse(0) < needed) {
+      unconfirmed.computeIfAbsent(chassis, c -> new HashSet<>()).add(uuid);
+    } else if (port.getUp() || isReachable(new Need(chassis, needed), uuid)) {
       movedBy.remove(uuid);
       return Optional.of(true);
     }
-    unconfirmed.computeIfAbsent(chassis, c -> new HashSet<>()).add(uuid);
     boolean bound = needed > Math.max(startedAt, epoch);
     return bound || !port.hasUp() ? Optional.of(false) : Optional.empty();
+  }
+
+  /** Returns whether packets pass to and from the port. If not, it is checked again later. */
+  private boolean isReachable(Need need, UUID port) {
+    if (!unreachable.containsKey(need)) {
+      var reached = progress.whenReachable(need.chassis(), need.revision());
+      if (reached.isDone()) {
+        return true;
+      }
+      BackgroundTasks.whenComplete(
+          reached.orTimeout(OTHERS.toMillis(), TimeUnit.MILLISECONDS),
+          (nothing, late) -> inThread(() -> waited(need, late != null)));
+    }
+    unreachable.computeIfAbsent(need, n -> new HashSet<>()).add(port);
+    return false;
+  }
+
+  private void waited(Need need, boolean late) {
+    if (late) {
+      progress.overdue(need.revision());
+    }
+    check(unreachable.remove(need));
   }
 
   @Override

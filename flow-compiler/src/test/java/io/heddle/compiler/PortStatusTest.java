@@ -19,6 +19,7 @@ import io.heddle.v1.PortBinding;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,5 +114,16 @@ class PortStatusTest {
   private void announced(String parent) {
     var row = LogicalSwitchPort.newBuilder().setVirtualParent(parent).build();
     commit(Edit.update(port("v"), row, "virtual_parent"));
+  }
+
+  @Test
+  void aPortWaitsForOtherChassisButNotForLong() throws InterruptedException {
+    var hv1 = store.snapshot().index(Chassis.class, "name", "hv1").iterator().next();
+    progress.divided(1, Set.of(), store.snapshot().rows(Chassis.class).keySet(), Set.of());
+    progress.compiled(1_000);
+    progress.installed(hv1, 1_000);
+    commit(Edit.put(named("a").build()), TestNetwork.bind("a", "hv1", 1));
+    await("a", false);
+    await("a", true);
   }
 }

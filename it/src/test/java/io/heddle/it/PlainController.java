@@ -209,6 +209,7 @@ public final class PlainController implements AutoCloseable {
           part(
               new OvsdbSouthbound(
                   store,
+                  progress,
                   problems,
                   ownership,
                   OvsdbSettings.defaults()

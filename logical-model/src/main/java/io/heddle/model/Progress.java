@@ -18,7 +18,8 @@ import java.util.function.Supplier;
  * Tracks how far each revision has been compiled and installed on the switches, and completes the
  * futures that wait for it. A chassis counts while it is connected and while it is missed, that is,
  * disconnected only a moment ago or expected to connect soon. A chassis that has been gone for
- * longer delays no future.
+ * longer delays no future. A revision is installed when the switches have its flows and the hosts
+ * have the ports and queues that it needs ({@link HostWork}).
  *
  * <p>In a cluster, each member tracks its own chassis and reports the oldest revision among them to
  * the other members. A report is valid for one epoch of {@link Ownership}; reports of other epochs
@@ -30,7 +31,7 @@ public final class Progress {
    * Progress of a member.
    *
    * @param epoch the epoch of the ownership that the report is about
-   * @param installed the newest revision that all chassis of the member have installed
+   * @param installed the newest revision that all chassis of the member have reached
    */
   public record Report(long epoch, long installed) {}
 
@@ -52,6 +53,17 @@ public final class Progress {
   private final List<BiConsumer<UUID, Long>> observers = new CopyOnWriteArrayList<>();
   private final List<Runnable> reporters = new CopyOnWriteArrayList<>();
   private final Map<String, Report> reports = new HashMap<>();
+  private final Map<String, Report> configuredReports = new HashMap<>();
+  private final HostWork work = new HostWork();
+
+  /** Chassis and members that were too slow, with the revision that they must reach. */
+  private final Map<UUID, Long> slowChassis = new HashMap<>();
+
+  private final Map<String, Long> slowMembers = new HashMap<>();
+
+  /** Cached results of {@link #everywhere}; empty after each change. */
+  private final Map<Boolean, Long> reached = new HashMap<>();
+
   private volatile Supplier<CompletableFuture<PlanHashes>> plans =
       () -> CompletableFuture.completedFuture(PlanHashes.NONE);
   private Set<String> others = Set.of();
@@ -122,7 +134,41 @@ public final class Progress {
         () -> {
           installed.remove(chassis);
           missed.remove(chassis);
+          slowChassis.remove(chassis);
         });
+  }
+
+  /**
+   * Records that these hosts may need changes of their configuration.
+   *
+   * @param since for each chassis, the oldest revision that it may lack
+   * @param examined the newest revision for which all such hosts are recorded now
+   */
+  public void configuring(Map<UUID, Long> since, long examined) {
+    advance(
+        () -> {
+          since.forEach(work::pending);
+          work.examined(examined);
+        });
+  }
+
+  /**
+   * Records that a host has finished the changes that it needed.
+   *
+   * @param followUp a revision with the facts that these changes have caused, or 0
+   * @param next the oldest revision that it may still lack
+   */
+  public void configured(UUID chassis, long followUp, OptionalLong next) {
+    advance(
+        () -> {
+          work.done(chassis, followUp);
+          next.ifPresent(since -> work.pending(chassis, since));
+        });
+  }
+
+  /** Records that this member no longer configures hosts. */
+  public void stopsConfiguring() {
+    advance(work::clear);
   }
 
   /**
@@ -141,6 +187,8 @@ public final class Progress {
           epoch = since;
           others = Set.copyOf(members);
           reports.keySet().retainAll(others);
+          configuredReports.keySet().retainAll(others);
+          slowMembers.keySet().retainAll(others);
           installed.keySet().retainAll(connected);
           connected.forEach(chassis -> installed.putIfAbsent(chassis, 0L));
           missed.clear();
@@ -160,7 +208,12 @@ public final class Progress {
 
   /** Records the report of another member. */
   public void reported(String member, Report report) {
-    change(() -> reports.put(member, report));
+    advance(() -> reports.put(member, report));
+  }
+
+  /** Records the {@link #configuredReport} of another member. */
+  public void reportedConfigured(String member, Report report) {
+    advance(() -> configuredReports.put(member, report));
   }
 
   /** Calls the observer, which must not block, whenever {@link #report} may have changed. */
@@ -174,11 +227,21 @@ public final class Progress {
 
   /** Returns the report for the other members. */
   public synchronized Report report() {
+    long own = configuredReport().installed();
+    long all = others.stream().mapToLong(this::configured).reduce(own, Math::min);
+    return new Report(epoch, work.complete(own, all));
+  }
+
+  /**
+   * Returns the report without regard to follow-ups. The other members need it for their own
+   * follow-ups; with {@link #report} alone, two members could wait for each other.
+   */
+  public synchronized Report configuredReport() {
     if (!divided || !missed.isEmpty()) {
       return new Report(epoch, 0);
     }
-    long least = installed.values().stream().mapToLong(r -> r).min().orElse(compiled);
-    return new Report(epoch, Math.min(least, compiled));
+    var own = installed.keySet().stream().mapToLong(this::configured);
+    return new Report(epoch, own.reduce(compiled, Math::min));
   }
 
   /** Returns whether there are members that need the report. */
@@ -201,6 +264,17 @@ public final class Progress {
     return revision == null ? OptionalLong.empty() : OptionalLong.of(revision);
   }
 
+  /** Like {@link #installed(UUID)}, but the host must also have its ports and queues. */
+  public synchronized OptionalLong complete(UUID chassis) {
+    return installed.containsKey(chassis)
+        ? OptionalLong.of(work.complete(configured(chassis)))
+        : OptionalLong.empty();
+  }
+
+  private long configured(UUID chassis) {
+    return work.configured(chassis, installed.getOrDefault(chassis, 0L));
+  }
+
   /** Completes when the flows of the revision are compiled. */
   public CompletableFuture<Void> whenCompiled(long revision) {
     return when(() -> compiled >= revision);
@@ -214,23 +288,74 @@ public final class Progress {
     return when(
         () ->
             divided
-                && compiled >= revision
                 && missed.isEmpty()
-                && installed.values().stream().allMatch(r -> r >= revision)
-                && others.stream().allMatch(member -> isAt(member, revision)));
+                && others.stream().allMatch(member -> of(reports, member) >= 0)
+                && everywhere(true) >= revision);
   }
 
-  private boolean isAt(String member, long revision) {
-    var report = reports.get(member);
-    return report != null && report.epoch() == epoch && report.installed() >= revision;
+  /**
+   * Completes when a chassis has installed the revision, and so have all other connected ones that
+   * are not {@link #overdue}.
+   */
+  public CompletableFuture<Void> whenReachable(UUID chassis, long revision) {
+    return when(
+        () ->
+            complete(chassis).orElse(0) >= revision && (!divided || everywhere(false) >= revision));
   }
 
-  private synchronized CompletableFuture<Void> when(BooleanSupplier reached) {
+  /**
+   * Stops {@link #whenReachable} from waiting for the chassis and members that lack this revision,
+   * until they have caught up.
+   */
+  public void overdue(long revision) {
+    change(
+        () -> {
+          installed.keySet().stream()
+              .filter(chassis -> work.complete(configured(chassis)) < revision)
+              .forEach(chassis -> slowChassis.put(chassis, compiled));
+          others.stream()
+              .filter(m -> work.complete(of(reports, m), configured(m)) < revision)
+              .forEach(member -> slowMembers.put(member, compiled));
+        });
+  }
+
+  /**
+   * The newest revision that the connected chassis of all members have installed.
+   *
+   * @param slow whether overdue chassis and members count
+   */
+  private long everywhere(boolean slow) {
+    return reached.computeIfAbsent(
+        slow,
+        all -> {
+          var members = others.stream().filter(m -> all || !slowMembers.containsKey(m)).toList();
+          long own =
+              installed.keySet().stream()
+                  .filter(chassis -> all || !slowChassis.containsKey(chassis))
+                  .mapToLong(this::configured)
+                  .reduce(compiled, Math::min);
+          return work.complete(
+              members.stream().mapToLong(m -> of(reports, m)).reduce(own, Math::min),
+              members.stream().mapToLong(this::configured).reduce(own, Math::min));
+        });
+  }
+
+  private long configured(String member) {
+    return Math.max(of(reports, member), of(configuredReports, member));
+  }
+
+  /** The revision in a member's report; -1 if it has sent none for this epoch. */
+  private long of(Map<String, Report> received, String member) {
+    var report = received.get(member);
+    return report != null && report.epoch() == epoch ? report.installed() : -1;
+  }
+
+  private synchronized CompletableFuture<Void> when(BooleanSupplier condition) {
     var future = new CompletableFuture<Void>();
-    if (reached.getAsBoolean()) {
+    if (condition.getAsBoolean()) {
       future.complete(null);
     } else {
-      var waiter = new Waiter(reached, future);
+      var waiter = new Waiter(condition, future);
       waiters.add(waiter);
       // Removes cancelled waiters at once: without changes in the network, nothing else would.
       BackgroundTasks.whenComplete(future, (nothing, failure) -> forget(waiter));
@@ -259,6 +384,9 @@ public final class Progress {
     List<Waiter> done = new ArrayList<>();
     synchronized (this) {
       step.run();
+      reached.clear();
+      slowChassis.entrySet().removeIf(slow -> configured(slow.getKey()) >= slow.getValue());
+      slowMembers.entrySet().removeIf(slow -> of(reports, slow.getKey()) >= slow.getValue());
       waiters.removeIf(w -> w.reached().getAsBoolean() && done.add(w));
     }
     done.forEach(w -> w.future().complete(null));

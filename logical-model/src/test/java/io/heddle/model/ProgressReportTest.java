@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Progress.Report;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
@@ -118,5 +119,81 @@ class ProgressReportTest {
     assertFalse(installed.isDone());
     progress.gone(HV2);
     assertTrue(installed.isDone());
+  }
+
+  private static Progress withTwoChassisAt(long revision) {
+    var progress = new Progress();
+    progress.divided(5, Set.of(), Set.of(HV1, HV2), NONE);
+    progress.compiled(revision);
+    progress.installed(HV1, revision);
+    progress.installed(HV2, revision);
+    return progress;
+  }
+
+  @Test
+  void aRevisionWaitsUntilItsWorkOnHostsIsKnownAndDone() {
+    var progress = withTwoChassisAt(10);
+    progress.configuring(Map.of(), 9);
+    var installed = progress.whenInstalled(10);
+    assertFalse(installed.isDone());
+    progress.configuring(Map.of(HV2, 10L), 10);
+    assertFalse(installed.isDone());
+    assertTrue(progress.whenInstalled(9).isDone());
+    assertEquals(OptionalLong.of(9), progress.complete(HV2));
+    assertEquals(9, progress.report().installed());
+    progress.configured(HV2, 0, OptionalLong.empty());
+    assertTrue(installed.isDone());
+  }
+
+  @Test
+  void aRevisionWaitsUntilAllChassisHaveTheFactsThatItCaused() {
+    var progress = withTwoChassisAt(10);
+    progress.configuring(Map.of(HV2, 10L), 12);
+    progress.configured(HV2, 12, OptionalLong.empty());
+    var installed = progress.whenInstalled(10);
+    progress.compiled(12);
+    progress.installed(HV2, 12);
+    assertFalse(installed.isDone());
+    progress.installed(HV1, 12);
+    assertTrue(installed.isDone());
+  }
+
+  @Test
+  void membersWithFollowUpsDoNotWaitForEachOther() {
+    var members = Map.of("m1", new Progress(), "m2", new Progress());
+    members.forEach(
+        (name, member) -> {
+          member.divided(5, Set.of(name.equals("m1") ? "m2" : "m1"), Set.of(HV1), NONE);
+          member.compiled(12);
+          member.installed(HV1, 12);
+          member.configuring(Map.of(HV1, 10L), 12);
+          member.configured(HV1, 12, OptionalLong.empty());
+        });
+    var m1 = members.get("m1");
+    var m2 = members.get("m2");
+    var installed = m1.whenInstalled(10);
+    assertEquals(9, m2.report().installed(), "the chassis of m1 may lack the follow-up");
+    m2.reportedConfigured("m1", m1.configuredReport());
+    assertFalse(installed.isDone());
+    m1.reported("m2", m2.report());
+    assertTrue(installed.isDone());
+  }
+
+  @Test
+  void anOverdueChassisDelaysNoPortsOfOthersUntilItHasCaughtUp() {
+    var progress = withTwoChassisAt(10);
+    progress.compiled(11);
+    progress.installed(HV1, 11);
+    var reachable = progress.whenReachable(HV1, 11);
+    assertFalse(reachable.isDone());
+    progress.overdue(11);
+    assertTrue(reachable.isDone());
+    assertFalse(progress.whenReachable(HV2, 11).isDone());
+    assertFalse(progress.whenInstalled(11).isDone());
+    progress.compiled(12);
+    progress.installed(HV1, 12);
+    assertTrue(progress.whenReachable(HV1, 12).isDone());
+    progress.installed(HV2, 11);
+    assertFalse(progress.whenReachable(HV1, 12).isDone());
   }
 }

@@ -122,7 +122,7 @@ public final class ChassisNumbers implements AutoCloseable {
   }
 
   private Optional<Operation> edit(Snapshot snapshot, UUID chassis) {
-    var installed = progress.installed(chassis);
+    var installed = progress.complete(chassis);
     if (installed.isEmpty()) {
       return Optional.empty();
     }

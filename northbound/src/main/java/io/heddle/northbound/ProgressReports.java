@@ -4,12 +4,15 @@ import io.heddle.model.BackgroundTasks;
 import io.heddle.model.MemberMessenger;
 import io.heddle.model.Progress;
 import java.nio.ByteBuffer;
-import java.util.Optional;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +25,9 @@ public final class ProgressReports implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ProgressReports.class);
   private static final String SUBJECT = "progress";
 
+  /** Subject of {@link Progress#configuredReport}, which is sent only while it is ahead. */
+  private static final String CONFIGURED = "progress-configured";
+
   /** Pause between two checks, so that many confirmations cause only one message. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -29,7 +35,7 @@ public final class ProgressReports implements AutoCloseable {
 
   private final Progress progress;
   private final MemberMessenger memberMessenger;
-  private final MemberMessenger.Listening listening;
+  private final List<MemberMessenger.Listening> listening;
   private final ScheduledExecutorService clock =
       Executors.newSingleThreadScheduledExecutor(
           task -> {
@@ -42,12 +48,14 @@ public final class ProgressReports implements AutoCloseable {
   private volatile long updatedAt = System.nanoTime();
 
   /** Used only by the thread. */
-  private Optional<Progress.Report> lastSent = Optional.empty();
+  private final Map<String, Progress.Report> lastSent = new HashMap<>();
 
   public ProgressReports(Progress progress, MemberMessenger memberMessenger) {
     this.progress = progress;
     this.memberMessenger = memberMessenger;
-    this.listening = memberMessenger.listen(SUBJECT, this::received);
+    this.listening =
+        List.of(
+            listen(SUBJECT, progress::reported), listen(CONFIGURED, progress::reportedConfigured));
     progress.onReport(observer);
     BackgroundTasks.repeat(clock, () -> update(true), 0, AGAIN_MILLIS, TimeUnit.MILLISECONDS);
   }
@@ -76,23 +84,32 @@ public final class ProgressReports implements AutoCloseable {
     }
   }
 
-  private void received(String member, byte[] message) {
-    if (message.length == 2 * Long.BYTES) {
-      var numbers = ByteBuffer.wrap(message);
-      progress.reported(member, new Progress.Report(numbers.getLong(), numbers.getLong()));
-    }
+  private MemberMessenger.Listening listen(
+      String subject, BiConsumer<String, Progress.Report> receiver) {
+    return memberMessenger.listen(
+        subject,
+        (member, message) -> {
+          if (message.length == 2 * Long.BYTES) {
+            var numbers = ByteBuffer.wrap(message);
+            receiver.accept(member, new Progress.Report(numbers.getLong(), numbers.getLong()));
+          }
+        });
   }
 
   private void send(boolean again) {
-    var report = Optional.of(progress.report());
-    if (again || !report.equals(lastSent)) {
-      lastSent = report;
+    var report = progress.report();
+    var configured = progress.configuredReport();
+    send(SUBJECT, report, again);
+    if (!configured.equals(report)) {
+      send(CONFIGURED, configured, again);
+    }
+  }
+
+  private void send(String subject, Progress.Report report, boolean again) {
+    if (!report.equals(lastSent.put(subject, report)) || again) {
+      var message = ByteBuffer.allocate(2 * Long.BYTES);
       memberMessenger.send(
-          SUBJECT,
-          ByteBuffer.allocate(2 * Long.BYTES)
-              .putLong(report.get().epoch())
-              .putLong(report.get().installed())
-              .array());
+          subject, message.putLong(report.epoch()).putLong(report.installed()).array());
     }
   }
 
@@ -100,6 +117,6 @@ public final class ProgressReports implements AutoCloseable {
   public void close() {
     progress.offReport(observer);
     clock.shutdownNow();
-    listening.close();
+    listening.forEach(MemberMessenger.Listening::close);
   }
 }

@@ -2,6 +2,8 @@ package io.heddle.ovsdb;
 
 import io.heddle.model.BackgroundTasks;
 import io.heddle.ovsdb.host.HostEdit;
+import io.heddle.ovsdb.host.HostState;
+import io.heddle.ovsdb.host.HostState.OpenVSwitch;
 import io.heddle.ovsdb.wire.ConnectionEnd;
 import io.heddle.ovsdb.wire.OvsdbConnection;
 import io.heddle.ovsdb.wire.RowEdit;
@@ -16,7 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies one host's edits, one transaction at a time. Methods are called on the host's executor.
+ * Applies one host's edits, one transaction at a time. ovsdb-server sends the update that a
+ * transaction causes before the reply, so the next edits can follow at once. Methods are called on
+ * the host's executor.
  */
 final class Configurator {
   private static final Logger LOG = LoggerFactory.getLogger(Configurator.class);
@@ -33,7 +37,8 @@ final class Configurator {
   private static final int PER_SECOND = 2;
 
   /**
-   * The same for transactions that only follow ports; {@link FactWriter} limits the rate of ports.
+   * The same for transactions that follow ports or the store; {@link FactWriter} limits the rate of
+   * ports.
    */
   private static final int FOLLOWING_BURST = 200;
 
@@ -44,12 +49,6 @@ final class Configurator {
 
   private static final Duration RETRY_MAX = Duration.ofSeconds(30);
 
-  /**
-   * How long to wait for the update that follows a transaction's reply. Edits computed before it
-   * arrives would be applied twice.
-   */
-  private static final Duration EFFECT = Duration.ofSeconds(1);
-
   private final SessionContext context;
   private final OvsdbConnection connection;
   private final Executor executor;
@@ -58,7 +57,12 @@ final class Configurator {
   private final TokenBucket following = new TokenBucket(FOLLOWING_BURST, FOLLOWING_PER_SECOND);
   private Optional<String> failure = Optional.empty();
   private Duration retry = RETRY_MIN;
-  private Optional<Object> awaited = Optional.empty();
+  private Optional<OpenVSwitch> root = Optional.empty();
+
+  /** The next_cfg that ovs-vswitchd must reach; the largest number while it is not known yet. */
+  private long awaited;
+
+  private boolean expected;
   private boolean busy;
   private boolean keepsChanging;
 
@@ -80,21 +84,37 @@ final class Configurator {
   }
 
   /** Handles an update from the host's database. */
-  void changed() {
-    awaited = Optional.empty();
+  void changed(HostState host) {
+    if (root.isEmpty()) {
+      // The host's former owner may have left changes.
+      awaited = host.root().map(OpenVSwitch::requested).orElse(0L);
+    }
+    root = host.root();
+  }
+
+  /** Records that the store causes the next edits, and no program that reverts earlier ones. */
+  void expectEdits() {
+    expected = true;
+  }
+
+  /** Whether ovs-vswitchd has applied all transactions. */
+  boolean isApplied() {
+    return root.filter(row -> row.applied() < awaited).isEmpty();
   }
 
   void apply(List<HostEdit> edits) {
-    if (busy || awaited.isPresent()) {
+    if (busy) {
       return;
     }
     if (edits.isEmpty()) {
       // Nothing is missing any more, so earlier difficulties no longer matter.
       failure = Optional.empty();
       keepsChanging = false;
+      expected = false;
       return;
     }
-    var wait = (edits.stream().allMatch(HostEdit::followsPorts) ? following : pace).take();
+    boolean follows = expected || edits.stream().allMatch(HostEdit::followsPorts);
+    var wait = (follows ? following : pace).take();
     keepsChanging = !wait.isZero();
     if (keepsChanging) {
       resume(wait);
@@ -105,16 +125,25 @@ final class Configurator {
 
   private void transact(List<HostEdit> edits) {
     busy = true;
+    expected = false;
     var operations = new ArrayList<RowEdit>();
     operations.add(new RowEdit.Remark("heddle: " + edits.size() + " changes"));
     for (int i = 0; i < edits.size(); i++) {
       operations.addAll(edits.get(i).operations(i));
+    }
+    long before = awaited;
+    boolean counted = root.isPresent() && edits.stream().anyMatch(HostEdit::affectsSwitch);
+    if (counted) {
+      operations.add(new RowEdit.Increment("Open_vSwitch", root.get().uuid(), "next_cfg"));
+      awaited = Long.MAX_VALUE;
     }
     LOG.debug("{}: {}", connection, edits);
     BackgroundTasks.whenComplete(
         connection.transact(operations),
         (nothing, failure) -> {
           busy = false;
+          boolean raised = counted && failure == null;
+          awaited = root.filter(row -> raised).map(OpenVSwitch::requested).orElse(before);
           if (failure == null) {
             succeeded();
           } else {
@@ -126,16 +155,7 @@ final class Configurator {
   private void succeeded() {
     failure = Optional.empty();
     retry = RETRY_MIN;
-    var effect = Optional.of(new Object());
-    awaited = effect;
-    context.later(EFFECT, () -> executor.execute(() -> giveUpOn(effect)));
-  }
-
-  private void giveUpOn(Optional<Object> effect) {
-    if (awaited.equals(effect)) {
-      awaited = Optional.empty();
-      reevaluate.run();
-    }
+    reevaluate.run();
   }
 
   private void failed(Throwable cause) {

@@ -60,6 +60,9 @@ final class HostSession implements OvsdbConnection.Listener {
   /** Whether the host has sent its tables. */
   private boolean tablesReceived;
 
+  /** The store's revision when the oldest update arrived that no comparison has covered. */
+  private long changedAfter = Long.MAX_VALUE;
+
   private boolean open = true;
   private volatile HostIdentity identity = HostIdentity.UNKNOWN;
   private volatile OvsdbHost shown;
@@ -140,7 +143,8 @@ final class HostSession implements OvsdbConnection.Listener {
     host = host.after(changes);
     tablesReceived = true;
     facts.retryRefused();
-    configurator.changed();
+    configurator.changed(host);
+    changedAfter = Math.min(changedAfter, context.store().snapshot().revision());
     check();
   }
 
@@ -148,6 +152,12 @@ final class HostSession implements OvsdbConnection.Listener {
   void storeChanged() {
     execute(facts::retryRefused);
     check();
+  }
+
+  /** Handles a change of the store that concerns all hosts. */
+  void networkChanged() {
+    execute(configurator::expectEdits);
+    storeChanged();
   }
 
   /** Schedules a comparison, which covers all changes until it runs. */
@@ -239,6 +249,7 @@ final class HostSession implements OvsdbConnection.Listener {
     if (dialled.isEmpty()) {
       owner.ifPresent(o -> configurator.apply(Managers.owner(host, members, o)));
     }
+    changedAfter = Long.MAX_VALUE;
     shown = describe(name, OvsdbHost.State.STANDBY, 0);
     publish(new HostProblems());
   }
@@ -263,10 +274,20 @@ final class HostSession implements OvsdbConnection.Listener {
     }
     var chassis = Observation.chassis(snapshot, name);
     int tunnels = shown.tunnels();
+    boolean agrees = false;
     if (chassis.isPresent() && known) {
       var edits = dialled.isEmpty() ? Managers.all(host, members, self) : List.<HostEdit>of();
-      tunnels = configure(chassis.get(), request, snapshot, members, edits, problems);
+      var configuration = configure(chassis.get(), request, snapshot, members, edits, problems);
+      tunnels = configuration.tunnels();
+      agrees = configuration.isComplete() && configurator.isApplied();
     }
+    if (agrees) {
+      context.pending().agrees(chassis.get().uuid(), snapshot.revision());
+    } else if (chassis.isPresent()) {
+      long since = Math.min(changedAfter, snapshot.revision()) + 1;
+      context.pending().differs(chassis.get().uuid(), since);
+    }
+    changedAfter = Long.MAX_VALUE;
     shown = describe(name, OvsdbHost.State.CONNECTED, tunnels);
     publish(problems);
   }
@@ -275,6 +296,9 @@ final class HostSession implements OvsdbConnection.Listener {
     if (context.byChassis().put(chassis, this) != this) {
       forgetChassis();
       context.byChassis().put(chassis, this);
+      context.pending().connected(chassis);
+      // Commits since this comparison's snapshot did not know the session.
+      check();
     }
   }
 
@@ -282,7 +306,7 @@ final class HostSession implements OvsdbConnection.Listener {
     context.byChassis().values().removeIf(this::equals);
   }
 
-  private int configure(
+  private HostConfiguration configure(
       Row chassis,
       JoinRequest request,
       Snapshot snapshot,
@@ -304,7 +328,7 @@ final class HostSession implements OvsdbConnection.Listener {
     if (!configuration.unsettled().isEmpty()) {
       checkLater(context.settings().timing().settling());
     }
-    return configuration.tunnels();
+    return configuration;
   }
 
   /** Schedules at most one later comparison at a time. */

@@ -2,29 +2,17 @@ package io.heddle.ovsdb;
 
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Ownership;
-import io.heddle.model.ProviderPort;
+import io.heddle.model.Progress;
 import io.heddle.model.Store;
-import io.heddle.model.TunnelPlan;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
-import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
-import io.heddle.ovsdb.host.MirrorTunnels;
-import io.heddle.ovsdb.host.OtherConfig;
 import io.heddle.ovsdb.wire.OvsdbConnection;
 import io.heddle.ovsdb.wire.OvsdbTransport;
 import io.heddle.ovsdb.wire.SocketAddresses;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
-import io.heddle.v1.Encap;
-import io.heddle.v1.GatewayChassis;
-import io.heddle.v1.HaChassis;
-import io.heddle.v1.LogicalSwitchPort;
-import io.heddle.v1.NbGlobal;
-import io.heddle.v1.PortBinding;
-import io.heddle.v1.SharedTunnel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -67,21 +55,34 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
   private static final String DROPPED = "ovsdb/dropped";
 
   private final Store store;
+  private final Progress progress;
   private final Problems problems;
   private final Function<Snapshot, Ownership> ownership;
   private final OvsdbSettings settings;
   private Optional<Running> running = Optional.empty();
 
+  /** An OVSDB side whose progress no other part waits for. */
+  OvsdbSouthbound(
+      Store store,
+      Problems problems,
+      Function<Snapshot, Ownership> ownership,
+      OvsdbSettings settings) {
+    this(store, new Progress(), problems, ownership, settings);
+  }
+
   /**
+   * @param progress is told which hosts still lack ports or queues
    * @param ownership which chassis this member observes and configures; for the others it only
    *     keeps a connection
    */
   public OvsdbSouthbound(
       Store store,
+      Progress progress,
       Problems problems,
       Function<Snapshot, Ownership> ownership,
       OvsdbSettings settings) {
     this.store = store;
+    this.progress = progress;
     this.problems = problems;
     this.ownership = ownership;
     this.settings = settings;
@@ -96,7 +97,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     if (running.isPresent()) {
       throw new IllegalStateException("it is running already");
     }
-    running = Optional.of(new Running(store, problems, ownership, settings));
+    running = Optional.of(new Running(store, progress, problems, ownership, settings));
   }
 
   /** The address that hosts connect to, with the actual port if the settings have port 0. */
@@ -132,18 +133,23 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
 
     Running(
         Store store,
+        Progress progress,
         Problems problems,
         Function<Snapshot, Ownership> ownership,
         OvsdbSettings settings) {
       int threads = Math.max(2, Runtime.getRuntime().availableProcessors());
       workers = Executors.newFixedThreadPool(threads, threads("heddle-ovsdb-work"));
       timer = Executors.newSingleThreadScheduledExecutor(threads("heddle-ovsdb-timer"));
-      context = SessionContext.of(store, problems, ownership, settings, timer);
+      var pending = new PendingHosts(progress, new SerialExecutor(workers));
+      context = SessionContext.of(store, pending, problems, ownership, settings, timer);
       transport = new OvsdbTransport(settings.maxMessageBytes(), () -> new SerialExecutor(workers));
       dialer = new Dialer(context, this);
       conflicts = new AddressConflicts(context);
       address = listen(settings);
       subscription = store.subscribe(this::committed);
+      var first = store.snapshot();
+      context.pending().unknown(first.revision(), first.rows(Chassis.class).keySet());
+      checkAll();
       dialer.reconcile();
       BackgroundTasks.repeat(
           timer, this::sweep, SWEEP.toMillis(), SWEEP.toMillis(), TimeUnit.MILLISECONDS);
@@ -225,83 +231,18 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
 
     /** Runs on the store's thread, so it only schedules work. */
     private void committed(Snapshot after, List<Change> changes) {
-      for (var change : changes) {
-        var type = change.kind().type();
-        if (type.equals(PortBinding.class)) {
-          change.before().ifPresent(row -> check(row.as(PortBinding.class)));
-          change.after().ifPresent(row -> check(row.as(PortBinding.class)));
-        } else if ((type.equals(LogicalSwitchPort.class) && isProvider(change))
-            || MirrorTunnels.dependOn(change)) {
-          checkAll();
-        } else if (type.equals(NbGlobal.class) && isEncapsulation(change)) {
-          checkAll();
-        } else if (type.equals(LogicalSwitchPort.class)) {
-          change.after().or(change::before).ifPresent(row -> checkBound(after, row));
-          checkHosts(after, change);
-        } else if (type.equals(Chassis.class) && OtherConfig.isAllOf(change)) {
-          session(change.uuid()).ifPresent(HostSession::storeChanged);
-        } else if (type.equals(Chassis.class)
-            || type.equals(Encap.class)
-            || type.equals(SharedTunnel.class)
-            || type.equals(GatewayChassis.class)
-            || type.equals(HaChassis.class)
-            || type.equals(ClusterVersion.class)
-            || Ownership.dependsOn(change.kind())) {
-          checkAll();
-        }
+      var concerned = ConcernedHosts.of(after, changes);
+      if (changes.stream().anyMatch(change -> Ownership.dependsOn(change.kind()))) {
+        context.pending().unknown(after.revision(), concerned.chassis());
+      } else {
+        context.pending().committed(after.revision(), concerned.chassis());
       }
-    }
-
-    /** Whether the option changes; the row also has counters. */
-    private static boolean isEncapsulation(Change change) {
-      return !option(change.before()).equals(option(change.after()));
-    }
-
-    private static String option(Optional<Row> row) {
-      return row.map(r -> r.as(NbGlobal.class).getOptionsOrDefault(TunnelPlan.OPTION, ""))
-          .orElse("");
-    }
-
-    /** Whether a port leads, or led, to a physical network, and so concerns several hosts. */
-    private static boolean isProvider(Change change) {
-      return Stream.concat(change.before().stream(), change.after().stream())
-          .anyMatch(row -> ProviderPort.is(row.as(LogicalSwitchPort.class)));
-    }
-
-    private void check(PortBinding binding) {
-      session(binding).ifPresent(HostSession::storeChanged);
-    }
-
-    private Optional<HostSession> session(PortBinding binding) {
-      return session(UUID.fromString(binding.getChassis()));
-    }
-
-    private Optional<HostSession> session(UUID chassis) {
-      return Optional.ofNullable(context.byChassis().get(chassis));
-    }
-
-    /** A port can name the host on which it needs an interface. */
-    private void checkHosts(Snapshot snapshot, Change change) {
-      var named =
-          Stream.concat(change.before().stream(), change.after().stream())
-              .map(row -> row.as(LogicalSwitchPort.class).getHost())
-              .filter(host -> !host.isEmpty())
-              .toList();
-      if (!named.isEmpty()) {
-        snapshot.rows(Chassis.class).values().stream()
-            .filter(
-                row ->
-                    named.contains(row.name())
-                        || named.contains(row.as(Chassis.class).getHostname()))
-            .flatMap(row -> session(row.uuid()).stream())
+      if (concerned.all()) {
+        checkAll();
+      } else {
+        concerned.chassis().stream()
+            .flatMap(chassis -> Optional.ofNullable(context.byChassis().get(chassis)).stream())
             .forEach(HostSession::storeChanged);
-      }
-    }
-
-    /** The interface's host must be compared, because it shows whether the port is up. */
-    private void checkBound(Snapshot snapshot, Row port) {
-      for (var uuid : snapshot.index(PortBinding.class, "logical_port", port.name())) {
-        snapshot.get(PortBinding.class, uuid).flatMap(this::session).ifPresent(HostSession::check);
       }
     }
 
@@ -312,7 +253,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
             () -> {
               gathering.set(false);
               dialer.reconcile();
-              context.sessions().forEach(HostSession::storeChanged);
+              context.sessions().forEach(HostSession::networkChanged);
             });
       }
     }
@@ -323,6 +264,12 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
         dialer.reconcile();
         conflicts.resolve();
         reportAbsent();
+        context
+            .pending()
+            .expire(
+                chassis -> context.store().snapshot().row(Chassis.class, chassis).isPresent(),
+                context.byChassis()::containsKey,
+                context.settings().timing().absence());
       } catch (RuntimeException e) {
         LOG.error("the sweep failed", e);
       }
@@ -376,6 +323,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
       timer.shutdownNow();
       workers.shutdown();
       awaitWorkers();
+      context.pending().close();
       context.sessions().forEach(HostSession::forgetProblems);
       context.problems().replace(ABSENT, List.of());
       context.problems().replace(DROPPED, List.of());

@@ -24,10 +24,12 @@ record SessionContext(
     ScheduledExecutorService timer,
     HostAssignment assignment,
     DroppedConnections drops,
+    PendingHosts pending,
     Set<HostSession> sessions,
     Map<UUID, HostSession> byChassis) {
   static SessionContext of(
       Store store,
+      PendingHosts pending,
       Problems problems,
       Function<Snapshot, Ownership> ownership,
       OvsdbSettings settings,
@@ -40,6 +42,7 @@ record SessionContext(
         timer,
         new HostAssignment(),
         new DroppedConnections(),
+        pending,
         ConcurrentHashMap.newKeySet(),
         new ConcurrentHashMap<>());
   }

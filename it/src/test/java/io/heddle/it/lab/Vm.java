@@ -115,6 +115,19 @@ public record Vm(Lab lab, String name) {
   }
 
   /**
+   * Sends a single packet to an address.
+   *
+   * @throws AssertionError if it is not answered, however slow the machine is
+   */
+  public void assertReaches(String address) {
+    var output = ping(address, 1, Duration.ofSeconds(1), "-W", "" + ANSWERS.toSeconds());
+    if (Ping.parse(output).received() == 0) {
+      throw new AssertionError(
+          "the first packet from " + name + " is lost\n" + output + "\n" + lab.status());
+    }
+  }
+
+  /**
    * Waits until an address answers.
    *
    * @throws IllegalStateException if the deadline passes

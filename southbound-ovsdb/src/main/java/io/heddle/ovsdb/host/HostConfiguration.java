@@ -43,13 +43,15 @@ import java.util.TreeSet;
  * @param outages those among them that affect the whole host
  * @param faults problems of the host, worded for operators
  * @param tunnels number of working tunnels
+ * @param unused whether the host has a new tunnel port that the other hosts do not send to yet
  */
 public record HostConfiguration(
     List<HostEdit> edits,
     List<String> unsettled,
     Set<String> outages,
     List<String> faults,
-    int tunnels) {
+    int tunnels,
+    boolean unused) {
   /** Key in external_ids that marks Heddle's own rows. */
   static final String MARK = "heddle";
 
@@ -99,13 +101,18 @@ public record HostConfiguration(
       Collection<String> targets) {
     var root = host.root();
     if (root.isEmpty() || request.bridge().isEmpty()) {
-      return new HostConfiguration(List.of(), List.of(), Set.of(), List.of(), 0);
+      return new HostConfiguration(List.of(), List.of(), Set.of(), List.of(), 0, false);
     }
     var name = request.bridge().get();
     var bridge = host.bridge(name);
     if (bridge.isEmpty()) {
       return new HostConfiguration(
-          List.of(create(root.get(), name, chassis, request)), List.of(), Set.of(), List.of(), 0);
+          List.of(create(root.get(), name, chassis, request)),
+          List.of(),
+          Set.of(),
+          List.of(),
+          0,
+          false);
     }
     var edits = new ArrayList<HostEdit>();
     var unsettled = new ArrayList<String>();
@@ -151,7 +158,13 @@ public record HostConfiguration(
         List.copyOf(unsettled),
         outages,
         List.copyOf(faults),
-        mesh.working() + shared.working());
+        mesh.working() + shared.working(),
+        shared.unused());
+  }
+
+  /** Whether nothing is left to do that packets depend on. */
+  public boolean isComplete() {
+    return !unused && edits.stream().noneMatch(HostEdit::affectsSwitch);
   }
 
   private static HostEdit create(OpenVSwitch root, String name, Row chassis, JoinRequest request) {

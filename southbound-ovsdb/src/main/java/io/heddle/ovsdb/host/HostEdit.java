@@ -28,6 +28,11 @@ public sealed interface HostEdit {
     return false;
   }
 
+  /** Whether ovs-vswitchd must apply the edit. Others only inform programs on the host. */
+  default boolean affectsSwitch() {
+    return !(this instanceof MarkInterface);
+  }
+
   /** An edit that follows ports. */
   sealed interface OfPorts extends HostEdit {
     @Override

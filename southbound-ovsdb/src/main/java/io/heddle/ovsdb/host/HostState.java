@@ -35,6 +35,8 @@ public record HostState(
                   "iface_types",
                   "ovs_version",
                   "manager_options",
+                  "next_cfg",
+                  "cur_cfg",
                   "datapaths"),
           "Bridge",
               Set.of(
@@ -80,6 +82,8 @@ public record HostState(
    *
    * @param datapaths UUIDs of Datapath rows by datapath type; empty if the version of Open vSwitch
    *     lacks that table
+   * @param requested next_cfg, which clients raise with their changes
+   * @param applied cur_cfg, the newest such number whose changes ovs-vswitchd has applied
    */
   public record OpenVSwitch(
       UUID uuid,
@@ -89,7 +93,9 @@ public record HostState(
       Set<String> interfaceTypes,
       String version,
       Set<UUID> managers,
-      Optional<java.util.Map<String, String>> datapaths) {
+      Optional<java.util.Map<String, String>> datapaths,
+      long requested,
+      long applied) {
     static OpenVSwitch of(UUID uuid, RowValues row) {
       return new OpenVSwitch(
           uuid,
@@ -101,7 +107,9 @@ public record HostState(
           row.references("manager_options"),
           row.columns().containsKey("datapaths")
               ? Optional.of(row.map("datapaths"))
-              : Optional.empty());
+              : Optional.empty(),
+          row.number("next_cfg").orElse(0),
+          row.number("cur_cfg").orElse(0));
     }
   }
 

@@ -74,8 +74,9 @@ final class SharedPorts {
    *
    * @param unsettled ports that do not work, worded for operators
    * @param working number of working ports
+   * @param unused whether the other hosts do not send to one of them yet
    */
-  record Comparison(List<HostEdit> edits, List<String> unsettled, int working) {}
+  record Comparison(List<HostEdit> edits, List<String> unsettled, int working, boolean unused) {}
 
   static Comparison compare(
       Row chassis, JoinRequest request, HostState host, Bridge bridge, Snapshot snapshot) {
@@ -140,10 +141,11 @@ final class SharedPorts {
     var unsettled = new ArrayList<String>();
     var own = TunnelMesh.encaps(snapshot, chassis.uuid()).findFirst();
     if (own.isEmpty()) {
-      return new Comparison(edits, unsettled, 0);
+      return new Comparison(edits, unsettled, 0, false);
     }
     var missing = wanted(unsettled);
     int working = 0;
+    boolean unused = false;
     for (var port : existing()) {
       var protocol = port.protocol().filter(p -> missing.remove(p.ofport(), p));
       if (protocol.isEmpty()) {
@@ -159,6 +161,7 @@ final class SharedPorts {
       }
       if (port.works(protocol.get()).orElse(false)) {
         working++;
+        unused |= isUnused(protocol.get());
       } else {
         unsettled.add(unsettled(protocol.get(), row));
       }
@@ -172,7 +175,12 @@ final class SharedPorts {
               RowValues.of().with("external_ids", marks),
               columns(own.get(), protocol)));
     }
-    return new Comparison(edits, unsettled, working);
+    return new Comparison(edits, unsettled, working, unused);
+  }
+
+  private boolean isUnused(TunnelProtocol protocol) {
+    return (plan.isWanted(protocol) || isOwn(protocol))
+        && stored(protocol).filter(t -> TunnelUse.of(t.getUse()) == TunnelUse.PREPARED).isPresent();
   }
 
   private RowValues columns(Encap own, TunnelProtocol protocol) {

@@ -2,6 +2,7 @@ package io.heddle.ovsdb.osgi;
 
 import io.heddle.model.Membership;
 import io.heddle.model.Ownership;
+import io.heddle.model.Progress;
 import io.heddle.model.Store;
 import io.heddle.model.problem.Problems;
 import io.heddle.ovsdb.OvsdbHosts;
@@ -50,6 +51,7 @@ public final class Hosts {
       BundleContext context,
       @Reference Store store,
       @Reference Membership membership,
+      @Reference Progress progress,
       @Reference Problems problems,
       @Reference ListenerTls listenerTls)
       throws TlsException {
@@ -64,7 +66,11 @@ public final class Hosts {
             .withTls(listenerTls.door("ovsdb.tls", config.ovsdb_tls()));
     this.southbound =
         new OvsdbSouthbound(
-            store, problems, snapshot -> Ownership.of(snapshot, membership.view()), settings);
+            store,
+            progress,
+            problems,
+            snapshot -> Ownership.of(snapshot, membership.view()),
+            settings);
     southbound.start();
     this.offered = context.registerService(OvsdbHosts.class, southbound, null);
   }

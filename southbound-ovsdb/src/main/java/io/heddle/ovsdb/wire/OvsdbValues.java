@@ -124,6 +124,9 @@ final class OvsdbValues {
           Mutator.DELETE,
           exclude.elements());
     }
+    if (edit instanceof RowEdit.Increment add) {
+      return mutate(schema, add.table(), add.row(), add.column(), Mutator.SUM, 1L);
+    }
     if (edit instanceof RowEdit.Delete delete) {
       var operation = new Delete<>(table(schema, delete.table()));
       operation.addCondition(is(delete.row()));

@@ -26,6 +26,9 @@ public sealed interface RowEdit {
   /** Removes elements from a set column, or entries by key from a map column. */
   record Exclude(String table, UUID row, String column, Set<?> elements) implements RowEdit {}
 
+  /** Adds 1 to an integer column. */
+  record Increment(String table, UUID row, String column) implements RowEdit {}
+
   /** Deletes a row of a table whose rows stay without references. */
   record Delete(String table, UUID row) implements RowEdit {}
 

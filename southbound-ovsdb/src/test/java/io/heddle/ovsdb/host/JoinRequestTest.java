@@ -222,6 +222,8 @@ class JoinRequestTest {
             Set.of(),
             "3.1.0",
             Set.of(),
-            Optional.empty()));
+            Optional.empty(),
+            0,
+            0));
   }
 }

@@ -1,0 +1,75 @@
+package io.heddle.model;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * The part of {@link Progress} that is about the hosts' own databases: tunnels, patch ports and
+ * queues that a revision still needs. Such work can add facts to the store, for instance the number
+ * of a new patch port. The revision that caused the work then counts only together with the
+ * revision that has these facts, its follow-up. Not thread-safe.
+ */
+final class HostWork {
+  /** Limit on remembered follow-ups. Only a chassis that is stuck can still lack the oldest. */
+  private static final int FOLLOW_UPS = 256;
+
+  /** The oldest revision for which each chassis may need work. */
+  private final Map<UUID, Long> pending = new HashMap<>();
+
+  /** The oldest cause of each follow-up. */
+  private final NavigableMap<Long, Long> followUps = new TreeMap<>();
+
+  /** The newest revision whose work is known. Without an OVSDB side, no revision needs any. */
+  private long examined = Long.MAX_VALUE;
+
+  void examined(long revision) {
+    examined = examined == Long.MAX_VALUE ? revision : Math.max(examined, revision);
+  }
+
+  void pending(UUID chassis, long since) {
+    pending.put(chassis, since);
+  }
+
+  /**
+   * @param followUp a revision with the facts that the work has caused, or 0
+   */
+  void done(UUID chassis, long followUp) {
+    var cause = pending.remove(chassis);
+    if (cause != null && followUp > cause) {
+      followUps.merge(followUp, cause, Math::min);
+      if (followUps.size() > FOLLOW_UPS) {
+        followUps.pollFirstEntry();
+      }
+    }
+  }
+
+  void clear() {
+    pending.clear();
+    followUps.clear();
+    examined = Long.MAX_VALUE;
+  }
+
+  /** Returns the newest revision for which a chassis has both its flows and its configuration. */
+  long configured(UUID chassis, long flows) {
+    var since = pending.get(chassis);
+    long known = Math.min(flows, examined);
+    return since == null ? known : Math.max(0, Math.min(known, since - 1));
+  }
+
+  /** Returns the newest revision that has no follow-up after the configured one. */
+  long complete(long configured) {
+    return complete(configured, configured);
+  }
+
+  /** The same, but no newer than the limit. */
+  long complete(long limit, long configured) {
+    long complete = limit;
+    for (long cause : followUps.tailMap(configured, false).values()) {
+      complete = Math.min(complete, cause - 1);
+    }
+    return Math.max(0, complete);
+  }
+}
