@@ -7,7 +7,7 @@ package io.heddle.expression;
 public final class BadExpression extends Exception {
   private static final int SHOWN = 40;
 
-  BadExpression(String why) {
+  public BadExpression(String why) {
     super(why);
   }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A set of packets, described in OVN's match language (ovn-sb(5), Logical_Flow "match"): {@code
@@ -64,6 +65,13 @@ public sealed interface Expression {
    */
   default List<Product> products(Names names) throws BadExpression {
     return new Normalizer(names).products(this);
+  }
+
+  /** All comparisons in the expression. */
+  default Stream<Compare> comparisons() {
+    return this instanceof Compare compare
+        ? Stream.of(compare)
+        : Residents.parts(this).stream().flatMap(Expression::comparisons);
   }
 
   /** The ports that the expression asks for with {@code is_chassis_resident}. */

@@ -27,7 +27,7 @@ final class Residents {
     parts(expression).forEach(part -> collect(part, names));
   }
 
-  private static List<Expression> parts(Expression expression) {
+  static List<Expression> parts(Expression expression) {
     if (expression instanceof Not not) {
       return List.of(not.operand());
     }

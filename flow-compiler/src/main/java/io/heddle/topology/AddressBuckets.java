@@ -2,6 +2,8 @@ package io.heddle.topology;
 
 import io.heddle.engine.CommonEnds;
 import io.heddle.expression.Member;
+import io.heddle.model.net.Quoted;
+import io.heddle.model.schema.Column;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -23,14 +25,21 @@ final class AddressBuckets {
   static final AddressBuckets EMPTY =
       new AddressBuckets(List.of(), new Entry[0], new byte[0], List.of());
 
-  /** What a text means: a member, or else a description of why it is none. */
-  private record Entry(Optional<Member> member, Optional<String> fault) {
+  /**
+   * What a text means: a member, or else a description of why it is none.
+   *
+   * @param unknown whether the text stands for addresses that are not known; a blank one does not
+   */
+  private record Entry(Optional<Member> member, Optional<String> fault, boolean unknown) {
     static Entry parse(String text) {
       try {
-        return new Entry(Optional.of(Member.parse(text)), Optional.empty());
+        if (text.length() > Column.DEFAULT_MAX_LENGTH) {
+          throw new IllegalArgumentException("this is too long for an address; write one");
+        }
+        return new Entry(Optional.of(Member.parse(text)), Optional.empty(), false);
       } catch (IllegalArgumentException e) {
-        var fault = "ignores the address \"" + text + "\": " + e.getMessage();
-        return new Entry(Optional.empty(), Optional.of(fault));
+        var fault = "ignores the address " + Quoted.of(text) + ": " + e.getMessage();
+        return new Entry(Optional.empty(), Optional.of(fault), !text.isBlank());
       }
     }
   }
@@ -43,6 +52,7 @@ final class AddressBuckets {
     private final int number;
     private final List<Member> members;
     private final List<String> faults;
+    private final boolean incomplete;
 
     private Filled(int number, List<Entry> entries) {
       var valid = new ArrayList<Member>(entries.size());
@@ -54,6 +64,7 @@ final class AddressBuckets {
       this.number = number;
       this.members = List.copyOf(valid);
       this.faults = List.copyOf(invalid);
+      this.incomplete = entries.stream().anyMatch(Entry::unknown);
     }
 
     int number() {
@@ -94,6 +105,11 @@ final class AddressBuckets {
   /** The buckets that are not empty, by their numbers. */
   List<Filled> filled() {
     return filled;
+  }
+
+  /** Whether some texts stand for addresses that are not known. */
+  boolean incomplete() {
+    return filled.stream().anyMatch(bucket -> bucket.incomplete);
   }
 
   /** Descriptions of the texts that are no members. */

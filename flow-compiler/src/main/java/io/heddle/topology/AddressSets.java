@@ -8,11 +8,13 @@ import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.expression.Member;
 import io.heddle.flow.IpAddress;
+import io.heddle.model.schema.Schema;
 import io.heddle.plan.AddressSource;
 import io.heddle.topology.AddressBuckets.Filled;
 import io.heddle.topology.PortGroups.Family;
 import io.heddle.v1.AddressSet;
 import io.heddle.v1.PortGroup;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -27,20 +29,28 @@ public final class AddressSets {
    */
   private static final int SMALL = 32;
 
+  private static final int MEMBERS =
+      Schema.rows().kind(AddressSet.class).column("addresses").maxElements();
+
   private AddressSets() {}
 
-  private record Division(UUID set, AddressBuckets buckets) {}
+  /**
+   * @param cut whether the row has more than {@link #MEMBERS} addresses
+   */
+  private record Division(UUID set, AddressBuckets buckets, boolean cut) {}
 
   private record Divided(UUID set) implements Query<Division> {
     @Override
     public Division answer(Reads network) {
-      return revise(new Division(set, AddressBuckets.EMPTY), network);
+      return revise(new Division(set, AddressBuckets.EMPTY, false), network);
     }
 
     @Override
     public Division revise(Division earlier, Reads network) {
       var addresses = network.get(AddressSet.class, set).orElseThrow().getAddressesList();
-      return new Division(set, earlier.buckets().with(addresses));
+      boolean cut = addresses.size() > MEMBERS;
+      var kept = cut ? addresses.subList(0, MEMBERS) : addresses;
+      return new Division(set, earlier.buckets().with(kept), cut);
     }
   }
 
@@ -133,6 +143,20 @@ public final class AddressSets {
     return named(name, network).filter(set -> network.ask(new Large(set))).isPresent();
   }
 
+  private record Incomplete(UUID set) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      var division = network.ask(new Divided(set));
+      return division.cut() || division.buckets().incomplete();
+    }
+  }
+
+  /** Whether the set that expressions call {@code $name} lacks members that its row means. */
+  public static boolean incomplete(String name, Reads network) {
+    return network.index(AddressSet.class, "name", name).stream()
+        .anyMatch(set -> network.ask(new Incomplete(set)));
+  }
+
   private static Optional<AddressSource> ofPorts(
       String name, String end, IpAddress.Family family, Reads network) {
     return Stream.of(name)
@@ -156,6 +180,11 @@ public final class AddressSets {
 
   /** Descriptions of what is wrong with the members of an AddressSet row. */
   public static List<String> faults(UUID set, Reads network) {
-    return network.ask(new Divided(set)).buckets().faults();
+    var division = network.ask(new Divided(set));
+    var faults = new ArrayList<>(division.buckets().faults());
+    if (division.cut()) {
+      faults.add("has more than " + MEMBERS + " addresses; divide it");
+    }
+    return faults;
   }
 }

@@ -8,6 +8,7 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.flow.Stage;
+import io.heddle.model.problem.BooleanOptions;
 import io.heddle.plan.Layer;
 import io.heddle.topology.ConnectedDatapaths.DomainOf;
 import io.heddle.topology.ConnectedDatapaths.Transit;
@@ -174,7 +175,8 @@ public final class Filters {
   public record DropsOthers() implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {
-      return GlobalOptions.isTrue("default_acl_drop", false, network);
+      return network.related(GlobalOptions.OPTIONS, BooleanOptions.DEFAULT_DROP).stream()
+          .anyMatch(BooleanOptions::drops);
     }
   }
 

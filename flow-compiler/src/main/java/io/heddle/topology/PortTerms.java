@@ -1,6 +1,7 @@
 package io.heddle.topology;
 
 import io.heddle.engine.Reads;
+import io.heddle.expression.BadExpression;
 import io.heddle.expression.Expression;
 import io.heddle.expression.Expression.All;
 import io.heddle.expression.Expression.Any;
@@ -27,10 +28,8 @@ import java.util.stream.Stream;
 /**
  * Rewrites what an expression says about ports for the ports of one scope. If these are all in the
  * same groups, comparisons with groups are either true or false. Otherwise groups become numbers.
- *
- * @param faults collects what is wrong with the expression
  */
-public record PortTerms(RuleSet set, Scope scope, Reads network, List<String> faults) {
+public record PortTerms(RuleSet set, Scope scope, Reads network) {
   private static final Expression NEVER = new Constant(false);
   private static final Expression ALWAYS = new Constant(true);
 
@@ -78,7 +77,26 @@ public record PortTerms(RuleSet set, Scope scope, Reads network, List<String> fa
         && compare.values().equals(List.of(new Value.PortGroup(group)));
   }
 
-  /** Returns the expression for the ports of the scope. */
+  /**
+   * Returns the expression for the ports of the scope.
+   *
+   * @throws BadExpression if it names a group that does not exist
+   */
+  public Expression checked(Expression expression) throws BadExpression {
+    var missing =
+        expression
+            .comparisons()
+            .flatMap(compare -> compare.values().stream())
+            .filter(value -> value instanceof Value.PortGroup group && group(group).isEmpty())
+            .findFirst();
+    if (missing.isPresent()) {
+      throw new BadExpression(
+          missing.get() + ": there is no such port group; create it or name another");
+    }
+    return of(expression);
+  }
+
+  /** The same, if groups that do not exist count as empty. */
   public Expression of(Expression expression) {
     if (expression instanceof Not not) {
       return negated(of(not.operand()));
@@ -147,11 +165,7 @@ public record PortTerms(RuleSet set, Scope scope, Reads network, List<String> fa
   }
 
   private Optional<UUID> group(Value.PortGroup value) {
-    var found = network.index(PortGroup.class, "name", value.name()).stream().findFirst();
-    if (found.isEmpty()) {
-      faults.add("match: " + value + ": there is no such port group; create it or name another");
-    }
-    return found;
+    return network.index(PortGroup.class, "name", value.name()).stream().findFirst();
   }
 
   /** Compares the port's sets of groups or, for the other end of a frame, its key. */

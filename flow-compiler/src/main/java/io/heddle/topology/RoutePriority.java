@@ -1,5 +1,7 @@
 package io.heddle.topology;
 
+import io.heddle.flow.IpAddress;
+
 /**
  * Flow priorities of routes. The longest prefix wins; of equal ones the network of a router port
  * wins, then a route by destination, then a route by source.
@@ -9,6 +11,11 @@ public final class RoutePriority {
   private static final int LEAST = 10;
 
   private RoutePriority() {}
+
+  /** Above all routes. */
+  public static int first() {
+    return connected(IpAddress.Family.IPV6.width()) + 1;
+  }
 
   public static int connected(int prefixLength) {
     return LEAST + KINDS * prefixLength + 2;

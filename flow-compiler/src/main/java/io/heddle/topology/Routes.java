@@ -22,7 +22,16 @@ public final class Routes {
   private Routes() {}
 
   /** The packets that a route applies to. Routes with the same key share these packets. */
-  public record Key(RouteTable table, boolean bySource, IpAddress network, int length) {}
+  public record Key(RouteTable table, boolean bySource, IpAddress network, int length) {
+    /** The key of routes that discard packets, but have an invalid prefix. */
+    private static Key unknown(RouteTable table) {
+      return new Key(table, false, IpAddress.of(new byte[Integer.BYTES]), -1);
+    }
+
+    public boolean isUnknown() {
+      return length < 0;
+    }
+  }
 
   /** What happens to a route's packets. */
   public sealed interface Hop {
@@ -62,8 +71,13 @@ public final class Routes {
 
   /** The packets that a row is about. */
   public static Key key(StaticRoute row) {
-    var prefix = Prefix.of(row.getIpPrefix());
     var table = new RouteTable(UUID.fromString(row.getLogicalRouter()), row.getRouteTable());
+    return Prefix.parse(row.getIpPrefix())
+        .map(prefix -> key(row, table, prefix))
+        .orElseGet(() -> Key.unknown(table));
+  }
+
+  private static Key key(StaticRoute row, RouteTable table, Prefix prefix) {
     var ip = IpAddress.of(prefix.address().getBytes()).network(prefix.length());
     return new Key(table, row.getPolicy().equals("src-ip"), ip, prefix.length());
   }

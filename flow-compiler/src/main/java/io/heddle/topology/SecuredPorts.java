@@ -13,6 +13,7 @@ import io.heddle.model.net.PortSecurity;
 import io.heddle.model.net.PortSecurity.MacPrefix;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.net.Quoted;
+import io.heddle.model.schema.ModelLimits;
 import io.heddle.topology.Topology.Port;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
@@ -25,13 +26,17 @@ import java.util.stream.Stream;
 
 /**
  * Ports with port security, and the addresses that their VMs may use. Each valid element of a row's
- * port_security permits more. If no element is valid, the port has no port security, as in OVN.
+ * port_security permits more. If no element is valid, the VM may use no address; OVN would let it
+ * use any.
  */
 public final class SecuredPorts {
   private static final int MAC_BITS = 48;
 
   /** First half of IPv6 link-local addresses (RFC 4291 section 2.5.6). */
   private static final long LINK_LOCAL = 0xfe80_0000_0000_0000L;
+
+  /** Limit on the characters of an element: 4,000 IPv4 addresses, or 1,600 of IPv6. */
+  private static final int LENGTH = 65_536;
 
   private SecuredPorts() {}
 
@@ -122,8 +127,8 @@ public final class SecuredPorts {
   /**
    * The port security of one port.
    *
-   * @param enforced whether any element is valid
-   * @param faults what is wrong with the other elements
+   * @param enforced whether it has any element that is not blank
+   * @param faults what is wrong with the elements that permit nothing
    */
   public record Rules(
       boolean enforced,
@@ -138,20 +143,28 @@ public final class SecuredPorts {
       var row = network.get(LogicalSwitchPort.class, port).orElseThrow();
       var permitted = new Permitted();
       var faults = new ArrayList<String>();
-      boolean enforced = false;
-      // OVSDB clients write the elements in any order.
-      for (var text : row.getPortSecurityList().stream().sorted().toList()) {
-        // Clients write an empty text to remove port security.
-        if (!text.isBlank()) {
-          try {
-            permitted.add(PortSecurity.parse(text));
-            enforced = true;
-          } catch (IllegalArgumentException e) {
-            faults.add(Quoted.of(text) + " is ignored: " + e.getMessage());
-          }
+      // Clients write an empty text to remove port security, and OVSDB clients write the elements
+      // in any order.
+      var texts =
+          row.getPortSecurityList().stream().filter(text -> !text.isBlank()).sorted().toList();
+      if (texts.size() > ModelLimits.ELEMENTS_PER_FIELD) {
+        faults.add("only " + ModelLimits.ELEMENTS_PER_FIELD + " elements have an effect");
+      }
+      for (var text : texts.subList(0, Math.min(texts.size(), ModelLimits.ELEMENTS_PER_FIELD))) {
+        try {
+          permitted.add(parse(text));
+        } catch (IllegalArgumentException e) {
+          faults.add(Quoted.of(text) + " is ignored: " + e.getMessage());
         }
       }
-      return permitted.rules(enforced, List.copyOf(faults));
+      return permitted.rules(!texts.isEmpty(), List.copyOf(faults));
+    }
+
+    private static PortSecurity parse(String text) {
+      if (text.length() > LENGTH) {
+        throw new IllegalArgumentException(text.length() + " characters, more than " + LENGTH);
+      }
+      return PortSecurity.parse(text);
     }
   }
 

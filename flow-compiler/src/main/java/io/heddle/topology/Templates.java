@@ -45,7 +45,7 @@ public final class Templates {
   /**
    * Replaces the variables of a match with their values on a chassis.
    *
-   * @param missing receives the variables without a value
+   * @param missing receives the variables without a value, which stay in the text
    */
   public static String match(String match, UUID chassis, Reads network, Set<String> missing) {
     var variables = network.ask(new VariablesOf(chassis));
@@ -57,7 +57,7 @@ public final class Templates {
               if (value == null) {
                 missing.add(found.group());
               }
-              return value == null ? "" : Matcher.quoteReplacement(value);
+              return Matcher.quoteReplacement(value == null ? found.group() : value);
             });
   }
 

@@ -4,6 +4,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.expression.BadExpression;
 import io.heddle.expression.Expression;
+import io.heddle.expression.Superset;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Topology.ChassisName;
 import java.util.Collection;
@@ -17,13 +18,15 @@ import java.util.UUID;
  * between chassis.
  *
  * @param expression empty if the match is not valid
+ * @param superset at least the packets that its author means, also if it is not valid
  */
-public record WrittenMatch(Optional<Expression> expression, List<String> faults) {
+public record WrittenMatch(
+    Optional<Expression> expression, Optional<Expression> superset, List<String> faults) {
   private record On(String text, Optional<UUID> chassis) implements Query<WrittenMatch> {
     @Override
     public WrittenMatch answer(Reads network) {
       if (chassis.isEmpty() && Templates.isMatch(text)) {
-        return new WrittenMatch(Optional.empty(), List.of());
+        return new WrittenMatch(Optional.empty(), Optional.empty(), List.of());
       }
       var missing = new LinkedHashSet<String>();
       var match = chassis.map(here -> Templates.match(text, here, network, missing)).orElse(text);
@@ -36,14 +39,28 @@ public record WrittenMatch(Optional<Expression> expression, List<String> faults)
                             + name
                             + " has no value; set it in the chassis' ChassisTemplateVar")
                 .toList();
-        return new WrittenMatch(Optional.empty(), faults);
+        return invalid(match, faults);
       }
       try {
-        return new WrittenMatch(Optional.of(Expression.parse(match)), List.of());
+        var valid = Optional.of(Expression.parse(match));
+        return new WrittenMatch(valid, valid, List.of());
       } catch (BadExpression e) {
-        return new WrittenMatch(Optional.empty(), List.of("match: " + e.getMessage()));
+        return invalid(match, List.of("match: " + e.getMessage()));
       }
     }
+
+    private static WrittenMatch invalid(String match, List<String> faults) {
+      return new WrittenMatch(Optional.empty(), Optional.of(Superset.ofText(match)), faults);
+    }
+  }
+
+  /**
+   * The packets for which a rule has flows.
+   *
+   * @param restricts see {@link RulePackets}
+   */
+  public Optional<Expression> packets(boolean restricts) {
+    return restricts ? superset : expression;
   }
 
   /**
@@ -57,20 +74,21 @@ public record WrittenMatch(Optional<Expression> expression, List<String> faults)
 
   /**
    * Where a rule has flows, as {@link Residence#places}. A rule with variables has other flows on
-   * each chassis. None if the match is not valid.
+   * each chassis. None if the match is not valid, unless the rule restricts packets.
    *
    * @param layer the layer of its flows if they do not depend on the chassis
    */
-  public static List<Optional<UUID>> places(String text, Layer layer, Reads network) {
+  public static List<Optional<UUID>> places(
+      String text, boolean restricts, Layer layer, Reads network) {
     if (!Templates.isMatch(text)) {
       return of(text, Optional.empty(), network)
-          .expression()
+          .packets(restricts)
           .map(match -> Residence.places(match, layer, network))
           .orElse(List.of());
     }
     return Residence.with(layer, network)
         .map(Optional::of)
-        .filter(chassis -> of(text, chassis, network).expression().isPresent())
+        .filter(chassis -> of(text, chassis, network).packets(restricts).isPresent())
         .toList();
   }
 
@@ -79,8 +97,11 @@ public record WrittenMatch(Optional<Expression> expression, List<String> faults)
    *
    * @param layers the layers in which the rule applies
    */
-  public static List<String> faults(String text, Collection<Layer> layers, Reads network) {
+  public static List<String> faults(
+      String text, boolean restricts, Collection<Layer> layers, Reads network) {
     var faults = new LinkedHashSet<String>();
+    var effect = restricts ? RulePackets.DROPS : "";
+    var where = restricts ? "on " : "not applied on ";
     if (Templates.isMatch(text)) {
       layers.stream()
           .flatMap(layer -> Residence.with(layer, network))
@@ -89,16 +110,19 @@ public record WrittenMatch(Optional<Expression> expression, List<String> faults)
               chassis ->
                   of(text, Optional.of(chassis), network)
                       .faults()
-                      .forEach(fault -> faults.add(on(chassis, network) + fault)));
+                      .forEach(
+                          fault ->
+                              faults.add(
+                                  where
+                                      + network.ask(new ChassisName(chassis))
+                                      + ": "
+                                      + fault
+                                      + effect)));
     } else {
       var written = of(text, Optional.empty(), network);
-      faults.addAll(written.faults());
+      written.faults().forEach(fault -> faults.add(fault + effect));
       written.expression().ifPresent(match -> faults.addAll(Residence.faults(match, network)));
     }
     return List.copyOf(faults);
-  }
-
-  private static String on(UUID chassis, Reads network) {
-    return "not applied on " + network.ask(new ChassisName(chassis)) + ": ";
   }
 }

@@ -51,10 +51,17 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
 
   /** Returns where the port may be. */
   public static Requested requested(LogicalSwitchPort port) {
-    var chassis = words(port, REQUESTED);
+    var chassis = chassis(port);
     return chassis.isEmpty()
         ? Requested.ANYWHERE
         : new Requested(chassis, chassis.size() > 1 ? words(port, ACTIVATION) : List.of());
+  }
+
+  /** An option that consists of commas permits no chassis, instead of all. */
+  private static List<String> chassis(LogicalSwitchPort port) {
+    var names = words(port, REQUESTED);
+    var text = port.getOptionsOrDefault(REQUESTED, "");
+    return names.isEmpty() && !text.isBlank() ? List.of(text) : names;
   }
 
   /** Returns the elements of an option that is a list, separated by commas. */

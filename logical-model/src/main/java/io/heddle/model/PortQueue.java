@@ -40,6 +40,15 @@ public record PortQueue(long minRate, long maxRate, long burst) {
     return isNumber(text) ? Long.parseLong(text) : 0;
   }
 
+  /** Whether the port should have a highest rate, but its value is invalid. */
+  public static boolean lacksLimit(LogicalSwitchPort port) {
+    var text = port.getOptionsOrDefault(MAX_RATE, "");
+    return port.getType().isEmpty()
+        && port.getParentName().isEmpty()
+        && !text.isBlank()
+        && !isNumber(text);
+  }
+
   private static boolean isNumber(String text) {
     return text.matches("\\d{1,17}");
   }

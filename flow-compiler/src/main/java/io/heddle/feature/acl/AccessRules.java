@@ -9,6 +9,7 @@ import io.heddle.feature.acl.Acls.Meaning;
 import io.heddle.feature.acl.Acls.MeaningOf;
 import io.heddle.feature.acl.Acls.PacketsOf;
 import io.heddle.feature.acl.Acls.Stored;
+import io.heddle.feature.acl.Acls.Verdict;
 import io.heddle.feature.acl.Logs.Logging;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
@@ -82,15 +83,18 @@ public final class AccessRules implements Feature {
         .forEach(fault -> out.problem(Impact.NOTICE, "Acl", label(uuid, network), fault));
     Functions.fault(uuid, network)
         .ifPresent(fault -> out.problem(Impact.NOTICE, "Acl", label(uuid, network), fault));
+    var meaning = network.ask(new MeaningOf(uuid));
+    var unenforced = meaning.restricts() ? Impact.SECURITY : Impact.FAILURE;
     Rivals.before(uuid, network)
         .map(other -> RIVAL.formatted(label(other, network)))
-        .ifPresent(fault -> out.problem("Acl", label(uuid, network), fault));
+        .ifPresent(fault -> out.problem(unenforced, "Acl", label(uuid, network), fault));
     Samples.faults(uuid, network)
         .forEach(fault -> out.problem(Impact.DEGRADED, "Acl", label(uuid, network), fault));
     Logs.faults(uuid, network)
         .forEach(fault -> out.problem(Impact.DEGRADED, "Acl", label(uuid, network), fault));
-    if (network.ask(new MeaningOf(uuid)).key() == 0) {
+    if (meaning.key() == 0) {
       out.problem(
+          unenforced,
           "Acl",
           label(uuid, network),
           "not enforced: older cluster members do not support it; update all members");
@@ -135,7 +139,7 @@ public final class AccessRules implements Feature {
     if (table == Tables.stateless(meaning.leaving())) {
       return Tables.untracked(Flow.of(table, priority, match), meaning.leaving());
     }
-    return switch (meaning.verdict()) {
+    return switch (network.ask(new PacketsOf(applied)).drops() ? Verdict.DROP : meaning.verdict()) {
       case ALLOW, ALLOW_STATELESS ->
           Tables.copying(
               Tables.accept(

@@ -6,7 +6,6 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
-import io.heddle.expression.BadExpression;
 import io.heddle.expression.Product;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
@@ -22,12 +21,12 @@ import io.heddle.topology.PortGroups.Scope;
 import io.heddle.topology.PortTerms;
 import io.heddle.topology.Residence;
 import io.heddle.topology.Routing;
+import io.heddle.topology.RulePackets;
 import io.heddle.topology.SwitchNames;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.WrittenMatch;
 import io.heddle.v1.Acl;
 import io.heddle.v1.PortGroup;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -81,6 +80,7 @@ public final class Acls {
    * @param label kept with its connections; 0 for none
    * @param persists whether its connections continue although it no longer matches their packets
    * @param function the ID of the group of network functions that gets its packets; 0 for none
+   * @param restricts whether packets could pass that should not, if the rule had no effect
    */
   record Meaning(
       RuleSet set,
@@ -90,7 +90,8 @@ public final class Acls {
       int key,
       int label,
       boolean persists,
-      int function) {
+      int function,
+      boolean restricts) {
     boolean leaving() {
       return set == RuleSet.LEAVING;
     }
@@ -125,7 +126,8 @@ public final class Acls {
           row.getLabel(),
           row.getAction().equals("allow-related")
               && row.getOptionsOrDefault("persist-established", "false").equalsIgnoreCase("true"),
-          Functions.of(row, network));
+          Functions.of(row, network),
+          !row.getAction().startsWith("allow") || Functions.mustInspect(row, network));
     }
   }
 
@@ -136,17 +138,20 @@ public final class Acls {
    */
   public record Applied(UUID acl, Scope scope, Optional<UUID> chassis) {}
 
-  /** A rule in each of its scopes; empty if its match is not valid. */
+  /** A rule in each of its scopes; empty if it only accepts and its match is not valid. */
   record AppliedOf(UUID acl) implements Query<List<Applied>> {
     @Override
     public List<Applied> answer(Reads network) {
-      if (network.ask(new MeaningOf(acl)).key() == 0) {
+      var meaning = network.ask(new MeaningOf(acl));
+      if (meaning.key() == 0) {
         return List.of();
       }
       return scopes(acl, network).stream()
           .flatMap(
               scope ->
-                  WrittenMatch.places(match(acl, network), layer(scope, network), network).stream()
+                  WrittenMatch.places(
+                          match(acl, network), meaning.restricts(), layer(scope, network), network)
+                      .stream()
                       .map(chassis -> new Applied(acl, scope, chassis)))
           .toList();
     }
@@ -163,8 +168,10 @@ public final class Acls {
    */
   private static Set<Scope> scopes(UUID acl, Reads network) {
     var row = network.get(Acl.class, acl).orElseThrow();
-    var expression = WrittenMatch.of(row.getMatch(), Optional.empty(), network).expression();
-    var set = network.ask(new MeaningOf(acl)).set();
+    var meaning = network.ask(new MeaningOf(acl));
+    var expression =
+        WrittenMatch.of(row.getMatch(), Optional.empty(), network).packets(meaning.restricts());
+    var set = meaning.set();
     var scopes = new LinkedHashSet<Scope>();
     row.getSwitchesList().forEach(owner -> scopes.add(new Scope.Switch(UUID.fromString(owner))));
     var groups = row.getPortGroupsList().stream().map(UUID::fromString).toList();
@@ -205,29 +212,24 @@ public final class Acls {
    * @param rule number that connection tracking stores with the rule's connections: a hash of the
    *     rule's meaning, so equal rules have the same number. If connections persist, it follows
    *     from the row's key instead
+   * @param drops see {@link RulePackets}
    */
-  record Packets(List<Product> products, long rule, List<String> faults) {}
+  record Packets(List<Product> products, long rule, boolean drops, List<String> faults) {}
 
   record PacketsOf(Applied applied) implements Query<Packets> {
     @Override
     public Packets answer(Reads network) {
       var meaning = network.ask(new MeaningOf(applied.acl()));
-      var written =
-          WrittenMatch.of(match(applied.acl(), network), applied.chassis(), network)
-              .expression()
-              .orElseThrow();
-      var faults = new ArrayList<String>();
-      var scoped = new PortTerms(meaning.set(), applied.scope(), network, faults).of(written);
+      var written = WrittenMatch.of(match(applied.acl(), network), applied.chassis(), network);
+      var terms = new PortTerms(meaning.set(), applied.scope(), network);
+      var names = new SwitchNames(applied.scope(), applied.chassis(), network);
+      var packets =
+          RulePackets.of(
+              written, meaning.restricts(), some -> terms.checked(some).products(names), network);
+      var all = written.superset().orElseThrow();
       boolean grouped = !(applied.scope() instanceof Scope.Switch);
-      long rule = rule(meaning, (grouped ? scoped : written).toString());
-      try {
-        var names = new SwitchNames(applied.scope(), applied.chassis(), network);
-        var products = scoped.products(names);
-        return new Packets(faults.isEmpty() ? products : List.of(), rule, List.copyOf(faults));
-      } catch (BadExpression e) {
-        faults.add("match: " + e.getMessage());
-        return new Packets(List.of(), rule, List.copyOf(faults));
-      }
+      long rule = rule(meaning, (grouped ? terms.of(all) : all).toString());
+      return new Packets(packets.products(), rule, packets.drops(), packets.faults());
     }
 
     /** Does not include the rule's owner, tier, priority or label, which matter to no reply. */
@@ -324,7 +326,8 @@ public final class Acls {
           Domain.keys(APPLIED),
           (applied, network) -> {
             var meaning = network.ask(new MeaningOf(applied.acl()));
-            if (!isTracked(applied, meaning.verdict(), network)) {
+            if (!isTracked(applied, meaning.verdict(), network)
+                || network.ask(new PacketsOf(applied)).drops()) {
               return List.of();
             }
             long number = network.ask(new PacketsOf(applied)).rule();
@@ -374,8 +377,10 @@ public final class Acls {
   /** What is wrong with a rule. */
   static List<String> faults(UUID acl, Reads network) {
     var layers = scopes(acl, network).stream().map(scope -> layer(scope, network)).toList();
+    boolean restricts = network.ask(new MeaningOf(acl)).restricts();
     var faults =
-        new LinkedHashSet<String>(WrittenMatch.faults(match(acl, network), layers, network));
+        new LinkedHashSet<String>(
+            WrittenMatch.faults(match(acl, network), restricts, layers, network));
     for (var applied : network.ask(new AppliedOf(acl))) {
       faults.addAll(network.ask(new PacketsOf(applied)).faults());
     }

@@ -7,7 +7,10 @@ import io.heddle.topology.AddressSets;
 import io.heddle.v1.AddressSet;
 import java.util.List;
 
-/** Reports members of address sets that are no addresses. No packet matches them. */
+/**
+ * Reports members of address sets that are no addresses. The rules that depend on them have
+ * problems of their own; see {@link io.heddle.topology.RulePackets}.
+ */
 public final class AddressSetMembers implements Feature {
   @Override
   public List<Rule<?>> rules() {

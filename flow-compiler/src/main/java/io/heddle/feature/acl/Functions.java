@@ -82,6 +82,13 @@ public final class Functions {
     return group(rule, network).map(NetworkFunctionGroup::getId).orElse(0);
   }
 
+  /** Whether the packets of a rule may pass only through a function. */
+  static boolean mustInspect(Acl rule, Reads network) {
+    return group(rule, network)
+        .filter(group -> !FunctionGroups.taps(group) && !group.getFallback().equals("fail-open"))
+        .isPresent();
+  }
+
   private static Optional<NetworkFunctionGroup> group(Acl rule, Reads network) {
     return FunctionGroups.of(rule).flatMap(group -> network.get(NetworkFunctionGroup.class, group));
   }

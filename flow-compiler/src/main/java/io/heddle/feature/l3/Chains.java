@@ -53,10 +53,11 @@ final class Chains {
    * The place of a chain, if packets can reach it.
    *
    * @param fault otherwise the reason why not; empty if there is a place
+   * @param beyondLimit whether packets should reach it, but only by too many jumps
    */
-  record Found(Optional<Place> place, String fault) {
+  record Found(Optional<Place> place, String fault, boolean beyondLimit) {
     private static Found none(String fault) {
-      return new Found(Optional.empty(), fault);
+      return new Found(Optional.empty(), fault, false);
     }
   }
 
@@ -118,7 +119,7 @@ final class Chains {
     public Found answer(Reads network) {
       var name = chain.name();
       if (name.isEmpty()) {
-        return new Found(Optional.of(new Place(TABLES.get(0), 0)), "");
+        return new Found(Optional.of(new Place(TABLES.get(0), 0)), "", false);
       }
       var number = network.related(KEYS, chain).stream().min(Comparator.naturalOrder());
       if (number.isEmpty()) {
@@ -129,13 +130,15 @@ final class Chains {
         return Found.none("no policy jumps to chain " + name + "; add one that does");
       }
       return depth > JUMPS
-          ? Found.none(
+          ? new Found(
+              Optional.empty(),
               "chain "
                   + name
                   + " comes after more than "
                   + JUMPS
-                  + " jumps, or leads back to itself; remove one of the jumps to it")
-          : new Found(Optional.of(new Place(TABLES.get(depth), number.get())), "");
+                  + " jumps, or leads back to itself; remove one of the jumps to it",
+              true)
+          : new Found(Optional.of(new Place(TABLES.get(depth), number.get())), "", false);
     }
   }
 }

@@ -21,6 +21,7 @@ import io.heddle.topology.Routes.HopIpv6;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.PortTowards;
 import io.heddle.topology.Routing.RouterPortOf;
+import io.heddle.topology.RulePackets;
 import io.heddle.topology.WrittenMatch;
 import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.LogicalRouterPort;
@@ -97,35 +98,39 @@ public final class Policies {
    */
   public record Reading(Optional<Policy> policy, List<String> faults) {}
 
-  /** The packets that a policy matches. */
-  private record Selected(List<Product> products, List<String> faults) {}
+  /** Whether packets could pass that should not, if a policy had no effect. */
+  static boolean restricts(LogicalRouterPolicy row) {
+    return row.getAction().equals("drop") || row.getAction().equals("jump");
+  }
 
-  private record SelectedBy(UUID policy, Optional<UUID> chassis) implements Query<Selected> {
+  /** The packets that a policy matches. */
+  private record SelectedBy(UUID policy, Optional<UUID> chassis) implements Query<RulePackets> {
     @Override
-    public Selected answer(Reads network) {
+    public RulePackets answer(Reads network) {
       var row = network.get(LogicalRouterPolicy.class, policy).orElseThrow();
       var unknown = new LinkedHashSet<String>();
       var written = WrittenMatch.of(row.getMatch(), chassis, network);
-      if (written.expression().isEmpty()) {
-        return new Selected(List.of(), written.faults());
+      var router = UUID.fromString(row.getLogicalRouter());
+      var names = new RouterNames(router, network, unknown, "policies", chassis);
+      var packets =
+          RulePackets.of(
+              written, restricts(row), some -> products(packets(row, some), names), network);
+      var faults = new ArrayList<>(packets.faults());
+      if (chassis.isPresent()) {
+        written.expression().ifPresent(match -> faults.addAll(Residence.faults(match, network)));
       }
-      try {
-        var router = UUID.fromString(row.getLogicalRouter());
-        var names = new RouterNames(router, network, unknown, "policies", chassis);
-        var packets = packets(row, written.expression().get());
-        var faults = new ArrayList<>(Residence.faults(packets, network));
-        // As for access rules, those for one chassis share no clauses with others.
-        var products =
-            chassis.isEmpty()
-                ? packets.products(names)
-                : packets.matches(names).stream().map(m -> new Product(m, List.of())).toList();
-        unknown.forEach(
-            name ->
-                faults.add("the router has no port " + name + "; name one of its ports in match"));
-        return new Selected(products, List.copyOf(faults));
-      } catch (BadExpression e) {
-        return new Selected(List.of(), List.of("match: " + e.getMessage()));
-      }
+      unknown.forEach(
+          name ->
+              faults.add("the router has no port " + name + "; name one of its ports in match"));
+      return new RulePackets(packets.products(), packets.drops(), List.copyOf(faults));
+    }
+
+    /** As for access rules, those for one chassis share no clauses with others. */
+    private static List<Product> products(Expression packets, RouterNames names)
+        throws BadExpression {
+      return names.chassis().isEmpty()
+          ? packets.products(names)
+          : packets.matches(names).stream().map(m -> new Product(m, List.of())).toList();
     }
 
     /** Restricts a policy with next hops to packets of their IP version. */
@@ -157,7 +162,7 @@ public final class Policies {
     public List<Optional<UUID>> answer(Reads network) {
       var row = network.get(LogicalRouterPolicy.class, policy).orElseThrow();
       var layer = network.ask(new RouterDomain(UUID.fromString(row.getLogicalRouter())));
-      return WrittenMatch.places(row.getMatch(), layer, network);
+      return WrittenMatch.places(row.getMatch(), restricts(row), layer, network);
     }
   }
 
@@ -179,7 +184,11 @@ public final class Policies {
       var place = place(row, row.getChain(), network, faults);
       var policy =
           place
-              .flatMap(at -> verdict(row, network, faults))
+              .flatMap(
+                  at ->
+                      selected.drops()
+                          ? Optional.of(new Verdict.Drop())
+                          : verdict(row, network, faults))
               .filter(verdict -> !selected.products().isEmpty())
               .map(
                   verdict ->
@@ -220,6 +229,12 @@ public final class Policies {
       if (row.getJumpChain().isEmpty()) {
         faults.add("it jumps to no chain; set jump_chain");
         return Optional.empty();
+      }
+      var chain = new Chains.Chain(UUID.fromString(row.getLogicalRouter()), row.getJumpChain());
+      var found = network.ask(new Chains.PlaceOf(chain));
+      if (found.beyondLimit()) {
+        faults.add("drops its packets: " + found.fault());
+        return Optional.of(new Verdict.Drop());
       }
       return place(row, row.getJumpChain(), network, faults).map(Verdict.Jump::new);
     }

@@ -22,7 +22,6 @@ import io.heddle.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.topology.PolicyLabel;
 import io.heddle.topology.Residence;
 import io.heddle.topology.Routing.RouterOf;
-import io.heddle.topology.Templates;
 import io.heddle.topology.WrittenMatch;
 import io.heddle.v1.LogicalRouterPolicy;
 import java.util.ArrayList;
@@ -103,18 +102,15 @@ public final class RouterPolicies implements Feature {
     if (!router.enabled()) {
       return;
     }
-    var common = network.ask(new PolicyOf(uuid, Optional.empty()));
-    common.faults().forEach(fault -> problem(uuid, fault, network, out));
     var domain = network.ask(new RouterDomain(router.uuid()));
-    if (Templates.isMatch(row.getMatch())) {
-      var faults =
-          new LinkedHashSet<>(WrittenMatch.faults(row.getMatch(), List.of(domain), network));
-      network
-          .ask(new Policies.PlacesOf(uuid))
-          .forEach(chassis -> faults.addAll(network.ask(new PolicyOf(uuid, chassis)).faults()));
-      common.faults().forEach(faults::remove);
-      faults.forEach(fault -> problem(uuid, fault, network, out));
-    }
+    var faults =
+        new LinkedHashSet<>(
+            WrittenMatch.faults(row.getMatch(), Policies.restricts(row), List.of(domain), network));
+    faults.addAll(network.ask(new PolicyOf(uuid, Optional.empty())).faults());
+    network
+        .ask(new Policies.PlacesOf(uuid))
+        .forEach(chassis -> faults.addAll(network.ask(new PolicyOf(uuid, chassis)).faults()));
+    faults.forEach(fault -> problem(uuid, fault, network, out));
     for (var policy : Policies.all(uuid, network)) {
       var matches = decided(uuid, policy, network, out);
       var layer = Residence.layer(policy.chassis(), domain);
@@ -137,7 +133,9 @@ public final class RouterPolicies implements Feature {
     for (var other : overriding) {
       var share = matches.isEmpty() ? "all" : "some";
       out.problem(
-          Impact.DEGRADED,
+          policy.verdict() instanceof Verdict.Drop && !drops(other, network)
+              ? Impact.SECURITY
+              : Impact.DEGRADED,
           "LogicalRouterPolicy",
           PolicyLabel.of(uuid, network),
           "policy "
@@ -147,6 +145,10 @@ public final class RouterPolicies implements Feature {
               + " of its packets; give them different priorities");
     }
     return matches;
+  }
+
+  private static boolean drops(UUID policy, Reads network) {
+    return network.get(LogicalRouterPolicy.class, policy).orElseThrow().getAction().equals("drop");
   }
 
   private static void problem(UUID uuid, String fault, Reads network, Emission.Sink out) {

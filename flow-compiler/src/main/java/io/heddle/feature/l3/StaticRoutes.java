@@ -23,7 +23,8 @@ import java.util.List;
  * Emits the flows of static routes. A packet goes to the next hop of the route that matches it
  * best. Several routes for the same packets share them, and each connection keeps to one; if one of
  * them discards packets, all are dropped. A route whose next hop is watched exists only while this
- * next hop is up.
+ * next hop is up. A route that discards packets and has an invalid prefix discards all packets of
+ * its route table.
  */
 public final class StaticRoutes implements Feature {
   @Override
@@ -45,15 +46,23 @@ public final class StaticRoutes implements Feature {
     if (hops.isEmpty()) {
       return;
     }
+    var here = Match.of(Field.DATAPATH, router.datapath()).and(Field.ROUTE_TABLE, table.get());
+    var layer = network.ask(new RouterDomain(key.table().router()));
+    if (key.isUnknown()) {
+      out.flow(layer, Flow.of(Table.ROUTER_IN_ROUTING, RoutePriority.first(), here));
+      var fault = "drops all packets of its route table: ip_prefix is not an IP network; set one";
+      network
+          .related(Routes.ROUTES, key)
+          .forEach(uuid -> out.problem("StaticRoute", Routes.label(uuid, network), fault));
+      return;
+    }
     var family = key.network().family();
     var field = key.bySource() ? family.source() : family.destination();
-    var here = Match.of(Field.DATAPATH, router.datapath()).and(Field.ROUTE_TABLE, table.get());
     var match = key.network().in(field, key.length(), here);
     int priority =
         key.bySource()
             ? RoutePriority.bySource(key.length())
             : RoutePriority.byDestination(key.length());
-    var layer = network.ask(new RouterDomain(key.table().router()));
     var outs =
         hops.stream()
             .filter(Hop.Out.class::isInstance)

@@ -153,7 +153,7 @@ final class MirrorRules {
   }
 
   private static List<Optional<UUID>> places(Row rule, Layer layer, Reads network) {
-    return WrittenMatch.places(rule.as(MirrorRule.class).getMatch(), layer, network);
+    return WrittenMatch.places(rule.as(MirrorRule.class).getMatch(), false, layer, network);
   }
 
   private static Stream<Flow> flows(
@@ -168,12 +168,13 @@ final class MirrorRules {
   static void report(UUID uuid, Reads network, Emission.Sink out) {
     var row = network.get(MirrorRule.class, uuid).orElseThrow();
     var mirrors = row.getMirrorsList().stream().map(UUID::fromString).distinct().toList();
-    var faults = new LinkedHashSet<>(WrittenMatch.faults(row.getMatch(), List.of(), network));
+    var faults =
+        new LinkedHashSet<>(WrittenMatch.faults(row.getMatch(), false, List.of(), network));
     for (var mirror : mirrors) {
       for (var logicalSwitch : network.related(Mirroring.SWITCHES_OF_MIRROR, mirror)) {
         var layer = network.ask(new DomainOf(logicalSwitch));
-        faults.addAll(WrittenMatch.faults(row.getMatch(), List.of(layer), network));
-        for (var chassis : WrittenMatch.places(row.getMatch(), layer, network)) {
+        faults.addAll(WrittenMatch.faults(row.getMatch(), false, List.of(layer), network));
+        for (var chassis : WrittenMatch.places(row.getMatch(), false, layer, network)) {
           faults.addAll(network.ask(new SelectedBy(uuid, logicalSwitch, chassis)).faults());
         }
       }

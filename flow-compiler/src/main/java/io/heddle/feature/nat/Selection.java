@@ -14,6 +14,7 @@ import io.heddle.topology.Gate;
 import io.heddle.topology.Gate.At;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
+import io.heddle.topology.RulePackets;
 import io.heddle.v1.AddressSet;
 import io.heddle.v1.Nat;
 import java.util.ArrayList;
@@ -196,7 +197,12 @@ public record Selection(int priority, Match packets, Effect effect) {
         throws BadExpression {
       var names = new TranslatedNames(at, leaving, chassis, network);
       var matches = new LinkedHashSet<Match>();
-      for (var match : Expression.parse(expression).matches(names)) {
+      var packets = Expression.parse(expression);
+      if (!leaving) {
+        // A row that exempts too few addresses lets too many in.
+        RulePackets.checkSets(packets, effect == Effect.EXEMPT, network);
+      }
+      for (var match : packets.matches(names)) {
         without(match, known(at, network)).ifPresent(matches::add);
       }
       matches.forEach(match -> to.add(new Selection(priority, match, effect)));

@@ -19,6 +19,7 @@ import io.heddle.topology.Filters.RuleSet;
 import io.heddle.topology.PortGroups.Scope;
 import io.heddle.topology.PortTerms;
 import io.heddle.topology.Residence;
+import io.heddle.topology.RulePackets;
 import io.heddle.topology.SwitchNames;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.WrittenMatch;
@@ -51,8 +52,10 @@ public final class QosPackets {
    * @param key its qos_key; 0 if it has none yet
    * @param marks whether it sets the DSCP, which only IP packets have
    * @param actions what happens to packets, the rate limit first
+   * @param limits whether it has a rate, so that it restricts packets
    */
-  record Effect(boolean leaving, int priority, int key, boolean marks, List<Action> actions) {
+  record Effect(
+      boolean leaving, int priority, int key, boolean marks, List<Action> actions, boolean limits) {
     RuleSet set() {
       return leaving ? RuleSet.LEAVING : RuleSet.ENTERING;
     }
@@ -90,7 +93,8 @@ public final class QosPackets {
           row.getPriority(),
           row.getQosKey(),
           marks,
-          List.copyOf(actions));
+          List.copyOf(actions),
+          rate > 0);
     }
 
     private static long number(int unsigned) {
@@ -118,11 +122,12 @@ public final class QosPackets {
     }
   }
 
-  /** A rule in each of its switches; empty if its match is not valid. */
+  /** A rule in each of its switches; empty if it has no rate and its match is not valid. */
   record AppliedOf(UUID qos) implements Query<List<Applied>> {
     @Override
     public List<Applied> answer(Reads network) {
-      if (network.ask(new EffectOf(qos)).key() == 0) {
+      var effect = network.ask(new EffectOf(qos));
+      if (effect.key() == 0) {
         return List.of();
       }
       return network.get(Qos.class, qos).orElseThrow().getSwitchesList().stream()
@@ -130,7 +135,11 @@ public final class QosPackets {
           .map(UUID::fromString)
           .flatMap(
               owner ->
-                  WrittenMatch.places(match(qos, network), Filters.layer(owner, network), network)
+                  WrittenMatch.places(
+                          match(qos, network),
+                          effect.limits(),
+                          Filters.layer(owner, network),
+                          network)
                       .stream()
                       .map(chassis -> new Applied(qos, owner, chassis)))
           .toList();
@@ -147,34 +156,32 @@ public final class QosPackets {
                   .toList());
 
   /** The packets that a rule matches in one switch. */
-  record Packets(List<Product> products, List<String> faults) {}
-
-  record PacketsOf(Applied applied) implements Query<Packets> {
+  record PacketsOf(Applied applied) implements Query<RulePackets> {
     @Override
-    public Packets answer(Reads network) {
+    public RulePackets answer(Reads network) {
       var effect = network.ask(new EffectOf(applied.qos()));
-      var written =
-          WrittenMatch.of(match(applied.qos(), network), applied.chassis(), network)
-              .expression()
-              .orElseThrow();
+      var written = WrittenMatch.of(match(applied.qos(), network), applied.chassis(), network);
       var scope = new Scope.Switch(applied.logicalSwitch());
-      var faults = new ArrayList<String>();
-      var scoped = new PortTerms(effect.set(), scope, network, faults).of(written);
+      var terms = new PortTerms(effect.set(), scope, network);
       var names = new SwitchNames(scope, applied.chassis(), network);
-      var products = new ArrayList<Product>();
-      try {
-        if (effect.marks()) {
-          // A flow that sets the DSCP has to require the IP version.
-          for (var version : IP) {
-            products.addAll(products(new Expression.All(List.of(scoped, version)), names));
-          }
-        } else {
-          products.addAll(products(scoped, names));
-        }
-      } catch (BadExpression e) {
-        faults.add("match: " + e.getMessage());
+      return RulePackets.of(
+          written,
+          effect.limits(),
+          some -> products(terms.checked(some), effect.marks(), names),
+          network);
+    }
+
+    private static List<Product> products(Expression packets, boolean marks, SwitchNames names)
+        throws BadExpression {
+      if (!marks) {
+        return products(packets, names);
       }
-      return new Packets(faults.isEmpty() ? List.copyOf(products) : List.of(), faults);
+      // A flow that sets the DSCP has to require the IP version.
+      var products = new ArrayList<Product>();
+      for (var version : IP) {
+        products.addAll(products(new Expression.All(List.of(packets, version)), names));
+      }
+      return List.copyOf(products);
     }
 
     /** As for access rules, those for one chassis share no clauses with others. */
@@ -202,7 +209,8 @@ public final class QosPackets {
         row.getSwitchesList().stream()
             .map(owner -> Filters.layer(UUID.fromString(owner), network))
             .toList();
-    var faults = new LinkedHashSet<>(WrittenMatch.faults(row.getMatch(), layers, network));
+    boolean limits = network.ask(new EffectOf(qos)).limits();
+    var faults = new LinkedHashSet<>(WrittenMatch.faults(row.getMatch(), limits, layers, network));
     if (row.getDirection().equals("from-lport") && row.getMatch().contains("outport")) {
       faults.add("match: outport is not known yet when packets enter the switch; use to-lport");
     }

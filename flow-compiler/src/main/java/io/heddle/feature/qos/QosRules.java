@@ -11,6 +11,7 @@ import io.heddle.feature.qos.QosPackets.EffectOf;
 import io.heddle.feature.qos.QosPackets.PacketsOf;
 import io.heddle.flow.Action;
 import io.heddle.flow.Flow;
+import io.heddle.model.problem.Impact;
 import io.heddle.plan.AddressSource;
 import io.heddle.plan.Conjunctions;
 import io.heddle.plan.Conjunctions.Clause;
@@ -58,14 +59,18 @@ public final class QosRules implements Feature {
 
   private static void report(UUID uuid, Reads network, Emission.Sink out) {
     var faults = new LinkedHashSet<>(QosPackets.faults(uuid, network));
+    var effect = network.ask(new EffectOf(uuid));
+    boolean enforced = effect.key() != 0;
     for (var applied : network.ask(new AppliedOf(uuid))) {
       faults.addAll(network.ask(new PacketsOf(applied)).faults());
       var rank = network.ask(new RankOf(applied));
+      enforced &= rank.applies();
       rank.before()
           .map(other -> conflict(rank.applies(), label(other, network)))
           .ifPresent(faults::add);
     }
-    faults.forEach(fault -> out.problem("Qos", label(uuid, network), fault));
+    var impact = effect.limits() && !enforced ? Impact.SECURITY : Impact.FAILURE;
+    faults.forEach(fault -> out.problem(impact, "Qos", label(uuid, network), fault));
   }
 
   private static String conflict(boolean applies, String other) {
@@ -119,7 +124,8 @@ public final class QosRules implements Feature {
     if (!rank.applies()) {
       return;
     }
-    var products = network.ask(new PacketsOf(applied)).products();
+    var packets = network.ask(new PacketsOf(applied));
+    var products = packets.products();
     var effect = network.ask(new EffectOf(applied.qos()));
     int priority = rank.flowPriority(effect.priority());
     var here = QosPackets.here(applied, network);
@@ -127,7 +133,10 @@ public final class QosRules implements Feature {
     var numbers = Conjunctions.Numbers.of(effect.key());
     for (int i = 0; i < products.size(); i++) {
       var match = Conjunctions.result(products.get(i), numbers, i, here);
-      var flow = Flow.of(effect.table(), priority, match, effect.actions()).proceed();
+      var flow =
+          packets.drops()
+              ? Flow.of(effect.table(), priority, match)
+              : Flow.of(effect.table(), priority, match, effect.actions()).proceed();
       out.flow(layer, flow, Decision.of(applied.qos()));
     }
   }

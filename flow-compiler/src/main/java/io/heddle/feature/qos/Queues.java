@@ -2,10 +2,15 @@ package io.heddle.feature.qos;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flow;
+import io.heddle.flow.Match;
+import io.heddle.flow.Table;
 import io.heddle.model.PortQueue;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Layer;
 import io.heddle.topology.PortQueues;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.ChassisName;
@@ -17,9 +22,13 @@ import java.util.UUID;
 
 /**
  * Reports ports whose rates cannot be kept. Frames get their queue where they enter their switch
- * ({@link PortQueues}), and hosts make the queues.
+ * ({@link PortQueues}), and hosts make the queues. A port with an invalid highest rate sends
+ * nothing, because its frames would have no limit.
  */
 public final class Queues implements Feature {
+  /** Priority above all flows that admit the frames of a VM. */
+  private static final int UNLIMITED = 300;
+
   @Override
   public List<Rule<?>> rules() {
     return List.of(Rule.forEach(Domain.keys(Topology.QUEUED_PORTS), Queues::report));
@@ -28,9 +37,20 @@ public final class Queues implements Feature {
   private static void report(UUID uuid, Reads network, Emission.Sink out) {
     var port = network.ask(new PortOf(uuid)).orElseThrow();
     var row = network.get(LogicalSwitchPort.class, uuid).orElseThrow();
-    PortQueue.faults(row)
-        .forEach(fault -> out.problem(Impact.DEGRADED, "LogicalSwitchPort", port.name(), fault));
     var placed = network.ask(new WhereaboutsOf(uuid)).placed();
+    boolean drops = PortQueue.lacksLimit(row) && PortQueues.connected(port, network);
+    if (drops) {
+      var sent = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
+      var host = new Layer.Host(placed.orElseThrow().binding().chassis());
+      out.flow(host, Flow.of(Table.SWITCH_IN_ADMISSION, UNLIMITED, sent));
+    }
+    for (var fault : PortQueue.faults(row)) {
+      if (drops) {
+        out.problem("LogicalSwitchPort", port.name(), "drops all frames of its VM: " + fault);
+      } else {
+        out.problem(Impact.DEGRADED, "LogicalSwitchPort", port.name(), fault);
+      }
+    }
     if (PortQueue.of(row).isPresent()
         && placed.isPresent()
         && !PortQueues.connected(port, network)) {

@@ -10,7 +10,6 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.net.PortAddresses;
-import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -141,13 +140,14 @@ public final class PortSecurity implements Feature {
     var port = network.ask(new PortOf(uuid)).orElseThrow();
     if (!rules.faults().isEmpty()) {
       var message = "port_security: " + String.join("; ", rules.faults());
-      var open = rules.enforced() ? "" : "; no element is valid, so the VM may use any address";
-      var impact = rules.enforced() ? Impact.DEGRADED : Impact.SECURITY;
+      var effect =
+          rules.stations().isEmpty()
+              ? "; no element is valid, so the port drops all frames of its VM"
+              : "; the port drops the frames that no other element permits";
       out.problem(
-          impact,
           "LogicalSwitchPort",
           port.name(),
-          message + open + "; write elements as MAC address and IP addresses");
+          message + effect + "; write elements as MAC address and IP addresses");
     }
     var placed = network.ask(new WhereaboutsOf(uuid)).placed();
     if (placed.isEmpty() || !rules.enforced()) {

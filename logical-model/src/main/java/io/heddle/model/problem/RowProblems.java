@@ -153,7 +153,7 @@ public final class RowProblems {
                 found.add(problem(row, message, Impact.DEGRADED));
               });
     }
-    BooleanOptions.faults(row).forEach(why -> found.add(ignored(row, why)));
+    found.addAll(BooleanOptions.problems(row));
     if (row.value() instanceof PortBinding binding) {
       zone(snapshot, row, binding).ifPresent(found::add);
     }
@@ -225,7 +225,7 @@ public final class RowProblems {
     boolean partly = part.valid().isPresent();
     var more = (partly ? "" : ": the row has no effect") + CORRECT;
     for (var fault : FieldRules.faults(row.kind(), row.value(), formatVersion)) {
-      if (fault.isSpelling()) {
+      if (fault.isSpelling() || fault.kept()) {
         continue;
       }
       var path = fault.path().isEmpty() ? "" : fault.path() + ": ";

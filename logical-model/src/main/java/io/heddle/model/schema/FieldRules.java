@@ -26,6 +26,9 @@ public final class FieldRules {
     for (var column : kind.columns()) {
       check(column, row, formatVersion, faults);
     }
+    if (formatVersion >= FormatVersion.RESTRICTING_VALUES) {
+      faults.replaceAll(fault -> RestrictingValues.treated(kind, row, fault));
+    }
     return faults;
   }
 

@@ -113,6 +113,9 @@ public record FormatVersion(int version, String schema) {
   /** The first version after that of release 0.2.0, which is 6. */
   public static final int AFTER_0_2 = 7;
 
+  /** From this version on, valid parts of rows keep {@link RestrictingValues}. */
+  static final int RESTRICTING_VALUES = 7;
+
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
 

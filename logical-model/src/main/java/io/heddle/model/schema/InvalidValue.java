@@ -10,11 +10,12 @@ import java.util.Optional;
  * @param element the index in a repeated field or map, or -1 for the field as a whole
  * @param message empty if the value is valid, but in a notation that only OVN accepts
  * @param reading the text that Heddle uses instead of the value; empty if it ignores the value
+ * @param kept whether Heddle uses the value nevertheless; see {@link RestrictingValues}
  */
 public record InvalidValue(
-    Optional<Column> column, int element, String message, Optional<String> reading) {
+    Optional<Column> column, int element, String message, Optional<String> reading, boolean kept) {
   InvalidValue(Optional<Column> column, int element, String message) {
-    this(column, element, message, Optional.empty());
+    this(column, element, message, Optional.empty(), false);
   }
 
   static InvalidValue of(Column column, String message) {
@@ -27,7 +28,8 @@ public record InvalidValue(
         spelling.complete()
             ? ""
             : "invalid syntax \"" + text + "\": read as \"" + spelling.text() + "\"";
-    return new InvalidValue(Optional.of(column), element, message, Optional.of(spelling.text()));
+    return new InvalidValue(
+        Optional.of(column), element, message, Optional.of(spelling.text()), false);
   }
 
   /** Returns whether the value is valid, although Heddle uses a normalised text instead. */

@@ -42,14 +42,19 @@ public record InvalidRows(
 
   /**
    * Returns the valid part of a row: invalid elements are replaced by what Heddle reads from them,
-   * and other invalid values are removed. Empty if the row would mean something else without an
-   * invalid value.
+   * and other invalid values are removed, unless they restrict traffic. Empty if the row would mean
+   * something else without an invalid value.
    */
   public static Optional<Message> part(Message row, List<InvalidValue> faults) {
     var valid = row.toBuilder();
     for (var fault : faults) {
+      if (fault.kept()) {
+        continue;
+      }
       if (fault.column().isEmpty()) {
         valid.setUnknownFields(UnknownFieldSet.getDefaultInstance());
+      } else if (!fault.column().get().isRepeated() && fault.reading().isPresent()) {
+        valid.setField(fault.column().get().field(), fault.reading().get());
       } else if (!fault.column().get().isRepeated()) {
         if (fault.column().get().decisive()) {
           return Optional.empty();
@@ -58,6 +63,7 @@ public record InvalidRows(
       }
     }
     faults.stream()
+        .filter(fault -> !fault.kept())
         .flatMap(fault -> fault.column().stream())
         .filter(Column::isRepeated)
         .distinct()
@@ -69,10 +75,12 @@ public record InvalidRows(
     var all = column.elements(row);
     var readings =
         faults.stream()
-            .filter(fault -> fault.column().equals(Optional.of(column)))
+            .filter(fault -> !fault.kept() && fault.column().equals(Optional.of(column)))
             .collect(Collectors.toMap(InvalidValue::element, InvalidValue::reading));
     var kept = new ArrayList<>();
-    for (int i = 0; i < Math.min(all.size(), column.maxElements()); i++) {
+    // A fault of the field as a whole is that it has too many elements.
+    int count = readings.containsKey(-1) ? column.maxElements() : all.size();
+    for (int i = 0; i < count; i++) {
       var reading = readings.get(i);
       if (reading == null) {
         kept.add(all.get(i));

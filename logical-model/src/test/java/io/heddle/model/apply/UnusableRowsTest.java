@@ -20,6 +20,7 @@ import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
+import io.heddle.v1.Acl;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
@@ -140,7 +141,7 @@ class UnusableRowsTest {
   }
 
   @Test
-  void namesTheLimitOfLongMatches() {
+  void keepsRulesWhoseMatchIsTooLong() {
     var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
     rows.observe(Edit.put(version));
     var rule = new UUID(2, 3);
@@ -156,10 +157,10 @@ class UnusableRowsTest {
     assertEquals(List.of(), told);
     var longer = HashMap.<String, Datum>of("match", texts(longest + " "));
     ovsdb(new Operation.Update("ACL", is(rule), longer));
-    assertEquals(
-        List.of(
-            "long match: 1048577 characters, more than 1048576: the row has no effect; correct it"),
-        told);
+    // The compiler drops its packets and reports the limit.
+    var kept = rows.snapshot.valid().get(Acl.class, rule).orElseThrow();
+    assertEquals(longest + " ", kept.getMatch());
+    assertEquals(List.of(), told);
   }
 
   @Test
@@ -279,7 +280,8 @@ class UnusableRowsTest {
                 Atom.of("controller_event"), Atom.of("")));
     ovsdb(new Operation.Insert("NB_Global", new UUID(7, 1), HashMap.of("options", options)));
     assertEquals(1, told.size(), told.toString());
-    var why = "\"yes\" is neither true nor false, so the default applies; correct it";
+    var why =
+        "\"yes\" is neither true nor false, so it counts as true and drops frames; correct it";
     assertTrue(told.get(0).endsWith(" options[default_acl_drop]: " + why), told.toString());
   }
 
