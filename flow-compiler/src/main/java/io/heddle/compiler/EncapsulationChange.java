@@ -11,6 +11,8 @@ import io.heddle.model.net.TunnelUse;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.punt.TunnelTrials;
+import io.heddle.punt.TunnelTrials.Trial;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Operation;
 import io.heddle.v1.SharedTunnel;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -32,7 +35,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Changes the encapsulation of the network: it gives each shared tunnel its next use ({@link
- * TunnelPlan}) as soon as the switches have the flows for it. Each member does so for its own
+ * TunnelPlan}) as soon as the switches have the flows for it. Other tunnels take over the traffic
+ * of a chassis only after they have passed a {@link Trial}. Each member does so for its own
  * chassis.
  */
 public final class EncapsulationChange implements AutoCloseable {
@@ -53,6 +57,7 @@ public final class EncapsulationChange implements AutoCloseable {
   private final Store store;
   private final Progress progress;
   private final Function<Snapshot, Ownership> ownership;
+  private final Function<Trial, CompletableFuture<Void>> start;
   private final Duration grace;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
@@ -65,23 +70,36 @@ public final class EncapsulationChange implements AutoCloseable {
   /** When all switches were first seen to have the flows for a use. Used only by the thread. */
   private final Map<Begun, Long> installed = new HashMap<>();
 
+  /** The trials that the present uses wait for. Used only by the thread. */
+  private final Map<Trial, CompletableFuture<Void>> trials = new HashMap<>();
+
+  private final Set<Trial> needed = new HashSet<>();
+
   /** The newest revision in which no tunnel waits for switches; 0 if there is none. */
   private long idle;
 
   private boolean waits;
   private boolean failing;
 
+  /**
+   * @param start starts a trial; see {@link TunnelTrials#start}
+   */
   public EncapsulationChange(
-      Store store, Progress progress, Function<Snapshot, Ownership> ownership) {
-    this(store, progress, ownership, TURN, GRACE);
+      Store store,
+      Progress progress,
+      Function<Snapshot, Ownership> ownership,
+      Function<Trial, CompletableFuture<Void>> start) {
+    this(store, progress, ownership, start, TURN, GRACE);
   }
 
   EncapsulationChange(
       Store store,
       Progress progress,
       Function<Snapshot, Ownership> ownership,
+      Function<Trial, CompletableFuture<Void>> start,
       Duration turn,
       Duration grace) {
+    this.start = start;
     this.store = store;
     this.progress = progress;
     this.ownership = ownership;
@@ -106,22 +124,32 @@ public final class EncapsulationChange implements AutoCloseable {
 
   private void write(Snapshot snapshot) throws InterruptedException, ExecutionException {
     var rows = snapshot.rows(SharedTunnel.class).values();
-    if (rows.isEmpty() || snapshot.revision() == idle) {
+    if ((rows.isEmpty() && trials.isEmpty()) || snapshot.revision() == idle) {
       return;
     }
     waits = false;
+    needed.clear();
     var plan = TunnelPlan.of(snapshot);
     var owners = ownership.apply(snapshot);
     var waiting = new HashSet<Begun>();
     var edits = new ArrayList<Operation>();
     for (var row : rows) {
       var chassis = UUID.fromString(row.as(SharedTunnel.class).getChassis());
-      next(row, chassis, plan, waiting)
-          .filter(use -> owners.owns(snapshot.get(Chassis.class, chassis).orElseThrow().getName()))
+      var host = snapshot.row(Chassis.class, chassis).orElseThrow();
+      if (!owners.owns(host.name())) {
+        // This member can regain its chassis without a commit.
+        waits |= !owners.agreed();
+        continue;
+      }
+      next(row, host, plan, waiting)
           .map(use -> SharedTunnel.newBuilder().setUse(use.toString()).build())
           .ifPresent(next -> edits.add(Edit.update(row.uuid(), next, "use")));
     }
     installed.keySet().retainAll(waiting);
+    trials.entrySet().stream()
+        .filter(trial -> !needed.contains(trial.getKey()))
+        .forEach(trial -> trial.getValue().cancel(false));
+    trials.keySet().retainAll(needed);
     idle = waits || !edits.isEmpty() ? 0 : snapshot.revision();
     if (!edits.isEmpty()
         && store.commit(Edit.observation(edits)).get() instanceof Outcome.Refused refused) {
@@ -130,7 +158,8 @@ public final class EncapsulationChange implements AutoCloseable {
     }
   }
 
-  private Optional<TunnelUse> next(Row row, UUID chassis, TunnelPlan plan, Set<Begun> waiting) {
+  private Optional<TunnelUse> next(Row row, Row host, TunnelPlan plan, Set<Begun> waiting) {
+    var chassis = host.uuid();
     var tunnel = row.as(SharedTunnel.class);
     var protocol = TunnelProtocol.parse(tunnel.getEncapsulation());
     if (protocol.isEmpty()) {
@@ -139,23 +168,32 @@ public final class EncapsulationChange implements AutoCloseable {
     boolean wanted = plan.isWanted(protocol.get());
     var use = TunnelUse.of(tunnel.getUse());
     if (use == TunnelUse.PREPARED) {
-      boolean needed = wanted || tunnel.getOwn();
+      boolean used = wanted || tunnel.getOwn();
       boolean receives = progress.installed(chassis).orElse(0) >= row.version();
-      waits |= needed && !receives;
-      return Optional.of(wanted ? TunnelUse.PREFERRED : TunnelUse.SPARE)
-          .filter(next -> needed && receives);
+      waits |= used && !receives;
+      return Optional.of(wanted && plan.isNew(host) ? TunnelUse.PREFERRED : TunnelUse.SPARE)
+          .filter(next -> used && receives);
     }
     if (use == TunnelUse.SPARE) {
       return wanted
           ? Optional.of(TunnelUse.PREFERRED)
+              .filter(next -> hasPassed(new TunnelTrials.Shared(chassis, protocol.get())))
           : Optional.of(TunnelUse.PREPARED)
               .filter(next -> !tunnel.getOwn() && plan.valid() && isInstalled(row, waiting));
     }
     if (use.isPreferred() && plan.isReplaced(protocol.get())) {
-      return Optional.of(TunnelUse.SPARE);
+      // A wanted protocol has passed its trial already.
+      return Optional.of(TunnelUse.SPARE)
+          .filter(next -> plan.wanted().isPresent() || hasPassed(new TunnelTrials.Own(chassis)));
     }
     return Optional.of(TunnelUse.SETTLED)
         .filter(next -> use == TunnelUse.PREFERRED && wanted && isInstalled(row, waiting));
+  }
+
+  private boolean hasPassed(Trial trial) {
+    needed.add(trial);
+    waits = true;
+    return trials.computeIfAbsent(trial, start).isDone();
   }
 
   /** Whether all switches have had the flows for the tunnel's present use for a while. */

@@ -37,6 +37,7 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
     for (var type : network.ask(new Encapsulations(chassis))) {
       layers.add(new Layer.Tunnels(type));
     }
+    network.ask(new Underlay.WaysTo(chassis)).forEach(way -> layers.add(way.layer()));
     var abilities = network.ask(new AbilitiesOf(chassis));
     for (var capability : DatapathCapability.values()) {
       boolean capable = abilities.capabilities().contains(capability);

@@ -72,6 +72,7 @@ public final class PortStatus implements AutoCloseable {
 
   private final Store store;
   private final Progress progress;
+  private final Function<UUID, CompletableFuture<Void>> probed;
   private final Function<Snapshot, Ownership> ownership;
   private final ScheduledThreadPoolExecutor thread =
       new ScheduledThreadPoolExecutor(
@@ -107,7 +108,20 @@ public final class PortStatus implements AutoCloseable {
 
   private boolean writing;
 
+  /** For chassis whose tunnels need no probes. */
   public PortStatus(Store store, Progress progress, Function<Snapshot, Ownership> ownership) {
+    this(store, progress, ownership, chassis -> CompletableFuture.completedFuture(null));
+  }
+
+  /**
+   * @param probed completes when the tunnels of a chassis have carried their first packets
+   */
+  public PortStatus(
+      Store store,
+      Progress progress,
+      Function<Snapshot, Ownership> ownership,
+      Function<UUID, CompletableFuture<Void>> probed) {
+    this.probed = probed;
     this.store = store.valid();
     this.progress = progress;
     this.ownership = ownership;
@@ -311,12 +325,16 @@ public final class PortStatus implements AutoCloseable {
   private boolean isReachable(Need need, UUID port) {
     if (!unreachable.containsKey(need)) {
       var reached = progress.whenReachable(need.chassis(), need.revision());
-      if (reached.isDone()) {
+      boolean installed = reached.isDone();
+      var awaited =
+          installed
+              ? probed.apply(need.chassis())
+              : reached.orTimeout(OTHERS.toMillis(), TimeUnit.MILLISECONDS);
+      if (installed && awaited.isDone()) {
         return true;
       }
       BackgroundTasks.whenComplete(
-          reached.orTimeout(OTHERS.toMillis(), TimeUnit.MILLISECONDS),
-          (nothing, late) -> inThread(() -> waited(need, late != null)));
+          awaited, (nothing, late) -> inThread(() -> waited(need, late != null)));
     }
     unreachable.computeIfAbsent(need, n -> new HashSet<>()).add(port);
     return false;

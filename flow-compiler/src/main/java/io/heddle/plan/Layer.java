@@ -1,6 +1,7 @@
 package io.heddle.plan;
 
 import io.heddle.model.net.DatapathCapability;
+import io.heddle.model.net.TunnelProtocol;
 import java.util.UUID;
 
 /** A set of flows that a chassis needs either completely or not at all. Chassis share layers. */
@@ -59,4 +60,7 @@ public sealed interface Layer {
    * chassis has them.
    */
   record Tunnels(String type) implements Layer {}
+
+  /** Flows that send by a protocol before all others, for the chassis that prefer it. */
+  record PreferredTunnels(TunnelProtocol protocol) implements Layer {}
 }

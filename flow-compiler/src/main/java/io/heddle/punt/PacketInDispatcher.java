@@ -28,6 +28,7 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
   private static final Logger LOG = LoggerFactory.getLogger(PacketInDispatcher.class);
 
   private final ConnectedSwitches switches = new ConnectedSwitches();
+  private final TunnelTrials trials = new TunnelTrials();
   private final Map<Punt, PacketInHandler> byReason = new EnumMap<>(Punt.class);
 
   /** In reverse order of their start. */
@@ -46,7 +47,8 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
       MemberMessenger memberMessenger,
       Function<Snapshot, Ownership> ownership) {
     var services =
-        new PacketInServices(store, problems, tunnels, memberMessenger, ownership, switches);
+        new PacketInServices(
+            store, problems, tunnels, memberMessenger, ownership, switches, trials);
     try {
       registered.forEach(packets -> start(packets, services));
     } catch (RuntimeException fault) {
@@ -67,6 +69,10 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
         new LossyTunnels(),
         MemberMessenger.NONE,
         snapshot -> Ownership.sole("", 1));
+  }
+
+  public TunnelTrials trials() {
+    return trials;
   }
 
   private void start(PacketIns packets, PacketInServices services) {
@@ -97,6 +103,7 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
   @Override
   public void disconnected(UUID chassis, Injector back) {
     switches.remove(chassis, back);
+    trials.disconnected(chassis);
     each(
         "failed to handle the disconnection of a switch",
         handler -> handler.disconnected(chassis, back));

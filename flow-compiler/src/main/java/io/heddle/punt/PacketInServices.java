@@ -16,6 +16,7 @@ import java.util.function.Function;
  * @param tunnels the tunnels that lose packets
  * @param ownership the assignment of chassis to members, as it follows from a snapshot
  * @param switches takes packets for any connected switch
+ * @param trials the tunnels that other parts want to have probed
  */
 public record PacketInServices(
     Store store,
@@ -23,7 +24,8 @@ public record PacketInServices(
     LossyTunnels tunnels,
     MemberMessenger memberMessenger,
     Function<Snapshot, Ownership> ownership,
-    ConnectedSwitches switches) {
+    ConnectedSwitches switches,
+    TunnelTrials trials) {
 
   /** A new thread for delayed and periodic work. The handler shuts it down when it is closed. */
   public static ScheduledExecutorService clock(String name) {

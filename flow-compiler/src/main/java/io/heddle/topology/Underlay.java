@@ -13,6 +13,7 @@ import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.net.TunnelUse;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.plan.Layer;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
@@ -94,9 +95,17 @@ public final class Underlay {
   /**
    * A protocol by which other chassis send to one that has a port for it.
    *
-   * @param preferred whether they use it even if there are tunnels between only them
+   * @param preferred whether it is for senders that prefer the protocol too. They use it even if
+   *     there are tunnels between only the two
    */
-  public record Way(TunnelProtocol protocol, boolean preferred) {}
+  public record Way(TunnelProtocol protocol, boolean preferred) {
+    /** The layer of the chassis that may send this way. */
+    public Layer layer() {
+      return preferred
+          ? new Layer.PreferredTunnels(protocol)
+          : new Layer.Tunnels(protocol.toString());
+    }
+  }
 
   /** These ways to a chassis, the best first. */
   public record WaysTo(UUID chassis) implements Query<List<Way>> {
@@ -108,9 +117,12 @@ public final class Underlay {
           .flatMap(
               tunnel ->
                   TunnelProtocol.parse(tunnel.getEncapsulation()).stream()
-                      .map(p -> new Way(p, TunnelUse.of(tunnel.getUse()).isPreferred())))
+                      .flatMap(p -> Stream.of(new Way(p, true), new Way(p, false)))
+                      .filter(
+                          way -> !way.preferred() || TunnelUse.of(tunnel.getUse()).isPreferred()))
           .sorted(
-              Comparator.<Way, Boolean>comparing(way -> !wanted.equals(Optional.of(way.protocol())))
+              Comparator.<Way, Boolean>comparing(way -> !way.preferred())
+                  .thenComparing(way -> !wanted.equals(Optional.of(way.protocol())))
                   .thenComparing(way -> way.protocol().toString()))
           .toList();
     }

@@ -17,6 +17,7 @@ import io.heddle.v1.SharedTunnel;
 import java.time.Duration;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,8 +35,10 @@ class EncapsulationChangeTest {
 
   private final MemoryStore store = new MemoryStore();
   private final Progress progress = new Progress();
+  private volatile CompletableFuture<Void> probes = CompletableFuture.completedFuture(null);
   private final EncapsulationChange change =
-      new EncapsulationChange(store, progress, s -> Ownership.sole("m1", 1), SHORT, SHORT);
+      new EncapsulationChange(
+          store, progress, s -> Ownership.sole("m1", 1), trial -> probes.copy(), SHORT, SHORT);
 
   @BeforeEach
   void begin() {
@@ -123,15 +126,40 @@ class EncapsulationChangeTest {
     installed(A, B);
     becomes("settled", () -> use(OF_A));
     becomes("settled", () -> use(OF_B));
+    probes = new CompletableFuture<>();
     want("");
     var replaceable = SharedTunnel.newBuilder().setReplaceable(true).build();
     observe(Edit.update(OF_A, replaceable, "replaceable"));
     staysAt("settled", OF_A);
     observe(Edit.update(OF_B, replaceable, "replaceable"));
+    staysAt("settled", OF_A);
+    probes.complete(null);
     becomes("spare", () -> use(OF_A));
     becomes("spare", () -> use(OF_B));
     staysAt("spare", OF_A);
     installed(A, B);
     becomes("prepared", () -> use(OF_A));
+  }
+
+  @Test
+  void onlyAHostThatJoinsLaterNeedsNoProbes() {
+    probes = new CompletableFuture<>();
+    want("gre");
+    port(OF_A, A, false);
+    installed(A);
+    becomes("spare", () -> use(OF_A));
+    staysAt("spare", OF_A);
+    probes.complete(null);
+    becomes("preferred", () -> use(OF_A));
+
+    probes = new CompletableFuture<>();
+    var late = new UUID(2, 3);
+    var ofLate = new UUID(3, 3);
+    observe(Edit.put(late, Chassis.newBuilder().setName("late").build()));
+    port(ofLate, late, false);
+    port(OF_B, B, false);
+    installed(late, B);
+    becomes("preferred", () -> use(ofLate));
+    becomes("spare", () -> use(OF_B));
   }
 }

@@ -210,4 +210,32 @@ class EncapsulationIT extends LabTest {
       assertTrue(result.lossless(), () -> result + "\n" + result.output());
     }
   }
+
+  @Test
+  void aBlockedEncapsulationDoesNotReplaceTheWorkingOne() {
+    northbound.commit(NETWORK);
+    var vm1 = vm(1, hv1, "10.0.1.1/24,fd00::1/64", "10.0.1.254");
+    vm(3, hv3, "10.0.2.3/24", "10.0.2.254");
+    northbound.awaitUp("p1", "p3");
+    vm1.assertReaches("10.0.2.3");
+    hv3.ofctl("add-flow", "br-phys", "priority=9,ip,nw_proto=47,actions=drop");
+    try (var ping = vm1.startPing("10.0.2.3", OFTEN)) {
+      change("gre");
+      Northbound.await(
+          "a problem that names the protocol",
+          PATIENCE,
+          () ->
+              northbound.problems().stream()
+                  .map(problem -> problem.getMessage())
+                  .anyMatch(m -> m.contains("hv3") && m.contains("stays; allow IP protocol 47")));
+      assertTrue(tunnels(hv1).contains("geneve 192.0.2.3"), () -> tunnels(hv1).toString());
+      nbctl("remove", "NB_Global", ".", "options", "encapsulation");
+      Northbound.await(
+          "the hosts' own tunnels", PATIENCE, () -> northbound.rows(SharedTunnel.class).isEmpty());
+      var result = ping.stop();
+      assertTrue(result.lossless(), () -> result + "\n" + result.output());
+    } finally {
+      hv3.ofctl("del-flows", "br-phys", "ip,nw_proto=47");
+    }
+  }
 }

@@ -173,12 +173,12 @@ public final class PlainController implements AutoCloseable {
       var membership = store.membership();
       Function<Snapshot, Ownership> ownership =
           snapshot -> Ownership.of(snapshot, membership.view());
-      part(new PortStatus(store, progress, ownership));
-      part(new EncapsulationChange(store, progress, ownership));
       var packetIns =
           part(
               Features.packetIns(
                   store, problems, new LossyTunnels(), store.messenger(), ownership));
+      part(new PortStatus(store, progress, ownership, packetIns.trials()::first));
+      part(new EncapsulationChange(store, progress, ownership, packetIns.trials()::start));
       Generation.begin(
           store,
           member

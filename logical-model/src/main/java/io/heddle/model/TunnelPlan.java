@@ -3,10 +3,12 @@ package io.heddle.model;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelUse;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.SharedTunnel;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -18,8 +20,9 @@ import java.util.UUID;
  *
  * <ol>
  *   <li>The host has a port for the protocol: "prepared".
- *   <li>Its switch has the flows that receive from all other hosts, so they send to it:
- *       "preferred".
+ *   <li>Its switch has the flows that receive from all other hosts: "spare".
+ *   <li>Probes have passed between it and the other hosts. It uses the protocol with all hosts that
+ *       are as far: "preferred".
  *   <li>All switches have the flows that do so: "settled".
  *   <li>Two settled hosts need no other tunnel between them.
  * </ol>
@@ -40,6 +43,9 @@ public final class TunnelPlan {
   private final boolean valid;
   private final Map<UUID, Map<TunnelProtocol, SharedTunnel>> tunnels = new HashMap<>();
 
+  /** The oldest revision since which a host is known to prefer the wanted protocol. */
+  private long inUseSince = Long.MAX_VALUE;
+
   private TunnelPlan(Snapshot snapshot) {
     var text = FormatVersion.of(snapshot) < FormatVersion.SHARED_TUNNELS ? "" : option(snapshot);
     this.wanted = TunnelProtocol.parse(text);
@@ -51,6 +57,10 @@ public final class TunnelPlan {
           .ifPresent(
               protocol ->
                   tunnels.computeIfAbsent(chassis, c -> new HashMap<>()).put(protocol, tunnel));
+      if (TunnelUse.of(tunnel.getUse()).isPreferred()
+          && TunnelProtocol.parse(tunnel.getEncapsulation()).filter(this::isWanted).isPresent()) {
+        inUseSince = Math.min(inUseSince, row.version());
+      }
     }
   }
 
@@ -79,6 +89,14 @@ public final class TunnelPlan {
     return wanted.equals(Optional.of(protocol));
   }
 
+  /**
+   * Whether a chassis has joined while the wanted protocol was in use. It then has no other tunnels
+   * to lose.
+   */
+  public boolean isNew(Row chassis) {
+    return chassis.created() > inUseSince;
+  }
+
   /** The shared tunnels of a host. */
   public Map<TunnelProtocol, SharedTunnel> of(UUID chassis) {
     return tunnels.getOrDefault(chassis, Map.of());
@@ -90,13 +108,15 @@ public final class TunnelPlan {
       // An invalid option changes nothing, but new hosts need a tunnel.
       return valid || !isPreferred(one) || !isPreferred(other) ? Separate.NEEDED : Separate.KEPT;
     }
-    var uses = new Optional<?>[] {use(one, wanted.get()), use(other, wanted.get())};
-    var settled = Optional.of(TunnelUse.SETTLED);
-    var failed = Optional.of(TunnelUse.FAILED);
-    if (uses[0].equals(settled) && uses[1].equals(settled)) {
+    var uses = List.of(use(one, wanted.get()), use(other, wanted.get()));
+    if (uses.stream().allMatch(Optional.of(TunnelUse.SETTLED)::equals)) {
       return Separate.REPLACED;
     }
-    return uses[0].equals(failed) || uses[1].equals(failed) ? Separate.NEEDED : Separate.KEPT;
+    // A port stays spare for as long as its probes are lost.
+    return uses.contains(Optional.of(TunnelUse.FAILED))
+            || uses.contains(Optional.of(TunnelUse.SPARE))
+        ? Separate.NEEDED
+        : Separate.KEPT;
   }
 
   private boolean isPreferred(UUID chassis) {

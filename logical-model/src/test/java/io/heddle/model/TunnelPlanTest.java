@@ -64,6 +64,8 @@ class TunnelPlanTest {
     assertEquals(Separate.KEPT, plan().separate(A, B));
     use(B, GENEVE, "settled", false);
     assertEquals(Separate.REPLACED, plan().separate(A, B));
+    use(B, GENEVE, "spare", false);
+    assertEquals(Separate.NEEDED, plan().separate(A, B));
     use(B, GENEVE, "failed", false);
     assertEquals(Separate.NEEDED, plan().separate(A, B));
   }

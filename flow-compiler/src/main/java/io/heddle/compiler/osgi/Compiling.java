@@ -55,9 +55,10 @@ public final class Compiling {
     this.loop = new CompileLoop(store, Features.ALL, progress, problems);
     reachability.answerBy(new Reach(loop));
     Function<Snapshot, Ownership> ownership = s -> Ownership.of(s, membership.view());
-    this.ports = new PortStatus(store, progress, ownership);
-    this.encapsulation = new EncapsulationChange(store, progress, ownership);
     this.packetIns = Features.packetIns(store, problems, tunnels, memberMessenger, ownership);
+    this.ports = new PortStatus(store, progress, ownership, packetIns.trials()::first);
+    this.encapsulation =
+        new EncapsulationChange(store, progress, ownership, packetIns.trials()::start);
     var names = List.of(Plans.class.getName(), CompileLoop.class.getName());
     this.offered = context.registerService(names.toArray(String[]::new), loop, null);
     this.handling = context.registerService(PacketInReceiver.class, packetIns, null);

@@ -12,6 +12,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Table;
 import io.heddle.model.TunnelPlan;
 import io.heddle.model.net.TunnelProtocol;
+import io.heddle.model.net.TunnelType;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -39,6 +40,9 @@ public final class SharedTunnels implements Feature {
   private static final int PREFERRED = 109;
 
   private static final int SPARE = 79;
+
+  /** Highest priority for the probes of trials; three are used. */
+  private static final int TRIAL = TunnelProbes.NO_SUCH_TUNNEL + 3;
 
   private static final String INVALID =
       "options:%s is neither geneve, vxlan nor gre, or has an invalid UDP port, so all tunnels stay"
@@ -68,7 +72,30 @@ public final class SharedTunnels implements Feature {
     for (int i = 0; i < ways.size(); i++) {
       var way = ways.get(i);
       int priority = (way.preferred() ? PREFERRED : SPARE) - i;
-      out.flow(layer(way.protocol()), sent(way.protocol(), addresses.get(0), key, priority));
+      var there = Match.of(Field.CHASSIS, key);
+      out.flow(way.layer(), sent(way.protocol(), addresses.get(0), there, priority));
+    }
+    emitTrials(chassis, key, addresses.get(0), network, out);
+  }
+
+  /** Sends the probes of trials by the tunnel that they name, whichever one is in use. */
+  private static void emitTrials(
+      UUID chassis, int key, IpAddress address, Reads network, Emission.Sink out) {
+    for (var protocol : network.related(Underlay.SHARED, new Domain.Once())) {
+      var probes = TunnelProbes.from(TunnelProbes.by(protocol)).and(Field.CHASSIS, key);
+      out.flow(layer(protocol), sent(protocol, address, probes, TRIAL));
+    }
+    var own = TunnelProbes.from(TunnelProbes.BY_OWN).and(Field.CHASSIS, key);
+    var types = network.ask(new Underlay.Encapsulations(chassis));
+    int priority = TRIAL;
+    for (var type : TunnelType.SEPARATE) {
+      if (types.contains(type.toString())) {
+        out.flow(new Layer.Tunnels(type.toString()), Tunnels.sent(type, key, own, priority));
+      }
+      priority--;
+    }
+    if (types.contains(TunnelProtocol.GRE.toString())) {
+      out.flow(layer(TunnelProtocol.GRE), sent(TunnelProtocol.GRE, address, own, priority));
     }
   }
 
@@ -76,12 +103,12 @@ public final class SharedTunnels implements Feature {
     return new Layer.Tunnels(protocol.toString());
   }
 
-  private static Flow sent(TunnelProtocol protocol, IpAddress to, int key, int priority) {
+  private static Flow sent(TunnelProtocol protocol, IpAddress to, Match match, int priority) {
     var actions = new ArrayList<>(TunnelHeader.written(protocol.type()));
     actions.addAll(to.asTunnelDestination());
     actions.add(TunnelHeader.UNMARKED);
     actions.add(output(protocol.ofport()));
-    return Flow.of(Table.TUNNEL_OUT, priority, Match.of(Field.CHASSIS, key), actions);
+    return Flow.of(Table.TUNNEL_OUT, priority, match, actions);
   }
 
   private static Flow received(TunnelProtocol protocol, IpAddress from, int key) {

@@ -2,7 +2,6 @@ package io.heddle.feature.fabric;
 
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
-import io.heddle.flow.Stage;
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Mtu;
 import io.heddle.model.Ownership;
@@ -14,15 +13,12 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
-import io.heddle.packet.Packet;
 import io.heddle.punt.ConnectedSwitches;
-import io.heddle.punt.Injection;
 import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.v1.Chassis;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -48,8 +44,7 @@ final class TunnelCheck implements PacketInHandler {
   private static final Logger LOG = LoggerFactory.getLogger(TunnelCheck.class);
   private static final String SOURCE = "tunnels";
 
-  /** Length of the shortest Ethernet frame, without its checksum. */
-  private static final int SHORT = 60;
+  private static final int SHORT = TunnelProbes.SHORT;
 
   /** Source MAC address of long probes; that of short ones is 0. */
   private static final long LONG = 0x0afe_0000_0003L;
@@ -59,6 +54,7 @@ final class TunnelCheck implements PacketInHandler {
   private final LossyTunnels tunnels;
   private final Function<Snapshot, Ownership> ownership;
   private final ConnectedSwitches switches;
+  private final TrialProbes trials;
   private final ProbeRounds rounds = new ProbeRounds(TunnelCheckLimits.PROBES);
   private final LongProbes longProbes = new LongProbes();
   private final ScheduledExecutorService clock = PacketInServices.clock("tunnels");
@@ -79,6 +75,9 @@ final class TunnelCheck implements PacketInHandler {
     this.tunnels = services.tunnels();
     this.ownership = services.ownership();
     this.switches = services.switches();
+    this.trials = new TrialProbes(services);
+    long turn = TunnelCheckLimits.TRIAL_TICK.toMillis();
+    BackgroundTasks.repeat(clock, trials::run, turn, turn, TimeUnit.MILLISECONDS);
     long tick = TunnelCheckLimits.TICK.toMillis();
     BackgroundTasks.repeat(clock, this::run, tick, tick, TimeUnit.MILLISECONDS);
   }
@@ -91,11 +90,13 @@ final class TunnelCheck implements PacketInHandler {
 
   @Override
   public synchronized void punted(UUID to, PuntedPacket packet, Injector back) {
-    var from = byKey.get((int) packet.register(Field.CHASSIS).low());
-    if (from != null) {
+    int key = (int) packet.register(Field.CHASSIS).low();
+    long source = packet.packet().get(Field.ETH_SRC).orElse(Bits.ZERO).low();
+    trials.answered(to, key, source);
+    var from = byKey.get(key);
+    if (from != null && (source == 0 || source == LONG)) {
       var pair = new ChassisPair(to, from);
-      boolean isLong = packet.packet().get(Field.ETH_SRC).filter(Bits.of(LONG)::equals).isPresent();
-      longProbes.answered(pair, isLong);
+      longProbes.answered(pair, source == LONG);
       rounds.answered(pair);
     }
   }
@@ -154,11 +155,8 @@ final class TunnelCheck implements PacketInHandler {
   }
 
   private void probe(ChassisPair pair, int length, long source) {
-    var frame = ByteBuffer.allocate(Math.max(length, SHORT));
-    frame.put(Bits.of(TunnelProbes.REQUEST).bytes(6)).put(Bits.of(source).bytes(6));
-    frame.putShort((short) TunnelProbes.ETHERTYPE);
-    var registers = Map.of(Field.CHASSIS, Bits.of(chassis.get(pair.to()).getChassisKey()));
-    switches.inject(pair.from(), new Injection(Packet.of(frame.array()), registers, Stage.TUNNELS));
+    int key = chassis.get(pair.to()).getChassisKey();
+    switches.inject(pair.from(), TunnelProbes.to(key, length, source));
   }
 
   private List<Problem> report(Snapshot snapshot) {
@@ -196,6 +194,7 @@ final class TunnelCheck implements PacketInHandler {
   @Override
   public void close() {
     clock.shutdownNow();
+    trials.close();
     tunnels.replace(Map.of());
     problems.replace(SOURCE, List.of());
   }

@@ -30,5 +30,26 @@ final class TunnelCheckLimits {
   /** Number of broken tunnels of one chassis from which on they are reported as one problem. */
   static final int TOGETHER = 3;
 
+  /** Interval between two rounds of {@link TrialProbes}. */
+  static final Duration TRIAL_TICK = Duration.ofMillis(50);
+
+  /** Tunnels of one trial that are probed in a round; the switch's meter passes their answers. */
+  static final int TRIAL_TUNNELS = 4;
+
+  /** Trials that take part in a round; further ones take turns. */
+  static final int TRIALS = 50;
+
+  /** Silence after which a tunnel of a trial counts as broken. */
+  static final Duration TRIAL_SILENCE = Duration.ofSeconds(5);
+
+  /**
+   * Lost probes after which a chassis that blocked the new tunnel counts as switched off. They take
+   * ten minutes, so that a restart of the host does not let the change go on.
+   */
+  static final int TRIAL_LOST = 300;
+
+  /** How long the first port of a chassis waits for the first probes to return. */
+  static final Duration FIRST_PROBES = Duration.ofSeconds(2);
+
   private TunnelCheckLimits() {}
 }

@@ -4,6 +4,7 @@ import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Domain;
 import io.heddle.flow.Action;
+import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
@@ -11,18 +12,23 @@ import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.model.net.TunnelProtocol;
+import io.heddle.packet.Packet;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
+import io.heddle.punt.Injection;
 import io.heddle.punt.PacketIns;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
  * Flows for the controller's tunnel probes. A probe goes through a tunnel to another chassis, whose
  * switch returns it through its own tunnel. The first switch then sends it to the controller. So
  * one packet checks both directions, without a session. Probes use network 0, which no port can
- * have.
+ * have. The source address of a probe can name the tunnel to take in both directions.
  */
 public final class TunnelProbes implements Feature {
   /** IEEE 802, local experimental Ethertype 1. */
@@ -32,6 +38,20 @@ public final class TunnelProbes implements Feature {
   public static final long REQUEST = 0x0afe_0000_0001L;
 
   private static final long REPLY = 0x0afe_0000_0002L;
+
+  /**
+   * Source MAC of probes that take the tunnels of the hosts' own settings. Those for a shared port
+   * have its number in the last two bytes.
+   */
+  static final long BY_OWN = 0x0afe_0001_0000L;
+
+  private static final Bits NAMING = Bits.of(0xffff_ffff_0000L);
+
+  /** Priority at which such probes end if their tunnel is missing; above all ways to a chassis. */
+  static final int NO_SUCH_TUNNEL = 130;
+
+  /** Length of the shortest Ethernet frame, without its checksum. */
+  static final int SHORT = 60;
 
   private static final int NETWORK = 0;
   private static final int PRIORITY = 200;
@@ -48,6 +68,8 @@ public final class TunnelProbes implements Feature {
 
   private static void emit(Emission.Sink out) {
     var layer = new Layer.Pipeline();
+    var naming = probes().and(Field.ETH_SRC, Bits.of(BY_OWN), NAMING);
+    out.flow(layer, Flow.of(Table.TUNNEL_OUT, NO_SUCH_TUNNEL, naming));
     // Field.CHASSIS is the chassis that the probe came from.
     out.flow(
         layer,
@@ -67,6 +89,34 @@ public final class TunnelProbes implements Feature {
   }
 
   private static Match probe(long to) {
-    return Match.of(Field.DATAPATH, NETWORK).and(Field.ETH_TYPE, ETHERTYPE).and(Field.ETH_DST, to);
+    return probes().and(Field.ETH_DST, to);
+  }
+
+  private static Match probes() {
+    return Match.of(Field.DATAPATH, NETWORK).and(Field.ETH_TYPE, ETHERTYPE);
+  }
+
+  /** Probes and returned probes with this source MAC. */
+  static Match from(long source) {
+    return probes().and(Field.ETH_SRC, source);
+  }
+
+  /** Source MAC of probes that take the port for this protocol. */
+  static long by(TunnelProtocol protocol) {
+    return BY_OWN | protocol.ofport();
+  }
+
+  /**
+   * A probe for the chassis with this key.
+   *
+   * @param length of the frame, in bytes
+   * @param source its source MAC; 0 for short probes by the tunnel in use
+   */
+  static Injection to(int key, int length, long source) {
+    var frame = ByteBuffer.allocate(Math.max(length, SHORT));
+    frame.put(Bits.of(REQUEST).bytes(6)).put(Bits.of(source).bytes(6));
+    frame.putShort((short) ETHERTYPE);
+    var registers = Map.of(Field.CHASSIS, Bits.of(key));
+    return new Injection(Packet.of(frame.array()), registers, Stage.TUNNELS);
   }
 }

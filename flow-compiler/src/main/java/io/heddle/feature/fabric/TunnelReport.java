@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -30,15 +31,23 @@ final class TunnelReport {
   private static final String NO_LONG_PACKET = "no packet of %d bytes passes";
   private static final String TOO_LONG =
       "; set ovn-encap-mtu on the hosts to the MTU of the network between them, or increase that";
+  private static final String NEW_BLOCKED =
+      "; their present tunnel works, so it stays; allow %s in the firewalls of the hosts and between"
+          + " them, or change options:encapsulation";
+  private static final String OWN_BLOCKED =
+      "; their present tunnel works, so it stays; give both the same ovn-encap-type, and allow its"
+          + " packets in the firewalls of the hosts and between them";
   private static final int NAMED = 3;
 
   private final Snapshot snapshot;
   private final TunnelPlan plan;
+  private final Impact impact;
   private final String fault;
   private final String causes;
   private final List<Problem> problems = new ArrayList<>();
 
-  private TunnelReport(Snapshot snapshot, String fault, String causes) {
+  private TunnelReport(Snapshot snapshot, Impact impact, String fault, String causes) {
+    this.impact = impact;
     this.snapshot = snapshot;
     this.plan = TunnelPlan.of(snapshot);
     this.fault = fault;
@@ -46,7 +55,7 @@ final class TunnelReport {
   }
 
   static List<Problem> of(Snapshot snapshot, Set<ChassisPair> broken) {
-    return new TunnelReport(snapshot, NOTHING, CAUSES).report(broken);
+    return new TunnelReport(snapshot, Impact.OUTAGE, NOTHING, CAUSES).report(broken);
   }
 
   /**
@@ -55,7 +64,21 @@ final class TunnelReport {
    * @param mtu that of the packets that they lose
    */
   static List<Problem> ofNarrow(Snapshot snapshot, Set<ChassisPair> narrow, int mtu) {
-    return new TunnelReport(snapshot, NO_LONG_PACKET.formatted(mtu), TOO_LONG).report(narrow);
+    return new TunnelReport(snapshot, Impact.OUTAGE, NO_LONG_PACKET.formatted(mtu), TOO_LONG)
+        .report(narrow);
+  }
+
+  /**
+   * Reports new tunnels that lose their probes while those in use work.
+   *
+   * @param protocol that of the new tunnels; empty for those of the hosts' own settings
+   */
+  static List<Problem> ofTrial(
+      Snapshot snapshot, Set<ChassisPair> blocked, Optional<TunnelProtocol> protocol) {
+    var fault =
+        "no packet of " + protocol.map(String::valueOf).orElse("ovn-encap-type") + " passes";
+    var causes = protocol.map(p -> NEW_BLOCKED.formatted(p.allowed())).orElse(OWN_BLOCKED);
+    return new TunnelReport(snapshot, Impact.DEGRADED, fault, causes).report(blocked);
   }
 
   private List<Problem> report(Set<ChassisPair> broken) {
@@ -110,8 +133,7 @@ final class TunnelReport {
 
   private void add(UUID chassis, String what, Set<TunnelProtocol> types) {
     var ports = types.stream().map(TunnelProtocol::allowed).collect(Collectors.joining(" or "));
-    problems.add(
-        new Problem(Impact.OUTAGE, "Chassis", name(chassis), what + causes.formatted(ports)));
+    problems.add(new Problem(impact, "Chassis", name(chassis), what + causes.formatted(ports)));
   }
 
   private String name(UUID chassis) {
@@ -142,7 +164,13 @@ final class TunnelReport {
       addresses.add(encap.getIp());
     }
     var all = protocols(snapshot, plan, chassis);
-    types.addAll(plan.wanted().filter(all::contains).map(Set::of).orElse(all));
+    types.addAll(
+        plan.wanted().filter(wanted -> isPreferred(chassis, wanted)).map(Set::of).orElse(all));
     return name(chassis) + " (" + String.join(", ", addresses) + ")";
+  }
+
+  private boolean isPreferred(UUID chassis, TunnelProtocol protocol) {
+    var tunnel = plan.of(chassis).get(protocol);
+    return tunnel != null && TunnelUse.of(tunnel.getUse()).isPreferred();
   }
 }

@@ -62,14 +62,19 @@ public final class Tunnels implements Feature {
     int key = network.ask(new ChassisKey(UUID.fromString(encap.getChassis())));
     int port = TunnelPort.ofport(key, type);
     var layer = new Layer.Tunnels(encap.getType());
-    var sent = new ArrayList<>(TunnelHeader.written(type));
-    sent.add(TunnelHeader.UNMARKED);
-    sent.add(output(port));
     int priority = type == TunnelType.GENEVE ? BY_GENEVE : BY_VXLAN;
-    out.flow(layer, Flow.of(Table.TUNNEL_OUT, priority, Match.of(Field.CHASSIS, key), sent));
+    out.flow(layer, sent(type, key, Match.of(Field.CHASSIS, key), priority));
     out.flow(
         layer,
         Flow.of(Table.PHYSICAL_IN, 100, Match.of(Field.IN_PORT, port), TunnelHeader.read(type, key))
             .then(TunnelHeader.next(type)));
+  }
+
+  /** Sends frames through the tunnel to the chassis with this key. */
+  static Flow sent(TunnelType type, int key, Match match, int priority) {
+    var actions = new ArrayList<>(TunnelHeader.written(type));
+    actions.add(TunnelHeader.UNMARKED);
+    actions.add(output(TunnelPort.ofport(key, type)));
+    return Flow.of(Table.TUNNEL_OUT, priority, match, actions);
   }
 }

@@ -148,7 +148,7 @@ public final class Heartbeats implements Feature {
       var protocol = ways.get(i).protocol();
       if (protocol.type().carriesPorts()) {
         var address = network.ask(new Addresses(gateway)).get(0);
-        var layer = new Layer.Tunnels(protocol.toString());
+        var layer = ways.get(i).layer();
         var flow = toOtherLink(key, SHARED - i, address.asTunnelDestination(), protocol.ofport());
         out.flow(layer, flow);
       }

@@ -154,7 +154,7 @@ final class Sinks {
     for (int i = 0; i < ways.size() && !addresses.isEmpty(); i++) {
       var protocol = ways.get(i).protocol();
       out.flow(
-          new Layer.Tunnels(protocol.toString()),
+          ways.get(i).layer(),
           sent(
               (ways.get(i).preferred() ? PREFERRED : SPARE) - i,
               mirror,

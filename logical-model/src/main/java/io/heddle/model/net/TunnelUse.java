@@ -10,7 +10,7 @@ public enum TunnelUse {
   PREPARED,
   /** Others send to the host by this tunnel if they have no other one. */
   SPARE,
-  /** Others send to the host by this tunnel. */
+  /** The host uses this tunnel with all others that prefer it too. */
   PREFERRED,
   /** The same, and all connected hosts have the flows for it. */
   SETTLED;

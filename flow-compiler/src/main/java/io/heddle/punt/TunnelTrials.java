@@ -1,0 +1,59 @@
+package io.heddle.punt;
+
+import io.heddle.model.BackgroundTasks;
+import io.heddle.model.net.TunnelProtocol;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Requests to probe all tunnels of a chassis before traffic depends on them. The handler of tunnel
+ * probes carries them out and completes their futures.
+ */
+public final class TunnelTrials {
+  /** The tunnels of one chassis that are to be probed. */
+  public sealed interface Trial {
+    UUID chassis();
+  }
+
+  /**
+   * The tunnels in use, once per connection of the switch. The userspace datapath drops the first
+   * packet to each other host while it looks up the next hop. This trial ends soon in any case.
+   */
+  public record First(UUID chassis) implements Trial {}
+
+  /** A port that leads to all other chassis and should replace the tunnels in use. */
+  public record Shared(UUID chassis, TunnelProtocol protocol) implements Trial {}
+
+  /** The tunnels of the hosts' own settings, which should replace such a port. */
+  public record Own(UUID chassis) implements Trial {}
+
+  private final Map<Trial, CompletableFuture<Void>> open = new ConcurrentHashMap<>();
+  private final Map<UUID, CompletableFuture<Void>> first = new ConcurrentHashMap<>();
+
+  /** Starts a trial. The future completes when it has passed; cancelling it ends the trial. */
+  public CompletableFuture<Void> start(Trial trial) {
+    var passed = new CompletableFuture<Void>();
+    open.put(trial, passed);
+    BackgroundTasks.whenComplete(passed, (nothing, failure) -> open.remove(trial, passed));
+    return passed;
+  }
+
+  /** Completes when the trial {@link First} of the switch's present connection has ended. */
+  public CompletableFuture<Void> first(UUID chassis) {
+    return first.computeIfAbsent(chassis, c -> start(new First(c)));
+  }
+
+  /** The trials that have not ended. */
+  public Map<Trial, CompletableFuture<Void>> open() {
+    return Map.copyOf(open);
+  }
+
+  void disconnected(UUID chassis) {
+    var trial = first.remove(chassis);
+    if (trial != null) {
+      trial.complete(null);
+    }
+  }
+}
