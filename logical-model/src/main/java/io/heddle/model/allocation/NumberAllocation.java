@@ -167,7 +167,7 @@ public final class NumberAllocation {
     var pool = pool(name);
     boolean reserves = allocation.getFreeMax() != 0 && draft.honoursRequests();
     int max = reserves ? allocation.getFreeMax() : allocation.getMax();
-    var free = pool.free(allocation.getMin(), max);
+    var free = pool.free(allocation.getMin(), max, ReservedNumbers.of(allocation, draft));
     if (free.isEmpty() && allocation.getCanWait()) {
       return;
     }

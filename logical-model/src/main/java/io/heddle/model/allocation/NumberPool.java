@@ -30,7 +30,7 @@ public record NumberPool(PersistentSet<Integer> used, int last) {
     }
 
     /** Returns a free number between inclusive bounds; empty if all are in use. */
-    OptionalInt free(int min, int max) {
+    OptionalInt free(int min, int max, ReservedNumbers reserved) {
       int size = max - min + 1;
       if (used.size() >= size) {
         return OptionalInt.empty();
@@ -38,7 +38,7 @@ public record NumberPool(PersistentSet<Integer> used, int last) {
       int start = last < min || last > max ? 0 : last - min + 1;
       for (int i = 0; i < size; i++) {
         int number = min + (start + i) % size;
-        if (!used.contains(number)) {
+        if (!used.contains(number) && !reserved.contains(number)) {
           return OptionalInt.of(number);
         }
       }

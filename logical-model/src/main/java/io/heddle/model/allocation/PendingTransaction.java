@@ -79,6 +79,9 @@ public interface PendingTransaction {
   /** Returns whether requested numbers are supported. */
   boolean honoursRequests();
 
+  /** Returns whether routers get no connection tracking zones that other programs use. */
+  boolean reservesZones();
+
   /** Returns whether all members support the column. */
   boolean isKnown(Column column);
 

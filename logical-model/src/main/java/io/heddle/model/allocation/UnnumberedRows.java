@@ -84,7 +84,8 @@ final class UnnumberedRows {
 
   private void note(Map<String, Returned> pools, Row old, Allocation allocation) {
     var name = NumberAllocation.pool(old.kind(), allocation, old.value());
-    if (before.get(name).used().size() > allocation.getMax() - allocation.getMin()) {
+    int reserved = ReservedNumbers.of(allocation, draft).count();
+    if (before.get(name).used().size() + reserved > allocation.getMax() - allocation.getMin()) {
       var scope =
           isCommon(allocation) ? "" : old.kind().column(allocation.getScope()).text(old.value());
       var cause = new RowIdentity(old.kind(), old.uuid());

@@ -161,6 +161,11 @@ public final class Draft implements PendingTransaction {
     return formatVersion >= FormatVersion.REQUESTED_KEYS;
   }
 
+  @Override
+  public boolean reservesZones() {
+    return formatVersion >= FormatVersion.AFTER_0_2;
+  }
+
   /** Whether a row can be deleted together with a row that refers to it and has another owner. */
   boolean deletesTogether() {
     return formatVersion >= FormatVersion.COMMON_DELETION;

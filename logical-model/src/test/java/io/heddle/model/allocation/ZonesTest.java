@@ -107,6 +107,22 @@ class ZonesTest {
   }
 
   @Test
+  void routersGetNoZoneOfOvnKubernetes() {
+    version(FormatVersion.AFTER_0_2);
+    int zones = 8_192 - 5;
+    rows.commit(
+        IntStream.rangeClosed(0, zones)
+            .mapToObj(i -> Edit.put(LogicalRouter.newBuilder().setName("r" + i).build()))
+            .toArray(Operation[]::new));
+    assertEquals(63_999, router(63_999 - 57_344).getNatZone());
+    assertEquals(64_005, router(64_000 - 57_344).getNatZone());
+    assertEquals(0, router(zones).getNatZone());
+    int free = router(7).getNatZone();
+    rows.commit(Edit.delete(LogicalRouter.class, "r7"));
+    assertEquals(free, router(zones).getNatZone());
+  }
+
+  @Test
   void boundPortsGetZonesOnceAllMembersAreUpdated() throws IOException {
     version(FormatVersion.ZONES - 1);
     rows.observe(bind("hv1", "a"), bind("hv1", "b"));
