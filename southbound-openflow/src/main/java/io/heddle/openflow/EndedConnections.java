@@ -69,6 +69,12 @@ final class EndedConnections {
     return remaining;
   }
 
+  /** Returns the same connections to delete once more, except those with back ends in use. */
+  EndedConnections again(BackendUses used) {
+    var unused = all.stream().filter(ended -> !used.contains(ended.with())).toList();
+    return new EndedConnections(Set.copyOf(unused.stream().map(Ended::with).toList()), unused);
+  }
+
   boolean isOver() {
     return requested == all.size();
   }
@@ -103,11 +109,11 @@ final class EndedConnections {
     out.u32(Protocol.NICIRA).u32(Protocol.NX_CT_FLUSH).u8(with.protocol()).zeros(7);
     int original = begin(Protocol.NX_CT_ORIGINAL, out);
     address(Protocol.NX_CT_TUPLE_DST, with.service(), out);
-    number(Protocol.NX_CT_TUPLE_DST_PORT, with.servicePort(), out);
+    port(Protocol.NX_CT_TUPLE_DST_PORT, with.servicePort(), out);
     out.setU16(original + 2, out.size() - original);
     int reply = begin(Protocol.NX_CT_REPLY, out);
     address(Protocol.NX_CT_TUPLE_SRC, with.backend(), out);
-    number(Protocol.NX_CT_TUPLE_SRC_PORT, with.port(), out);
+    port(Protocol.NX_CT_TUPLE_SRC_PORT, with.port(), out);
     out.setU16(reply + 2, out.size() - reply);
     ended.zone().ifPresent(zone -> number(Protocol.NX_CT_ZONE, zone, out));
     out.setU16(start + 2, out.size() - start);
@@ -131,10 +137,14 @@ final class EndedConnections {
     out.zeros(4);
   }
 
-  /** Writes a port or zone; port 0 stands for all. */
-  private static void number(int property, int value, MessageBuffer out) {
+  /** Writes a port; 0 stands for all. */
+  private static void port(int property, int value, MessageBuffer out) {
     if (value != 0) {
-      out.u16(property).u16(6).u16(value).zeros(2);
+      number(property, value, out);
     }
+  }
+
+  private static void number(int property, int value, MessageBuffer out) {
+    out.u16(property).u16(6).u16(value).zeros(2);
   }
 }

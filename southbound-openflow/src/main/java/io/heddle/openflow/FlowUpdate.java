@@ -24,6 +24,7 @@ final class FlowUpdate {
   private ZonePreparation zones = new ZonePreparation(new Bundle(), 0);
   private BundleDelivery delivery = BundleDelivery.ofNothing(0);
   private EndedConnections ended = EndedConnections.NONE;
+  private final RepeatedDeletions repeated = new RepeatedDeletions();
 
   /**
    * @param xids returns unused transaction IDs
@@ -99,6 +100,27 @@ final class FlowUpdate {
   /** Encodes the last message only when it is sent, because it depends on errors until then. */
   private static Iterator<ByteSlice> ending(BundleDelivery delivery) {
     return Stream.of(delivery).map(d -> ByteSlice.of(d.end())).iterator();
+  }
+
+  /** Notes that the bundle has taken effect. */
+  void committed() {
+    repeated.add(ended);
+  }
+
+  /**
+   * Deletes connections with removed back ends again if that is due; returns whether it is.
+   *
+   * @param revision the revision that the switch has
+   * @param used the back ends of its flows
+   */
+  boolean repeat(long now, long revision, BackendUses used) {
+    var due = repeated.due(now, used);
+    if (due.isEmpty()) {
+      return false;
+    }
+    forget(revision);
+    ended = due.get();
+    return endConnections();
   }
 
   /** Deletes the next connections with removed back ends. Returns false if none is left. */

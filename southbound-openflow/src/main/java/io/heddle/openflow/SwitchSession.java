@@ -188,6 +188,10 @@ final class SwitchSession {
 
   void tick(long now) {
     masterRole.tick(now);
+    if (stage == SessionStage.CURRENT
+        && update.repeat(now, confirmed, reconciler.zones().backends())) {
+      return;
+    }
     if (stage == SessionStage.BUNDLE && outbox.progressed()) {
       deadline = in(settings.replyLimit());
     }
@@ -419,6 +423,7 @@ final class SwitchSession {
       changes += delivery.count();
       failedBundles.over();
       switchProblems.unblocked();
+      update.committed();
       complete();
     } else {
       failed(delivery);

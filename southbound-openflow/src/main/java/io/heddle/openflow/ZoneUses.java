@@ -12,7 +12,8 @@ import java.util.function.Consumer;
 /**
  * The conntrack zones that the flows of one switch use, and their owners. They are read from the
  * switch's flows, not derived from cookies: another version of Heddle may write other flows, with
- * other cookies, for the same port, whose connections must survive that.
+ * other cookies, for the same port, whose connections must survive that. A zone for which no flow
+ * names an owner is shared with the host or other programs, so its connections are never deleted.
  */
 final class ZoneUses {
   static final ZoneUses NONE = new ZoneUses();
@@ -22,11 +23,6 @@ final class ZoneUses {
 
   /** "zone" in ASCII; begins such a note. */
   static final int MARK = 0x7a6f6e65;
-
-  /**
-   * Owner of a use whose flow names none. Each use by a named owner also counts as one of these.
-   */
-  private static final long ANY = 0;
 
   private static final int EXPERIMENTER_ACTION = 16;
 
@@ -61,19 +57,10 @@ final class ZoneUses {
     for (int i = 0; i < actions.size(); i++) {
       var action = actions.get(i);
       if (action instanceof ZoneOwner owner) {
-        use(owner.zone(), owner.owner(), sink);
-      } else if (action instanceof Action.Ct ct && ct.zone() instanceof Action.Zone.Number zone) {
-        use(zone.number(), ANY, sink);
+        sink.accept(owner);
       } else if (action instanceof Action.Clone clone) {
         forEach(clone.actions(), sink);
       }
-    }
-  }
-
-  private static void use(int zone, long owner, Consumer<ZoneOwner> sink) {
-    sink.accept(new ZoneOwner(zone, ANY));
-    if (owner != ANY) {
-      sink.accept(new ZoneOwner(zone, owner));
     }
   }
 
@@ -112,13 +99,11 @@ final class ZoneUses {
     if (subtype == Protocol.NX_CLONE) {
       actions(flow, at + EXPERIMENTER_ACTION, at + length);
     } else if (subtype == Protocol.NX_NOTE && length == NOTE && flow.getInt(at + 10) == MARK) {
-      use(flow.getShort(at + 14) & 0xffff, flow.getLong(at + 16), this::add);
+      add(new ZoneOwner(flow.getShort(at + 14) & 0xffff, flow.getLong(at + 16)));
     } else if (subtype == Protocol.NX_NOTE
         && length == BackendUses.NOTE
         && flow.getInt(at + 10) == BackendUses.MARK) {
       backends.add(BackendUses.read(flow, at));
-    } else if (subtype == Protocol.NX_CT && length >= 24 && flow.getInt(at + 12) == 0) {
-      use(flow.getShort(at + 16) & 0xffff, ANY, this::add);
     }
   }
 

@@ -113,6 +113,15 @@ class EndedConnectionsTest {
     assertEquals(List.of(), controller.problems.list());
   }
 
+  /** The last flow stands for a cached one, which still sends packets to the back end. */
+  @Test
+  void aConnectionThatBeginsAgainRightAfterTheChangeEndsToo() {
+    controller.install(chassis, plan(use(1, 90)));
+    controller.install(chassis, plan());
+    ZoneReuseTest.track(host);
+    becomes(Set.of(OTHER), () -> ZoneReuseTest.zones(host));
+  }
+
   /** Other switches of the host may have a load balancer of their own with the same back end. */
   @Test
   void thoseOfAGroupEndOnlyInItsSwitches() {

@@ -52,9 +52,7 @@ class ZoneReuseTest {
     var actions = new ArrayList<Action>();
     for (int zone : zones) {
       actions.add(new Action.ZoneOwner(zone, owner));
-      actions.add(
-          new Action.Ct(
-              new Action.Zone.Number(zone), true, Optional.empty(), Optional.empty(), List.of()));
+      actions.add(commit(zone));
     }
     var ip = Match.of(Field.ETH_TYPE, 0x800);
     return List.of(
@@ -131,7 +129,25 @@ class ZoneReuseTest {
     eventually("the switch is back", () -> controller.current(chassis));
   }
 
-  /** For a flow without an owner, the zone is emptied unless another flow already uses it. */
+  /** The host itself tracks connections in zone 0, and other programs in further zones. */
+  @Test
+  void aZoneWithoutAnOwnerKeepsItsConnections() {
+    host.connect(controller.port());
+    controller.install(chassis);
+    host.ofctl("add-flow", "table=0,ip,actions=ct(commit),ct(commit,zone=64000)");
+    assertEquals(Set.of(64_000), track(host));
+    host.ofctl("del-flows");
+    var ip = Match.of(Field.ETH_TYPE, 0x800);
+    var flow = Flow.of(Table.SWITCH_IN_TRACK, 1, ip, commit(0), commit(64_000));
+    controller.install(chassis, List.of(unit("shared", flow)));
+    assertEquals(2, host.appctl("dpctl/dump-conntrack").lines().count());
+  }
+
+  private static Action commit(int zone) {
+    var in = new Action.Zone.Number(zone);
+    return new Action.Ct(in, true, Optional.empty(), Optional.empty(), List.of());
+  }
+
   @Test
   void emptiesManyZones() {
     host.connect(controller.port());
@@ -140,10 +156,8 @@ class ZoneReuseTest {
     var ip = Match.of(Field.ETH_TYPE, 0x800);
     var units = new ArrayList<Unit>();
     for (int zone = 1; zone <= 40; zone++) {
-      var ct =
-          new Action.Ct(
-              new Action.Zone.Number(zone), true, Optional.empty(), Optional.empty(), List.of());
-      units.add(unit(zone, Flow.of(Table.SWITCH_IN_TRACK, zone, ip, ct)));
+      var owner = new Action.ZoneOwner(zone, 7);
+      units.add(unit(zone, Flow.of(Table.SWITCH_IN_TRACK, zone, ip, owner, commit(zone))));
     }
     controller.install(chassis, units);
     assertEquals(Set.of(41), zones(host));
