@@ -225,6 +225,7 @@ final class FlowCheck {
       }
       boolean lasting = ct.translation().filter(t -> t.kind() != Kind.EXISTING).isPresent();
       require(ct.commit() || (ct.writes().isEmpty() && !lasting), flow, "does not commit ", ct);
+      TranslationCheck.fault(flow.match(), ct).ifPresent(fault -> require(false, flow, fault));
       for (var write : ct.writes()) {
         keep(write);
       }

@@ -593,7 +593,7 @@ public enum Table {
   /** Sends them there. */
   DIRECT_LINK(203, Stage.TUNNELS, Set.of(DATAPATH)),
   /** Finds the router that answers for packets that fit through no tunnel. */
-  TUNNEL_ERROR(205, Stage.TUNNELS, Set.of(DATAPATH, INPORT, ETH_TYPE)),
+  TUNNEL_ERROR(205, Stage.TUNNELS, Set.of(DATAPATH, INPORT, ETH_TYPE, IPV4_SRC, IPV6_SRC)),
   /**
    * Has a flow while another gateway speaks in the place of this one. The switch learns it by
    * itself; the controller writes none here.
@@ -661,7 +661,8 @@ public enum Table {
   /** Sends frames out of a port that has only some VLANs. */
   VLAN_OUT(239, Stage.VLAN_DEPARTURE, Set.of(DATAPATH, OUTPORT, VLAN_TCI)),
   /** Chooses the source address of a router's ICMP error. */
-  ROUTER_ERROR(240, Stage.ROUTER_ERRORS, Set.of(DATAPATH, INPORT, ETH_TYPE)),
+  ROUTER_ERROR(
+      240, Stage.ROUTER_ERRORS, Set.of(DATAPATH, INPORT, PUNT, ETH_TYPE, IPV4_DST, IPV6_DST)),
   /** Sends packets to the controller. */
   CONTROL(245, Stage.CONTROL, Set.of(DATAPATH, INPORT, FLAGS, PUNT, ETH_SRC, ETH_DST, VLAN_TCI)),
   /** Finds the mirrors of the port that sends a packet. */

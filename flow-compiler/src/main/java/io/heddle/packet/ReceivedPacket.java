@@ -7,6 +7,16 @@ import java.util.Arrays;
 public final class ReceivedPacket {
   private static final int ADDRESS = 6;
 
+  // The IPv4 header (RFC 791).
+  private static final int FLAGS = 6;
+  private static final int MORE_FRAGMENTS = 0x20;
+  private static final int CHECKSUM = 10;
+
+  // The IPv6 header and its fragment header (RFC 8200).
+  private static final int NEXT_HEADER = 6;
+  private static final int FRAGMENT_HEADER = 44;
+  private static final int MORE_FRAGMENTS_AT = 3;
+
   private final byte[] frame;
   private final HeaderOffsets headers;
   private final int address;
@@ -66,10 +76,22 @@ public final class ReceivedPacket {
     return headers.ipProtoAt() - headers.l3();
   }
 
-  /** The first bytes of the IP packet, up to the given number and without the frame's padding. */
+  /**
+   * The first bytes of the IP packet, up to the given number and without the frame's padding. A
+   * first fragment appears as a whole datagram, because Open vSwitch's userspace datapath finds no
+   * connection for an error that quotes a fragment, and so does not translate it.
+   */
   byte[] quote(int most) {
     int length = Math.min(most, headers.length() - headers.l3());
-    return Arrays.copyOfRange(frame, headers.l3(), headers.l3() + length);
+    var quote = Arrays.copyOfRange(frame, headers.l3(), headers.l3() + length);
+    if (fragment() && is(HeaderOffsets.IPV4)) {
+      var flags = new byte[] {(byte) (quote[FLAGS] & ~MORE_FRAGMENTS), quote[FLAGS + 1]};
+      QuotedPacket.adjust(quote, CHECKSUM, QuotedPacket.change(quote, FLAGS, flags));
+      quote[FLAGS] = flags[0];
+    } else if (fragment() && quote[NEXT_HEADER] == FRAGMENT_HEADER) {
+      quote[HeaderOffsets.IPV6_HEADER + MORE_FRAGMENTS_AT] = 0;
+    }
+    return quote;
   }
 
   /** Starts a frame back to the sender. A reply has no VLAN tag. */

@@ -9,6 +9,7 @@ import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
+import io.heddle.flow.IcmpErrors;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
 import io.heddle.flow.Table;
@@ -34,8 +35,9 @@ import java.util.stream.Stream;
  * A working gateway port on one chassis that translates packets there.
  *
  * @param attached the switch's port at the other end
+ * @param userspace whether the chassis has the {@link UserspaceDatapath}
  */
-public record Gate(RouterPort port, Port attached, Zone zone, UUID chassis) {
+public record Gate(RouterPort port, Port attached, Zone zone, UUID chassis, boolean userspace) {
   public static final String ZONE = "snat-ct-zone";
 
   /** A gateway port of a router, on a chassis that translates packets there. */
@@ -126,7 +128,13 @@ public record Gate(RouterPort port, Port attached, Zone zone, UUID chassis) {
     var zone = port.flatMap(p -> network.ask(new ZoneOf(p.router())));
     return attached.isEmpty() || zone.isEmpty()
         ? Optional.empty()
-        : Optional.of(new Gate(port.get(), attached.get(), zone.get(), at.chassis()));
+        : Optional.of(
+            new Gate(
+                port.get(),
+                attached.get(),
+                zone.get(),
+                at.chassis(),
+                network.ask(new UserspaceDatapath(at.chassis()))));
   }
 
   public static Optional<Port> attached(RouterPort port, Reads network) {
@@ -165,9 +173,22 @@ public record Gate(RouterPort port, Port attached, Zone zone, UUID chassis) {
     return actions;
   }
 
-  /** Applies the translation of the packet's connection. */
+  /** Returns flows that apply the translation of the packets' connection, also to ICMP errors. */
+  public List<Flow> existing(Table table, int priority, Match packets, Table next) {
+    return IcmpErrors.including(table, priority, packets, existing(next));
+  }
+
+  /**
+   * Applies the translation of the packet's connection, except to {@link IcmpErrors} in the
+   * connection's original direction.
+   */
   public List<Action> existing(Table next) {
     return track(false, Optional.of(Translation.EXISTING), next);
+  }
+
+  /** Applies the translation of the connection that an ICMP error is about. */
+  public List<Action> ofError(Table next) {
+    return translate(Translation.EXISTING, next);
   }
 
   /**
@@ -180,7 +201,12 @@ public record Gate(RouterPort port, Port attached, Zone zone, UUID chassis) {
 
   /** Applies the translation of the packet's connection, and begins new connections without one. */
   public List<Action> store(Table next) {
-    return translate(Translation.DISTINCT, next);
+    if (!userspace) {
+      return translate(Translation.DISTINCT, next);
+    }
+    var actions = existing(next);
+    actions.add(actions.size() - 1, commit());
+    return actions;
   }
 
   /** Stores the packet's connection without a translation. */
@@ -191,10 +217,14 @@ public record Gate(RouterPort port, Port attached, Zone zone, UUID chassis) {
   /** Stores the packet's connection without a translation, and continues with the next action. */
   public List<Action> remember() {
     var actions = new ArrayList<Action>(zone.owner().stream().toList());
-    var number = new Action.Zone.Number(zone.number());
-    actions.add(new Action.Ct(number, true, Optional.empty(), Optional.empty(), List.of()));
+    actions.add(commit());
     actions.add(Action.ctClear());
     return actions;
+  }
+
+  private Action commit() {
+    var number = new Action.Zone.Number(zone.number());
+    return new Action.Ct(number, true, Optional.empty(), Optional.empty(), List.of());
   }
 
   private List<Action> track(boolean commit, Optional<Translation> how, Table next) {

@@ -272,7 +272,7 @@ final class PipelineRun implements Action.Visitor<Boolean> {
     if (assumed.isPresent()) {
       return assumed(ct, assumed.get(), known);
     }
-    var found = TrackingResult.of(ct, state, known);
+    var found = TrackingResult.of(ct, state, known, fabric.tracking(host.chassis()));
     learned = learned.with(host.chassis(), found.connections());
     return found;
   }

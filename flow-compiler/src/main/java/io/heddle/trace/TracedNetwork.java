@@ -9,6 +9,7 @@ import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
 import io.heddle.plan.Unit;
 import io.heddle.plan.UnitKey;
+import io.heddle.topology.UserspaceDatapath;
 import io.heddle.v1.Acl;
 import io.heddle.v1.Chassis;
 import java.lang.reflect.RecordComponent;
@@ -166,6 +167,16 @@ public final class TracedNetwork {
         .filter(
             row -> row instanceof Chassis host && DatapathCapability.ND_EXT.reportedMissing(host))
         .isEmpty();
+  }
+
+  /** The behaviour of a host's connection tracking. */
+  TrackingDatapath tracking(UUID chassis) {
+    boolean userspace =
+        row(chassis)
+            .map(Row::value)
+            .filter(row -> row instanceof Chassis host && UserspaceDatapath.isUsedBy(host))
+            .isPresent();
+    return new TrackingDatapath(userspace, userspace || limitsRecirculations(chassis));
   }
 
   FlowTables rules(UUID chassis) {

@@ -11,8 +11,9 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /**
- * The connections that one host tracks, modelled on Open vSwitch's userspace datapath
- * (lib/conntrack). Immutable. Connections do not expire, and TCP sequence numbers are not checked.
+ * The connections that one host tracks, modelled on Open vSwitch's lib/conntrack; {@link
+ * TrackingDatapath} has the differences of Linux. Immutable. Connections do not expire, and TCP
+ * sequence numbers are not checked.
  */
 public final class TrackedConnections {
   public static final TrackedConnections NONE = new TrackedConnections(List.empty());

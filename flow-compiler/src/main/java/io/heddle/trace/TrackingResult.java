@@ -4,7 +4,6 @@ import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
 import io.heddle.flow.Field;
-import io.heddle.packet.MisplacedChecksum;
 import io.heddle.packet.Packet;
 import io.heddle.trace.PacketEndpoints.Seen;
 import io.heddle.trace.TrackedConnections.Connection;
@@ -56,19 +55,20 @@ record TrackingResult(
         known);
   }
 
-  static TrackingResult of(Action.Ct ct, PacketState state, TrackedConnections known) {
+  static TrackingResult of(
+      Action.Ct ct, PacketState state, TrackedConnections known, TrackingDatapath datapath) {
     int zone = zone(ct.zone(), state);
     var before = state.tracking().filter(t -> t.zone() == zone && t.connection().isPresent());
     if (before.isPresent()) {
-      return again(ct, state, before.get(), known);
+      return again(ct, state, before.get(), known, datapath);
     }
     var seen = PacketEndpoints.of(state.packet());
     if (seen.isEmpty()) {
       return invalid(state.packet(), zone, known);
     }
     return seen.get().error()
-        ? error(ct, state.packet(), zone, seen.get(), known)
-        : connection(ct, state, zone, seen.get(), known);
+        ? error(ct, state.packet(), zone, seen.get(), known, datapath)
+        : connection(ct, state, zone, seen.get(), known, datapath);
   }
 
   /**
@@ -76,7 +76,11 @@ record TrackingResult(
    * changed.
    */
   private static TrackingResult again(
-      Action.Ct ct, PacketState state, TrackingResult before, TrackedConnections known) {
+      Action.Ct ct,
+      PacketState state,
+      TrackingResult before,
+      TrackedConnections known,
+      TrackingDatapath datapath) {
     var connection = before.connection().orElseThrow();
     var now = ct.commit() ? written(ct, state, connection) : connection;
     var states = EnumSet.copyOf(before.state());
@@ -84,7 +88,7 @@ record TrackingResult(
         states.contains(ConnectionState.SOURCE_TRANSLATED)
             || states.contains(ConnectionState.DESTINATION_TRANSLATED);
     var packet =
-        ct.translation().isPresent() && !translated
+        datapath.translates(ct, now.replied()) && !translated
             ? translated(state.packet(), now, states.contains(ConnectionState.REPLY), states)
             : state.packet();
     return new TrackingResult(
@@ -113,7 +117,12 @@ record TrackingResult(
   }
 
   private static TrackingResult error(
-      Action.Ct ct, Packet packet, int zone, Seen seen, TrackedConnections known) {
+      Action.Ct ct,
+      Packet packet,
+      int zone,
+      Seen seen,
+      TrackedConnections known,
+      TrackingDatapath datapath) {
     var found = known.find(zone, seen.conversation());
     if (found.connection().isEmpty()) {
       return invalid(packet, zone, known);
@@ -124,8 +133,8 @@ record TrackingResult(
       states.add(ConnectionState.REPLY);
     }
     var now =
-        ct.translation().isPresent()
-            ? translatedError(packet, connection, found.isReply(), states)
+        datapath.translatesError(ct, found.isReply())
+            ? translatedError(packet, connection, found.isReply(), states, datapath)
             : packet;
     return new TrackingResult(
         now,
@@ -143,28 +152,33 @@ record TrackingResult(
    * can send the error.
    */
   private static Packet translatedError(
-      Packet error, Connection connection, boolean isReply, Set<ConnectionState> states) {
+      Packet error,
+      Connection connection,
+      boolean isReply,
+      Set<ConnectionState> states,
+      TrackingDatapath datapath) {
     var seen = isReply ? connection.reply() : connection.original();
     var after = connection.translate(isReply);
     var outer = error;
     var family = after.source().family();
     if (!seen.source().equals(after.source())) {
       states.add(ConnectionState.SOURCE_TRANSLATED);
-      outer =
-          MisplacedChecksum.translate(
-              outer, family.source(), after.source().bits(), seen.protocol());
+      outer = datapath.translate(outer, family.source(), after.source(), seen.protocol());
     }
     if (!seen.destination().equals(after.destination())) {
       states.add(ConnectionState.DESTINATION_TRANSLATED);
-      outer =
-          MisplacedChecksum.translate(
-              outer, family.destination(), after.destination().bits(), seen.protocol());
+      outer = datapath.translate(outer, family.destination(), after.destination(), seen.protocol());
     }
     return after.reversed().quotedIn(outer, seen.reversed());
   }
 
   private static TrackingResult connection(
-      Action.Ct ct, PacketState state, int zone, Seen seen, TrackedConnections known) {
+      Action.Ct ct,
+      PacketState state,
+      int zone,
+      Seen seen,
+      TrackedConnections known,
+      TrackingDatapath datapath) {
     var found = known.find(zone, seen.conversation());
     boolean again = found.connection().filter(c -> c.ended() && seen.begins()).isPresent();
     var before = again ? Optional.<Connection>empty() : found.connection();
@@ -201,7 +215,7 @@ record TrackingResult(
             now.mark(),
             now.label());
     var packet =
-        ct.translation().isPresent()
+        datapath.translates(ct, replied)
             ? translated(state.packet(), kept, isReply, states)
             : state.packet();
     boolean keeps = before.isPresent() || ct.commit();

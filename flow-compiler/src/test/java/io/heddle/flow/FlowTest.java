@@ -115,6 +115,42 @@ class FlowTest {
   }
 
   @Test
+  void relatedPacketsAreTranslatedOnlyWithACommit() {
+    var ip = Match.of(Field.ETH_TYPE, 0x800);
+    var existing = Optional.of(Translation.EXISTING);
+    var related = ip.and(Field.CT_STATE, Bits.of(0x24), Bits.of(0x24));
+    for (var errors : List.of(related, IcmpErrors.among(ip).get(0))) {
+      var table = errors.equals(related) ? Table.SWITCH_IN_SERVICE_TRACK : Table.ROUTER_IN_NAT;
+      refused(() -> Flow.of(table, 1, errors, translating(table, false, existing)));
+      Flow.of(table, 1, errors, translating(table, true, existing));
+    }
+  }
+
+  @Test
+  void noConnectionGetsATranslationThatChangesNothing() {
+    var table = Table.ROUTER_IN_NAT;
+    var to = ADDRESS.in(Field.IPV4_DST, Match.ALL);
+    var port = to.and(Field.IP_PROTO, 6).and(Field.TCP_DST, 80);
+    for (var same :
+        List.of(
+            Translation.EXISTING,
+            Translation.destination(ADDRESS),
+            Translation.destination(ADDRESS, 80))) {
+      refused(() -> Flow.of(table, 1, port, translating(table, true, Optional.of(same))));
+    }
+    Flow.of(
+        table,
+        1,
+        port,
+        translating(table, true, Optional.of(Translation.destination(ADDRESS, 81))));
+  }
+
+  private static Action translating(Table table, boolean commit, Optional<Translation> how) {
+    var next = Optional.of(Table.values()[table.ordinal() + 1]);
+    return new Action.Ct(new Action.Zone.Number(5), commit, next, how, List.of());
+  }
+
+  @Test
   void connectionsAreTrackedInOneDatapathOnly() {
     var ip = Match.of(Field.ETH_TYPE, 0x800);
     refused(

@@ -23,6 +23,7 @@ import io.heddle.v1.LoadBalancer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /** The services that packets may be for, and their back ends. */
@@ -88,7 +89,10 @@ final class Backends {
 
   /** Stores the connection with its translation. */
   static List<Action> connect(Service service, Endpoint backend, ServiceOptions options) {
-    var translate = service.balancing().connect(to(backend), options);
+    var own = service.frontend().endpoint();
+    // A back end that is the service itself needs no translation.
+    var translation = Optional.of(to(backend)).filter(to -> !backend.of(own).equals(own));
+    var translate = service.balancing().connect(translation, options);
     return options.flushes() ? List.of(service.use(backend), translate) : List.of(translate);
   }
 

@@ -85,8 +85,8 @@ enum Balancing {
         : Flow.of(choose, priority, packets).then(Table.ROUTER_IN_OWN);
   }
 
-  /** Stores a connection with its translation. */
-  Action connect(Translation to, ServiceOptions options) {
+  /** Stores a connection with its translation, if it needs one. */
+  Action connect(Optional<Translation> to, ServiceOptions options) {
     int mark = options.keepsSource() ? KEEPS_SOURCE : BALANCED;
     return this == SWITCH
         ? connect(Action.Zone.In.REGISTER, Table.first(Stage.FILTER_AFTER_LB), to, List.of())
@@ -97,7 +97,8 @@ enum Balancing {
             List.of(load(Field.CT_MARK, 0, MARK_BITS, mark)));
   }
 
-  private static Action connect(Action.Zone zone, Table next, Translation to, List<Action> writes) {
-    return new Action.Ct(zone, true, Optional.of(next), Optional.of(to), writes);
+  private static Action connect(
+      Action.Zone zone, Table next, Optional<Translation> to, List<Action> writes) {
+    return new Action.Ct(zone, true, Optional.of(next), to, writes);
   }
 }

@@ -18,14 +18,16 @@ import io.heddle.topology.Services;
 import io.heddle.topology.Services.Backend;
 import io.heddle.topology.Services.KeyOf;
 import io.heddle.topology.Services.Source;
+import io.heddle.topology.UserspaceDatapath;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * Connections that clients open to a back end by its own address. If the client uses the service
  * from the same port, both connections would look the same to the back end. So this one gets
- * another source port then.
+ * another source port then, except on hosts with the {@link UserspaceDatapath}.
  */
 final class DirectConnections {
   /** Below the services, because a back end can have one at its own address. */
@@ -56,6 +58,16 @@ final class DirectConnections {
       out.flow(
           layer,
           Flow.of(Table.SWITCH_IN_SERVICE_TRACK, 110, direct, load(Field.SERVICE, 0), translate));
+    }
+  }
+
+  /** Lets the packets pass unchanged where their translation could abort Open vSwitch. */
+  static void emitChassis(UUID chassis, Reads network, Emission.Sink out) {
+    if (network.ask(new UserspaceDatapath(chassis))) {
+      var direct = Match.of(Field.SERVICE, Choice.DIRECT);
+      out.flow(
+          new Layer.Host(chassis),
+          Flow.of(Table.SWITCH_IN_SERVICE_TRACK, 111, direct, load(Field.SERVICE, 0)).proceed());
     }
   }
 

@@ -13,6 +13,7 @@ import io.heddle.flow.ConnectionState;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
+import io.heddle.flow.IcmpErrors;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.Table;
@@ -53,15 +54,6 @@ public final class RouterServices implements Feature {
   private static final Bits INVALID = bits(ConnectionState.TRACKED, ConnectionState.INVALID);
   private static final Bits TRANSLATED =
       bits(ConnectionState.TRACKED, ConnectionState.NEW, ConnectionState.DESTINATION_TRANSLATED);
-
-  private static final int ICMP = 1;
-  private static final int ICMPV6 = 58;
-
-  /** Types of ICMP errors: unreachable, time exceeded, parameter problem. */
-  private static final List<Integer> ERRORS = List.of(3, 11, 12);
-
-  /** The same for ICMPv6, which has a type of its own for packets that are too big. */
-  private static final List<Integer> ERRORS_IPV6 = List.of(1, 2, 3, 4);
 
   private static Bits bits(ConnectionState... states) {
     return Bits.of(Stream.of(states).mapToInt(ConnectionState::bit).sum());
@@ -155,15 +147,10 @@ public final class RouterServices implements Feature {
     var table = Table.ROUTER_IN_SERVICE_TRACK;
     out.flow(layer, Flow.of(table, 100, Match.of(Field.SERVICE, 0)).then(Table.ROUTER_IN_NAT));
     for (var family : Family.values()) {
-      boolean ipv4 = family == Family.IPV4;
       out.flow(layer, Flow.of(table, 50, family.packets(), existing()));
-      for (int type : ipv4 ? ERRORS : ERRORS_IPV6) {
-        var error =
-            family
-                .packets()
-                .and(Field.IP_PROTO, ipv4 ? ICMP : ICMPV6)
-                .and(ipv4 ? Field.ICMPV4_TYPE : Field.ICMPV6_TYPE, type);
-        out.flow(layer, Flow.of(table, 200, error, existing()));
+      var translate = IcmpErrors.translate(Balancing.ROUTER_ZONE, Table.ROUTER_IN_CHOOSE);
+      for (var error : IcmpErrors.among(family.packets())) {
+        out.flow(layer, Flow.of(table, 200, error, translate));
       }
     }
   }
@@ -217,10 +204,8 @@ public final class RouterServices implements Feature {
         emitLookUps(gate, here, lookUps, out);
       }
       for (var family : Family.values()) {
-        out.flow(
-            gate.layer(),
-            Flow.of(
-                Table.GATEWAY, OTHERS, family.of(gate.leaving()), gate.existing(Table.TRANSLATED)));
+        gate.existing(Table.GATEWAY, OTHERS, family.of(gate.leaving()), Table.TRANSLATED)
+            .forEach(flow -> out.flow(gate.layer(), flow));
       }
     }
   }

@@ -31,6 +31,7 @@ import io.heddle.topology.Routing.RouterAddress;
 import io.heddle.topology.Routing.RouterName;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.SourceAddresses;
+import io.heddle.topology.UserspaceDatapath;
 import io.heddle.v1.LogicalRouter;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -40,6 +41,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Translates the source of balanced connections whose replies would not return to the router:
@@ -90,7 +92,9 @@ final class ServiceSources {
       emitSameNetwork(gate, out);
       if (central && option.equals(ROUTER_IP)) {
         emitRouterIp(gate, out);
+        emitUnchanged(gate, Own.of(gate.port()).stream().map(Own::ip), out);
       } else if (central) {
+        emitUnchanged(gate, addresses.all().stream(), out);
         addresses
             .all()
             .forEach(ip -> emitForced(gate, FORCED, ip.family().of(gate.leaving()), ip, out));
@@ -180,6 +184,16 @@ final class ServiceSources {
             priority,
             packets.and(Flag.BALANCED, true),
             gate.translateSource(source)));
+  }
+
+  /** Passes packets that have the forced source already ({@link UserspaceDatapath}). */
+  private static void emitUnchanged(Gate gate, Stream<IpAddress> sources, Emission.Sink out) {
+    sources
+        .filter(ip -> gate.userspace())
+        .distinct()
+        .map(ip -> ip.in(ip.family().source(), gate.leaving()).and(Flag.BALANCED, true))
+        .forEach(
+            from -> out.flow(gate.layer(), Flow.of(Table.GATEWAY, FORCED + 2, from).proceed()));
   }
 
   /** Replies to a router that is on one chassis may enter by any port. */

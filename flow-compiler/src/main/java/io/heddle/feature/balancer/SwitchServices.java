@@ -13,6 +13,7 @@ import io.heddle.flow.ConnectionState;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
+import io.heddle.flow.IcmpErrors;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.Punt;
@@ -30,6 +31,7 @@ import io.heddle.topology.Services;
 import io.heddle.topology.Services.Source;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.DatapathKey;
+import io.heddle.v1.Chassis;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerGroup;
 import java.util.ArrayList;
@@ -73,6 +75,7 @@ public final class SwitchServices implements Feature {
             (size, network, out) -> Choice.emit(size, Balancing.SWITCH, out)),
         Rule.forEach(Domain.keys(Services.OFFERS), Backends::emit),
         Rule.forEach(Domain.keys(Services.DATAGRAMS), LaterFragments::emit),
+        Rule.forEach(Domain.rows(Chassis.class), DirectConnections::emitChassis),
         Rule.forEach(Domain.keys(Services.BACKENDS), DirectConnections::emit),
         Rule.forEach(Domain.keys(Services.OFFERS), Reports::emitRivals),
         Rule.forEach(Domain.keys(Topology.PLACED_PORTS), Hairpins::emit),
@@ -105,7 +108,8 @@ public final class SwitchServices implements Feature {
       out.flow(layer, going);
       // ICMP errors of the client. They have no port, so no look-up finds their service.
       var error = family.packets().and(Field.CT_STATE, RELATED, RELATED);
-      out.flow(layer, Flow.of(Table.SWITCH_IN_SERVICE_TRACK, 120, error, existing()));
+      var translate = IcmpErrors.translate(Action.Zone.In.REGISTER, Table.SWITCH_IN_CHOOSE);
+      out.flow(layer, Flow.of(Table.SWITCH_IN_SERVICE_TRACK, 120, error, translate));
 
       var reply = family.packets().and(Field.CT_STATE, REPLY, REPLY);
       var back = new ArrayList<>(Hairpins.back());

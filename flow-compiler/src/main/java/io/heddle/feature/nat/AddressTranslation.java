@@ -20,6 +20,7 @@ import io.heddle.flow.ConnectionState;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
+import io.heddle.flow.IcmpErrors;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.Punt;
@@ -30,6 +31,7 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
+import io.heddle.topology.Addressing;
 import io.heddle.topology.Gate;
 import io.heddle.topology.Gate.At;
 import io.heddle.topology.Routing.OwnAddress;
@@ -68,6 +70,8 @@ public final class AddressTranslation implements Feature {
 
   private static final Bits TRACKED = Bits.of(ConnectionState.TRACKED.bit());
 
+  private static final Bits INVALID = Bits.of(ConnectionState.INVALID.bit());
+
   /**
    * States of packets that may leave without a new translation: replies, packets whose source was
    * translated, and ICMP errors about a connection, which have a translation only if the connection
@@ -105,6 +109,8 @@ public final class AddressTranslation implements Feature {
             GatewayRouters.RULES,
             QuotedPackets.RULES,
             FloatingAddresses.RULES,
+            OwnSources.RULES,
+            ErrorSources.RULES,
             SharedSources.RULES)
         .<Rule<?>>flatMap(List::stream)
         .toList();
@@ -165,6 +171,10 @@ public final class AddressTranslation implements Feature {
             Match.ALL
                 .and(Flag.TRANSLATES, true)
                 .and(Field.CT_STATE, TRACKED, TRACKED.or(SETTLED))));
+    // The userspace datapath releases the fragments of a datagram that never became complete among
+    // other packets, untranslated and in this state.
+    var released = Match.ALL.and(Field.CT_STATE, INVALID, INVALID.or(TRACKED));
+    out.flow(layer, Flow.of(Table.TRANSLATED, 110, released));
     out.flow(
         layer,
         Flow.of(
@@ -186,8 +196,8 @@ public final class AddressTranslation implements Feature {
             gate -> {
               for (var family : Family.values()) {
                 var match = family.of(gate.leaving());
-                var actions = gate.existing(Table.TRANSLATED);
-                out.flow(gate.layer(), Flow.of(Table.GATEWAY, OTHERS, match, actions));
+                gate.existing(Table.GATEWAY, OTHERS, match, Table.TRANSLATED)
+                    .forEach(flow -> out.flow(gate.layer(), flow));
               }
             });
   }
@@ -215,13 +225,19 @@ public final class AddressTranslation implements Feature {
                   leaving
                       ? leaving(selected.effect(), rule, gate, network)
                       : entering(selected.effect(), rule, gate, network);
+              int priority = selected.priority();
+              var decision = Decision.of(nat, selected.effect().reason());
               for (var way : ways) {
                 var match = way.packets().and(selected.packets());
-                var flow = Flow.of(table, selected.priority(), match, way.actions());
-                out.flow(
-                    gate.layer(),
-                    rewritten ? flow.then(next) : flow,
-                    Decision.of(nat, selected.effect().reason()));
+                var flows =
+                    rewritten
+                        ? List.of(Flow.of(table, priority, match, way.actions()).then(next))
+                        : IcmpErrors.including(table, priority, match, way.actions());
+                flows.forEach(flow -> out.flow(gate.layer(), flow, decision));
+              }
+              if (leaving && rewritten && QuotedPackets.translatesErrors(nat, network)) {
+                QuotedPackets.leaving(gate, rule, priority, selected.packets(), network)
+                    .forEach(flow -> out.flow(gate.layer(), flow, decision));
               }
             });
   }
@@ -238,7 +254,9 @@ public final class AddressTranslation implements Feature {
       if (GatewayRouters.is(gate, network)) {
         actions.add(set(Flag.STORED));
       }
-      actions.addAll(gate.translate(rule.destination(), Table.ROUTER_IN_TRANSLATED));
+      var next = Table.ROUTER_IN_TRANSLATED;
+      actions.addAll(
+          rule.keepsAddress() ? gate.store(next) : gate.translate(rule.destination(), next));
     }
     return List.of(new Way(GatewayRouters.entered(gate, network), actions));
   }
@@ -280,7 +298,10 @@ public final class AddressTranslation implements Feature {
             });
   }
 
-  /** Applies only existing translations to the router's own packets, such as replies to pings. */
+  /**
+   * Applies only existing translations to the router's own packets, such as replies to pings. An
+   * ICMP error that is about no connection must not leave from an address of an inner port.
+   */
   private static void emitOwn(Own own, Reads network, Emission.Sink out) {
     Gate.of(own.at(), network)
         .ifPresent(
@@ -288,7 +309,22 @@ public final class AddressTranslation implements Feature {
               var from = own.ip().in(own.ip().family().source(), gate.leaving());
               var actions = gate.existing(Table.TRANSLATED);
               out.flow(gate.layer(), Flow.of(Table.GATEWAY, OWN, from, actions));
+              var translation = new ArrayList<Action>();
+              if (isPrivate(own, gate, network)) {
+                translation.add(set(Flag.TRANSLATES));
+              }
+              translation.addAll(gate.ofError(Table.TRANSLATED));
+              for (var error : IcmpErrors.among(from)) {
+                out.flow(gate.layer(), Flow.of(Table.GATEWAY, OWN + 1, error, translation));
+              }
             });
+  }
+
+  /** Whether hosts at the gate know the address neither as the port's nor as an external one. */
+  private static boolean isPrivate(Own own, Gate gate, Reads network) {
+    return !GatewayRouters.is(gate, network)
+        && gate.port().addresses().ips().stream().map(Addressing::ip).noneMatch(own.ip()::equals)
+        && network.related(NatKeys.ENTRANCES, new Entrance(own.at(), own.ip())).isEmpty();
   }
 
   private static void emitEntrance(Entrance entrance, Reads network, Emission.Sink out) {
@@ -303,10 +339,9 @@ public final class AddressTranslation implements Feature {
               boolean shared = own || GatewayRouters.is(gate, network);
               var next = shared ? Table.ROUTER_IN_TRANSLATED : Table.ROUTER_IN_LOCAL;
               var nats = network.related(NatKeys.ENTRANCES, entrance);
-              out.flow(
-                  gate.layer(),
-                  Flow.of(Table.ROUTER_IN_NAT, OTHERS, to, gate.existing(next)),
-                  replies(nats));
+              for (var flow : gate.existing(Table.ROUTER_IN_NAT, OTHERS, to, next)) {
+                out.flow(gate.layer(), flow, replies(nats));
+              }
               if (own) {
                 out.flow(
                     gate.layer(),

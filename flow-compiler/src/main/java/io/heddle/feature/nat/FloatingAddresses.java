@@ -12,6 +12,7 @@ import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
+import io.heddle.flow.IcmpErrors;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
@@ -52,6 +53,10 @@ import java.util.stream.Stream;
 final class FloatingAddresses {
   private static final int REQUEST = 1;
   private static final int SOLICITATION = 135;
+
+  // Priorities above the other flows of gateways and below those of rows.
+  private static final int OWN_ERRORS = 160;
+  private static final int EXTERNAL_ERRORS = 161;
 
   static final List<Rule<?>> RULES =
       List.of(
@@ -194,10 +199,15 @@ final class FloatingAddresses {
       var source = rule.external().family().source();
       Exit.of(entrance.at(), network)
           .ifPresent(
-              exit ->
-                  Stream.of(rule.external(), rule.logical())
-                      .distinct()
-                      .forEach(ip -> exit.emitFrom(mac.get(), ip.in(source, exit.frames()), out)));
+              exit -> {
+                Stream.of(rule.external(), rule.logical())
+                    .distinct()
+                    .forEach(ip -> exit.emitFrom(mac.get(), ip.in(source, exit.frames()), out));
+                // These errors have the external address before they leave (ErrorSources).
+                if (rule.stateless() || source == Field.IPV6_SRC) {
+                  emitErrors(exit.gate(), rule.external(), EXTERNAL_ERRORS, out);
+                }
+              });
     }
   }
 
@@ -275,18 +285,18 @@ final class FloatingAddresses {
   private static void emitErrors(Exit exit, Family family, long mac, Emission.Sink out) {
     var gate = exit.gate();
     var source = family.source();
-    for (int type : QuotedPackets.errors(family)) {
-      ips(gate, family)
-          .forEach(
-              own -> {
-                var error = QuotedPackets.icmp(own.in(source, gate.leaving()), family, type);
-                out.flow(gate.layer(), Flow.of(Table.TO_GATEWAY, 160, error).proceed());
-                out.flow(
-                    gate.layer(),
-                    Flow.of(Table.GATEWAY, 160, error, gate.existing(Table.TRANSLATED)));
-                exit.emitFrom(
-                    mac, QuotedPackets.icmp(own.in(source, exit.frames()), family, type), out);
-              });
+    for (var own : ips(gate, family).toList()) {
+      emitErrors(gate, own, OWN_ERRORS, out);
+      IcmpErrors.among(own.in(source, exit.frames())).forEach(e -> exit.emitFrom(mac, e, out));
+    }
+  }
+
+  /** Translates errors from an address on this chassis. */
+  private static void emitErrors(Gate gate, IpAddress from, int priority, Emission.Sink out) {
+    for (var error : IcmpErrors.among(from.in(from.family().source(), gate.leaving()))) {
+      out.flow(gate.layer(), Flow.of(Table.TO_GATEWAY, priority, error).proceed());
+      out.flow(
+          gate.layer(), Flow.of(Table.GATEWAY, priority, error, gate.ofError(Table.TRANSLATED)));
     }
   }
 }

@@ -105,6 +105,11 @@ final class ForcedSources {
             PRIORITY,
             ip.family().of(gate.leaving()).and(Flag.FORCED, true),
             actions));
+    if (gate.userspace()) {
+      var itself = ip.in(ip.family().source(), gate.leaving()).and(Flag.FORCED, true);
+      out.flow(
+          gate.layer(), Flow.of(Table.GATEWAY, PRIORITY + 1, itself, clear(Flag.FORCED)).proceed());
+    }
   }
 
   private static void emitRouter(Gate gate, IpAddress ip, Emission.Sink out) {

@@ -11,6 +11,7 @@ import io.heddle.flow.ConnectionState;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
+import io.heddle.flow.IcmpErrors;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.Table;
@@ -150,7 +151,8 @@ final class GatewayRouters {
               for (var family : Family.values()) {
                 var match = family.of(unstored(gate));
                 var actions = gate.store(Table.TRANSLATED);
-                out.flow(gate.layer(), Flow.of(Table.GATEWAY, OTHERS, match, actions));
+                IcmpErrors.including(Table.GATEWAY, OTHERS, match, actions)
+                    .forEach(flow -> out.flow(gate.layer(), flow));
               }
             });
   }

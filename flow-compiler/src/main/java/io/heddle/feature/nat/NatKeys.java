@@ -146,6 +146,19 @@ public final class NatKeys {
                   .filter(at -> rule.ofSources() && !rule.stateless())
                   .map(at -> new Inside(at, rule.logical(), rule.length())));
 
+  /** Logical addresses for which the router's ICMP errors may need another source. */
+  static final Relation<Inside, UUID> ANSWERED =
+      ofPlaces(
+          "NAT_ANSWERED",
+          (uuid, places, rule, network) ->
+              places.entering().stream()
+                  .filter(
+                      at ->
+                          rule.stateless()
+                              ? QuotedPackets.translatesErrors(uuid, network)
+                              : rule.logical().family() == IpAddress.Family.IPV6)
+                  .map(at -> new Inside(at, rule.logical(), rule.length())));
+
   /** All ports of routers that are on one chassis and translate sources. */
   static final Relation<At, UUID> STORING =
       ofPlaces(
@@ -153,7 +166,10 @@ public final class NatKeys {
           (uuid, places, rule, network) ->
               rule.ofSources() && !rule.stateless() ? places.ofRouter().stream() : Stream.empty());
 
-  /** An address of a router itself, if a gateway would translate it as a source. */
+  /**
+   * An address of a router itself or the external address of a row, if a gateway would translate it
+   * as a source.
+   */
   public record Own(At at, IpAddress ip) {}
 
   static final Relation<Own, UUID> OWN =
@@ -164,7 +180,10 @@ public final class NatKeys {
                   .filter(at -> rule.ofSources())
                   .flatMap(
                       at ->
-                          network.ask(new OwnAddresses(at.port())).stream()
+                          Stream.concat(
+                                  network.ask(new OwnAddresses(at.port())).stream(),
+                                  Stream.of(rule.external())
+                                      .filter(ip -> !ip.equals(rule.logical())))
                               .filter(rule::translates)
                               .map(ip -> new Own(at, ip))));
 
@@ -245,6 +264,7 @@ public final class NatKeys {
           SHARED,
           ROUTES,
           INSIDES,
+          ANSWERED,
           STORING,
           OWN,
           GATEWAYS,

@@ -8,6 +8,7 @@ import io.heddle.feature.nat.Nats.RuleOf;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
+import io.heddle.flow.IcmpErrors;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.Meter;
@@ -28,20 +29,17 @@ import java.util.UUID;
  *
  * <p>Any host on the path can send such an error, and flows cannot match the quoted packet. So a
  * row gets these errors whatever packets it selects, except those about connections that other rows
- * have translated.
+ * have translated. Errors from a logical address pass the controller if the row selects them.
  */
 final class QuotedPackets {
   static final int ICMP = 1;
   static final int ICMPV6 = 58;
 
-  /** Types of ICMP errors that quote packets: unreachable, time exceeded, parameter problem. */
-  private static final List<Integer> ERRORS = List.of(3, 11, 12);
-
-  /** The same for ICMPv6, which has a type of its own for packets that are too big. */
-  private static final List<Integer> ERRORS_IPV6 = List.of(1, 2, 3, 4);
-
   /** Above the flows of rows. */
   private static final int LOOK_UP = 40_000;
+
+  /** For errors that the controller has translated: above rows and the router's own packets. */
+  private static final int RETURNED = 40_002;
 
   /** Above the router's own addresses. */
   private static final int OTHERS = 115;
@@ -50,11 +48,6 @@ final class QuotedPackets {
       List.of(Feature.Rule.forEach(Domain.keys(NatKeys.ENTRANCES), QuotedPackets::emit));
 
   private QuotedPackets() {}
-
-  /** The types of ICMP errors that quote packets. */
-  static List<Integer> errors(Family family) {
-    return family == Family.IPV4 ? ERRORS : ERRORS_IPV6;
-  }
 
   private static void emit(Entrance entrance, Reads network, Emission.Sink out) {
     var all = network.related(NatKeys.ENTRANCES, entrance);
@@ -71,19 +64,20 @@ final class QuotedPackets {
               var entered = GatewayRouters.entered(gate, network);
               var to = entrance.external().in(family.destination(), entered);
               var actions = new ArrayList<>(Action.loadWide(family.destination(), logical.bits()));
-              // The port of a router on one chassis stands for all of them.
-              int port = GatewayRouters.is(gate, network) ? 0 : gate.port().key();
-              int share = Meter.share(gate.port().datapath(), port);
-              actions.add(Action.punt(Punt.QUOTED_ADDRESS, share));
-              for (int type : errors(family)) {
-                var error = icmp(to, family, type);
+              actions.add(Action.punt(Punt.QUOTED_ADDRESS, share(gate, network)));
+              var returned = entrance.external().in(family.source(), gate.leaving());
+              for (var error : IcmpErrors.among(returned)) {
+                var passes = gate.ofError(Table.TRANSLATED);
+                out.flow(gate.layer(), Flow.of(Table.GATEWAY, RETURNED, error, passes));
+              }
+              for (var error : IcmpErrors.among(to)) {
                 out.flow(
                     gate.layer(),
                     Flow.of(
                         Table.ROUTER_IN_NAT,
                         LOOK_UP,
                         error,
-                        gate.existing(Table.ROUTER_IN_TRANSLATED)),
+                        gate.ofError(Table.ROUTER_IN_TRANSLATED)),
                     AddressTranslation.replies(all));
                 out.flow(
                     gate.layer(),
@@ -93,7 +87,29 @@ final class QuotedPackets {
             });
   }
 
-  private static boolean translatesErrors(UUID nat, Reads network) {
+  /**
+   * Returns the flows for the errors among the packets whose source a row rewrites.
+   *
+   * @param priority of the row's flow for all these packets
+   */
+  static List<Flow> leaving(Gate gate, Rule rule, int priority, Match packets, Reads network) {
+    var external = rule.external();
+    var actions = new ArrayList<>(Action.loadWide(external.family().source(), external.bits()));
+    var limit = Punt.QUOTED_ADDRESS.meter().limit(share(gate, network));
+    actions.add(new Action.Punt(Punt.QUOTED_ADDRESS, limit, gate.port().datapath()));
+    return IcmpErrors.among(GatewayRouters.leaving(gate, network).and(packets)).stream()
+        .map(error -> Flow.of(Table.GATEWAY, priority + 1, error, actions))
+        .toList();
+  }
+
+  /** The port of a router on one chassis stands for all of them. */
+  private static int share(Gate gate, Reads network) {
+    int port = GatewayRouters.is(gate, network) ? 0 : gate.port().key();
+    return Meter.share(gate.port().datapath(), port);
+  }
+
+  /** Whether a row translates without connections, and the controller translates its errors. */
+  static boolean translatesErrors(UUID nat, Reads network) {
     var options = network.get(Nat.class, nat).orElseThrow();
     return !options.getOptionsOrDefault("stateless_icmp_helper", "").equalsIgnoreCase("false")
         && network

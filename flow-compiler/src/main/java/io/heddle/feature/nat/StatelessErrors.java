@@ -1,10 +1,10 @@
 package io.heddle.feature.nat;
 
+import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Stage;
-import io.heddle.packet.HeaderOffsets;
-import io.heddle.packet.Packet;
 import io.heddle.packet.QuotedPacket;
+import io.heddle.packet.ReceivedPacket;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.punt.Replies;
@@ -14,30 +14,39 @@ import java.util.Optional;
 
 /**
  * Translates the packets that ICMP errors quote, for rows that translate without connections. Flows
- * have translated the error's own destination, which is the host that sent the quoted packet.
+ * have translated the error's own address. If the error enters the router, this is its destination,
+ * the sender of the quoted packet. If it leaves, this is its source, the receiver of that packet,
+ * and the packet-in has the router's datapath as its subject.
  */
 final class StatelessErrors implements Replies {
-  private static final int ADDRESS_IPV4 = 4;
-  private static final int ADDRESS_IPV6 = 16;
-
   @Override
   public List<Injection> replies(PuntedPacket punted) {
+    return (punted.why().subject() == 0 ? entering(punted) : leaving(punted)).stream().toList();
+  }
+
+  private static Optional<Injection> entering(PuntedPacket punted) {
     var registers =
         Map.of(
             Field.DATAPATH, punted.register(Field.DATAPATH),
             Field.INPORT, punted.register(Field.INPORT),
             Field.ROUTE_TABLE, punted.register(Field.ROUTE_TABLE));
-    return translated(punted.packet()).stream()
-        .map(error -> new Injection(error, registers, Stage.ROUTER_ADMISSION))
-        .toList();
+    var error = punted.packet();
+    var sender = new ReceivedPacket(error).destination();
+    return QuotedPacket.in(error)
+        .map(quoted -> quoted.withSource(sender).error())
+        .map(translated -> new Injection(translated, registers, Stage.ROUTER_ADMISSION));
   }
 
-  private static Optional<Packet> translated(Packet error) {
-    boolean ipv6 = error.headers().etherType() == HeaderOffsets.IPV6;
-    return error
-        .get(ipv6 ? Field.IPV6_DST : Field.IPV4_DST)
-        .map(to -> to.bytes(ipv6 ? ADDRESS_IPV6 : ADDRESS_IPV4))
-        .flatMap(sender -> QuotedPacket.in(error).map(quoted -> quoted.withSource(sender)))
-        .map(QuotedPacket::error);
+  /** The router finds the next hop again. No row selects the error then. */
+  private static Optional<Injection> leaving(PuntedPacket punted) {
+    var registers =
+        Map.of(
+            Field.DATAPATH, Bits.of(punted.why().subject()),
+            Field.ROUTE_TABLE, punted.register(Field.ROUTE_TABLE));
+    var error = punted.packet();
+    var receiver = new ReceivedPacket(error).source();
+    return QuotedPacket.in(error)
+        .map(quoted -> quoted.withDestination(receiver).error())
+        .map(translated -> new Injection(translated, registers, Stage.ROUTING));
   }
 }

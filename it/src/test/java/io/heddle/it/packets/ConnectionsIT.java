@@ -13,6 +13,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.Translation;
+import io.heddle.model.schema.Row;
 import io.heddle.packet.Packet;
 import io.heddle.plan.Layer;
 import io.heddle.plan.Unit;
@@ -21,6 +22,7 @@ import io.heddle.trace.LearnedState;
 import io.heddle.trace.Trace;
 import io.heddle.trace.TracedNetwork;
 import io.heddle.trace.Tracer;
+import io.heddle.v1.Chassis;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
@@ -46,6 +48,8 @@ class ConnectionsIT {
   private static final int PACKETS = 250;
   private static final int ZONE = 5;
   private static final UUID HOST = new UUID(0, 1);
+  private static final Chassis USERSPACE =
+      Chassis.newBuilder().setName("hv1").putOtherConfig("datapath-type", "netdev").build();
   private static final IpAddress OUTSIDE = ip("192.0.2.9");
   private static final IpAddress INSIDE = ip("10.0.0.3");
 
@@ -132,7 +136,7 @@ class ConnectionsIT {
     return new TracedNetwork(
         List.of(new TracedNetwork.Host(HOST, "hv1", wires)),
         host -> List.of(unit),
-        u -> Optional.empty());
+        uuid -> Optional.of(new Row(HOST, USERSPACE, 1, 1)).filter(row -> uuid.equals(HOST)));
   }
 
   @ParameterizedTest

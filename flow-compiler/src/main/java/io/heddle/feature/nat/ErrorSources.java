@@ -1,0 +1,64 @@
+package io.heddle.feature.nat;
+
+import io.heddle.engine.Domain;
+import io.heddle.engine.Reads;
+import io.heddle.feature.nat.NatKeys.Inside;
+import io.heddle.feature.nat.Nats.RuleOf;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress;
+import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.Match;
+import io.heddle.flow.Punt;
+import io.heddle.flow.Stage;
+import io.heddle.flow.Table;
+import io.heddle.plan.Emission;
+import io.heddle.plan.Feature.Rule;
+import io.heddle.topology.Gate;
+import java.util.List;
+
+/**
+ * Source addresses of a router's ICMP errors about packets to logical addresses, where the address
+ * of a port would keep the error from its receiver:
+ *
+ * <ul>
+ *   <li>If a row translates without connections, the error comes from the logical address, so that
+ *       the row selects it ({@link QuotedPackets}).
+ *   <li>The userspace datapath damages an ICMPv6 error if it translates its source. So there
+ *       "packet too big" comes from the external address to begin with.
+ * </ul>
+ */
+final class ErrorSources {
+  /** Above the addresses of ports; longer prefixes of logical addresses come first. */
+  private static final int PRIORITY = 200;
+
+  static final List<Rule<?>> RULES =
+      List.of(Rule.forEach(Domain.keys(NatKeys.ANSWERED), ErrorSources::emit));
+
+  private ErrorSources() {}
+
+  private static void emit(Inside inside, Reads network, Emission.Sink out) {
+    var nat = Nats.first(network.related(NatKeys.ANSWERED, inside), network);
+    var rule = network.ask(new RuleOf(nat)).rule().orElseThrow();
+    Gate.of(inside.at(), network).ifPresent(gate -> emit(gate, rule, out));
+  }
+
+  private static void emit(Gate gate, Nats.Rule rule, Emission.Sink out) {
+    var family = rule.logical().family();
+    var reason =
+        family == Family.IPV4 ? Punt.ICMPV4_FRAGMENTATION_NEEDED : Punt.ICMPV6_PACKET_TOO_BIG;
+    var tooLong = Match.of(Field.DATAPATH, gate.port().datapath()).and(Field.PUNT, reason.number());
+    if (rule.stateless()) {
+      out.flow(gate.layer(), from(rule.logical(), rule, tooLong));
+      out.flow(gate.layer(), from(rule.logical(), rule, gate.entered()));
+    } else if (gate.userspace()) {
+      out.flow(gate.layer(), from(rule.external(), rule, tooLong));
+    }
+  }
+
+  private static Flow from(IpAddress source, Nats.Rule rule, Match packets) {
+    var to = rule.logical().in(source.family().destination(), rule.length(), packets);
+    return Flow.of(Table.ROUTER_ERROR, PRIORITY + rule.length(), to, source.asNexthop())
+        .then(Stage.CONTROL);
+  }
+}

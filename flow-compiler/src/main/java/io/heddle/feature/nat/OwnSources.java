@@ -1,0 +1,64 @@
+package io.heddle.feature.nat;
+
+import static io.heddle.flow.Action.load;
+
+import io.heddle.engine.Domain;
+import io.heddle.engine.Reads;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress;
+import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.Match;
+import io.heddle.flow.Punt;
+import io.heddle.flow.Stage;
+import io.heddle.flow.Table;
+import io.heddle.plan.Emission;
+import io.heddle.plan.Feature.Rule;
+import io.heddle.topology.Addressing;
+import io.heddle.topology.Gate;
+import io.heddle.topology.Gate.At;
+import io.heddle.topology.Gateways.PlaceOf;
+import io.heddle.v1.LogicalRouterPort;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * Packets that are too long for a tunnel after a gateway has translated their source to an address
+ * of its port. The router cannot send an error to itself. So the switch answers for the receiver,
+ * and the router translates this error back like any other.
+ */
+final class OwnSources {
+  /** Above the flow that lets the router answer. */
+  private static final int PRIORITY = 110;
+
+  static final List<Rule<?>> RULES =
+      List.of(Rule.forEach(Domain.rows(LogicalRouterPort.class), OwnSources::emit));
+
+  private OwnSources() {}
+
+  private static void emit(UUID port, Reads network, Emission.Sink out) {
+    var place = network.ask(new PlaceOf(port));
+    for (var chassis : place.isGateway() ? place.chassis() : List.<UUID>of()) {
+      Gate.of(new At(port, chassis), network)
+          .ifPresent(
+              gate ->
+                  gate.port().addresses().ips().stream()
+                      .map(Addressing::ip)
+                      .distinct()
+                      .forEach(ip -> out.flow(gate.layer(), answered(gate, ip))));
+    }
+  }
+
+  private static Flow answered(Gate gate, IpAddress ip) {
+    var at = gate.attached();
+    var sent = Match.of(Field.DATAPATH, at.datapath()).and(Field.INPORT, at.key());
+    var reason =
+        ip.family() == Family.IPV4 ? Punt.ICMPV4_TUNNEL_TOO_NARROW : Punt.ICMPV6_TUNNEL_TOO_NARROW;
+    return Flow.of(
+            Table.TUNNEL_ERROR,
+            PRIORITY,
+            ip.in(ip.family().source(), sent),
+            load(Field.PUNT, reason.number()))
+        .then(Stage.CONTROL);
+  }
+}
