@@ -51,14 +51,14 @@ record KernelConnections(LabTest test, Host kernel, Vm client, Vm backend) {
         test.vm(4, test.hv1, "198.51.100.9/24,2001:db8::9/64", "198.51.100.1", "2001:db8::1");
     test.northbound.awaitUp("p4");
     test.northbound.awaitInstalled();
-    client.run("sh", "-c", "nc -ll -p 8080 -e echo itself >/dev/null 2>&1 </dev/null &");
     try (var inside = serve(backend);
+        var itself = serve(client);
         var out = serve(outside)) {
-      for (var server : List.of(inside, out)) {
+      for (var server : List.of(inside, itself, out)) {
         server.await(output -> output.contains("ready"), PATIENCE);
       }
       assertAnswers(client, Map.of("203.0.113.81", "10.0.1.11", "fd00:f::81", "fd00:1::11"), 80);
-      assertAnswers(client, Map.of("203.0.113.82", "itself"), 80);
+      assertAnswers(client, Map.of("203.0.113.82", "203.0.113.82"), 80);
       // The back end has no route to the client, only to the router.
       assertAnswers(outside, Map.of("203.0.113.80", "10.0.2.2", "fd00:f::80", "fd00:2::2"), 80);
       backend.run("ip", "route", "add", "198.51.100.0/24", "via", "10.0.2.2");

@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -41,8 +43,8 @@ final class SharedLab implements AutoCloseable {
   final Lab lab;
   final List<Host> hosts = new ArrayList<>();
   private List<String> encapsulation = BOTH;
-  private final List<Host> additional = new ArrayList<>();
-  private int started;
+  private final List<Host> additional = new CopyOnWriteArrayList<>();
+  private final AtomicInteger started = new AtomicInteger();
 
   private SharedLab() {
     controller = ControllerProcess.in(folder()).with(ACCESS_LOG);
@@ -137,7 +139,7 @@ final class SharedLab implements AutoCloseable {
    * addresses of deleted ones.
    */
   Host another(String... options) {
-    int number = hosts.size() + started++;
+    int number = hosts.size() + started.getAndIncrement();
     var host = lab.host("hv" + (number + 1), ip(number), options);
     additional.add(host);
     return host;

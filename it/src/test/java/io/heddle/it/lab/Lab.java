@@ -94,6 +94,29 @@ public final class Lab implements AutoCloseable {
   }
 
   /**
+   * Creates a machine outside the virtual networks, which has no cable to them yet.
+   *
+   * @param name at most 11 letters and digits
+   */
+  public Vm outside(String name) {
+    call("seat", name);
+    return new Vm(this, name);
+  }
+
+  /**
+   * Adds a cable between a host or machine and a machine outside: an interface {@code to-NAME} on
+   * each of the two.
+   */
+  public void wire(String name, Vm outside) {
+    call("wire", name, outside.name());
+  }
+
+  /** The path of a program beside the script. */
+  public String program(String name) {
+    return script.resolveSibling(name).toString();
+  }
+
+  /**
    * Creates a machine for a controller.
    *
    * @param name at most 11 letters and digits

@@ -190,7 +190,12 @@ public record Vm(Lab lab, String name) {
 
   /** Starts tcpdump in the VM. */
   public Capture capture(String filter) {
-    return Capture.start(lab, name, "eth0", filter);
+    return capture("eth0", filter);
+  }
+
+  /** Starts tcpdump on an interface of the VM. */
+  public Capture capture(String device, String filter) {
+    return Capture.start(lab, name, device, filter);
   }
 
   /** Disconnects the VM and connects it to another host. */

@@ -3,17 +3,12 @@ package io.heddle.it;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.it.lab.Host;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-/**
- * A host with the datapath of a real Linux kernel, on an emulated machine. All other tests use the
- * userspace datapath.
- */
-@Timeout(900)
-class KernelDatapathIT extends LabTest {
+/** A host with the datapath of a real Linux kernel among hosts with the userspace datapath. */
+record KernelAmongOthers(LabTest test, Host kernel) {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   /** A port in the network s2 of {@link RoutedPair}. */
@@ -38,10 +33,9 @@ class KernelDatapathIT extends LabTest {
       - {kind: Acl, switches: [s2], direction: to-lport, priority: 4, action: allow-related, match: ip}
       """;
 
-  @Test
-  void packetsAreForwardedAndTranslated() {
-    var kernel = host("--kernel", "--encap", "geneve,vxlan");
-    var pair = RoutedPair.start(this, kernel, kernel);
+  void check() {
+    var northbound = test.northbound;
+    var pair = RoutedPair.start(test, kernel, kernel);
     assertEquals("system", kernel.vsctl("get", "bridge", "br-int", "datapath_type").strip());
     pair.assertStayInTouch();
     assertEquals(List.of(), northbound.problems());
@@ -62,10 +56,10 @@ class KernelDatapathIT extends LabTest {
 
     // Over tunnels of both types to a host with the userspace datapath.
     northbound.commit(ON_ANOTHER_HOST);
-    var vm3 = vm(3, hv1, "10.0.2.13/24,fd00:2::13/64", "10.0.2.1", "fd00:2::1");
+    var vm3 = test.vm(3, test.hv1, "10.0.2.13/24,fd00:2::13/64", "10.0.2.1", "fd00:2::1");
     northbound.awaitUp("p3");
     for (var type : List.of("geneve", "vxlan")) {
-      encapsulation(type);
+      test.encapsulation(type);
       String[] tunnel = {
         "--bare", "--columns=type", "find", "Interface", "options:remote_ip=192.0.2.1"
       };
@@ -77,7 +71,7 @@ class KernelDatapathIT extends LabTest {
         assertTrue(ping.lossless(), ping::output);
       }
     }
-    new KernelConnections(this, kernel, pair.left(), vm3).check();
-    new KernelAnswers(this, kernel, pair.left(), vm3).check();
+    new KernelConnections(test, kernel, pair.left(), vm3).check();
+    new KernelAnswers(test, kernel, pair.left(), vm3).check();
   }
 }

@@ -1,0 +1,167 @@
+package io.heddle.it;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import io.heddle.it.TrafficNetwork.Narrow;
+import io.heddle.it.lab.Host;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.function.Executable;
+
+/**
+ * TCP and UDP between two hosts with the datapath of a real Linux kernel, on emulated machines with
+ * offloads on. {@code -Dkernel.all=true} tries each path with each narrow link and each tunnel;
+ * otherwise each path gets one of the narrow links. {@code -Dtraffic.only=REGEX} selects tests by a
+ * part of their name.
+ */
+class KernelTrafficIT extends LabTest {
+  private static final boolean ALL = Boolean.getBoolean("kernel.all");
+  private static final Pattern ONLY = Pattern.compile(System.getProperty("traffic.only", ""));
+
+  private static final int DOWNLOAD = 10_000_000;
+
+  /** Datagrams of steady traffic; each one and its reply pass both hosts. */
+  private static final int STEADY = 200;
+
+  /** The log of ovs-vswitchd about flows or packets that the kernel has refused. */
+  private static final Pattern REFUSED =
+      Pattern.compile(
+          "\\|dpif[^|]*\\|WARN\\|.*(failed to put|execute .* failed) .*\\((Invalid argument|Message too long|Numerical result)");
+
+  private final List<DynamicTest> tests = new ArrayList<>();
+  private List<Host> hosts;
+  private TrafficNetwork network;
+
+  @TestFactory
+  Stream<DynamicTest> traffic() {
+    var options =
+        Stream.concat(Stream.of("--kernel"), TrafficNetwork.HOST.stream()).toArray(String[]::new);
+    var second = CompletableFuture.supplyAsync(() -> host(options));
+    hosts = List.of(host(options), second.join());
+    add(
+        "among hosts with the userspace datapath",
+        () -> new KernelAmongOthers(this, hosts.get(0)).check());
+    tests.add(dynamicTest("the tenant's network", this::build));
+    for (var type : List.of("geneve", "vxlan", "gre")) {
+      tests.add(dynamicTest(type + " tunnels", () -> tunnels(type)));
+      add(type + ": lease and downloads", this::leaseAndDownloads);
+      if (ALL || type.equals("geneve")) {
+        Stream.of(TrafficPath.values()).forEach(path -> addPath(type, path));
+      }
+    }
+    add("removed back ends", () -> network.assertLeavesRemovedBackends(ALL ? 10 : 3));
+    tests.add(
+        dynamicTest("no flow is refused", () -> hosts.forEach(KernelTrafficIT::assertNoRefusal)));
+    return tests.stream().onClose(this::close);
+  }
+
+  private void add(String name, Executable test) {
+    if (ONLY.matcher(name).find()) {
+      tests.add(dynamicTest(name, test));
+    }
+  }
+
+  private void addPath(String type, TrafficPath path) {
+    for (var narrow : Narrow.values()) {
+      // The tunnel is too narrow in each of the tests.
+      boolean tried =
+          ALL ? type.equals("geneve") || narrow == Narrow.TUNNEL : narrow == usual(path);
+      for (int version : tried ? List.of(4, 6) : List.<Integer>of()) {
+        add(
+            "%s: %s, IPv%d, narrow %s".formatted(type, path, version, narrow),
+            () -> {
+              network.use(path);
+              network.transfer(path, narrow, version);
+              if (ALL && narrow == Narrow.TUNNEL) {
+                assertStaysInKernel(path, version);
+              }
+            });
+      }
+    }
+  }
+
+  private static Narrow usual(TrafficPath path) {
+    return switch (path) {
+      case DNAT, ROUTER_SERVICE -> Narrow.OUTSIDE;
+      case CENTRAL_FLOATING_IP -> Narrow.GATEWAY_PORT;
+      case DISTRIBUTED_FLOATING_IP -> Narrow.INNER_PORT;
+      default -> Narrow.TUNNEL;
+    };
+  }
+
+  private void build() {
+    northbound.awaitInstalled(northbound.deleteNetworks());
+    network = new TrafficNetwork(this, hosts.get(0), hosts.get(1));
+  }
+
+  private void close() {
+    if (network != null) {
+      network.close();
+    }
+  }
+
+  /** Gives both hosts only this type of tunnel. */
+  private void tunnels(String type) {
+    hosts.forEach(
+        host -> host.vsctl("set", "Open_vSwitch", ".", "external_ids:ovn-encap-type=" + type));
+    for (var host : hosts) {
+      Northbound.await(
+          "only " + type + " tunnels on " + host.name(),
+          TrafficNetwork.PATIENCE,
+          () ->
+              host.vsctl("--bare", "--columns=type", "find", "Interface", "options:key=flow")
+                  .lines()
+                  .filter(line -> !line.isEmpty())
+                  .distinct()
+                  .toList()
+                  .equals(List.of(type)));
+    }
+    northbound.awaitInstalled();
+  }
+
+  private void leaseAndDownloads() {
+    network.lease();
+    network.narrow(Narrow.TUNNEL);
+    for (var path : List.of(TrafficPath.SNAT, TrafficPath.SWITCH_SERVICE)) {
+      network.use(path);
+      network.run("download", path.connections.get(0), 4, DOWNLOAD);
+      assertStaysInKernel(path, 4);
+    }
+  }
+
+  /** The first packets pass ovs-vswitchd once for each cached flow; later ones must not. */
+  private void assertStaysInKernel(TrafficPath path, int version) {
+    for (var connection : path.connections) {
+      var before = hosts.stream().map(KernelTrafficIT::passed).toList();
+      network.run("steady", connection, version, STEADY);
+      for (int i = 0; i < hosts.size(); i++) {
+        var host = hosts.get(i);
+        long passed = passed(host) - before.get(i);
+        assertTrue(
+            passed < STEADY / 2,
+            () ->
+                "%d packets passed ovs-vswitchd of %s for %d datagrams of %s\n%s"
+                    .formatted(
+                        passed, host.name(), STEADY, connection, host.appctl("dpctl/dump-flows")));
+      }
+    }
+  }
+
+  /** The number of packets that ovs-vswitchd has handed to the kernel. */
+  private static long passed(Host host) {
+    return Long.parseLong(host.appctl("coverage/read-counter", "dpif_execute").strip());
+  }
+
+  private static void assertNoRefusal(Host host) {
+    var log = host.run("cat", "/var/log/openvswitch/ovs-vswitchd.log");
+    assertTrue(log.contains("opened log file"), log);
+    assertEquals(List.of(), log.lines().filter(REFUSED.asPredicate()).toList(), host.name());
+  }
+}
