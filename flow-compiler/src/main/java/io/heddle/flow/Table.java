@@ -424,7 +424,8 @@ public enum Table {
       134,
       Stage.HAIRPINS,
       Stage.SERVICES,
-      Sets.union(ends(), Set.of(SERVICE, FLAGS, Field.FUNCTION, ETH_DST)).immutableCopy()),
+      Sets.union(ends(), Set.of(SERVICE, FLAGS, Field.FUNCTION, ETH_DST, NEXTHOP_IPV6))
+          .immutableCopy()),
   /** Answers ARP requests for known addresses, and finds solicitations for them. */
   SWITCH_IN_NEIGHBOURS(
       135,

@@ -20,6 +20,7 @@ import io.heddle.topology.Services.Backend;
 import io.heddle.topology.Services.Use;
 import io.heddle.topology.Topology.Placed;
 import io.heddle.topology.Topology.WhereaboutsOf;
+import io.heddle.topology.UserspaceDatapath;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,7 +33,7 @@ import java.util.UUID;
  * by the port that they came by.
  *
  * <p>This needs no second translation: the client's port keeps its number, and the client's own
- * connection shows whether a packet is a reply.
+ * connection shows whether a packet is a reply. {@link DatagramHairpins} are the exception.
  */
 final class Hairpins {
   private static final int MAC_BITS = 48;
@@ -79,12 +80,14 @@ final class Hairpins {
                 }
               }
               if (!uses.isEmpty()) {
-                emit(placed, ip, uses, out);
+                boolean userspace = network.ask(new UserspaceDatapath(placed.binding().chassis()));
+                emit(placed, ip, uses, userspace, out);
               }
             });
   }
 
-  private static void emit(Placed placed, IpAddress ip, Iterable<Use> uses, Emission.Sink out) {
+  private static void emit(
+      Placed placed, IpAddress ip, Iterable<Use> uses, boolean userspace, Emission.Sink out) {
     var layer = new Layer.Host(placed.binding().chassis());
     var family = ip.family();
     var here =
@@ -112,7 +115,18 @@ final class Hairpins {
             Optional.empty(),
             List.of());
     var replies = new LinkedHashSet<Match>();
-    uses.forEach(use -> replies.add(use.replies(here)));
+    var datagrams = new LinkedHashSet<Flow>();
+    for (var use : uses) {
+      if (!userspace || !DatagramHairpins.applyTo(use, ip)) {
+        replies.add(use.replies(here));
+        continue;
+      }
+      datagrams.addAll(DatagramHairpins.flows(here, ip, use.client()));
+      if (use.service().protocol() == 0) {
+        replies.add(DatagramHairpins.replies(use.replies(here)));
+      }
+    }
+    datagrams.forEach(flow -> out.flow(layer, flow));
     for (var reply : replies) {
       out.flow(
           layer,

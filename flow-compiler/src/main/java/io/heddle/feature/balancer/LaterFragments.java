@@ -3,6 +3,7 @@ package io.heddle.feature.balancer;
 import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Reads;
+import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
@@ -15,6 +16,7 @@ import io.heddle.topology.Services;
 import io.heddle.topology.Services.DatagramAddress;
 import io.heddle.topology.Services.Offer;
 import io.heddle.topology.Services.Source;
+import java.util.ArrayList;
 import java.util.Optional;
 
 /**
@@ -31,7 +33,7 @@ final class LaterFragments {
   private static final int FIRST = 100;
 
   /** Open vSwitch gives later fragments of IPv6 packets the number of the fragment header. */
-  private static final int IPV6_FRAGMENT = 44;
+  static final int IPV6_FRAGMENT = 44;
 
   private LaterFragments() {}
 
@@ -44,20 +46,19 @@ final class LaterFragments {
     }
     var service = Service.of(offer, ofRouter ? Balancing.ROUTER : Balancing.SWITCH, network);
     int number = Choice.NONE;
+    var found = new ArrayList<Action>();
     if (only(address, network).isPresent()) {
       var offers = Backends.offers(offer, network);
       number =
           Choice.number(
               offers.services().get(offer.frontend()).size(), offers.options(offer.frontend()));
+      offers
+          .hairpin(offer.frontend())
+          .ifPresent(ip -> found.addAll(Action.loadWide(Field.NEXTHOP_IPV6, ip.bits())));
     }
+    found.add(load(Field.SERVICE, service.number(number)));
     var sought = match(address, network).and(Field.NEXTHOP_IPV4, service.key());
-    out.flow(
-        service.layer(),
-        Flow.of(
-            Table.SERVICE_OF,
-            FIRST + service.priority(),
-            sought,
-            load(Field.SERVICE, service.number(number))));
+    out.flow(service.layer(), Flow.of(Table.SERVICE_OF, FIRST + service.priority(), sought, found));
     if (!ofRouter) {
       emit(address, Balancing.SWITCH, network, out);
     }

@@ -1,0 +1,91 @@
+package io.heddle.feature.balancer;
+
+import io.heddle.flow.Action;
+import io.heddle.flow.Bits;
+import io.heddle.flow.ConnectionState;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress;
+import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.Match;
+import io.heddle.flow.Stage;
+import io.heddle.flow.Table;
+import io.heddle.flow.Translation;
+import io.heddle.topology.Services;
+import io.heddle.topology.Services.Use;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * UDP from a back end to its own service on the userspace datapath, which does not assemble
+ * datagrams. Later fragments have no ports by which {@link Hairpins} could find replies, and this
+ * datapath damages them if a flow writes an IPv4 address. So connection tracking translates the
+ * source there. A copy of the packet begins a second connection for this, which the packet finds
+ * when it leaves the switch.
+ */
+final class DatagramHairpins {
+  /** Above the flows of {@link Hairpins}. */
+  private static final int REQUESTS = 101;
+
+  private static final int REPLIES = 151;
+
+  private static final Bits REPLY =
+      Bits.of(
+          ConnectionState.TRACKED.bit()
+              | ConnectionState.ESTABLISHED.bit()
+              | ConnectionState.REPLY.bit());
+
+  /**
+   * Makes the datapath forget the packet's first connection, by a look-up in another zone. Open
+   * vSwitch omits ct_clear after an action that stores a connection.
+   */
+  private static final Action FORGET =
+      new Action.Ct(
+          new Action.Zone.Number(0), false, Optional.empty(), Optional.empty(), List.of());
+
+  private DatagramHairpins() {}
+
+  /** Whether a use of the back end with this address has datagrams whose source changes. */
+  static boolean applyTo(Use use, IpAddress backend) {
+    int protocol = use.service().protocol();
+    return (protocol == 0 || protocol == Services.UDP) && !use.client().equals(backend);
+  }
+
+  /** Restricts a match to replies in connections that the back end's port has accepted. */
+  static Match replies(Match packets) {
+    return packets.and(Field.CT_STATE, REPLY, REPLY);
+  }
+
+  /**
+   * @param here packets from the back end
+   * @param client the source address that its connections to itself get
+   */
+  static List<Flow> flows(Match here, IpAddress backend, IpAddress client) {
+    var family = backend.family();
+    var store = translate(true, Translation.source(client), Optional.empty());
+    var request = new ArrayList<>(List.of(FORGET, Action.clone(store)));
+    request.addAll(Hairpins.back());
+    var reply = translate(false, Translation.EXISTING, Optional.of(Table.SWITCH_IN_OWN_REPLY));
+    var flows = new ArrayList<Flow>();
+    for (int protocol :
+        family == Family.IPV4
+            ? List.of(Services.UDP)
+            : List.of(Services.UDP, LaterFragments.IPV6_FRAGMENT)) {
+      var datagrams = here.and(Field.IP_PROTO, protocol);
+      var toItself =
+          datagrams
+              .and(family.destination(), backend.bits())
+              .and(Field.NEXTHOP_IPV6, client.bits(), Bits.ones(family.width()));
+      flows.add(
+          Flow.of(Table.SWITCH_IN_HAIRPIN, REQUESTS, toItself, request).then(Stage.AFTER_LOOKUP));
+      var toClient = replies(datagrams.and(family.destination(), client.bits()));
+      flows.add(Flow.of(Table.SWITCH_IN_SERVICE_TRACK, REPLIES, toClient, reply));
+    }
+    return flows;
+  }
+
+  private static Action translate(boolean commit, Translation how, Optional<Table> next) {
+    return new Action.Ct(Action.Zone.In.REGISTER, commit, next, Optional.of(how), List.of());
+  }
+}
