@@ -59,6 +59,8 @@ public final class Filters {
   public enum Trait {
     /** A rule for frames that leave may match the port that they came in by. */
     INPORT,
+    /** Such a rule may keep frames out because of that port. */
+    REFUSES_SENDERS,
     /** A rule may match something that a reply does not show about its request. */
     ONE_SIDED,
     /** A rule sends packets to network functions. */
@@ -78,6 +80,11 @@ public final class Filters {
       var traits = EnumSet.noneOf(Trait.class);
       if (set == RuleSet.LEAVING && namesSenders(match)) {
         traits.add(Trait.INPORT);
+        if (!row.getAction().startsWith("allow")
+            || match.contains("!")
+            || Templates.isMatch(match)) {
+          traits.add(Trait.REFUSES_SENDERS);
+        }
       }
       if (ONE_SIDED.matcher(match).find() || Templates.isMatch(match)) {
         traits.add(Trait.ONE_SIDED);

@@ -29,7 +29,8 @@ import java.util.UUID;
  * Decides which frames from a function's inport skip the rules of their receiver. These rules sent
  * them to the function, but the receiver is looked up again, so it must be certain to be the same.
  * This is so if a port owns their MAC address, or if only one port judges frames for other
- * addresses. All other frames meet the rules again.
+ * addresses. All other frames meet the rules again, or are dropped if these could refuse them for
+ * their ingress port.
  */
 final class Receivers {
   /** Priority above all stateless rules, and below the flows for reversed replies. */
@@ -42,6 +43,13 @@ final class Receivers {
   private static final int KEPT = 35;
 
   private static final String BACK = "accepted, because it returns from a network function";
+
+  private static final String UNKNOWN_SENDER =
+      "dropped, because it returns from a network function and rules need its sender";
+
+  private static final String DROPS =
+      "its frames for addresses that no port owns are dropped, because a to-lport rule of the switch"
+          + " restricts by inport, which they have lost; name senders by their addresses";
 
   private Receivers() {}
 
@@ -101,6 +109,16 @@ final class Receivers {
     if (network.ask(new Uncertain(inport.logicalSwitch()))) {
       // The rules that judge a frame again would send it to the function for ever.
       out.flow(layer, Flow.of(Table.SWITCH_OUT_FUNCTION, NOT_SENT + 1, from(inport)).proceed());
+      if (network
+          .ask(new FilterOf(inport.logicalSwitch()))
+          .traits()
+          .contains(Filters.Trait.REFUSES_SENDERS)) {
+        out.flow(
+            layer,
+            Flow.of(Table.SWITCH_OUT_STATELESS, JUDGED - 1, from(inport)),
+            Decision.without(UNKNOWN_SENDER));
+        out.problem("LogicalSwitchPort", inport.name(), DROPS);
+      }
     } else {
       skipRules(from(inport), layer, out);
     }
