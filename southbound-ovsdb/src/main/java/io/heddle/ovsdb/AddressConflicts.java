@@ -2,6 +2,7 @@ package io.heddle.ovsdb;
 
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Edit;
+import io.heddle.model.net.AddressText;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostText;
@@ -9,6 +10,7 @@ import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.Operation;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,6 +26,10 @@ import org.slf4j.LoggerFactory;
  * Frees tunnel addresses that another host needs. A host that reconnects with a new system-id still
  * has the address of its former chassis; the former chassis is deleted once it is absent. If both
  * hosts are connected, the first keeps the address.
+ *
+ * <p>With TLS, a host may change only its own chassis, and any host can claim any address. So it
+ * replaces another chassis only if it connects from that address, or had that chassis' name on the
+ * same connection.
  *
  * <p>The member that owns the chassis decides, from its own connections.
  */
@@ -153,9 +159,22 @@ final class AddressConflicts {
         .toList();
   }
 
+  private static boolean connectsFromItsAddress(HostSession session) {
+    var peer = session.peer().getAddress().getAddress();
+    return session
+        .identity()
+        .address()
+        .flatMap(AddressText::ip)
+        .filter(ip -> Arrays.equals(ip.getBytes(), peer))
+        .isPresent();
+  }
+
   private boolean isGone(Row chassis, HostSession successor) {
     if (successor.identity().formerChassis().equals(Optional.of(chassis.name()))) {
       return true;
+    }
+    if (context.settings().tls().isPresent() && !connectsFromItsAddress(successor)) {
+      return false;
     }
     int times =
         contested.containsKey(chassis.uuid())

@@ -13,12 +13,14 @@ import io.heddle.tls.Pki;
 import io.heddle.tls.Tls;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.Encap;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -115,6 +117,29 @@ class HostTlsTest {
           QUIET,
           () -> control.encaps("hv2").equals(List.of("geneve 192.0.2.2 {csum=true}")));
     }
+  }
+
+  @Test
+  void aHostReplacesAnAbsentChassisOnlyIfItConnectsFromItsAddress() {
+    for (var absent : Map.of("far", "192.0.2.1", "former", "127.0.0.1").entrySet()) {
+      var encap =
+          Encap.newBuilder().setChassis(absent.getKey()).setType("geneve").setIp(absent.getValue());
+      var chassis = Chassis.newBuilder().setName(absent.getKey());
+      control
+          .store
+          .commit(Edit.observation(Edit.put(chassis.build()), Edit.put(encap.build())))
+          .join();
+    }
+    join(pki, "hv1");
+    eventually("it is told", () -> control.hasProblem("hv1", "that of chassis \"far\""));
+    var replacement = ControllerSide.QUICK.absence().multipliedBy(AddressConflicts.UNSEEN);
+    stays(
+        "the other stays",
+        replacement.plus(QUIET.multipliedBy(2)),
+        () -> !control.encaps("far").isEmpty());
+    hv1.vsctl("--no-wait", "set", "Open_vSwitch", ".", "external_ids:ovn-encap-ip=127.0.0.1");
+    eventually("it is replaced", () -> control.chassis("former").isEmpty());
+    assertTrue(control.chassis("far").isPresent());
   }
 
   @Test

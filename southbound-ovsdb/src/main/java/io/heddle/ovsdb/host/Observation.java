@@ -191,7 +191,7 @@ public record Observation(
                 + " is that of chassis "
                 + HostText.quote(holder.get().getName())
                 + "; correct ovn-encap-ip of one of them, unless that chassis is gone: then this"
-                + " host replaces it soon");
+                + " host replaces it soon, but with TLS you may have to delete it");
         return;
       }
       var stored = new TreeMap<String, Row>();
