@@ -15,6 +15,7 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Plans;
 import io.heddle.plan.Unit;
 import io.heddle.plan.UnitKey;
+import io.heddle.punt.PuntedPacket;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -55,7 +56,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
   private final Object arrivals = new Object();
   private Snapshot newest;
   private List<Change> pending = new ArrayList<>();
-  private Network network;
+  private volatile Network network;
 
   /**
    * The last compiled snapshot. This and the following fields are used only on the compiler's
@@ -260,6 +261,11 @@ public final class CompileLoop implements Plans, AutoCloseable {
   /** Runs a function on the compiler's thread, where the network does not change meanwhile. */
   public <T> CompletableFuture<T> read(Function<Network, T> reading) {
     return CompletableFuture.supplyAsync(() -> reading.apply(network), thread);
+  }
+
+  /** See {@link Network#accepts}. */
+  boolean accepts(UUID chassis, PuntedPacket packet) {
+    return network.accepts(chassis, packet);
   }
 
   @Override

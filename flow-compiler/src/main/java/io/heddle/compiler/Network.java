@@ -17,6 +17,7 @@ import io.heddle.plan.Layer;
 import io.heddle.plan.Unit;
 import io.heddle.plan.UnitKey;
 import io.heddle.plan.Units;
+import io.heddle.punt.PuntedPacket;
 import io.heddle.topology.Relations;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -61,7 +63,9 @@ public final class Network {
 
   private final Engine engine;
   private final Map<Layer, Units> units = new HashMap<>();
-  private final Map<UUID, Set<Layer>> placements = new HashMap<>();
+  private final Map<UUID, Set<Layer>> placements = new ConcurrentHashMap<>();
+  private final PacketOrigins origins = new PacketOrigins();
+  private volatile boolean compiled;
   private final Map<Query<?>, List<Problem>> problems = new LinkedHashMap<>();
   private Snapshot snapshot = Snapshot.empty();
 
@@ -74,6 +78,7 @@ public final class Network {
       }
     }
     roots.add(Placement.ROOTS);
+    roots.addAll(PacketOrigins.ROOTS);
     this.engine = new Engine(relations(features), Relations.PARTITIONS, roots);
   }
 
@@ -113,7 +118,16 @@ public final class Network {
     for (var changed : engine.update(next, changes)) {
       reported |= apply(changed, stepUnits, replaced);
     }
+    compiled = true;
     return new Step(stepUnits, replaced, reported);
+  }
+
+  /**
+   * Whether a chassis can have sent a packet-in. Any thread may call this. Before the first update
+   * all can, because BFD sessions and neighbours must outlast the start of a controller.
+   */
+  public boolean accepts(UUID chassis, PuntedPacket packet) {
+    return !compiled || origins.accepts(layers(chassis), packet);
   }
 
   /** Applies a changed answer; returns whether the problems have changed. */
@@ -133,6 +147,8 @@ public final class Network {
       var after = changed.after().map(Emission.class::cast);
       apply(emitted, before, after, stepUnits);
       return report(changed.root(), after.map(Emission::problems).orElse(List.of()));
+    } else if (changed.root() instanceof PacketOrigins.Root) {
+      origins.replace(changed.before(), changed.after());
     }
     return false;
   }

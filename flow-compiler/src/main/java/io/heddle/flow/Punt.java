@@ -133,7 +133,7 @@ public enum Punt {
    * A VM opens a connection to a service that has no back end. The subject identifies the load
    * balancer.
    */
-  EMPTY_SERVICE(34, Meter.EMPTY_SERVICES, Set.of()),
+  EMPTY_SERVICE(34, Meter.EMPTY_SERVICES, Set.of(Field.DATAPATH)),
   /**
    * A VM joins or leaves multicast groups, or asks others for their groups (IGMP, MLD). {@link
    * Field#INPORT} is its switch port, or that of the physical network.

@@ -212,6 +212,13 @@ public final class Topology {
     return local ? List.of(new Pair<>(port.logicalSwitch(), port.uuid())) : List.of();
   }
 
+  /** Switches that have ports, each mapped to itself. */
+  public static final Relation<UUID, UUID> USED_SWITCHES =
+      new Relation<>(
+          "USED_SWITCHES",
+          PORTS,
+          (Optional<Port> port) -> port.map(p -> itself(p.logicalSwitch())).orElse(List.of()));
+
   /** Ports of machines in physical networks, each mapped to itself. */
   public static final Relation<UUID, UUID> MACHINE_ENDS =
       ends("MACHINE_ENDS", port -> port.behind() == Behind.MACHINE && port.enabled());
@@ -413,6 +420,7 @@ public final class Topology {
           SWITCH_ENDS,
           NETWORK_ENDS,
           LOCAL_PORTS,
+          USED_SWITCHES,
           MACHINE_ENDS,
           VIRTUAL_ENDS,
           FUNCTION_ENDS,

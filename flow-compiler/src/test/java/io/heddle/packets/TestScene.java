@@ -310,6 +310,9 @@ public final class TestScene {
     while (!handovers.isEmpty()) {
       var handover = handovers.removeFirst();
       var punted = new PuntedPacket(handover.why(), handover.packet(), handover.registers());
+      if (!network.accepts(handover.host().chassis(), punted)) {
+        throw new AssertionError("the controller would ignore " + text(handover));
+      }
       var answers = new ArrayList<Injection>();
       replies.punted(handover.host().chassis(), punted, answers::add);
       for (var answer : answers) {

@@ -1,5 +1,6 @@
 package io.heddle.it;
 
+import io.heddle.compiler.CheckedPacketIns;
 import io.heddle.compiler.CompileLoop;
 import io.heddle.compiler.EncapsulationChange;
 import io.heddle.compiler.PortStatus;
@@ -197,7 +198,7 @@ public final class PlainController implements AutoCloseable {
               new OpenflowSouthbound(
                   store,
                   compiler,
-                  packetIns,
+                  new CheckedPacketIns(compiler, packetIns),
                   progress,
                   problems,
                   ownership,

@@ -169,6 +169,12 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
         .isPresent();
   }
 
+  /** Returns whether a chassis has a valid claim, whether it is in effect or not. */
+  public boolean includes(UUID chassis) {
+    return accepted.stream()
+        .anyMatch(claim -> claim.as(PortBinding.class).getChassis().equals(chassis.toString()));
+  }
+
   /** Returns whether there are claims besides the one in effect. */
   public boolean contested() {
     return accepted.size() > 1 || !refused.isEmpty();

@@ -1,5 +1,6 @@
 package io.heddle.compiler.osgi;
 
+import io.heddle.compiler.CheckedPacketIns;
 import io.heddle.compiler.CompileLoop;
 import io.heddle.compiler.EncapsulationChange;
 import io.heddle.compiler.PortStatus;
@@ -61,7 +62,9 @@ public final class Compiling {
         new EncapsulationChange(store, progress, ownership, packetIns.trials()::start);
     var names = List.of(Plans.class.getName(), CompileLoop.class.getName());
     this.offered = context.registerService(names.toArray(String[]::new), loop, null);
-    this.handling = context.registerService(PacketInReceiver.class, packetIns, null);
+    this.handling =
+        context.registerService(
+            PacketInReceiver.class, new CheckedPacketIns(loop, packetIns), null);
   }
 
   @Deactivate

@@ -12,6 +12,7 @@ import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Edit;
 import io.heddle.model.Store;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.packet.Packet;
@@ -25,6 +26,7 @@ import io.heddle.topology.Services.Source;
 import io.heddle.topology.Templates;
 import io.heddle.v1.ControllerEvent;
 import io.heddle.v1.LoadBalancer;
+import io.heddle.v1.LoadBalancerGroup;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
 import java.util.Comparator;
@@ -33,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -99,11 +102,31 @@ final class EmptyServices implements PacketInHandler {
     if (FormatVersion.of(snapshot) < FormatVersion.CONTROLLER_EVENTS) {
       return;
     }
-    snapshot.rows(LoadBalancer.class).keySet().stream()
+    balancers(packet.register(Field.DATAPATH).low(), snapshot)
         .filter(uuid -> subject(uuid) == packet.why().subject())
         .flatMap(uuid -> event(uuid, packet.packet(), snapshot).stream())
         .findFirst()
         .ifPresent(event -> report(event.setChassis(chassis.toString()).build(), snapshot));
+  }
+
+  /** The load balancers of a switch or router. Its hosts cannot report those of others. */
+  private static Stream<UUID> balancers(long datapath, Snapshot snapshot) {
+    return Stream.of(LogicalSwitch.class, LogicalRouter.class)
+        .flatMap(
+            type ->
+                snapshot.index(type, "tunnel_key", "" + datapath).stream()
+                    .flatMap(uuid -> snapshot.row(type, uuid).stream()))
+        .flatMap(
+            user ->
+                Stream.concat(
+                    Stream.of(user),
+                    references(user, "load_balancer_group")
+                        .flatMap(group -> snapshot.row(LoadBalancerGroup.class, group).stream())))
+        .flatMap(row -> references(row, "load_balancer"));
+  }
+
+  private static Stream<UUID> references(Row row, String column) {
+    return row.kind().column(column).texts(row.value()).stream().map(UUID::fromString);
   }
 
   /** The report about the packet's service, if this load balancer has it. */

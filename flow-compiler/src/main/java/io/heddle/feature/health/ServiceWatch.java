@@ -145,13 +145,14 @@ final class ServiceWatch implements PacketInHandler {
 
   @Override
   public synchronized void punted(UUID chassis, PuntedPacket packet, Injector back) {
-    ServiceProbes.answer(packet).ifPresent(this::answered);
+    ServiceProbes.answer(packet).ifPresent(answer -> answered(chassis, answer));
   }
 
-  private void answered(Answer answer) {
+  private void answered(UUID chassis, Answer answer) {
     var row = senders.get(answer.sender());
     var one = running.get(row);
     if (one == null
+        || !one.place().chassis().equals(chassis)
         || !one.check().expects(answer.number())
         || (answer.reply() == Reply.ECHO && !one.check().confirming())) {
       return;

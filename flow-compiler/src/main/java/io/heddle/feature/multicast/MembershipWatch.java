@@ -130,23 +130,31 @@ final class MembershipWatch implements PacketInHandler {
         .ifPresent(
             message -> {
               if (message instanceof Query query) {
-                asked(query, packet, back);
+                asked(query, sender(chassis, packet), packet, back);
               } else if (message instanceof Report report) {
-                sender(packet).ifPresent(port -> reported(report, port));
+                sender(chassis, packet).ifPresent(port -> reported(report, port));
               }
             });
   }
 
-  /** The port of the VM that sent a packet; empty if it came from a physical network. */
-  private synchronized Optional<UUID> sender(PuntedPacket packet) {
+  /**
+   * The port of the VM that sent a packet; empty if it came from a physical network, or from a
+   * chassis that does not have the port.
+   */
+  private synchronized Optional<UUID> sender(UUID chassis, PuntedPacket packet) {
     int port = (int) packet.register(Field.INPORT).low();
     return switches
         .withKey(packet.register(Field.DATAPATH).low())
-        .flatMap(in -> Optional.ofNullable(in.ports().get(port)));
+        .flatMap(in -> Optional.ofNullable(in.ports().get(port)))
+        .filter(
+            uuid ->
+                snapshot
+                    .get(LogicalSwitchPort.class, uuid)
+                    .filter(row -> PortClaims.of(row, snapshot).includes(chassis))
+                    .isPresent());
   }
 
-  private void asked(Query query, PuntedPacket packet, Injector back) {
-    var port = sender(packet);
+  private void asked(Query query, Optional<UUID> port, PuntedPacket packet, Injector back) {
     // The switch took a query about one group for a report.
     if (query.protocol().equals("IGMP") && !query.to().equals(Groups.ALL_HOSTS)) {
       back.inject(toAll(packet, port.isPresent()));
@@ -173,7 +181,7 @@ final class MembershipWatch implements PacketInHandler {
         var membership = new Membership(port, change.group().text());
         if (change.member()) {
           joined(membership, report.protocol());
-        } else {
+        } else if (memberships.contains(membership)) {
           memberships.remove(membership);
           writer.write(membership, Optional.empty());
         }

@@ -5,11 +5,11 @@ import io.heddle.model.Edit;
 import io.heddle.model.Store;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.punt.FairChanges;
 import io.heddle.v1.IgmpGroup;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes memberships to the database, one commit at a time. A write without a known outcome is
- * repeated.
+ * repeated. Ports take turns, so that no VM delays the memberships of others.
  */
 final class MembershipWriter {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipWriter.class);
@@ -27,7 +27,8 @@ final class MembershipWriter {
   // Guarded by this.
 
   /** By membership, the protocol by which the VM joined; empty if it has left. */
-  private final Map<Membership, Optional<String>> unwritten = new LinkedHashMap<>();
+  private final FairChanges<Membership, Optional<String>> unwritten =
+      new FairChanges<>(Membership::port);
 
   private int most = MulticastLimits.EDITS_PER_COMMIT;
   private boolean writing;
@@ -37,7 +38,10 @@ final class MembershipWriter {
   }
 
   synchronized void write(Membership membership, Optional<String> protocol) {
-    if (unwritten.size() < MulticastLimits.WAITING || unwritten.containsKey(membership)) {
+    boolean joining = unwritten.get(membership).filter(Optional::isPresent).isPresent();
+    if (protocol.isEmpty() && joining && membership.row(store.snapshot()).isEmpty()) {
+      unwritten.remove(membership);
+    } else if (protocol.isEmpty() || unwritten.hasRoom(membership, MulticastLimits.WAITING)) {
       unwritten.put(membership, protocol);
     }
   }
@@ -50,12 +54,7 @@ final class MembershipWriter {
   }
 
   private synchronized Map<Membership, Optional<String>> take() {
-    var batch = new LinkedHashMap<Membership, Optional<String>>();
-    if (!writing) {
-      unwritten.entrySet().stream().limit(most).forEach(e -> batch.put(e.getKey(), e.getValue()));
-      unwritten.keySet().removeAll(batch.keySet());
-    }
-    return batch;
+    return writing ? Map.of() : unwritten.take(most);
   }
 
   private void commit(Map<Membership, Optional<String>> batch) {
@@ -106,6 +105,6 @@ final class MembershipWriter {
       most = MulticastLimits.EDITS_PER_COMMIT;
       return;
     }
-    batch.forEach(unwritten::putIfAbsent);
+    batch.forEach(unwritten::restore);
   }
 }

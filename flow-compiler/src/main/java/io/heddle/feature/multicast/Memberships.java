@@ -15,10 +15,17 @@ final class Memberships {
   /** A membership of a port in this switch. */
   record Known(UUID logicalSwitch, long heard) {}
 
+  /** The groups of a switch that have one IP version. */
+  private record Table(UUID logicalSwitch, boolean ipv6) {
+    static Table of(UUID logicalSwitch, String address) {
+      return new Table(logicalSwitch, address.contains(":"));
+    }
+  }
+
   private final Map<Membership, Known> all = new HashMap<>();
 
-  /** The number of members of each group, by switch and address. */
-  private final Map<UUID, Map<String, Integer>> groups = new HashMap<>();
+  /** The number of members of each group, by table and address. */
+  private final Map<Table, Map<String, Integer>> groups = new HashMap<>();
 
   boolean contains(Membership membership) {
     return all.containsKey(membership);
@@ -30,7 +37,7 @@ final class Memberships {
     all.put(membership, new Known(logicalSwitch, now));
     if (!membership.address().equals(Groups.QUERIERS)) {
       groups
-          .computeIfAbsent(logicalSwitch, s -> new HashMap<>())
+          .computeIfAbsent(Table.of(logicalSwitch, membership.address()), s -> new HashMap<>())
           .merge(membership.address(), 1, Integer::sum);
     }
   }
@@ -40,7 +47,7 @@ final class Memberships {
         .ifPresent(
             known ->
                 groups.computeIfPresent(
-                    known.logicalSwitch(),
+                    Table.of(known.logicalSwitch(), membership.address()),
                     (s, members) -> {
                       members.computeIfPresent(
                           membership.address(), (group, count) -> count == 1 ? null : count - 1);
@@ -49,14 +56,12 @@ final class Memberships {
   }
 
   boolean hasGroup(UUID logicalSwitch, String address) {
-    return groups.getOrDefault(logicalSwitch, Map.of()).containsKey(address);
+    return groups.getOrDefault(Table.of(logicalSwitch, address), Map.of()).containsKey(address);
   }
 
   /** Number of a switch's groups of one IP version. */
   long groups(UUID logicalSwitch, boolean ipv6) {
-    return groups.getOrDefault(logicalSwitch, Map.of()).keySet().stream()
-        .filter(address -> address.contains(":") == ipv6)
-        .count();
+    return groups.getOrDefault(new Table(logicalSwitch, ipv6), Map.of()).size();
   }
 
   List<Membership> where(BiPredicate<Membership, Known> condition) {

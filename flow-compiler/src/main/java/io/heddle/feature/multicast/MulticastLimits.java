@@ -13,8 +13,10 @@ public final class MulticastLimits {
   /** Memberships that begin or end with one commit. */
   public static final int EDITS_PER_COMMIT = 256;
 
-  /** Memberships that wait to be written. Later ones are learned from the next report. */
-  public static final int WAITING = 16_384;
+  /**
+   * Memberships of one port that wait to be written. Later ones are learned from the next report.
+   */
+  public static final int WAITING = 4_096;
 
   /** Interval between checks for due queries. */
   public static final Duration QUERY_TICK = Duration.ofSeconds(1);

@@ -6,13 +6,12 @@ import io.heddle.model.Edit;
 import io.heddle.model.Store;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.punt.FairChanges;
 import io.heddle.topology.Links;
 import io.heddle.topology.NeighbourMacs.Neighbour;
 import io.heddle.v1.MacBinding;
 import io.heddle.v1.Operation;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -20,13 +19,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes learned MAC addresses to the database, one commit at a time, and only the newest of each
- * neighbour. A write without a known outcome is repeated.
+ * neighbour. A write without a known outcome is repeated. Router ports take turns.
  */
 final class MacBindingWriter {
   private static final Logger LOG = LoggerFactory.getLogger(MacBindingWriter.class);
 
   private final Store store;
-  private final Map<Neighbour, Optional<Long>> unwritten = new LinkedHashMap<>();
+  private final FairChanges<Neighbour, Optional<Long>> unwritten =
+      new FairChanges<>(Neighbour::routerPort);
   private boolean writing;
 
   MacBindingWriter(Store store) {
@@ -48,14 +48,8 @@ final class MacBindingWriter {
   }
 
   private synchronized Map<Neighbour, Optional<Long>> take() {
-    var batch = new LinkedHashMap<Neighbour, Optional<Long>>();
-    if (!writing) {
-      unwritten.entrySet().stream()
-          .limit(NeighbourLimits.EDITS_PER_COMMIT)
-          .forEach(e -> batch.put(e.getKey(), e.getValue()));
-      unwritten.keySet().removeAll(batch.keySet());
-      writing = !batch.isEmpty();
-    }
+    var batch = unwritten.take(writing ? 0 : NeighbourLimits.EDITS_PER_COMMIT);
+    writing |= !batch.isEmpty();
     return batch;
   }
 
@@ -71,7 +65,7 @@ final class MacBindingWriter {
   private synchronized void done(Map<Neighbour, Optional<Long>> batch, Outcome outcome) {
     writing = false;
     if (outcome == null) {
-      batch.forEach(unwritten::putIfAbsent);
+      batch.forEach(unwritten::restore);
     } else if (outcome instanceof Outcome.Refused refused) {
       // The packets that needed these addresses have been sent. The next ones start a new search.
       LOG.warn("{} MAC bindings were not written: {}", batch.size(), refused);
@@ -92,10 +86,5 @@ final class MacBindingWriter {
         known
             .map(uuid -> Edit.update(uuid, row.build(), "mac"))
             .orElseGet(() -> Edit.put(row.build())));
-  }
-
-  /** The neighbours whose addresses wait to be written. */
-  synchronized List<Neighbour> unwritten() {
-    return List.copyOf(unwritten.keySet());
   }
 }

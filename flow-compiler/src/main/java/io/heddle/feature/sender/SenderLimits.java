@@ -7,7 +7,7 @@ final class SenderLimits {
   /** Delay between the first reported frame and the write, which includes later reports. */
   static final Duration TICK = Duration.ofSeconds(1);
 
-  /** Ports with a pending report; frames of further ports are ignored. */
+  /** Ports of one chassis with a pending report; frames of its further ports are ignored. */
   static final int PORTS = 10_000;
 
   /** Ports in one transaction. */

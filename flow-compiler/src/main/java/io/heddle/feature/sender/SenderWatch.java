@@ -12,6 +12,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.punt.FairChanges;
 import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -57,9 +57,11 @@ public final class SenderWatch implements PacketInHandler {
   }
 
   private final Store store;
-  private final Map<Entrance, Long> reported = new ConcurrentHashMap<>();
   private final AtomicBoolean due = new AtomicBoolean();
   private final ScheduledExecutorService clock = PacketInServices.clock("senders");
+
+  /** Chassis take turns. Guarded by itself. */
+  private final FairChanges<Entrance, Long> reported = new FairChanges<>(Entrance::chassis);
 
   /** By UUID of the binding. Guarded by this. */
   private final Map<UUID, Changes> changes = new HashMap<>();
@@ -77,10 +79,12 @@ public final class SenderWatch implements PacketInHandler {
     var at =
         new Entrance(
             chassis, packet.register(Field.DATAPATH).low(), packet.register(Field.INPORT).low());
-    if (reported.size() < SenderLimits.PORTS || reported.containsKey(at)) {
-      reported.put(at, Bits.of(Arrays.copyOfRange(packet.packet().bytes(), 6, 12)).low());
-      schedule();
+    synchronized (reported) {
+      if (reported.hasRoom(at, SenderLimits.PORTS)) {
+        reported.put(at, Bits.of(Arrays.copyOfRange(packet.packet().bytes(), 6, 12)).low());
+      }
     }
+    schedule();
   }
 
   private void schedule() {
@@ -107,22 +111,25 @@ public final class SenderWatch implements PacketInHandler {
     } catch (RuntimeException fault) {
       LOG.error("could not process the MAC addresses of VMs", fault);
     }
-    if (!reported.isEmpty()) {
-      schedule();
+    synchronized (reported) {
+      if (!reported.isEmpty()) {
+        schedule();
+      }
     }
   }
 
   private Map<Entrance, Long> take() {
-    var batch = new HashMap<Entrance, Long>();
-    var first = reported.keySet().stream().limit(SenderLimits.EDITS_PER_COMMIT).toList();
-    first.forEach(entrance -> batch.put(entrance, reported.remove(entrance)));
-    return batch;
+    synchronized (reported) {
+      return reported.take(SenderLimits.EDITS_PER_COMMIT);
+    }
   }
 
   /** Tries the batch again if the store returned no outcome. */
   private void done(Map<Entrance, Long> batch, Outcome outcome) {
     if (outcome == null) {
-      batch.forEach(reported::putIfAbsent);
+      synchronized (reported) {
+        batch.forEach(reported::restore);
+      }
       schedule();
     } else if (outcome instanceof Outcome.Refused refused) {
       // Some rows are gone. The controller gets the next frames of the other ports again.

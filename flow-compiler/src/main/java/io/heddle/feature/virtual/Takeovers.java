@@ -3,6 +3,7 @@ package io.heddle.feature.virtual;
 import io.heddle.flow.Field;
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Edit;
+import io.heddle.model.PortClaims;
 import io.heddle.model.Store;
 import io.heddle.model.VirtualPort;
 import io.heddle.model.schema.Row;
@@ -61,12 +62,12 @@ final class Takeovers implements PacketInHandler {
         .port(packet.register(Field.DATAPATH).low(), packet.why().subject())
         .ifPresent(
             port ->
-                parent(store.snapshot(), port, packet.register(Field.INPORT).low())
+                parent(store.snapshot(), port, chassis, packet.register(Field.INPORT).low())
                     .ifPresent(parent -> inThread(() -> announced(port, parent))));
   }
 
-  /** The name of the parent with this key. */
-  private static Optional<String> parent(Snapshot snapshot, UUID port, long key) {
+  /** The name of the parent with this key, if the chassis has it. */
+  private static Optional<String> parent(Snapshot snapshot, UUID port, UUID chassis, long key) {
     return snapshot
         .get(LogicalSwitchPort.class, port)
         .flatMap(
@@ -74,6 +75,10 @@ final class Takeovers implements PacketInHandler {
                 VirtualPort.parents(row).stream()
                     .flatMap(name -> VirtualPort.parent(row, name, snapshot).stream())
                     .filter(parent -> parent.as(LogicalSwitchPort.class).getTunnelKey() == key)
+                    .filter(
+                        parent ->
+                            PortClaims.of(parent.as(LogicalSwitchPort.class), snapshot)
+                                .includes(chassis))
                     .map(Row::name)
                     .findFirst());
   }

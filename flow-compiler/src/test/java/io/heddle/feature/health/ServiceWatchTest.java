@@ -5,6 +5,7 @@ import static io.heddle.model.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
@@ -22,6 +23,7 @@ import io.heddle.packet.IpPackets;
 import io.heddle.packet.Packet;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInDispatcher;
+import io.heddle.punt.PuntedPacket;
 import io.heddle.punt.RoutedHost;
 import io.heddle.topology.HealthChecks;
 import io.heddle.v1.ClusterVersion;
@@ -69,6 +71,10 @@ class ServiceWatchTest {
   private final AtomicBoolean connected = new AtomicBoolean(true);
 
   private final RoutedHost host = new RoutedHost();
+
+  /** The chassis that sends the answers of the VM. */
+  private final AtomicReference<UUID> reporter = new AtomicReference<>(host.chassis());
+
   private final MemoryStore store = host.store();
   private final AtomicReference<String> owner = new AtomicReference<>("a");
   private final AtomicReference<Vm> vm = new AtomicReference<>(Vm.ACCEPTS);
@@ -142,7 +148,7 @@ class ServiceWatchTest {
       return;
     }
     if (injection.table().stage() == Stage.SWITCH_ADMISSION) {
-      send(injection.packet());
+      send(host.chassis(), injection.packet());
       return;
     }
     assertEquals(Stage.AFTER_LOOKUP, injection.table().stage());
@@ -193,16 +199,16 @@ class ServiceWatchTest {
   private void send(int protocol, ByteBuffer message) {
     var from = IpAddress.of(new byte[] {10, 0, 0, 2});
     var to = IpAddress.of(new byte[] {10, 0, 0, 9});
-    send(IpPackets.of(0x0a00_0000_0002L, HealthChecks.MAC, from, to, protocol, message));
+    send(
+        reporter.get(),
+        IpPackets.of(0x0a00_0000_0002L, HealthChecks.MAC, from, to, protocol, message));
   }
 
-  private void send(Packet packet) {
+  private void send(UUID chassis, Packet packet) {
     // The key of port vm: the switch's second port.
     var registers = Map.of(Field.DATAPATH, Bits.of(RoutedHost.SWITCH), Field.INPORT, Bits.of(2));
-    members.forEach(
-        member ->
-            host.punt(
-                member, Punt.SERVICE_CHECK, "hex " + packet.hex(), registers, injection -> {}));
+    var punted = new PuntedPacket(new Action.Punt(Punt.SERVICE_CHECK), packet, registers);
+    members.forEach(member -> member.punted(chassis, punted, injection -> {}));
   }
 
   private String status() {
@@ -226,6 +232,13 @@ class ServiceWatchTest {
     var check = store.snapshot().rows(LoadBalancerHealthCheck.class).keySet().iterator().next();
     host.commit(Edit.delete(LoadBalancerHealthCheck.class, check));
     becomes("none", this::status);
+  }
+
+  @Test
+  void answersFromAnotherChassisDoNotCount() {
+    becomes("online", this::status);
+    reporter.set(UUID.randomUUID());
+    becomes("offline", this::status);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static io.heddle.model.Eventually.becomes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.Message;
+import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Punt;
@@ -15,9 +16,11 @@ import io.heddle.model.Ownership;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.Schema;
+import io.heddle.packet.Packet;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInDispatcher;
 import io.heddle.punt.PacketIns;
+import io.heddle.punt.PuntedPacket;
 import io.heddle.punt.RoutedHost;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.IgmpGroup;
@@ -129,6 +132,16 @@ class MembershipWatchTest {
     becomes(Set.of("239.1.1.1 IGMPv2", "239.1.1.2 IGMPv3", "ff15::1 MLDv2"), this::groups);
     send(LEAVE_1);
     becomes(Set.of("239.1.1.2 IGMPv3", "ff15::1 MLDv2"), this::groups);
+  }
+
+  @Test
+  void ignoresReportsFromAChassisThatLacksThePort() {
+    var registers = Map.of(Field.DATAPATH, Bits.of(RoutedHost.SWITCH), Field.INPORT, Bits.of(key));
+    var report =
+        new PuntedPacket(new Action.Punt(Punt.MULTICAST_GROUPS), Packet.parse(JOIN_1), registers);
+    member.punted(UUID.randomUUID(), report, sent::add);
+    send(GROUP_1 + "16000000ef010102");
+    becomes(Set.of("239.1.1.2 IGMPv2"), this::groups);
   }
 
   /** A program that is restarted leaves a group and joins it again. */

@@ -1,6 +1,7 @@
 package io.heddle.feature.virtual;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.flow.Action;
@@ -14,14 +15,17 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.packet.Packet;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
+import io.heddle.v1.PortBinding;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +44,10 @@ class TakeoversTest {
     commit(Edit.put(LogicalSwitch.newBuilder().setName("s").build()));
     for (var name : List.of("a", "b", "c")) {
       commit(Edit.put(port(name).build()));
+      var claim = PortBinding.newBuilder().setLogicalPort(name).setChassis("hv-" + name);
+      commit(
+          Edit.put(Chassis.newBuilder().setName("hv-" + name).build()),
+          Edit.put(claim.setInterface("tap").setOfport(1).build()));
     }
     commit(
         Edit.put(
@@ -70,6 +78,11 @@ class TakeoversTest {
   }
 
   private void announces(String parent) {
+    announces(parent, "hv-" + parent);
+  }
+
+  private void announces(String parent, String host) {
+    var chassis = store.snapshot().index(Chassis.class, "name", host).iterator().next();
     int subject = row("v").getTunnelKey();
     var why = new Action.Punt(Punt.SHARED_ADDRESS, Meter.SHARED_ADDRESSES.limit(1), subject);
     int datapath =
@@ -82,8 +95,7 @@ class TakeoversTest {
         Map.of(
             Field.DATAPATH, Bits.of(datapath),
             Field.INPORT, Bits.of(row(parent).getTunnelKey()));
-    takeovers.punted(
-        UUID.randomUUID(), new PuntedPacket(why, ANNOUNCEMENT, registers), injection -> {});
+    takeovers.punted(chassis, new PuntedPacket(why, ANNOUNCEMENT, registers), injection -> {});
   }
 
   private void awaitHolder(String parent) throws InterruptedException {
@@ -91,6 +103,17 @@ class TakeoversTest {
     while (!row("v").getVirtualParent().equals(parent)) {
       assertTrue(System.nanoTime() < deadline, row("v")::toString);
       Thread.sleep(5);
+    }
+  }
+
+  @Test
+  void aHostCannotSpeakForTheVmsOfOthers() throws InterruptedException {
+    var holders = new CopyOnWriteArrayList<String>();
+    try (var changes = store.subscribe((after, all) -> holders.add(row("v").getVirtualParent()))) {
+      announces("a", "hv-c");
+      announces("b");
+      awaitHolder("b");
+      assertFalse(holders.contains("a"), holders::toString);
     }
   }
 

@@ -1,0 +1,29 @@
+package io.heddle.compiler;
+
+import io.heddle.punt.Injector;
+import io.heddle.punt.PacketInReceiver;
+import io.heddle.punt.PuntedPacket;
+import java.util.UUID;
+
+/**
+ * Drops packet-ins about networks in which their chassis takes no part; see {@link PacketOrigins}.
+ */
+public record CheckedPacketIns(CompileLoop compiler, PacketInReceiver handlers)
+    implements PacketInReceiver {
+  @Override
+  public void punted(UUID chassis, PuntedPacket packet, Injector back) {
+    if (compiler.accepts(chassis, packet)) {
+      handlers.punted(chassis, packet, back);
+    }
+  }
+
+  @Override
+  public void connected(UUID chassis, Injector back) {
+    handlers.connected(chassis, back);
+  }
+
+  @Override
+  public void disconnected(UUID chassis, Injector back) {
+    handlers.disconnected(chassis, back);
+  }
+}

@@ -1,0 +1,38 @@
+package io.heddle.feature.multicast;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.heddle.model.Edit;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.punt.RoutedHost;
+import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MembershipWriterTest {
+  private final RoutedHost host = new RoutedHost();
+
+  private UUID port(String name) {
+    return host.store().snapshot().index(LogicalSwitchPort.class, "name", name).iterator().next();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFloodOfOnePortDoesNotDelayAnother(boolean joins) {
+    host.commit(
+        Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()),
+        Edit.put(LogicalSwitchPort.newBuilder().setName("quiet").setLogicalSwitch("s1").build()));
+    var writer = new MembershipWriter(host.store());
+    for (int i = 0; i < 20_000; i++) {
+      var group = new Membership(port("vm"), "239.1." + i / 256 + "." + i % 256);
+      writer.write(group, Optional.of("IGMPv3").filter(protocol -> joins));
+    }
+    var other = new Membership(port("quiet"), "239.2.2.2");
+    writer.write(other, Optional.of("IGMPv3"));
+    writer.flush();
+    assertTrue(other.row(host.store().snapshot()).isPresent());
+  }
+}
