@@ -28,6 +28,7 @@ import io.heddle.topology.SecondMac;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Turns a neighbour solicitation for which a {@link NeighbourReply} found the port into the answer,
@@ -36,7 +37,9 @@ import java.util.Set;
  * <p>Where the datapath has {@link DatapathCapability#ND_EXT}, the answer is a complete
  * advertisement (RFC 4861 section 4.4). Elsewhere it is another solicitation: the owner of the
  * address asks the host for the host's own address, and the host learns the owner's MAC address
- * from that (section 7.2.3). Probes to a VM's own MAC address go to the VM.
+ * from that (section 7.2.3). Probes to a VM's own MAC address go to the VM. Probes to a router also
+ * get an advertisement from the controller: the host would otherwise probe again because of its own
+ * answer, and so on without end.
  *
  * <p>Flows cannot make a packet longer. So the controller completes an advertisement that has no
  * room for the MAC address.
@@ -75,6 +78,13 @@ public final class Solicitations implements Feature {
   private static final Match UNSPECIFIED = QUESTION.and(Field.IPV6_SRC, Bits.ZERO);
 
   private static final Action TO_COMPLETE = load(Field.PUNT, Punt.NEIGHBOUR_ADVERTISEMENT.number());
+
+  /** Has the controller send an advertisement, which makes the asker's entry reachable. */
+  private static final Action CONFIRM =
+      new Action.Clone(
+          Stream.concat(
+                  advertising(toAsker()).stream(), Stream.of(TO_COMPLETE, resubmit(Stage.CONTROL)))
+              .toList());
 
   @Override
   public List<Rule<?>> rules() {
@@ -159,7 +169,8 @@ public final class Solicitations implements Feature {
         Flow.of(Table.SWITCH_IN_ANSWER, 70, QUESTION.and(Field.ND_SLL, 0), withoutMac)
             .then(Stage.CONTROL));
 
-    out.flow(layer, counterQuestion(50, QUESTION, List.of()));
+    out.flow(layer, counterQuestion(55, toOne, List.of(CONFIRM), List.of()));
+    out.flow(layer, counterQuestion(50, QUESTION, List.of(), List.of()));
   }
 
   /** A router port that is asked at one of its MAC addresses answers from the other. */
@@ -175,15 +186,17 @@ public final class Solicitations implements Feature {
                   inOwner.or(NeighbourReply.OF_ROUTER),
                   NeighbourReply.OF_ROUTER.or(Bits.of(1L << (SecondMac.BIT - 32))));
       var other = List.of(load(Field.ETH_SRC, SecondMac.BIT, 1, 1 - bit));
-      out.flow(layer, counterQuestion(60, first, other));
+      out.flow(layer, counterQuestion(60, first, List.of(CONFIRM), other));
     }
   }
 
   /**
    * @param sender changes to the owner's MAC address
    */
-  private static Flow counterQuestion(int priority, Match question, List<Action> sender) {
-    var actions = new ArrayList<>(fromOwner());
+  private static Flow counterQuestion(
+      int priority, Match question, List<Action> before, List<Action> sender) {
+    var actions = new ArrayList<>(before);
+    actions.addAll(fromOwner());
     actions.addAll(sender);
     actions.add(move(Field.ETH_SRC, Field.ND_SLL));
     // The next hop register only keeps the address for a moment.
