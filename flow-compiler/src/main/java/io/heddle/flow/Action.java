@@ -618,7 +618,8 @@ public sealed interface Action {
   /**
    * Keeps a limit on the surrounding copy from affecting later ones. Open vSwitch up to 3.7
    * performs all copies of a packet in one list of actions, and {@link Police} ends this list. An
-   * action that it cannot undo makes it separate the copy, so this is one that does nothing.
+   * action that it cannot undo makes it separate the copy, so this is one that does nothing. It
+   * changes the ingress port, so it must be the last action of the copy.
    */
   record Isolate() implements Action {
     @Override

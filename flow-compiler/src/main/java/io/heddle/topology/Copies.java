@@ -76,7 +76,7 @@ public final class Copies {
         .map(
             port ->
                 Action.clone(
-                    new Action.Isolate(), load(Field.OUTPORT, port), resubmit(Stage.EGRESS)))
+                    load(Field.OUTPORT, port), resubmit(Stage.EGRESS), new Action.Isolate()))
         .toList();
   }
 

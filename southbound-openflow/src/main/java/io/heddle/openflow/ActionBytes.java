@@ -261,11 +261,15 @@ final class ActionBytes implements Action.Visitor<MessageBuffer> {
         .u32(sample.point());
   }
 
-  /** Outputs a shortened packet to nowhere. */
+  /**
+   * Outputs a shortened packet to its own ingress port, which Open vSwitch skips. A reserved port
+   * would do the same, but ovs-save could not restore the flow.
+   */
   @Override
   public MessageBuffer isolate(Action.Isolate isolate) {
+    Action.load(Field.IN_PORT_REGISTER, Protocol.NX_LAST_PORT).accept(this);
     return nicira(Protocol.NX_OUTPUT_TRUNC, NX_HEADER)
-        .u16(Protocol.NX_PORT_TABLE)
+        .u16(Protocol.NX_LAST_PORT)
         .u32(SHORTEST_FRAME);
   }
 

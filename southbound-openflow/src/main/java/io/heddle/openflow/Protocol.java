@@ -54,8 +54,8 @@ final class Protocol {
   /** OFPP_MAX: no port of a switch has this number or a higher one. */
   static final int NX_FIRST_RESERVED = 0xff00;
 
-  /** OFPP_TABLE, to which Open vSwitch outputs no shortened packets. */
-  static final int NX_PORT_TABLE = 0xfff9;
+  /** The highest number that a port can have. */
+  static final int NX_LAST_PORT = NX_FIRST_RESERVED - 1;
 
   /** OFPP_IN_PORT as the port of a resubmit, which then keeps the packet's ingress port. */
   static final int NX_IN_PORT = 0xfff8;

@@ -147,6 +147,13 @@ record ReadFlow(Flow.Key key, long cookie, List<Action> actions, Optional<Table>
         actions.add(owned((Action.Learn) actions.remove(actions.size() - 1), action));
         continue;
       }
+      if (type == Protocol.ACTION_EXPERIMENTER
+          && action.getShort(action.position() + 4) == Protocol.NX_OUTPUT_TRUNC) {
+        var ingress = actions.remove(actions.size() - 1);
+        if (!ingress.equals(Action.load(Field.IN_PORT_REGISTER, Protocol.NX_LAST_PORT))) {
+          throw new IllegalArgumentException("a shortened packet is sent after " + ingress);
+        }
+      }
       actions.add(
           switch (type) {
             case Protocol.ACTION_OUTPUT -> output(action);
@@ -250,7 +257,7 @@ record ReadFlow(Flow.Key key, long cookie, List<Action> actions, Optional<Table>
               Integer.toUnsignedLong(in.getInt()),
               Integer.toUnsignedLong(in.getInt()));
       case Protocol.NX_OUTPUT_TRUNC -> {
-        expect("port and length", in, 2, Protocol.NX_PORT_TABLE, 4, 14);
+        expect("port and length", in, 2, Protocol.NX_LAST_PORT, 4, 14);
         yield new Action.Isolate();
       }
       case Protocol.NX_LEARN2 -> learn(in, cookie);
