@@ -34,10 +34,13 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
     layers.add(new Layer.Host(chassis));
     layers.addAll(network.ask(new NetworksOf(chassis)));
     layers.addAll(network.ask(new BalancingRouters.LayersAt(chassis)));
-    for (var type : network.ask(new Encapsulations(chassis))) {
-      layers.add(new Layer.Tunnels(type));
-    }
-    network.ask(new Underlay.WaysTo(chassis)).forEach(way -> layers.add(way.layer()));
+    var tunnels = new HashSet<Layer>();
+    network.ask(new Encapsulations(chassis)).forEach(type -> tunnels.add(new Layer.Tunnels(type)));
+    network.ask(new Underlay.WaysTo(chassis)).forEach(way -> tunnels.add(way.layer()));
+    layers.addAll(tunnels);
+    network.ask(new Underlay.Addresses(chassis)).stream()
+        .findFirst()
+        .ifPresent(own -> tunnels.forEach(by -> layers.add(new Layer.Addressed(by, own.family()))));
     var abilities = network.ask(new AbilitiesOf(chassis));
     for (var capability : DatapathCapability.values()) {
       boolean capable = abilities.capabilities().contains(capability);

@@ -96,13 +96,21 @@ final class FlowCheck {
   private static void checkActions(Flow flow, List<Action> actions) {
     var check = new ActionCheck(flow);
     boolean enters = false;
-    boolean clears = flow.table().stage() == Stage.ARRIVAL;
+    // On the kernel's datapath, a packet from the host itself arrives with the host's connection.
+    boolean clears = flow.table().stage() == Stage.ARRIVAL && flow.table() != Table.PHYSICAL_IN;
+    boolean toIpv4 = false;
+    boolean toIpv6 = false;
     for (int i = 0; i < actions.size(); i++) {
       clears |= actions.get(i) instanceof Action.CtClear;
-      enters |= actions.get(i) instanceof Action.Load load && load.field() == Field.DATAPATH;
+      if (actions.get(i) instanceof Action.Load load) {
+        enters |= load.field() == Field.DATAPATH;
+        toIpv4 |= load.field() == Field.TUNNEL_DST_IPV4;
+        toIpv6 |= load.field() == Field.TUNNEL_DST_IPV6;
+      }
       actions.get(i).accept(check);
     }
     require(clears || !enters, flow, "takes a connection into another datapath");
+    require(!toIpv4 || !toIpv6, flow, "writes tunnel addresses of both IP versions");
     for (int i = 0; i < actions.size() - 1; i++) {
       require(!translates(actions.get(i)), flow, "continues with a translated packet");
     }

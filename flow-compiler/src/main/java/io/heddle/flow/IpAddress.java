@@ -1,7 +1,6 @@
 package io.heddle.flow;
 
 import inet.ipaddr.IPAddressNetwork.IPAddressGenerator;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -113,15 +112,13 @@ public record IpAddress(Family family, Bits bits) {
   }
 
   /**
-   * Actions that send a packet to this address, by a tunnel port for several hosts. An earlier copy
-   * may have an address of the other version, so both fields are written.
+   * Actions that send a packet to this address, by a tunnel port for several hosts. The kernel
+   * refuses cached flows that mention tunnel addresses of both versions, so a chassis must have
+   * such flows for one version only.
    */
   public List<Action> asTunnelDestination() {
-    boolean ipv4 = family == Family.IPV4;
-    var actions = new ArrayList<Action>();
-    actions.addAll(Action.loadWide(Field.TUNNEL_DST_IPV4, ipv4 ? bits : Bits.ZERO));
-    actions.addAll(Action.loadWide(Field.TUNNEL_DST_IPV6, ipv4 ? Bits.ZERO : bits));
-    return actions;
+    var field = family == Family.IPV4 ? Field.TUNNEL_DST_IPV4 : Field.TUNNEL_DST_IPV6;
+    return Action.loadWide(field, bits);
   }
 
   /** The usual notation (RFC 5952). */

@@ -149,6 +149,7 @@ public enum Table {
           ARP_SHA,
           IP_PROTO,
           ICMPV6_TYPE,
+          ICMPV6_CODE,
           ND_TARGET,
           ND_SLL,
           ND_TLL)),
@@ -207,6 +208,7 @@ public enum Table {
           IP_PROTO,
           ICMPV4_TYPE,
           ICMPV6_TYPE,
+          ICMPV6_CODE,
           ARP_SPA,
           ND_TARGET)),
   /**
@@ -333,6 +335,7 @@ public enum Table {
           UDP_DST,
           ICMPV4_TYPE,
           ICMPV6_TYPE,
+          ICMPV6_CODE,
           ND_TARGET,
           ND_SLL,
           ND_TLL)),
@@ -741,7 +744,7 @@ public enum Table {
   /** The fields of frames that leave by one port. */
   private static Set<Field> leaving(Field... more) {
     var fields = EnumSet.of(DATAPATH, OUTPORT, ETH_SRC, ETH_TYPE, ARP_OP, ARP_SPA, ARP_TPA);
-    fields.addAll(List.of(IPV4_SRC, IPV6_SRC, IP_PROTO, ICMPV4_TYPE, ICMPV6_TYPE));
+    fields.addAll(List.of(IPV4_SRC, IPV6_SRC, IP_PROTO, ICMPV4_TYPE, ICMPV6_TYPE, ICMPV6_CODE));
     fields.addAll(List.of(more));
     return Sets.immutableEnumSet(fields);
   }

@@ -1,5 +1,6 @@
 package io.heddle.plan;
 
+import io.heddle.flow.IpAddress.Family;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.net.TunnelProtocol;
 import java.util.UUID;
@@ -63,4 +64,10 @@ public sealed interface Layer {
 
   /** Flows that send by a protocol before all others, for the chassis that prefer it. */
   record PreferredTunnels(TunnelProtocol protocol) implements Layer {}
+
+  /**
+   * Flows that name tunnel addresses, for those chassis of a layer of tunnels that have an address
+   * of the same IP version.
+   */
+  record Addressed(Layer tunnels, Family family) implements Layer {}
 }

@@ -335,6 +335,31 @@ class FlowTest {
     refused(() -> larger(Table.DELIVER, 1500));
   }
 
+  @Test
+  void neighbourDiscoveryIsMatchedWithItsCode() {
+    var advertisement =
+        IpAddress.Family.IPV6.packets().and(Field.IP_PROTO, 58).and(Field.ICMPV6_TYPE, 136);
+    var about = advertisement.and(Field.ND_TARGET, 1);
+    Flow.of(Table.PORT_SECURITY_ND, 1, about.and(Field.ICMPV6_CODE, 0));
+    refused(() -> Flow.of(Table.PORT_SECURITY_ND, 1, about));
+  }
+
+  @Test
+  void aFlowWritesTunnelAddressesOfOneVersion() {
+    var ipv4 = Action.load(Field.TUNNEL_DST_IPV4, 1);
+    var ipv6 = Action.load(Field.TUNNEL_DST_IPV6, 0, 64, 0);
+    Flow.of(Table.TUNNEL_OUT, 1, Match.ALL, ipv4);
+    Flow.of(Table.TUNNEL_OUT, 1, Match.ALL, ipv6);
+    refused(() -> Flow.of(Table.TUNNEL_OUT, 1, Match.ALL, ipv4, ipv6));
+  }
+
+  @Test
+  void packetsArriveWithoutTheConnectionOfTheHost() {
+    var enter = Action.load(Field.DATAPATH, 1);
+    Flow.of(Table.PHYSICAL_IN, 1, Match.ALL, Action.ctClear(), enter);
+    refused(() -> Flow.of(Table.PHYSICAL_IN, 1, Match.ALL, enter));
+  }
+
   private static Flow larger(Table table, int bytes) {
     return Flow.of(table, 1, Match.ALL, new Action.CheckLarger(bytes, Flag.TOO_LARGE));
   }

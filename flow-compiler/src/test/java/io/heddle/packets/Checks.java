@@ -71,6 +71,11 @@ final class Checks implements TestScene.Witness {
       return;
     }
     var network = scene.network();
+    for (var problem : network.problems()) {
+      if (problem.message().contains("internal fault")) {
+        throw new AssertionError(problem.toString());
+      }
+    }
     var next = network.snapshot();
     var again =
         changes.values().stream()

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.it.lab.Host;
+import io.heddle.it.lab.Vm;
+import io.heddle.model.Edit;
+import io.heddle.v1.LogicalSwitchPort;
 import java.time.Duration;
 import java.util.List;
 
@@ -33,11 +36,20 @@ record KernelAmongOthers(LabTest test, Host kernel) {
       - {kind: Acl, switches: [s2], direction: to-lport, priority: 4, action: allow-related, match: ip}
       """;
 
+  private static final String HOST_INTERFACE =
+      """
+      - {kind: LogicalSwitchPort, name: own0, logical_switch: s1, addresses: ["02:00:00:00:00:99 10.0.1.99"], options: {host: %s}}
+      - {kind: Acl, switches: [s1], direction: from-lport, priority: 1, action: allow-related, match: 'inport == "own0" && tcp'}
+      - {kind: Acl, switches: [s1], direction: from-lport, priority: 2, action: allow-stateless, match: 'icmp4 && ip4.src == 10.0.1.99'}
+      - {kind: Acl, switches: [s1], direction: from-lport, priority: 2, action: allow-stateless, match: 'icmp4 && ip4.dst == 10.0.1.99'}
+      """;
+
   void check() {
     var northbound = test.northbound;
     var pair = RoutedPair.start(test, kernel, kernel);
     assertEquals("system", kernel.vsctl("get", "bridge", "br-int", "datapath_type").strip());
     pair.assertStayInTouch();
+    awaitSilence(pair.left());
     assertEquals(List.of(), northbound.problems());
 
     // Rules about datagrams in fragments, which the kernel assembles first.
@@ -53,6 +65,7 @@ record KernelAmongOthers(LabTest test, Host kernel) {
       assertTrue(refused.contains(" 0 received"), refused);
     }
     northbound.commit(END);
+    assertHostReplies(pair.left());
 
     // Over tunnels of both types to a host with the userspace datapath.
     northbound.commit(ON_ANOTHER_HOST);
@@ -73,5 +86,27 @@ record KernelAmongOthers(LabTest test, Host kernel) {
     }
     new KernelConnections(test, kernel, pair.left(), vm3).check();
     new KernelAnswers(test, kernel, pair.left(), vm3).check();
+  }
+
+  /** An idle VM must stop checking its router. Otherwise it would do so each second. */
+  private static void awaitSilence(Vm vm) {
+    var asked = "grep Icmp6OutNeighborSolicits /proc/net/snmp6";
+    Northbound.await(
+        "an idle VM without solicitations",
+        PATIENCE,
+        () -> vm.run("sh", "-c", asked + "; sleep 3; " + asked).lines().distinct().count() == 1);
+  }
+
+  /** Packets from the host's own interface arrive with the state of the host's connections. */
+  private void assertHostReplies(Vm vm) {
+    test.northbound.commit(HOST_INTERFACE.formatted(kernel.name()));
+    test.northbound.awaitUp("own0");
+    kernel.run("sh", "-c", "ip address add 10.0.1.99/24 dev own0 && ip link set own0 up");
+    vm.awaitReaches("10.0.1.99", PATIENCE);
+    var ping = vm.pingAnswered("10.0.1.99", 3, Duration.ofMillis(200));
+    assertTrue(ping.lossless(), ping::output);
+    var own = kernel.appctl("dpctl/dump-conntrack", "zone=0");
+    assertTrue(own.contains("dst=10.0.1.99"), () -> "the host must track its connections: " + own);
+    test.northbound.commit(Edit.delete(LogicalSwitchPort.class, "own0"));
   }
 }

@@ -136,6 +136,7 @@ public final class DirectRouting implements Feature {
                   Table.PHYSICAL_IN,
                   FROM_CHASSIS,
                   family.of(arriving),
+                  Action.ctClear(),
                   load(Field.DATAPATH, router))
               .then(Table.DIRECT_IN));
     }

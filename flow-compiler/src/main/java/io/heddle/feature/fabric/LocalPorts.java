@@ -66,6 +66,7 @@ public final class LocalPorts implements Feature {
     var layer = new Layer.Host(chassis);
     var from = Match.of(Field.IN_PORT, binding.getOfport());
     var entering = new ArrayList<Action>();
+    entering.add(Action.ctClear());
     entering.add(load(Field.DATAPATH, port.datapath()));
     entering.add(load(Field.INPORT, port.key()));
     entering.addAll(Mirroring.sent(port, network));

@@ -177,6 +177,7 @@ public final class Ports implements Feature {
 
   private static List<Action> entering(Port port, Reads network) {
     var entering = new ArrayList<Action>();
+    entering.add(Action.ctClear());
     entering.add(load(Field.DATAPATH, port.datapath()));
     entering.add(load(Field.INPORT, port.key()));
     entering.addAll(Mirroring.sent(port, network));

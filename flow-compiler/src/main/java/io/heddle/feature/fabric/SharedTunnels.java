@@ -66,14 +66,16 @@ public final class SharedTunnels implements Feature {
     }
     int key = network.ask(new ChassisKey(chassis));
     for (var protocol : protocols) {
-      addresses.forEach(address -> out.flow(layer(protocol), received(protocol, address, key)));
+      addresses.forEach(
+          address -> out.flow(layer(protocol, address), received(protocol, address, key)));
     }
     var ways = network.ask(new Underlay.WaysTo(chassis));
     for (int i = 0; i < ways.size(); i++) {
       var way = ways.get(i);
       int priority = (way.preferred() ? PREFERRED : SPARE) - i;
       var there = Match.of(Field.CHASSIS, key);
-      out.flow(way.layer(), sent(way.protocol(), addresses.get(0), there, priority));
+      var layer = new Layer.Addressed(way.layer(), addresses.get(0).family());
+      out.flow(layer, sent(way.protocol(), addresses.get(0), there, priority));
     }
     emitTrials(chassis, key, addresses.get(0), network, out);
   }
@@ -83,7 +85,7 @@ public final class SharedTunnels implements Feature {
       UUID chassis, int key, IpAddress address, Reads network, Emission.Sink out) {
     for (var protocol : network.related(Underlay.SHARED, new Domain.Once())) {
       var probes = TunnelProbes.from(TunnelProbes.by(protocol)).and(Field.CHASSIS, key);
-      out.flow(layer(protocol), sent(protocol, address, probes, TRIAL));
+      out.flow(layer(protocol, address), sent(protocol, address, probes, TRIAL));
     }
     var own = TunnelProbes.from(TunnelProbes.BY_OWN).and(Field.CHASSIS, key);
     var types = network.ask(new Underlay.Encapsulations(chassis));
@@ -95,12 +97,13 @@ public final class SharedTunnels implements Feature {
       priority--;
     }
     if (types.contains(TunnelProtocol.GRE.toString())) {
-      out.flow(layer(TunnelProtocol.GRE), sent(TunnelProtocol.GRE, address, own, priority));
+      out.flow(
+          layer(TunnelProtocol.GRE, address), sent(TunnelProtocol.GRE, address, own, priority));
     }
   }
 
-  private static Layer layer(TunnelProtocol protocol) {
-    return new Layer.Tunnels(protocol.toString());
+  private static Layer layer(TunnelProtocol protocol, IpAddress other) {
+    return new Layer.Addressed(new Layer.Tunnels(protocol.toString()), other.family());
   }
 
   private static Flow sent(TunnelProtocol protocol, IpAddress to, Match match, int priority) {

@@ -111,6 +111,7 @@ public final class Heartbeats implements Feature {
                 Table.PHYSICAL_IN,
                 100,
                 sent,
+                Action.ctClear(),
                 load(Field.DATAPATH, 0),
                 load(Field.INPORT, 0),
                 load(Field.OUTPORT, 0),
@@ -134,7 +135,10 @@ public final class Heartbeats implements Feature {
     network.related(GatewayPeers.SHARED_SWITCHES, gateway).stream()
         .map(to -> network.ask(new DatapathKey(to)))
         .sorted()
-        .map(to -> Action.clone(load(Field.DATAPATH, to), up, resubmit(Stage.ANNOUNCEMENTS)))
+        .map(
+            to ->
+                Action.clone(
+                    Action.ctClear(), load(Field.DATAPATH, to), up, resubmit(Stage.ANNOUNCEMENTS)))
         .forEach(actions::add);
     actions.add(Action.mayReturn());
     actions.add(output(port));
@@ -148,7 +152,7 @@ public final class Heartbeats implements Feature {
       var protocol = ways.get(i).protocol();
       if (protocol.type().carriesPorts()) {
         var address = network.ask(new Addresses(gateway)).get(0);
-        var layer = ways.get(i).layer();
+        var layer = new Layer.Addressed(ways.get(i).layer(), address.family());
         var flow = toOtherLink(key, SHARED - i, address.asTunnelDestination(), protocol.ofport());
         out.flow(layer, flow);
       }

@@ -79,6 +79,7 @@ public final class LinkHeartbeats implements Feature {
     var actions =
         new ArrayList<Action>(
             List.of(
+                Action.ctClear(),
                 load(Field.DATAPATH, 0),
                 load(Field.ETH_SRC, Kind.QUESTION.mac(from, to)),
                 load(Field.ETH_DST, Kind.ANSWER.mac(to, from))));
@@ -110,6 +111,7 @@ public final class LinkHeartbeats implements Feature {
       var asked = Match.of(Field.IN_PORT, uplink).and(Field.ETH_SRC, kind.mac(from, to));
       boolean always = kind == Kind.CUT_OFF && to < from;
       var actions = new ArrayList<Action>();
+      actions.add(Action.ctClear());
       actions.add(load(Field.DATAPATH, 0));
       actions.add(Action.mayReturn());
       actions.add(load(Field.ETH_DST, kind.mac(from, to)));

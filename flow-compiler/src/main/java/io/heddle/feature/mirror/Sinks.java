@@ -154,7 +154,7 @@ final class Sinks {
     for (int i = 0; i < ways.size() && !addresses.isEmpty(); i++) {
       var protocol = ways.get(i).protocol();
       out.flow(
-          ways.get(i).layer(),
+          new Layer.Addressed(ways.get(i).layer(), addresses.get(0).family()),
           sent(
               (ways.get(i).preferred() ? PREFERRED : SPARE) - i,
               mirror,

@@ -275,7 +275,7 @@ final class FloatingAddresses {
     } else {
       var solicitation =
           QuotedPackets.icmp(Family.IPV6.of(exit.frames()), Family.IPV6, SOLICITATION);
-      exit.emit(110, solicitation, changes, out);
+      exit.emit(110, solicitation.and(Field.ICMPV6_CODE, 0), changes, out);
     }
   }
 

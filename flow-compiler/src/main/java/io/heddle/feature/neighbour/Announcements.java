@@ -115,7 +115,7 @@ final class Announcements {
       var arp = here.and(Field.ETH_TYPE, 0x0806).and(Field.ARP_SPA, ip.bits());
       return List.of(new Announcement(arp, Field.ARP_SHA, Protocol.ARP));
     }
-    var discovery = Family.IPV6.of(here).and(Field.IP_PROTO, ICMPV6);
+    var discovery = Family.IPV6.of(here).and(Field.IP_PROTO, ICMPV6).and(Field.ICMPV6_CODE, 0);
     var advertisement = discovery.and(Field.ICMPV6_TYPE, ADVERTISEMENT);
     var solicitation = discovery.and(Field.ICMPV6_TYPE, SOLICITATION);
     return List.of(

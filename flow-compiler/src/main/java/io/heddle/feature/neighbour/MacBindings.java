@@ -160,7 +160,8 @@ public final class MacBindings implements Feature {
             : Family.IPV6
                 .packets()
                 .and(Field.IP_PROTO, ICMPV6)
-                .and(Field.ICMPV6_TYPE, NEIGHBOUR_ADVERTISEMENT);
+                .and(Field.ICMPV6_TYPE, NEIGHBOUR_ADVERTISEMENT)
+                .and(Field.ICMPV6_CODE, 0);
     var speaker = ipv4 ? Field.ARP_SPA : Field.ND_TARGET;
     var here = packets.and(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
     return Flow.of(

@@ -65,7 +65,10 @@ public final class ProviderNetworks implements Feature {
     var here = Match.of(Field.DATAPATH, datapath);
     var entering =
         new ArrayList<Action>(
-            List.of(load(Field.DATAPATH, datapath), load(Field.INPORT, uplink.key())));
+            List.of(
+                Action.ctClear(),
+                load(Field.DATAPATH, datapath),
+                load(Field.INPORT, uplink.key())));
     entering.addAll(Mirroring.sent(network.ask(new PortOf(uplink.port())).orElseThrow(), network));
     out.flow(
         layer,

@@ -162,6 +162,7 @@ public final class RoutingHosts implements Feature {
                 .toList()));
     var port = network.ask(new PortOf(uplink.port())).orElseThrow();
     var entering = new ArrayList<Action>();
+    entering.add(Action.ctClear());
     entering.add(load(Field.DATAPATH, port.datapath()));
     entering.add(load(Field.INPORT, uplink.key()));
     entering.addAll(Mirroring.sent(port, network));

@@ -86,6 +86,11 @@ public final class PortSecurity implements Feature {
     return Family.IPV6.of(packets).and(Field.IP_PROTO, ICMPV6).and(Field.ICMPV6_TYPE, type);
   }
 
+  /** Valid messages of neighbour discovery have the code 0 (RFC 4861 section 7.1). */
+  private static Match discovery(Match packets, int type) {
+    return icmp6(packets, type).and(Field.ICMPV6_CODE, 0);
+  }
+
   private static void emitShared(Emission.Sink out) {
     var flows = new ArrayList<Flow>();
     flows.add(Flow.of(Table.PORT_SECURITY, 0, Match.ALL));
@@ -114,10 +119,11 @@ public final class PortSecurity implements Feature {
     var duplicates = icmp6(unspecified, SOLICITATION);
     flows.add(Flow.of(Table.PORT_SECURITY_IP, FIRST, duplicates).then(Table.PORT_SECURITY_ND));
 
-    var solicitation = icmp6(Match.ALL, SOLICITATION);
+    var solicitation = discovery(Match.ALL, SOLICITATION);
     flows.add(
         Flow.of(Table.PORT_SECURITY_ND, OWN, solicitation.and(Field.ND_SLL, NO_MAC)).proceed());
-    for (var message : List.of(Match.arp(), solicitation, icmp6(Match.ALL, ADVERTISEMENT))) {
+    for (var message :
+        List.of(Match.arp(), icmp6(Match.ALL, SOLICITATION), icmp6(Match.ALL, ADVERTISEMENT))) {
       flows.add(Flow.of(Table.PORT_SECURITY_ND, OTHERS, message));
     }
 
@@ -208,12 +214,12 @@ public final class PortSecurity implements Feature {
       var arp = messages.macs().in(Field.ARP_SHA, from.and(Field.ETH_TYPE, ARP));
       accepted.addAll(about(announcement.networks(), Field.ARP_SPA, arp));
     } else {
-      accepted.add(messages.macs().in(Field.ND_SLL, icmp6(from, SOLICITATION)));
+      accepted.add(messages.macs().in(Field.ND_SLL, discovery(from, SOLICITATION)));
       var targets = new ArrayList<>(announcement.networks());
       if (!targets.isEmpty()) {
         targets.add(messages.source().linkLocal());
       }
-      var advertisement = icmp6(from, ADVERTISEMENT);
+      var advertisement = discovery(from, ADVERTISEMENT);
       for (var some : about(targets, Field.ND_TARGET, advertisement)) {
         accepted.add(some.and(Field.ND_TLL, NO_MAC));
         accepted.add(messages.macs().in(Field.ND_TLL, some));
