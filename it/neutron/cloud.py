@@ -1,6 +1,7 @@
 """Neutron's API and the hosts of the lab that LAB_PREFIX names, for the scripts beside this file."""
 import ipaddress
 import json
+import os
 import pathlib
 import subprocess
 import sys
@@ -32,6 +33,8 @@ class Neutron:
         data = None if body is None else json.dumps(body).encode()
         request = urllib.request.Request(f"{self.address}/v2.0/{path}", data, method=method)
         request.add_header("Content-Type", "application/json")
+        # The scripts also act as Nova, and Neutron 26 lets only a service write a port's binding:profile.
+        request.add_header("X-Roles", "admin,service")
         try:
             with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
                 return answer.status, json.loads(answer.read() or b"{}")
@@ -73,6 +76,23 @@ def check(what, is_so):
             sys.exit(f"FAIL  not within {PATIENCE} s: {what}")
         time.sleep(0.2)
     print(f"ok    {what} ({time.monotonic() - start:.1f} s)", flush=True)
+
+
+def check_healthy():
+    """Waits until Heddle reports no problem. With OVN in its place, there is nothing to ask."""
+    if "HEDDLECTL" not in os.environ:
+        return
+    seen = []
+
+    def healthy():
+        found = subprocess.check_output([os.environ["HEDDLECTL"], "problems", "--json"], text=True).splitlines()
+        for problem in found:
+            if problem not in seen:
+                seen.append(problem)
+                print(f"note  {problem}", flush=True)
+        return not found
+
+    check("Heddle reports no problem", healthy)
 
 
 def pings(vm, address):
