@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -25,6 +26,13 @@ import java.util.stream.Collectors;
 final class DataFolder implements AutoCloseable {
   /** The format version. It must be raised if older versions of Heddle cannot read the files. */
   static final String VERSION = "heddle-data 1";
+
+  /**
+   * Files that name the container's bundles and packages. Those in the configuration of another
+   * version would not fit this one.
+   */
+  private static final List<String> CONTAINER_FILES =
+      List.of("startup.properties", "config.properties");
 
   /** Entries that an empty folder may contain. The root of a file system has them. */
   private static final Set<String> IGNORED = Set.of("lost+found");
@@ -93,8 +101,12 @@ final class DataFolder implements AutoCloseable {
     }
   }
 
-  /** Copies the configuration for this run, so that console commands can change it. */
-  Path configuration(Path etc, LauncherSettings settings) throws StartFailure {
+  /**
+   * Copies the configuration for this run, so that console commands can change it.
+   *
+   * @param shipped the distribution's own configuration, which has {@link #CONTAINER_FILES}
+   */
+  Path configuration(Path etc, Path shipped, LauncherSettings settings) throws StartFailure {
     var copy = run().resolve("etc");
     try (var files = Files.walk(etc, FileVisitOption.FOLLOW_LINKS)) {
       for (var file : files.toList()) {
@@ -105,6 +117,9 @@ final class DataFolder implements AutoCloseable {
           // Does not copy the file attributes, because the original may be read-only.
           Files.write(target, Files.readAllBytes(file));
         }
+      }
+      for (var name : CONTAINER_FILES) {
+        Files.write(copy.resolve(name), Files.readAllBytes(shipped.resolve(name)));
       }
       Files.write(copy.resolve(LauncherSettings.FILE), settings.forContainer());
       addScript(copy.resolve("scripts"));

@@ -76,7 +76,8 @@ public final class Launcher {
     data.renew();
     ConsoleKeys.ensure(data.console());
     // The container writes to its configuration, but the original may be read-only and shared.
-    System.setProperty("karaf.etc", data.configuration(etc, settings).toString());
+    var shipped = Path.of(System.getProperty("karaf.home"), "etc");
+    System.setProperty("karaf.etc", data.configuration(etc, shipped, settings).toString());
     System.setProperty("karaf.history", data.history().toString());
     System.setProperty("karaf.data", data.run().toString());
     System.setProperty("karaf.log", data.log().toString());

@@ -139,8 +139,13 @@ class LauncherTest {
     var settings = settings(Map.of(), "grpc.tls = true ");
     var link = Files.createSymbolicLink(folder.resolve("link"), etc);
     assertTrue(original.toFile().setReadOnly());
+    Files.writeString(etc.resolve("startup.properties"), "older.jar = 30");
+    var shipped = Files.createDirectory(folder.resolve("shipped"));
+    Files.writeString(shipped.resolve("startup.properties"), "newer.jar = 30");
+    Files.writeString(shipped.resolve("config.properties"), "");
     try (var data = DataFolder.take(folder.resolve("data"))) {
-      var copy = data.configuration(link, settings);
+      var copy = data.configuration(link, shipped, settings);
+      assertEquals("newer.jar = 30", Files.readString(copy.resolve("startup.properties")));
       assertTrue(Files.readString(copy.resolve("scripts/heddle.script")).contains("Terminals"));
       assertEquals("// b", Files.readString(copy.resolve("scripts/b.script")));
       assertTrue(Files.readString(copy.resolve("io.heddle.cfg")).contains("\ngrpc.tls=true\n"));
