@@ -27,8 +27,8 @@
   </modules>
 
   <properties>
-    <!-- Atomix reads private fields in these packages. -->
-    <test.jvm>-Xmx1500m --add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED</test.jvm>
+    <!-- Atomix reads private fields in these packages. Java 24 and later would warn of native libraries and Unsafe. -->
+    <test.jvm>-Xmx1500m --add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</test.jvm>
     <!-- Unit tests are too short for better compilers and collectors to pay off. Most objects live only for a moment, so
       a larger young generation saves collections. The check of registers (Liveness) needs a deep stack. -->
     <unit.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xmn300m -Xss16m</unit.jvm>
@@ -36,25 +36,25 @@
     <unit.classes>4</unit.classes>
     <!-- The tags of the unit tests to run; empty for all. -->
     <unit.groups/>
+    <!-- Warnings that Java 17 does not have, and that the profiles below turn off. -->
+    <lint.newer/>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <antlr.version>4.13.2</antlr.version>
     <dnsjava.version>3.6.3</dnsjava.version>
-    <!-- The version in Karaf's ssh feature. -->
-    <bouncycastle.version>1.83</bouncycastle.version>
     <atomix.version>3.1.12</atomix.version>
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <google.common.protos.version>2.64.1</google.common.protos.version>
     <grpc.protoc.version>1.83.0</grpc.protoc.version>
     <guava.version>33.6.0-jre</guava.version>
-    <jackson.version>2.18.2</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <karaf.version>4.4.10</karaf.version>
-    <micrometer.version>1.16.9</micrometer.version>
+    <micrometer.version>1.16.10</micrometer.version>
     <!-- Micrometer's. -->
     <prometheus.version>1.4.3</prometheus.version>
-    <netty.version>4.1.128.Final</netty.version>
+    <netty.version>4.1.142.Final</netty.version>
     <openflowjava.version>0.16.3</openflowjava.version>
     <ovsdb.version>1.12.0</ovsdb.version>
     <protobuf.version>4.34.0</protobuf.version>
@@ -68,6 +68,18 @@
     <osgi.annotation.version>8.1.0</osgi.annotation.version>
     <osgi.core.version>8.0.0</osgi.core.version>
     <osgi.component.version>1.5.1</osgi.component.version>
+
+    <!-- Newer versions than Karaf's own; see distribution/src/main/karaf/replacements.xml. -->
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <jansi.version>2.4.3</jansi.version>
+    <jline.version>3.30.17</jline.version>
+    <pax.logging.version>2.3.5</pax.logging.version>
+    <pax.url.version>2.7.1</pax.url.version>
+    <sshd.version>2.20.1</sshd.version>
+
+    <!-- Newer versions than Atomix's own. -->
+    <commons.lang.version>3.22.0</commons.lang.version>
+    <kryo.version>4.0.3</kryo.version>
 
     <!-- For bundles that embed their libraries as jars, because some libraries are not bundles and others
          require different versions than those that work here. bundle.embed excludes libraries that the
@@ -201,6 +213,23 @@
         <groupId>io.atomix</groupId>
         <artifactId>atomix-raft</artifactId>
         <version>${atomix.version}</version>
+        <exclusions>
+          <!-- Heddle names its types; it does not let Atomix search the class path for them. -->
+          <exclusion>
+            <groupId>io.github.classgraph</groupId>
+            <artifactId>classgraph</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-lang3</artifactId>
+        <version>${commons.lang.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.esotericsoftware</groupId>
+        <artifactId>kryo</artifactId>
+        <version>${kryo.version}</version>
       </dependency>
       <dependency>
         <groupId>io.vavr</groupId>
@@ -312,7 +341,7 @@
             <showWarnings>true</showWarnings>
             <failOnWarning>true</failOnWarning>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-classfile,-try</arg>
+              <arg>-Xlint:all,-processing,-serial,-classfile,-try${lint.newer}</arg>
               <arg>-parameters</arg>
             </compilerArgs>
             <annotationProcessorPaths>
@@ -432,6 +461,25 @@
   </build>
 
   <profiles>
+    <!-- Code that builds with Java 17 must build with later versions, too. -->
+    <profile>
+      <id>java-21</id>
+      <activation>
+        <jdk>[21,23)</jdk>
+      </activation>
+      <properties>
+        <lint.newer>,-this-escape,-lossy-conversions</lint.newer>
+      </properties>
+    </profile>
+    <profile>
+      <id>java-23</id>
+      <activation>
+        <jdk>[23,)</jdk>
+      </activation>
+      <properties>
+        <lint.newer>,-this-escape,-lossy-conversions,-dangling-doc-comments</lint.newer>
+      </properties>
+    </profile>
     <!-- Error Prone looks for bugs while javac compiles. -Dlint.skip turns it off. -->
     <profile>
       <id>lint</id>

@@ -54,6 +54,12 @@
       <artifactId>northbound</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.cyclonedx</groupId>
+      <artifactId>cyclonedx-core-java</artifactId>
+      <version>10.2.1</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -86,13 +92,93 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The version with its commit, the licence, the documentation, the help of the console's commands, and an archive
-           of heddlectl's classes for the Java that runs this build. -->
+      <!-- Before the next plugin, which lists the remaining files. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>assemble-anew</id>
+            <phase>validate</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}/assembly</directory>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+          <!-- Karaf's own scripts would start the container without the launcher, and hot deployment
+               would write outside the data folder. The container never loads the jars that are removed from "system". -->
+          <execution>
+            <id>leave-out</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}/assembly</directory>
+                  <includes>
+                    <include>bin/*</include>
+                    <include>bin/contrib/**</include>
+                    <include>data/**</include>
+                    <include>deploy/**</include>
+                    <include>lib/ext/**</include>
+                    <include>**/README</include>
+                    <include>etc/org.apache.felix.fileinstall-deploy.cfg</include>
+                    <include>etc/org.apache.karaf.kar.cfg</include>
+                    <include>etc/equinox-debug.properties</include>
+                    <include>etc/jmx.acl.*</include>
+                    <include>etc/profile.cfg</include>
+                    <include>system/org/eclipse/**</include>
+                    <include>system/org/apache/felix/org.apache.felix.inventory/**</include>
+                    <include>system/org/apache/felix/org.apache.felix.webconsole.plugins.ds/**</include>
+                    <include>system/org/apache/karaf/org.apache.karaf.client/**</include>
+                    <include>system/org/apache/karaf/scr/org.apache.karaf.scr.management/**</include>
+                    <include>system/org/apache/karaf/shell/org.apache.karaf.shell.groovy/**</include>
+                    <include>system/org/apache/servicemix/**</include>
+                    <include>system/org/ops4j/pax/logging/pax-logging-logback/**</include>
+                  </includes>
+                  <excludes>
+                    <exclude>bin/heddle*</exclude>
+                    <exclude>bin/setenv</exclude>
+                  </excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- The version with its commit, the licence, the documentation, the help of the console's commands, the bill of
+           materials, and an archive of heddlectl's classes for the Java that runs this build. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.1.0</version>
         <executions>
+          <execution>
+            <id>replacements</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <copy file="${project.basedir}/src/main/karaf/replacements.xml" todir="${project.build.directory}" overwrite="true">
+                  <filterchain>
+                    <expandproperties/>
+                  </filterchain>
+                </copy>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <id>complete</id>
             <phase>prepare-package</phase>
@@ -135,6 +221,18 @@
                   <arg value="${project.basedir}/src/package/ConsoleCommands.java"/>
                   <arg value="${project.build.directory}/assembly/system/io/heddle/karaf-features/${project.version}/karaf-features-${project.version}.jar"/>
                 </exec>
+                <pathconvert property="origins" refid="maven.test.classpath" pathsep=":"/>
+                <exec executable="${java.home}/bin/java" failonerror="true" logError="true"
+                      output="${project.build.directory}/assembly/bom.cdx.json">
+                  <arg value="-XX:TieredStopAtLevel=1"/>
+                  <arg value="-cp"/>
+                  <arg value="${project.build.directory}/assembly/lib/heddlectl/heddlectl.jar"/>
+                  <arg value="${project.basedir}/src/package/BillOfMaterials.java"/>
+                  <arg value="${project.build.directory}/assembly"/>
+                  <arg value="${project.version}"/>
+                  <arg value="${settings.localRepository}"/>
+                  <arg value="${origins}"/>
+                </exec>
                 <exec executable="sh" failonerror="true">
                   <arg value="${project.build.directory}/assembly/lib/heddlectl/archive"/>
                   <arg value="${java.home}"/>
@@ -161,6 +259,7 @@
             <feature>log</feature>
             <feature>heddle</feature>
           </startupFeatures>
+          <featuresProcessing>${project.build.directory}/replacements.xml</featuresProcessing>
           <useReferenceUrls>true</useReferenceUrls>
           <libraries>
             <library>mvn:io.heddle/karaf-features/${project.version}/jar/launcher;type:=boot;export:=false</library>
@@ -184,68 +283,18 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <bouncycastle.version>${bouncycastle.version}</bouncycastle.version>
+            <sshd.version>${sshd.version}</sshd.version>
+          </systemPropertyVariables>
+        </configuration>
         <executions>
           <execution>
             <goals>
               <goal>integration-test</goal>
               <goal>verify</goal>
             </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-clean-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>assemble-anew</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.build.directory}/assembly</directory>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
-          <!-- Karaf's own scripts would start the container without the launcher, and hot deployment
-               would write outside the data folder. -->
-          <execution>
-            <id>leave-out</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.build.directory}/assembly</directory>
-                  <includes>
-                    <include>bin/*</include>
-                    <include>bin/contrib/**</include>
-                    <include>data/**</include>
-                    <include>deploy/**</include>
-                    <include>lib/ext/**</include>
-                    <include>**/README</include>
-                    <include>etc/org.apache.felix.fileinstall-deploy.cfg</include>
-                    <include>etc/org.apache.karaf.kar.cfg</include>
-                    <include>etc/equinox-debug.properties</include>
-                    <include>etc/jmx.acl.*</include>
-                    <include>etc/profile.cfg</include>
-                    <include>system/org/eclipse/**</include>
-                  </includes>
-                  <excludes>
-                    <exclude>bin/heddle*</exclude>
-                    <exclude>bin/setenv</exclude>
-                  </excludes>
-                </fileset>
-              </filesets>
-            </configuration>
           </execution>
         </executions>
       </plugin>

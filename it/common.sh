@@ -24,8 +24,8 @@ java_release() { # JAVA_HOME → its release, such as 17, or nothing if it is no
   fi
 }
 
-# The container does not run on Java 24 and later.
-readonly java_oldest=17 java_newest=23
+# Tested with 17, 21 and 25. The libraries use sun.misc.Unsafe, which later versions remove step by step.
+readonly java_oldest=17 java_newest=25
 
 find_jdk() { # → the JAVA_HOME for building and running, or nothing
   local on_path home release

@@ -46,7 +46,6 @@
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
-      <version>2.13.2</version>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
@@ -138,7 +137,7 @@
     <dependency>
       <groupId>org.jline</groupId>
       <artifactId>jline</artifactId>
-      <version>3.30.6</version>
+      <version>${jline.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -231,6 +230,11 @@
             </goals>
             <configuration>
               <classifier>launcher</classifier>
+              <archive>
+                <manifestEntries>
+                  <Karaf-Activator>io.heddle.launcher.subject.SubjectCalls</Karaf-Activator>
+                </manifestEntries>
+              </archive>
               <includes>
                 <include>io/heddle/launcher/**</include>
                 <include>io/heddle/readiness/StartDeadline.class</include>

@@ -14,21 +14,7 @@
   <properties>
     <!-- These tests mostly wait for switches, and the modules after this one wait for them. -->
     <unit.classes>8</unit.classes>
-    <!-- A newer version than the one that openflowjava was built with. -->
-    <netty.version>4.1.128.Final</netty.version>
   </properties>
-
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>${netty.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
 
   <dependencies>
     <dependency>

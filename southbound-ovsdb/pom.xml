@@ -11,31 +11,6 @@
   <packaging>bundle</packaging>
   <name>Heddle :: southbound OVSDB</name>
 
-  <properties>
-    <!-- Newer versions than those that the ovsdb library was built with, which have known vulnerabilities. -->
-    <jackson.version>2.18.2</jackson.version>
-    <netty.version>4.1.128.Final</netty.version>
-  </properties>
-
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
-        <artifactId>jackson-bom</artifactId>
-        <version>${jackson.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-bom</artifactId>
-        <version>${netty.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
-
   <dependencies>
     <dependency>
       <groupId>io.heddle</groupId>

@@ -39,6 +39,7 @@
           <exclude>META-INF/native/**</exclude>
           <exclude>META-INF/native-image/**</exclude>
           <exclude>**/module-info.class</exclude>
+          <exclude>*.jar</exclude>
           <exclude>OSGI-INF/**</exclude>
           <exclude>OSGI-OPT/**</exclude>
         </excludes>

@@ -56,6 +56,13 @@ class PackageIT {
     assertTrue(plan.contains("Inst heddle "), plan);
   }
 
+  @Test
+  void theBillOfMaterialsListsExactlyTheJarsOfThePackage() throws Exception {
+    var home = machine.resolve("usr/share/heddle");
+    assertEquals(Libraries.found(home), Libraries.listed(home));
+    assertEquals(Libraries.found(home).size(), Libraries.found(machine).size());
+  }
+
   /** With the sample settings for one controller. */
   @Test
   void systemdRunsTheService() throws Exception {

@@ -38,8 +38,8 @@ final class OvsdbValues {
     try {
       var tables = new HashMap<String, Map<UUID, Optional<RowValues>>>();
       updates
-          .fields()
-          .forEachRemaining(
+          .properties()
+          .forEach(
               table -> {
                 if (schema.hasTable(table.getKey())) {
                   tables.put(table.getKey(), rows(table(schema, table.getKey()), table.getValue()));
