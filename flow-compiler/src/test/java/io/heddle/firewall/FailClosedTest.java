@@ -54,7 +54,7 @@ class FailClosedTest {
   @Test
   void portSecurityMayHaveHundredsOfAddresses() {
     var valid = new Restrictions(new Random(1)).all().get("long port security");
-    for (boolean api : List.of(false)) {
+    for (boolean api : List.of(false, true)) {
       var trial = new Trial("long port security", valid);
       assertTrue(trial.write(api));
       assertFalse(trial.arrives(valid.restricted()));
