@@ -41,13 +41,18 @@ public final class TunnelPlan {
 
   private final Optional<TunnelProtocol> wanted;
   private final boolean valid;
+  private final boolean encrypted;
   private final Map<UUID, Map<TunnelProtocol, SharedTunnel>> tunnels = new HashMap<>();
 
   /** The oldest revision since which a host is known to prefer the wanted protocol. */
   private long inUseSince = Long.MAX_VALUE;
 
   private TunnelPlan(Snapshot snapshot) {
-    var text = FormatVersion.of(snapshot) < FormatVersion.SHARED_TUNNELS ? "" : option(snapshot);
+    this.encrypted =
+        snapshot.rows(NbGlobal.class).values().stream()
+            .anyMatch(row -> row.as(NbGlobal.class).getIpsec());
+    boolean ignored = encrypted || FormatVersion.of(snapshot) < FormatVersion.SHARED_TUNNELS;
+    var text = ignored ? "" : option(snapshot);
     this.wanted = TunnelProtocol.parse(text);
     this.valid = text.isEmpty() || wanted.isPresent();
     for (var row : snapshot.rows(SharedTunnel.class).values()) {
@@ -83,6 +88,11 @@ public final class TunnelPlan {
   /** Whether the option is valid or not set. If it is invalid, all tunnels stay as they are. */
   public boolean valid() {
     return valid;
+  }
+
+  /** Whether the network requires IPsec. Then hosts have only tunnels that are set up for it. */
+  public boolean encrypted() {
+    return encrypted;
   }
 
   public boolean isWanted(TunnelProtocol protocol) {

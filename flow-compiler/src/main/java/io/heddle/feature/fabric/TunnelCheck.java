@@ -124,7 +124,8 @@ final class TunnelCheck implements PacketInHandler {
       revision = snapshot.revision();
       chassis = new HashMap<>();
       snapshot.rows(Chassis.class).forEach((uuid, row) -> chassis.put(uuid, row.as(Chassis.class)));
-      types = types(snapshot);
+      // Tunnels that IPsec forbids are missing on purpose, and reported as such.
+      types = TunnelPlan.of(snapshot).encrypted() ? Map.of() : types(snapshot);
       length = Math.min(Mtu.carried(snapshot).orElse(0) + Mtu.ETHERNET, TunnelCheckLimits.LENGTH);
       byKey =
           chassis.entrySet().stream()

@@ -113,6 +113,9 @@ final class SharedPorts {
   /** The protocols that need a port, by its number. */
   private Map<Integer, TunnelProtocol> wanted(List<String> unsettled) {
     var wanted = new TreeMap<Integer, TunnelProtocol>();
+    if (plan.encrypted()) {
+      return wanted;
+    }
     for (var stored : plan.of(chassis.uuid()).entrySet()) {
       if (!plan.valid() || TunnelUse.of(stored.getValue().getUse()).receives()) {
         wanted.put(stored.getKey().ofport(), stored.getKey());

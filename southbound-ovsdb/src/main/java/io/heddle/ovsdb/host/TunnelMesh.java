@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /**
  * Computes the tunnel ports of one host: one per other chassis and encapsulation type that both
  * support. Ports are identified by the same mark as in OVN, so a host that OVN managed keeps its
- * tunnels.
+ * tunnels. If the network requires {@link Ipsec}, only encrypted ones stay.
  */
 final class TunnelMesh {
   /**
@@ -77,7 +77,8 @@ final class TunnelMesh {
   static TunnelMesh of(
       Row chassis, JoinRequest request, HostState host, Bridge bridge, Snapshot snapshot) {
     var mesh = new TunnelMesh(host, bridge);
-    mesh.compare(host, wanted(chassis, request, snapshot));
+    var plan = TunnelPlan.of(snapshot);
+    mesh.compare(host, wanted(chassis, request, plan, snapshot), plan.encrypted());
     return mesh;
   }
 
@@ -98,9 +99,9 @@ final class TunnelMesh {
     return edits.isEmpty() && unsettled.isEmpty();
   }
 
-  private static Map<End, Tunnel> wanted(Row chassis, JoinRequest request, Snapshot snapshot) {
+  private static Map<End, Tunnel> wanted(
+      Row chassis, JoinRequest request, TunnelPlan plan, Snapshot snapshot) {
     var wanted = new TreeMap<End, Tunnel>();
-    var plan = TunnelPlan.of(snapshot);
     var own = new HashMap<String, Encap>();
     encaps(snapshot, chassis.uuid())
         .filter(encap -> TunnelType.SEPARATE.contains(TunnelType.required(encap.getType())))
@@ -142,29 +143,44 @@ final class TunnelMesh {
         needed);
   }
 
-  private void compare(HostState host, Map<End, Tunnel> wanted) {
+  private void compare(HostState host, Map<End, Tunnel> wanted, boolean ipsec) {
     var missing = new TreeMap<>(wanted);
     for (var port : candidates(host, wanted)) {
-      var tunnel = end(host, port).flatMap(end -> Optional.ofNullable(missing.remove(end)));
+      boolean encrypted = Ipsec.encrypts(port, host);
+      var tunnel = end(host, port).filter(end -> encrypted || !ipsec).map(missing::remove);
       if (tunnel.isPresent()) {
         keep(tunnel.get(), port, host.interfacesOf(port).get(0));
-      } else {
+      } else if (!encrypted || !awaitsChassis(host, port, wanted)) {
         edits.add(new HostEdit.RemovePort(bridge.uuid(), port.uuid()));
       }
     }
-    missing.values().stream().filter(Tunnel::needed).forEach(this::add);
+    missing.values().stream().filter(tunnel -> tunnel.needed() && !ipsec).forEach(this::add);
   }
 
   /**
-   * Marked ports. If several match the same tunnel, the port with the right addresses comes first:
-   * on a host with several addresses, OVN creates one port for each.
+   * Whether the port is OVN's tunnel to a host that has not joined yet. Once removed, an encrypted
+   * tunnel would not come back.
+   */
+  private static boolean awaitsChassis(HostState host, Port port, Map<End, Tunnel> wanted) {
+    return !port.externalIds().containsKey(HostConfiguration.MARK)
+        && end(host, port).filter(wanted::containsKey).isEmpty();
+  }
+
+  /** The name of the chassis that a tunnel port leads to. */
+  static Optional<String> remote(HostState host, Port port) {
+    return end(host, port).map(End::chassis);
+  }
+
+  /**
+   * Marked ports. If several match the same tunnel, an encrypted port comes first, and then one
+   * with the right addresses: on a host with several addresses, OVN creates one port for each.
    */
   private List<Port> candidates(HostState host, Map<End, Tunnel> wanted) {
     return host.portsOf(bridge).stream()
         .filter(port -> port.externalIds().containsKey(CHASSIS_MARK))
         .sorted(
-            Comparator.<Port, Boolean>comparing(
-                    port -> !has(TunnelOptions.REMOTE_IP, host, port, wanted))
+            Comparator.<Port, Boolean>comparing(port -> !Ipsec.encrypts(port, host))
+                .thenComparing(port -> !has(TunnelOptions.REMOTE_IP, host, port, wanted))
                 .thenComparing(port -> !has(TunnelOptions.LOCAL_IP, host, port, wanted))
                 .thenComparing(Port::name))
         .toList();
@@ -198,8 +214,9 @@ final class TunnelMesh {
       edits.add(new HostEdit.MarkPort(port.uuid(), marks));
     }
     var columns = RowValues.of();
-    if (!row.options().equals(tunnel.options())) {
-      columns = columns.with("options", tunnel.options());
+    var options = Ipsec.kept(tunnel.options(), row.options());
+    if (!row.options().equals(options)) {
+      columns = columns.with("options", options);
     }
     if (!row.ofportRequest().equals(OptionalInt.of(tunnel.ofport()))) {
       columns = columns.with("ofport_request", (long) tunnel.ofport());

@@ -6,12 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.model.Edit;
 import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelType;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.ovsdb.host.HostConfiguration.ControllerAddress;
 import io.heddle.ovsdb.host.HostState.Interface;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
+import io.heddle.v1.NbGlobal;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -296,5 +299,56 @@ class TunnelMeshTest {
                     + " "
                     + i.ofport().orElse(0))
         .toList();
+  }
+
+  private void ipsec(boolean required) {
+    var row = NbGlobal.newBuilder().setIpsec(required).putOptions("encapsulation", "gre");
+    network.apply(Edit.transaction(Edit.put(new UUID(1, 1), row.build())));
+  }
+
+  private void encryptedTunnelOfOvn(String chassis, String ip) {
+    var options =
+        Map.of(
+            "remote_ip", ip, "key", "flow", "remote_name", chassis, "ipsec_encapsulation", "yes");
+    host.port(
+        bridge,
+        "ovn-" + chassis + "-0",
+        RowValues.of().with("type", "geneve").with("options", options),
+        Map.of("ovn-chassis-id", chassis + "@" + ip));
+  }
+
+  @Test
+  void aNetworkThatRequiresIpsecKeepsOnlyEncryptedTunnels() {
+    network.chassis("hv2", "192.0.2.2", "geneve", "vxlan");
+    network.chassis("hv3", "192.0.2.3", "geneve");
+    encryptedTunnelOfOvn("hv2", "192.0.2.2");
+    assertEquals(3, converge().tunnels());
+    network.observe(
+        Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
+    ipsec(true);
+    var configuration = converge();
+    assertEquals(1, configuration.tunnels());
+    assertEquals(List.of("ovn-hv2-0 geneve 192.0.2.2 " + ofport("hv2", "geneve")), tunnels());
+    assertEquals("hv2", tunnel("ovn-hv2-0").options().get("remote_name"));
+    assertEquals("yes", tunnel("ovn-hv2-0").options().get("ipsec_encapsulation"));
+    assertTrue(
+        configuration.faults().get(0).startsWith("it has no tunnel to \"hv3\": NB_Global.ipsec"),
+        configuration.faults()::toString);
+    ipsec(false);
+    assertEquals(List.of(), converge().faults());
+    assertEquals("hv2", tunnel("ovn-hv2-0").options().get("remote_name"));
+  }
+
+  @Test
+  void anEncryptedTunnelWaitsForItsHostToJoinAndGoesWithIt() {
+    ipsec(true);
+    encryptedTunnelOfOvn("hv2", "192.0.2.2");
+    converge();
+    var hv2 = network.chassis("hv2", "192.0.2.2", "geneve");
+    assertEquals(1, converge().tunnels());
+    assertEquals("hv2", tunnel("ovn-hv2-0").options().get("remote_name"));
+    network.observe(Edit.delete(Chassis.class, hv2.uuid()));
+    converge();
+    assertEquals(List.of(), tunnels());
   }
 }
