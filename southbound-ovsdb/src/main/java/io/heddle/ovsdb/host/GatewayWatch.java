@@ -30,14 +30,6 @@ final class GatewayWatch {
   private static final Map<String, String> SESSION =
       Map.of("enable", "true", "min_tx", "200", "min_rx", "200", "mult", "3");
 
-  /**
-   * How often Open vSwitch checks its cached flows, and thereby learns where senders are. The
-   * default of half a second is as long as a failover.
-   */
-  private static final String LEARNING = "max-revalidator";
-
-  private static final String LEARNING_MILLIS = "100";
-
   private GatewayWatch() {}
 
   private record End(String name, int ofport, String peer, Map<String, String> bfd) {
@@ -69,12 +61,6 @@ final class GatewayWatch {
       patch(OVER_LINK + key, WatchPort.linkSession(key), WatchPort.linkPackets(key), missing);
     }
     var edits = new ArrayList<HostEdit>();
-    if (!watched.overLinks().isEmpty()) {
-      host.root()
-          .filter(root -> !root.otherConfig().containsKey(LEARNING))
-          .map(root -> new HostEdit.AddSetting(root.uuid(), LEARNING, LEARNING_MILLIS))
-          .ifPresent(edits::add);
-    }
     for (var port : host.portsOf(bridge)) {
       if (MARK_VALUE.equals(port.externalIds().get(HostConfiguration.MARK))) {
         var end = missing.remove(port.name());
