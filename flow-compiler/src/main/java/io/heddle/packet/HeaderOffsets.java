@@ -1,10 +1,10 @@
 package io.heddle.packet;
 
 /**
- * Offsets of a frame's headers in bytes, as Open vSwitch parses them: at most one VLAN tag, IPv6
+ * Offsets of a frame's headers in bytes, as Open vSwitch parses them: at most two VLAN tags, IPv6
  * extension headers skipped, no transport header in later fragments.
  *
- * @param etherType the frame's type after a VLAN tag; {@link #NOT_A_TYPE} for IEEE 802.3 frames
+ * @param etherType the frame's type after these tags; {@link #NOT_A_TYPE} for IEEE 802.3 frames
  * @param l3 offset of the network header
  * @param l3Whole whether that header is complete and valid; if not, its fields read as 0
  * @param ipProto transport protocol, 0 for none
@@ -54,6 +54,7 @@ public record HeaderOffsets(
   public static final int UDP_HEADER = 8;
   public static final int SCTP_HEADER = 12;
   public static final int ICMPV6_HEADER = 8;
+  private static final int TAGS = 2;
   private static final int ARP_LENGTH = 28;
   private static final int FIRST_TYPE = 0x600;
   private static final int FRAGMENT_HEADER = 44;
@@ -62,9 +63,11 @@ public record HeaderOffsets(
   public static HeaderOffsets of(byte[] frame) {
     int l3 = ETHERNET;
     int type = word(frame, 12);
-    if ((type == VLAN || type == SERVICE_VLAN) && frame.length >= ETHERNET + 4) {
+    for (int i = 0;
+        i < TAGS && (type == VLAN || type == SERVICE_VLAN) && frame.length >= l3 + 4;
+        i++) {
       l3 += 4;
-      type = word(frame, 16);
+      type = word(frame, l3 - 2);
     }
     if (type < FIRST_TYPE) {
       return new HeaderOffsets(NOT_A_TYPE, l3, false, 0, -1, 0, frame.length, frame.length);

@@ -136,6 +136,10 @@ public final class Packet {
   /** Returns the packet with this VLAN tag in place of an existing one, or without a tag. */
   private Packet tagged(int tci) {
     int rest = places().tagged() ? HeaderOffsets.ETHERNET + 2 : HeaderOffsets.ETHERNET - 2;
+    if ((tci & FieldOffsets.TAGGED) == 0) {
+      // Without the outer tag, Open vSwitch drops the inner one too.
+      rest = headers.l3() - 2;
+    }
     var type = places().tagged() ? slice(HeaderOffsets.ETHERNET - 2, 2) : TAG_TYPE;
     var changed = new ByteArrayOutputStream();
     changed.write(frame, 0, HeaderOffsets.ETHERNET - 2);

@@ -27,7 +27,7 @@ final class PacketParser {
     words.expect(">");
     destination = mac();
     var frame = new Bytes().put(destination).put(source);
-    if (words.take("vlan")) {
+    while (words.take("vlan")) {
       frame.word(HeaderOffsets.VLAN).word(words.number("VLAN tag", 16));
     }
     payload(frame);

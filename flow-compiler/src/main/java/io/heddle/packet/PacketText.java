@@ -10,7 +10,7 @@ import java.util.HexFormat;
  * The notation of packets for people:
  *
  * <pre>
- * eth MAC &gt; MAC [vlan ID] [PAYLOAD]
+ * eth MAC &gt; MAC [vlan ID]... [PAYLOAD]
  *   arp request who-has IP tell IP [sha MAC] [tha MAC]
  *   arp reply IP is-at MAC to IP [tha MAC]
  *   ip IP &gt; IP [ttl N] [dscp N] [ecn N] [frag N] TRANSPORT    (frag: flags and offset, 16 bits)
@@ -74,8 +74,8 @@ final class PacketText {
     var headers = packet.headers();
     var text = new StringBuilder("eth ");
     text.append(AddressBytes.mac(bytes, 6)).append(" > ").append(AddressBytes.mac(bytes, 0));
-    if (headers.l3() > HeaderOffsets.ETHERNET) {
-      text.append(" vlan ").append(word(bytes, HeaderOffsets.ETHERNET));
+    for (int at = HeaderOffsets.ETHERNET; at < headers.l3(); at += 4) {
+      text.append(" vlan ").append(word(bytes, at));
     }
     boolean known = headers.l3Whole();
     if (known && headers.etherType() == HeaderOffsets.ARP) {

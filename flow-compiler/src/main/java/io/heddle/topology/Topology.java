@@ -233,6 +233,15 @@ public final class Topology {
   /** Ports whose rows have port_security, each mapped to itself. */
   public static final Relation<UUID, UUID> SECURED_PORTS = ends("SECURED_PORTS", Port::secured);
 
+  /** These ports by switch. */
+  public static final Relation<UUID, UUID> SECURED_IN =
+      new Relation<>(
+          "SECURED_IN",
+          Domain.keys(SECURED_PORTS),
+          (uuid, network) ->
+              List.of(
+                  new Pair<>(network.ask(new PortOf(uuid)).orElseThrow().logicalSwitch(), uuid)));
+
   /** Ports whose rows restrict their VLANs, each mapped to itself. */
   public static final Relation<UUID, UUID> VLAN_PORTS =
       ends("VLAN_PORTS", port -> port.vlans().isPresent());
@@ -425,6 +434,7 @@ public final class Topology {
           VIRTUAL_ENDS,
           FUNCTION_ENDS,
           SECURED_PORTS,
+          SECURED_IN,
           VLAN_PORTS,
           QUEUED_PORTS,
           LACKING);

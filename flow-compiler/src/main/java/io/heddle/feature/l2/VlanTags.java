@@ -10,6 +10,7 @@ import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
+import io.heddle.topology.Filters.FilterOf;
 import io.heddle.topology.PortVlans.Passes;
 import io.heddle.topology.Segments;
 import io.heddle.topology.Topology;
@@ -21,12 +22,19 @@ import java.util.UUID;
  * Drops frames that have a VLAN tag, even with VLAN ID 0, unless the switch has the option
  * vlan-passthru. With this option they reach other ports unchanged. Their addresses belong to the
  * VMs' own networks, so the switch does not answer their neighbour requests, and routers drop them.
+ *
+ * <p>Open vSwitch looks behind two tags at most. A frame with more has the next tag as its type,
+ * and no rule sees its addresses, although Linux accepts any number of tags with VLAN ID 0. So
+ * switches with rules or port security drop such frames.
  */
 public final class VlanTags implements Feature {
   /** The bit that is set if there is a tag, of type 0x8100 or 0x88a8. */
   private static final Bits TAGGED = Bits.of(0x1000);
 
+  private static final List<Integer> TAG_TYPES = List.of(0x8100, 0x88a8);
+
   // Admission priorities, below those of frames that are dropped with or without a tag.
+  private static final int OPAQUE = 87;
   private static final int PASSING = 85;
   private static final int DROPPED = 80;
 
@@ -48,7 +56,16 @@ public final class VlanTags implements Feature {
   private static void emitDrops(Emission.Sink out) {
     var layer = new Layer.Pipeline();
     out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, DROPPED, tagged(Match.ALL)));
+    // The port of a container has removed the tags that Open vSwitch knows of.
+    dropOpaque(layer, Match.ALL, DROPPED, out);
     out.flow(layer, Flow.of(Table.ROUTER_IN_LOCAL, FIRST, tagged(Match.ALL)));
+  }
+
+  private static void dropOpaque(Layer layer, Match frames, int priority, Emission.Sink out) {
+    for (int type : TAG_TYPES) {
+      var opaque = frames.and(Field.ETH_TYPE, type);
+      out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, priority, opaque));
+    }
   }
 
   /** Emits the flows of a switch that has links but no bound ports. */
@@ -66,5 +83,11 @@ public final class VlanTags implements Feature {
     var here = tagged(Match.of(Field.DATAPATH, network.ask(new DatapathKey(logicalSwitch))));
     out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, PASSING, here).proceed());
     out.flow(layer, Flow.of(Table.SWITCH_IN_NEIGHBOURS, FIRST, here).proceed());
+    var filter = network.ask(new FilterOf(logicalSwitch));
+    if (filter.entering()
+        || filter.leaving()
+        || !network.related(Topology.SECURED_IN, logicalSwitch).isEmpty()) {
+      dropOpaque(layer, here, OPAQUE, out);
+    }
   }
 }

@@ -83,7 +83,8 @@ public final class DummySwitch implements AutoCloseable {
   public void begin(String datapathId, int controller) {
     vsctl(
         words(
-            "add-br br-phys -- set Bridge br-phys datapath_type=dummy other-config:hwaddr="
+            "set Open_vSwitch . other_config:vlan-limit=0"
+                + " -- add-br br-phys -- set Bridge br-phys datapath_type=dummy other-config:hwaddr="
                 + hardwareAddress()
                 + " -- add-br br-int -- set Bridge br-int datapath_type=dummy fail_mode=secure"
                 + (" protocols=OpenFlow13 other-config:datapath-id=" + datapathId)

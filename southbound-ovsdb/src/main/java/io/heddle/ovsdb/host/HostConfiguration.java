@@ -33,10 +33,9 @@ import java.util.TreeSet;
  * external_ids:ovn-chassis-id, as OVN marks its tunnels, and those with Heddle's mark on former
  * integration bridges; interfaces of the host in logical switches; ports that OVN marks as
  * connections to physical networks, also in the bridges of these networks; patch ports by which it
- * watches other hosts; ports for mirrors; other_config:max-revalidator of gateways, unless it is
- * set; queues that OVN marks with external_ids:ovn_port, and their QoS rows;
- * external_ids:ovn-installed of interfaces. It adds a missing row of table Datapath for the
- * bridge's datapath type. It changes nothing else.
+ * watches other hosts; ports for mirrors; other_config:vlan-limit; queues that OVN marks with
+ * external_ids:ovn_port, and their QoS rows; external_ids:ovn-installed of interfaces. It adds a
+ * missing row of table Datapath for the bridge's datapath type. It changes nothing else.
  *
  * @param edits changes, in this order
  * @param unsettled settings that Open vSwitch has not applied; a problem only if that lasts
@@ -75,6 +74,11 @@ public record HostConfiguration(
   static final Set<String> PROTOCOLS = Set.of("OpenFlow10", "OpenFlow13", "OpenFlow15");
 
   static final String REQUIRED_PROTOCOL = "OpenFlow13";
+
+  /** The number of VLAN tags that Open vSwitch looks behind; by default one, 0 for no limit. */
+  private static final String VLAN_LIMIT = "vlan-limit";
+
+  private static final Set<String> ALL_TAGS = Set.of("0", "2");
 
   /**
    * Address of a controller for a host's bridge.
@@ -120,6 +124,9 @@ public record HostConfiguration(
     bridge(bridge.get(), request).ifPresent(edits::add);
     if (FormatVersion.of(snapshot) >= FormatVersion.DATAPATH_CAPABILITIES) {
       DatapathCapabilities.edit(root.get(), bridge.get()).ifPresent(edits::add);
+    }
+    if (!ALL_TAGS.contains(root.get().otherConfig().getOrDefault(VLAN_LIMIT, ""))) {
+      edits.add(new HostEdit.SetSetting(root.get().uuid(), VLAN_LIMIT, "0"));
     }
     controllers(bridge.get(), host, targets, edits, faults);
     formerBridges(bridge.get(), host, edits);

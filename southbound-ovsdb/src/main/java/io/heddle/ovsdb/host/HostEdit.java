@@ -76,11 +76,13 @@ public sealed interface HostEdit {
     }
   }
 
-  /** Adds one of Open vSwitch's own settings; it must not be there yet. */
-  record AddSetting(UUID root, String key, String value) implements HostEdit {
+  /** Sets one of Open vSwitch's own settings; the others stay. */
+  record SetSetting(UUID root, String key, String value) implements HostEdit {
     @Override
     public List<RowEdit> operations(int number) {
-      return List.of(new RowEdit.Put("Open_vSwitch", root, "other_config", Map.of(key, value)));
+      return List.of(
+          new Exclude("Open_vSwitch", root, "other_config", Set.of(key)),
+          new RowEdit.Put("Open_vSwitch", root, "other_config", Map.of(key, value)));
     }
   }
 

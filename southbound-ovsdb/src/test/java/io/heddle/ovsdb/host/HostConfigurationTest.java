@@ -215,4 +215,15 @@ class HostConfigurationTest {
   private List<String> targets(Bridge bridge) {
     return host.state().controllersOf(bridge).stream().map(Controller::target).toList();
   }
+
+  @Test
+  void openVSwitchLooksBehindAllTagsAndKeepsItsOtherSettings() {
+    host.bridge("br-int");
+    var root = host.state().root().orElseThrow().uuid();
+    host.set("Open_vSwitch", root, "other_config", Map.of("vlan-limit", "1", "max-idle", "5000"));
+    converge();
+    assertEquals(
+        Map.of("vlan-limit", "0", "max-idle", "5000"),
+        host.state().root().orElseThrow().otherConfig());
+  }
 }

@@ -142,7 +142,8 @@ final class InMemoryHost {
       set(put.table(), put.row(), put.column(), all);
     } else if (operation instanceof RowEdit.Delete delete) {
       tables.get(delete.table()).remove(delete.row());
-    } else if (operation instanceof RowEdit.Exclude exclude && exclude.column().equals("queues")) {
+    } else if (operation instanceof RowEdit.Exclude exclude
+        && Set.of("queues", "other_config").contains(exclude.column())) {
       var rest =
           new HashMap<Object, Object>(
               tables.get(exclude.table()).get(exclude.row()).map(exclude.column()));
