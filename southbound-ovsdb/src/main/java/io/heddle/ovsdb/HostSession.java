@@ -4,7 +4,6 @@ import io.heddle.model.problem.Impact;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostConfiguration;
-import io.heddle.ovsdb.host.HostConfiguration.ControllerAddress;
 import io.heddle.ovsdb.host.HostEdit;
 import io.heddle.ovsdb.host.HostState;
 import io.heddle.ovsdb.host.HostText;
@@ -54,6 +53,7 @@ final class HostSession implements OvsdbConnection.Listener {
   private final ProblemDelay problemDelay;
   private final HostProbe hostProbe;
   private final HostAdmission admission;
+  private final ControllerTarget target;
   private HostState host = HostState.empty();
   private Optional<String> claimed = Optional.empty();
 
@@ -83,6 +83,7 @@ final class HostSession implements OvsdbConnection.Listener {
     this.problemDelay = new ProblemDelay(context.settings().timing().settling());
     this.hostProbe = new HostProbe(context, connection, () -> context.sessions().contains(this));
     this.admission = new HostAdmission(context, this, connection, dialled);
+    this.target = new ControllerTarget(context.settings(), connection.local());
     this.shown = describe("", OvsdbHost.State.JOINING, 0);
   }
 
@@ -232,7 +233,7 @@ final class HostSession implements OvsdbConnection.Listener {
     var name = claimed.orElseThrow();
     identity = identity.at(request.encap().map(Encapsulation::ip));
     var ownership = context.ownership().apply(snapshot);
-    var members = MemberTargets.of(snapshot, ownership.self(), controllerAddress().target());
+    var members = MemberTargets.of(snapshot, ownership.self(), target.text());
     Observation.chassis(snapshot, name).map(Row::uuid).ifPresent(this::register);
     if (ownership.owns(name)) {
       own(name, request, snapshot, members, ownership.self());
@@ -264,14 +265,7 @@ final class HostSession implements OvsdbConnection.Listener {
             .add(complete ? Impact.DEGRADED : Impact.OUTAGE, request.faults())
             .add(Impact.FAILURE, observation.faults())
             .add(Impact.FAILURE, facts.refusals());
-    if (context.settings().openFlowAddress().isEmpty()
-        && connection.local().getAddress().isLinkLocalAddress()) {
-      var message =
-          "it connects to Heddle at the link-local address "
-              + SocketAddresses.text(connection.local())
-              + ", which its bridge cannot use; set openflow.advertised.address";
-      problems.add(Impact.OUTAGE, List.of(message));
-    }
+    problems.add(Impact.OUTAGE, target.faults());
     var chassis = Observation.chassis(snapshot, name);
     int tunnels = shown.tunnels();
     boolean agrees = false;
@@ -341,14 +335,6 @@ final class HostSession implements OvsdbConnection.Listener {
             check();
           });
     }
-  }
-
-  private ControllerAddress controllerAddress() {
-    var settings = context.settings();
-    return new ControllerAddress(
-        settings.openFlowTls(),
-        settings.openFlowAddress().orElseGet(() -> SocketAddresses.address(connection.local())),
-        settings.openFlowPort());
   }
 
   private void publish(HostProblems problems) {
