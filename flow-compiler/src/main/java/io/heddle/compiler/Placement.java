@@ -46,6 +46,9 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
       boolean capable = abilities.capabilities().contains(capability);
       layers.add(new Layer.Datapaths(capability, capable));
     }
+    if (abilities.capabilities().contains(DatapathCapability.CHECK_PKT_LEN)) {
+      layers.add(new Layer.Measuring(network.ask(new Underlay.MtuOf(chassis))));
+    }
     abilities.missing().forEach(missing -> layers.add(new Layer.Lacking(missing)));
     return new Layers(Set.copyOf(layers), network.ask(new Unreachable(chassis)));
   }

@@ -18,6 +18,7 @@ import io.heddle.feature.dns.RoutedQueries;
 import io.heddle.feature.fabric.LocalPorts;
 import io.heddle.feature.fabric.PathMtu;
 import io.heddle.feature.fabric.Ports;
+import io.heddle.feature.fabric.PromisedMtus;
 import io.heddle.feature.fabric.SenderKeys;
 import io.heddle.feature.fabric.SharedTunnels;
 import io.heddle.feature.fabric.TunnelProbes;
@@ -149,6 +150,7 @@ public final class Features {
           new Neighbours(),
           new MacBindings(),
           new PathMtu(),
+          new PromisedMtus(),
           new PacketInMeters(),
           new ProtocolMeters(),
           new ExceededLimits());

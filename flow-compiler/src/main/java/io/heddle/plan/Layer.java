@@ -62,6 +62,13 @@ public sealed interface Layer {
    */
   record Tunnels(String type) implements Layer {}
 
+  /**
+   * Flows for the chassis that can measure packets and have tunnels with this MTU.
+   *
+   * @param mtu in bytes, for the packets inside
+   */
+  record Measuring(int mtu) implements Layer {}
+
   /** Flows that send by a protocol before all others, for the chassis that prefer it. */
   record PreferredTunnels(TunnelProtocol protocol) implements Layer {}
 

@@ -17,6 +17,7 @@ import io.heddle.plan.Layer;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
+import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.SharedTunnel;
 import java.util.Comparator;
 import java.util.List;
@@ -172,20 +173,41 @@ public final class Underlay {
     }
   }
 
-  /** Maximum lengths of packets that the tunnels to the chassis carry, in bytes. */
+  /** The MTU inside the tunnels of a chassis, in bytes. */
+  public record MtuOf(UUID chassis) implements Query<Integer> {
+    @Override
+    public Integer answer(Reads network) {
+      var wanted = network.ask(new Wanted());
+      return encaps(chassis, network)
+          .mapToInt(encap -> Mtu.carried(encap, wanted))
+          .min()
+          .orElse(Mtu.USUAL_UNDERLAY);
+    }
+  }
+
+  /** The different values of {@link MtuOf} that chassis have. */
   public static final Relation<Domain.Once, Integer> CARRIED =
       new Relation<>(
           "CARRIED",
-          Encap.class,
+          Chassis.class,
+          (uuid, network) -> List.of(new Pair<>(new Domain.Once(), network.ask(new MtuOf(uuid)))));
+
+  /** The switches whose ports get their DHCPv4 options from a row. */
+  public static final Relation<UUID, UUID> SWITCHES_WITH_OPTIONS =
+      new Relation<>(
+          "SWITCHES_WITH_OPTIONS",
+          LogicalSwitchPort.class,
           (uuid, network) ->
-              List.of(
-                  new Pair<>(
-                      new Domain.Once(),
-                      Mtu.carried(
-                          network.get(Encap.class, uuid).orElseThrow(),
-                          network.ask(new Wanted())))));
+              network.get(LogicalSwitchPort.class, uuid).stream()
+                  .filter(LogicalSwitchPort::hasDhcpv4Options)
+                  .map(
+                      port ->
+                          new Pair<>(
+                              UUID.fromString(port.getDhcpv4Options()),
+                              UUID.fromString(port.getLogicalSwitch())))
+                  .toList());
 
   /** Each after those that it reads. */
   static final List<Relation<?, ?>> RELATIONS =
-      List.of(CHASSIS_WITH, COMBINATIONS, SHARED, CARRIED);
+      List.of(CHASSIS_WITH, COMBINATIONS, SHARED, CARRIED, SWITCHES_WITH_OPTIONS);
 }

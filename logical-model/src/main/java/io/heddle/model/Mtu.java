@@ -58,10 +58,7 @@ public final class Mtu {
     return underlay(encap) - outer - header - ETHERNET;
   }
 
-  /**
-   * Returns the MTU of networks: that of the tunnel with the smallest one, because any port may
-   * move to any chassis. Empty if there are no tunnels.
-   */
+  /** Returns the MTU that fits between all chassis. Empty if there are no tunnels. */
   public static OptionalInt carried(Snapshot snapshot) {
     var wanted = TunnelPlan.of(snapshot).wanted();
     return snapshot.rows(Encap.class).values().stream()
@@ -69,9 +66,17 @@ public final class Mtu {
         .min();
   }
 
-  /** Returns the MTU of the tunnels to a chassis, the smallest of all its encapsulations. */
+  /**
+   * Returns the MTU of the tunnels of a chassis, the smallest of all its encapsulations. The
+   * smaller one of two chassis applies between them.
+   */
   public static OptionalInt carried(Snapshot snapshot, UUID chassis) {
-    var wanted = TunnelPlan.of(snapshot).wanted();
+    return carried(snapshot, chassis, TunnelPlan.of(snapshot).wanted());
+  }
+
+  /** The same, for callers that ask about many chassis. */
+  public static OptionalInt carried(
+      Snapshot snapshot, UUID chassis, Optional<TunnelProtocol> wanted) {
     return snapshot.index(Encap.class, "chassis", chassis.toString()).stream()
         .flatMap(uuid -> snapshot.get(Encap.class, uuid).stream())
         .mapToInt(encap -> carried(encap, wanted))

@@ -28,14 +28,15 @@ import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.AbilitiesOf;
+import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.ChassisName;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Underlay;
+import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -44,8 +45,9 @@ import java.util.UUID;
  * Answers packets that exceed the MTU ahead with an ICMP error that contains this MTU (RFC 1191,
  * RFC 8201). A router answers if the packet enters or would leave by a port with an MTU. If the
  * packet would take a tunnel, the answer comes from the destination's address, so that two ports of
- * one switch learn the MTU as well. No packet vanishes in the underlay: where the datapath cannot
- * measure packets, tunnels send long ones in fragments.
+ * one switch learn the MTU as well. A tunnel has the smaller MTU of its two chassis. No packet
+ * vanishes in the underlay: where the datapath cannot measure packets, tunnels send long ones in
+ * fragments.
  */
 public final class PathMtu implements Feature {
   private static final String OPTION = "gateway_mtu";
@@ -65,6 +67,7 @@ public final class PathMtu implements Feature {
         Rule.forEach(
             Domain.keys(Underlay.CARRIED),
             (once, network, out) -> emitTunnels(network.related(Underlay.CARRIED, once), out)),
+        Rule.forEach(Domain.rows(Chassis.class), PathMtu::emitReceiver),
         Rule.forEach(Domain.rows(LogicalRouterPort.class), PathMtu::emitPort),
         Rule.forEach(Domain.rows(Encap.class), PathMtu::emitUnderlay));
   }
@@ -93,17 +96,31 @@ public final class PathMtu implements Feature {
     return Flow.of(table, priority, match, load(Field.PUNT, reason.number()));
   }
 
-  /** One flow checks the length for all tunnels, against the MTU of the narrowest. */
+  /**
+   * Measures packets against the MTU of the sender. Frames for several chassis are measured only
+   * once, so the copies for narrower ones are lost on their way.
+   */
   private static void emitTunnels(Collection<Integer> carried, Emission.Sink out) {
-    int mtu = Collections.min(carried);
     var several = Match.of(Field.CHASSIS, ReservedPorts.EVERYWHERE);
-    var able = new Layer.Datapaths(DatapathCapability.CHECK_PKT_LEN, true);
-    out.flow(able, measuring(Table.TRANSMIT, 100, several, mtu).then(Table.REPLICATE));
-    out.flow(able, measuring(Table.TRANSMIT, 0, Match.ALL, mtu).then(Stage.TUNNELS));
+    for (int mtu : carried) {
+      var layer = new Layer.Measuring(mtu);
+      out.flow(layer, measuring(Table.TRANSMIT, 100, several, mtu).then(Table.REPLICATE));
+      out.flow(layer, measuring(Table.TRANSMIT, 0, Match.ALL, mtu).then(Stage.TUNNELS));
+    }
     // Without support in the datapath, ovs-vswitchd would check, and so forward, every packet.
     var unable = new Layer.Datapaths(DatapathCapability.CHECK_PKT_LEN, false);
     out.flow(unable, Flow.of(Table.TRANSMIT, 100, several).then(Table.REPLICATE));
     out.flow(unable, Flow.of(Table.TRANSMIT, 0, Match.ALL).then(Stage.TUNNELS));
+  }
+
+  /** Measures the packets for a chassis against its MTU, on all chassis with a larger one. */
+  private static void emitReceiver(UUID chassis, Reads network, Emission.Sink out) {
+    int mtu = network.ask(new Underlay.MtuOf(chassis));
+    var there = Match.of(Field.CHASSIS, network.ask(new ChassisKey(chassis)));
+    var flow = measuring(Table.TRANSMIT, 50, there, mtu).then(Stage.TUNNELS);
+    network.related(Underlay.CARRIED, new Domain.Once()).stream()
+        .filter(sender -> sender > mtu)
+        .forEach(sender -> out.flow(new Layer.Measuring(sender), flow));
   }
 
   private static Flow measuring(Table table, int priority, Match match, int mtu) {

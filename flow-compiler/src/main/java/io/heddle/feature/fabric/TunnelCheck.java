@@ -66,8 +66,7 @@ final class TunnelCheck implements PacketInHandler {
   private Map<Integer, UUID> byKey = Map.of();
   private Map<UUID, Set<TunnelProtocol>> types = Map.of();
 
-  /** Length of long probes, those of the largest packets in networks; 0 without tunnels. */
-  private int length;
+  private Map<UUID, Integer> mtus = Map.of();
 
   TunnelCheck(PacketInServices services) {
     this.store = services.store();
@@ -109,7 +108,9 @@ final class TunnelCheck implements PacketInHandler {
         synchronized (this) {
           follow(snapshot);
           longProbes.suspects().forEach(pair -> probe(pair, SHORT, 0));
-          longProbes.next(this::exists).forEach(pair -> probe(pair, length, LONG));
+          longProbes
+              .next(this::exists)
+              .forEach(pair -> probe(pair, mtu(pair) + Mtu.ETHERNET, LONG));
           rounds.next(this::exists).forEach(pair -> probe(pair, SHORT, 0));
         }
         problems.replace(SOURCE, report(snapshot));
@@ -126,7 +127,9 @@ final class TunnelCheck implements PacketInHandler {
       snapshot.rows(Chassis.class).forEach((uuid, row) -> chassis.put(uuid, row.as(Chassis.class)));
       // Tunnels that IPsec forbids are missing on purpose, and reported as such.
       types = TunnelPlan.of(snapshot).encrypted() ? Map.of() : types(snapshot);
-      length = Math.min(Mtu.carried(snapshot).orElse(0) + Mtu.ETHERNET, TunnelCheckLimits.LENGTH);
+      var wanted = TunnelPlan.of(snapshot).wanted();
+      mtus = new HashMap<>();
+      chassis.keySet().forEach(c -> mtus.put(c, Mtu.carried(snapshot, c, wanted).orElse(0)));
       byKey =
           chassis.entrySet().stream()
               .collect(Collectors.toMap(c -> c.getValue().getChassisKey(), Map.Entry::getKey));
@@ -155,6 +158,12 @@ final class TunnelCheck implements PacketInHandler {
     return types.getOrDefault(pair.from(), Set.of()).stream().anyMatch(there::contains);
   }
 
+  /** The size of the packet that a long probe stands for. */
+  private int mtu(ChassisPair pair) {
+    int mtu = Math.min(mtus.getOrDefault(pair.from(), 0), mtus.getOrDefault(pair.to(), 0));
+    return Math.min(mtu, TunnelCheckLimits.LENGTH - Mtu.ETHERNET);
+  }
+
   private void probe(ChassisPair pair, int length, long source) {
     int key = chassis.get(pair.to()).getChassisKey();
     switches.inject(pair.from(), TunnelProbes.to(key, length, source));
@@ -172,9 +181,9 @@ final class TunnelCheck implements PacketInHandler {
     if (!broken.isEmpty()) {
       found.addAll(TunnelReport.of(snapshot, broken));
     }
-    if (!narrow.isEmpty()) {
-      found.addAll(TunnelReport.ofNarrow(snapshot, narrow, length - Mtu.ETHERNET));
-    }
+    narrow.stream()
+        .collect(Collectors.groupingBy(this::mtu, Collectors.toSet()))
+        .forEach((mtu, pairs) -> found.addAll(TunnelReport.ofNarrow(snapshot, pairs, mtu)));
     return found;
   }
 

@@ -28,7 +28,7 @@ record HostInterfaces(List<HostEdit> edits, List<String> unsettled, List<String>
   static HostInterfaces of(Row chassis, HostState host, Bridge bridge, Snapshot snapshot) {
     var result = new HostInterfaces(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     var missing = result.wanted(HostInterface.of(chassis, snapshot));
-    var mtu = Mtu.carried(snapshot);
+    var mtu = Mtu.carried(snapshot, chassis.uuid());
     var others = new HashSet<String>();
     host.interfaces().values().forEach(row -> others.add(row.name()));
     host.ports().values().forEach(port -> others.add(port.name()));

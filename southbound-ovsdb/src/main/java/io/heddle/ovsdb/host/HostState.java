@@ -62,6 +62,8 @@ public record HostState(
                   "error",
                   "mac",
                   "mtu_request",
+                  "mtu",
+                  "status",
                   "admin_state",
                   "link_speed"),
           "Controller",
@@ -181,6 +183,7 @@ public record HostState(
    * @param mac the MAC address that Open vSwitch should set, or empty
    * @param isDown whether the interface is administratively down
    * @param speed bits per second, as the network card reports it
+   * @param egress the interface by which the packets of a tunnel leave the host, or empty
    */
   public record Interface(
       UUID uuid,
@@ -196,7 +199,9 @@ public record HostState(
       String mac,
       OptionalInt mtuRequest,
       boolean isDown,
-      OptionalLong speed) {
+      OptionalLong speed,
+      OptionalInt mtu,
+      String egress) {
     /** OFPP_MAX of OpenFlow 1.3, reduced to Open vSwitch's 16-bit port numbers. */
     private static final int LAST_OFPORT = 0xfeff;
 
@@ -215,7 +220,9 @@ public record HostState(
           row.text("mac"),
           number(row, "mtu_request"),
           row.text("admin_state").equals("down"),
-          row.number("link_speed"));
+          row.number("link_speed"),
+          number(row, "mtu"),
+          row.map("status").getOrDefault("tunnel_egress_iface", ""));
     }
 
     private static OptionalInt ofport(RowValues row, String column) {

@@ -65,7 +65,7 @@ public record Observation(
           .filter(bridge -> bridge.datapathId().isPresent())
           .ifPresent(bridge -> comparison.capabilities(DatapathCapabilities.of(bridge, host)));
     }
-    request.encap().ifPresent(encap -> comparison.encaps(encap, request.invalidOptions()));
+    request.encap().ifPresent(encap -> comparison.encaps(encap, request.invalidOptions(), host));
     request.bridge().ifPresent(bridge -> comparison.bindings(claims(bridge, host)));
     request
         .bridge()
@@ -182,7 +182,7 @@ public record Observation(
      * Keeps the last valid address if the new one belongs to another chassis, just as if it were
      * invalid.
      */
-    void encaps(Encapsulation encapsulation, Set<String> invalidOptions) {
+    void encaps(Encapsulation encapsulation, Set<String> invalidOptions, HostState host) {
       var holder = holder(encapsulation.ip());
       if (holder.isPresent()) {
         faults.add(
@@ -196,11 +196,17 @@ public record Observation(
       }
       var stored = new TreeMap<String, Row>();
       ownRows(Encap.class).forEach(row -> stored.put(row.as(Encap.class).getType(), row));
+      var options =
+          stored.values().stream().findFirst().map(row -> row.as(Encap.class).getOptionsMap());
+      var underlay =
+          encapsulation.mtu().isPresent() || invalidOptions.contains(Mtu.OPTION)
+              ? Map.<String, String>of()
+              : UnderlayInterface.options(host, options.orElse(Map.of()));
       // GRE has a SharedTunnel row; without other types this row has the address.
       var separate = encapsulation.types().stream().filter(Comparison::isSeparate).toList();
       for (var type : separate.isEmpty() ? encapsulation.types() : separate) {
         var last = Optional.ofNullable(stored.remove(type));
-        var observed = encap(type, encapsulation);
+        var observed = encap(type, encapsulation).toBuilder().putAllOptions(underlay).build();
         encap(last, last.map(row -> keep(invalidOptions, row, observed)).orElse(observed));
       }
       stored.values().forEach(row -> operations.add(Edit.delete(Encap.class, row.uuid())));

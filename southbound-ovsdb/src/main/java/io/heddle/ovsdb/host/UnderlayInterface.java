@@ -1,0 +1,56 @@
+package io.heddle.ovsdb.host;
+
+import io.heddle.model.Mtu;
+import io.heddle.ovsdb.host.HostState.Interface;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the MTU of a host's underlay where ovn-encap-mtu is not set. Open vSwitch reports the
+ * interface by which each tunnel leaves, and the MTU of the interfaces in its own bridges.
+ */
+final class UnderlayInterface {
+  /**
+   * The option of an Encap row that names this interface. Ports that lead to all hosts report none,
+   * so it must outlast the other tunnels.
+   */
+  private static final String OPTION = "mtu_interface";
+
+  private UnderlayInterface() {}
+
+  /**
+   * Returns the options for the host's Encap rows; none for the default MTU. The interface of most
+   * tunnels counts, so that one host with a wrong address does not change the MTU of the others.
+   *
+   * @param stored the options that these rows have
+   */
+  static Map<String, String> options(HostState host, Map<String, String> stored) {
+    var mtus = new HashMap<String, Integer>();
+    host.interfaces().values().forEach(row -> row.mtu().ifPresent(n -> mtus.put(row.name(), n)));
+    Function<String, Integer> mtu =
+        name ->
+            Math.max(
+                Mtu.LEAST_UNDERLAY,
+                Math.min(Mtu.LARGEST, mtus.getOrDefault(name, Mtu.USUAL_UNDERLAY)));
+    var tunnels =
+        host.ports()
+            .values()
+            .toJavaStream()
+            .filter(port -> port.externalIds().containsKey(TunnelMesh.CHASSIS_MARK))
+            .flatMap(port -> host.interfacesOf(port).stream())
+            .map(Interface::egress)
+            .filter(name -> name.matches("[\\w.-]{1,64}"))
+            .collect(Collectors.groupingBy(name -> name, Collectors.counting()));
+    return tunnels.keySet().stream()
+        .max(
+            Comparator.<String>comparingLong(tunnels::get).thenComparing(mtu).thenComparing(n -> n))
+        .or(() -> Optional.ofNullable(stored.get(OPTION)))
+        .filter(name -> mtu.apply(name) != Mtu.USUAL_UNDERLAY)
+        .map(name -> Map.of(Mtu.OPTION, String.valueOf(mtu.apply(name)), OPTION, name))
+        .orElse(Map.of());
+  }
+}
