@@ -46,7 +46,7 @@ class AccessLogIT extends LabTest {
     vm(2, hv2, "10.0.0.2/24");
     northbound.awaitUp("p1", "p2");
     northbound.awaitInstalled();
-    vm1.awaitReaches("10.0.0.2", PATIENCE);
+    vm1.assertReaches("10.0.0.2");
     vm1.connect("10.0.0.2", 1, FIRST_PORT, MANY, 1);
     vm1.connect("10.0.0.2", 2, FIRST_PORT, FEW, 1);
     Northbound.await("the log", PATIENCE, () -> lines("two") == FEW);

@@ -50,7 +50,7 @@ class CountersIT extends LabTest {
     var vm1 = vm(1, hv1, "10.0.0.1/24,fd00::1/64");
     vm(2, other, "10.0.0.2/24,fd00::2/64");
     northbound.awaitUp("p1", "p2");
-    vm1.awaitReaches("10.0.0.2", PATIENCE);
+    vm1.assertReaches("10.0.0.2");
     vm1.awaitReaches("fd00::2", PATIENCE);
     northbound.awaitInstalled(northbound.commit(RULES));
 

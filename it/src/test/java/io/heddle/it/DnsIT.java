@@ -69,12 +69,8 @@ class DnsIT extends LabTest {
     var vm1 = vm(1, hv1, "10.0.0.1/24");
     var vm2 = vm(2, hv2, "10.0.0.2/24");
     northbound.awaitUp("p1", "p2");
-    northbound.awaitInstalled();
-    // Hosts keep what they did with this query, until they notice the controller.
-    ask(vm1, "vm-a.example.org");
     try (var resolver = vm2.capture("udp port 53")) {
-      Northbound.await(
-          "an answer", PATIENCE, () -> ask(vm1, "VM-A.Example.org").contains("10.0.0.1"));
+      assertTrue(ask(vm1, "VM-A.Example.org").contains("10.0.0.1"));
       Northbound.await("the resolver", PATIENCE, () -> hears(resolver, vm1, "unknown"));
       int before = resolver.output().length();
       assertTrue(ask(vm1, "vm-a.example.org").contains("10.0.0.1"));
@@ -99,9 +95,8 @@ class DnsIT extends LabTest {
     var vm1 = vm(1, hv1, "10.0.0.1/24");
     var vm2 = vm(2, hv2, "10.0.0.2/24");
     northbound.awaitUp("p1", "p2");
-    northbound.awaitInstalled();
     var words = new String[] {"@" + RESOLVER, "-b", "10.0.0.1#40053", "vm-a.example.org"};
-    Northbound.await("an answer", PATIENCE, () -> dig(vm1, words).endsWith("A 10.0.0.1"));
+    assertTrue(dig(vm1, words).endsWith("A 10.0.0.1"));
     try (var resolver = vm2.capture("udp src port 40053");
         var flood = vm1.start("python3", "-c", FLOOD)) {
       Northbound.await(

@@ -96,9 +96,8 @@ class EncapsulationIT extends LabTest {
     vm(2, hv2, "10.0.1.2/24,fd00::2/64", "10.0.1.254");
     vm(3, hv3, "10.0.2.3/24", "10.0.2.254");
     northbound.awaitUp("p1", "p2", "p3");
-    northbound.awaitInstalled();
     var addresses = List.of("10.0.1.2", "fd00::2", "10.0.2.3");
-    addresses.forEach(address -> vm1.awaitReaches(address, PATIENCE));
+    addresses.forEach(address -> vm1.assertReaches(address));
     assertOnWire(hv1, "udp port 6081");
 
     var pings = new ArrayList<RunningPing>();
@@ -141,8 +140,8 @@ class EncapsulationIT extends LabTest {
             .mapToInt(LogicalSwitch::getTunnelKey)
             .sum();
     try (var wire = one.capture("proto gre and dst host " + address(other))) {
-      vm1.awaitReaches("10.0.1.2", PATIENCE);
-      vm1.awaitReaches("fd00::2", PATIENCE);
+      vm1.assertReaches("10.0.1.2");
+      vm1.assertReaches("fd00::2");
       wire.await("key=0x" + Integer.toHexString(network) + ",", PATIENCE);
     }
   }
@@ -155,8 +154,8 @@ class EncapsulationIT extends LabTest {
     var vm1 = vm(1, one, "10.0.1.1/24,fd00::1/64", "10.0.1.254");
     vm(2, other, "10.0.1.2/24,fd00::2/64", "10.0.1.254");
     northbound.awaitUp("p1", "p2");
-    vm1.awaitReaches("10.0.1.2", PATIENCE);
-    vm1.awaitReaches("fd00::2", PATIENCE);
+    vm1.assertReaches("10.0.1.2");
+    vm1.assertReaches("fd00::2");
     northbound.commit(RULE);
     northbound.awaitInstalled();
     assertTrue(vm1.reaches("10.0.1.2"));
@@ -175,8 +174,7 @@ class EncapsulationIT extends LabTest {
     var vm1 = vm(1, hv1, "10.0.1.1/24,fd00::1/64", "10.0.1.254");
     vm(3, hv3, "10.0.2.3/24", "10.0.2.254");
     northbound.awaitUp("p1", "p3");
-    northbound.awaitInstalled();
-    vm1.awaitReaches("10.0.2.3", PATIENCE);
+    vm1.assertReaches("10.0.2.3");
     int number = TunnelProtocol.GRE.ofport();
     hv3.vsctl(
         "add-port",
@@ -237,5 +235,16 @@ class EncapsulationIT extends LabTest {
     } finally {
       hv3.ofctl("del-flows", "br-phys", "ip,nw_proto=47");
     }
+  }
+
+  @Test
+  void aNetworkThatRequiresIpsecHasNoClearTextTunnels() {
+    try {
+      nbctl("--wait=hv", "set", "NB_Global", ".", "ipsec=true");
+      shared.hosts.forEach(host -> assertEquals(List.of(), tunnels(host)));
+    } finally {
+      nbctl("--wait=hv", "set", "NB_Global", ".", "ipsec=false");
+    }
+    assertEquals(4, tunnels(hv1).size());
   }
 }

@@ -66,7 +66,7 @@ class LiveTraceIT extends LabTest {
     var vm2 = vm(2, hv2, "10.0.2.10/24", "10.0.2.1");
     northbound.awaitUp("p1", "p2");
     northbound.awaitInstalled();
-    vm1.awaitReaches("10.0.2.10", PATIENCE);
+    vm1.assertReaches("10.0.2.10");
     finds(0, "no such packets were seen in 2 s", "--seconds", "2");
 
     try (var ping = vm1.startPing("10.0.2.10", OFTEN)) {

@@ -28,7 +28,7 @@ class MigrationIT extends LabTest {
     var moving = vm(1, hv1, "10.0.0.1/24,fd00::1/64");
     var other = vm(2, hv3, "10.0.0.2/24,fd00::2/64");
     northbound.awaitUp("p1", "p2");
-    other.awaitReaches("10.0.0.1", PATIENCE);
+    other.assertReaches("10.0.0.1");
     moving.migrateTo(hv2);
     assertEquals(List.of(1), arrivals(), "the VM's announcement has moved the port");
     for (var address : List.of("10.0.0.1", "fd00::1")) {

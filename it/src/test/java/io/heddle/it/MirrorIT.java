@@ -38,8 +38,7 @@ class MirrorIT extends LabTest {
     vm1 = vm(1, hv1, "10.0.0.1/24");
     vm(2, hv2, "10.0.0.2/24");
     northbound.awaitUp("p1", "p2");
-    northbound.awaitInstalled();
-    vm1.awaitReaches("10.0.0.2", PATIENCE);
+    vm1.assertReaches("10.0.0.2");
   }
 
   /** Pings until the capture has requests and replies, also without the controller. */
@@ -134,7 +133,6 @@ class MirrorIT extends LabTest {
     start("type: lport, filter: both, sink: p3");
     var monitor = vm(3, hv3, "-");
     northbound.awaitUp("p3");
-    northbound.awaitInstalled();
     try (var capture = monitor.capture("icmp")) {
       seesPings(capture);
       assertFalse(capture.output().contains("10.0.0.3"), capture::output);

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Vm;
+import io.heddle.v1.Encap;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,7 +55,7 @@ class MtuIT extends LabTest {
     var vm3 = vm(3, right, 2);
     northbound.awaitUp("p1", "p2", "p3");
     for (var address : new String[] {"10.0.1.12", "fd00:1::12", "10.0.2.13", "fd00:2::13"}) {
-      vm1.awaitReaches(address, PATIENCE);
+      vm1.assertReaches(address);
     }
     assertFlows(vm1, vm2, "10.0.1.12");
     assertFlows(vm1, vm2, "fd00:1::12");
@@ -75,5 +77,18 @@ class MtuIT extends LabTest {
     var words = route.replaceFirst("(?s).* mtu (\\d+).*", "$1");
     assertTrue(words.matches("\\d+"), route);
     return Integer.parseInt(words);
+  }
+
+  @Test
+  void aHostWithoutTheSettingHasTheMtuOfItsInterface() {
+    var host = host("--mtu", "4000");
+    host.vsctl("remove", "Open_vSwitch", ".", "external_ids", "ovn-encap-mtu");
+    Northbound.await(
+        "the MTU of br-phys",
+        PATIENCE,
+        () ->
+            northbound.rows(Encap.class).stream()
+                .map(Encap::getOptionsMap)
+                .anyMatch(o -> o.containsKey("mtu_interface") && "4000".equals(o.get("mtu"))));
   }
 }

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Timeout;
 /** A meter that limits the ICMP errors of a router instead of the built-in limit. */
 @Timeout(300)
 class ProtocolLimitIT extends LabTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String BAND = "0b6ac2b6-6f0e-4f62-9f0c-9bcb0c4f4f9d";
 
   private static final int RATE = 10;
@@ -48,7 +47,7 @@ class ProtocolLimitIT extends LabTest {
     var vm = vm(1, hv1, "10.0.0.1/24", "10.0.0.254");
     northbound.awaitUp("p1");
     northbound.awaitInstalled();
-    vm.awaitReaches("10.0.0.254", PATIENCE);
+    vm.assertReaches("10.0.0.254");
     long started = System.nanoTime();
     long few = errors(vm);
     long seconds = Duration.ofNanos(System.nanoTime() - started).toSeconds();

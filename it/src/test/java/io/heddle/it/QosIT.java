@@ -35,7 +35,7 @@ class QosIT extends LabTest {
     var vm3 = vm(3, hv2, "10.0.0.3/24");
     northbound.awaitUp("p1", "p2", "p3");
     northbound.awaitInstalled();
-    vm1.awaitReaches("10.0.0.3", PATIENCE);
+    vm1.assertReaches("10.0.0.3");
     assertTrue(northbound.problems().isEmpty(), () -> northbound.problems().toString());
 
     try (var capture = vm3.capture("udp")) {

@@ -126,7 +126,7 @@ class RouterIT extends LabTest {
     try (var ping = from.startPing(ip(3), FAST)) {
       moved.moveTo(to);
       northbound.awaitUp("p3");
-      from.awaitReaches(ip(3), PATIENCE);
+      from.assertReaches(ip(3));
       assertTrue(from.pingAnswered(ip(3), 20, FAST).lossless(), "after it moved to " + to.name());
       assertTrue(ping.stop().received() > 0);
     }
@@ -149,7 +149,7 @@ class RouterIT extends LabTest {
     var vm1 = vm(1, hv1);
     vm(3, hv2);
     northbound.awaitUp("p1", "p3");
-    vm1.awaitReaches(gateway(1), PATIENCE);
+    vm1.assertReaches(gateway(1));
     for (var own : List.of(gateway(1), "10.99.0.3", "fd00:1::1", "fd99::3")) {
       assertRefused(vm1.tryRun("bash", "-c", UDP.formatted(own)), "UDP to " + own);
       assertRefused(vm1.tryRun("bash", "-c", TCP.formatted(own)), "TCP to " + own);
@@ -186,7 +186,7 @@ class RouterIT extends LabTest {
     var vm1 = vm(1, hv1);
     vm(3, hv2);
     northbound.awaitUp("p1", "p3");
-    vm1.awaitReaches(ip(3), PATIENCE);
+    vm1.assertReaches(ip(3));
 
     var before = settled(hv1, 0);
     vm1.connect(ip(3), 9, FIRST_PORT, CONNECTIONS, 1);

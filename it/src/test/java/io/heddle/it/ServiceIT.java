@@ -243,7 +243,7 @@ class ServiceIT extends LabTest {
     var server = vm(2, hv2);
     northbound.awaitUp("p1", "p2");
     northbound.awaitInstalled();
-    client.awaitReaches("10.0.0.2", PATIENCE);
+    client.assertReaches("10.0.0.2");
     var serving =
         CompletableFuture.runAsync(() -> server.run("/usr/bin/python3", "-c", LATE_SERVER));
     Northbound.await(

@@ -47,7 +47,7 @@ class SwitchLinkIT extends LabTest {
     // A port is up once its own host has it; the other host may not know its location yet.
     northbound.awaitInstalled();
     for (var address : new String[] {"10.0.0.2", "fd00::2", "10.0.0.3", "fd00::3"}) {
-      vm1.awaitReaches(address, PATIENCE);
+      vm1.assertReaches(address);
       var result = vm1.pingAnswered(address, 20, Duration.ofMillis(20));
       assertTrue(result.lossless(), () -> address + ": " + result);
     }

@@ -156,7 +156,7 @@ class TlsIT {
     nbctl("lsp-set-addresses", "p1", LabTest.mac(1) + " 10.0.0.1");
     nbctl("lsp-set-addresses", "p2", LabTest.mac(2) + " 10.0.0.2");
     northbound.awaitUp("p1", "p2");
-    vm1.awaitReaches("10.0.0.2", PATIENCE);
+    vm1.assertReaches("10.0.0.2");
     assertTrue(hv1.vsctl("get-controller", "br-int").startsWith("ssl:"));
     // On a busy machine, a first handshake may exceed the host's timeout; the host then tries
     // again.

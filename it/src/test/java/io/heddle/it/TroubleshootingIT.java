@@ -82,7 +82,7 @@ class TroubleshootingIT extends LabTest {
     var vm1 = vm1();
     var vm2 = vm2("vm2", mac(2));
     northbound.awaitUp("vm1", "vm2");
-    vm1.awaitReaches("10.0.2.12", PATIENCE);
+    vm1.assertReaches("10.0.2.12");
     operator.awaitReport("A VM does not reach an address in another network");
 
     nbctl("--name=web-in", "acl-add", "green", "to-lport", "1000", "tcp.dst == 443", "drop");

@@ -130,7 +130,7 @@ class TwoHostsIT extends LabTest {
     var vm1 = vm(1, hv1);
     vm(2, host());
     northbound.awaitUp("p1", "p2");
-    vm1.awaitReaches(ip(2), PATIENCE);
+    vm1.assertReaches(ip(2));
   }
 
   @Test
@@ -139,7 +139,7 @@ class TwoHostsIT extends LabTest {
     var vm2 = vm(2, hv1);
     northbound.commit(network(2));
     northbound.awaitUp("p1", "p2");
-    vm1.awaitReaches(ip(2), PATIENCE);
+    vm1.assertReaches(ip(2));
     vm2.moveTo(hv2);
     vm1.awaitReaches(ip(2), PATIENCE);
     northbound.awaitUp("p2");
@@ -151,7 +151,7 @@ class TwoHostsIT extends LabTest {
     vm(2, hv2);
     northbound.commit(network(2));
     northbound.awaitUp("p1", "p2");
-    vm1.awaitReaches(ip(2), PATIENCE);
+    vm1.assertReaches(ip(2));
 
     hv2.killVswitchd();
     assertFalse(vm1.reaches(ip(2)), "who answers for a dead switch?");

@@ -17,6 +17,8 @@ public record Vm(Lab lab, String name) {
   /** Time for the last answers to arrive. */
   private static final Duration ANSWERS = Duration.ofSeconds(5);
 
+  private static final Duration FIRST_ANSWER = Duration.ofSeconds(20);
+
   /** Much more than the first window of a stream, in the syntax of iperf3. */
   private static final String DATA = "4M";
 
@@ -120,7 +122,7 @@ public record Vm(Lab lab, String name) {
    * @throws AssertionError if it is not answered, however slow the machine is
    */
   public void assertReaches(String address) {
-    var output = ping(address, 1, Duration.ofSeconds(1), "-W", "" + ANSWERS.toSeconds());
+    var output = ping(address, 1, Duration.ofSeconds(1), "-W", "" + FIRST_ANSWER.toSeconds());
     if (Ping.parse(output).received() == 0) {
       throw new AssertionError(
           "the first packet from " + name + " is lost\n" + output + "\n" + lab.status());
