@@ -665,8 +665,7 @@ public enum Table {
   /** Sends frames out of a port that has only some VLANs. */
   VLAN_OUT(239, Stage.VLAN_DEPARTURE, Set.of(DATAPATH, OUTPORT, VLAN_TCI)),
   /** Chooses the source address of a router's ICMP error. */
-  ROUTER_ERROR(
-      240, Stage.ROUTER_ERRORS, Set.of(DATAPATH, INPORT, PUNT, ETH_TYPE, IPV4_DST, IPV6_DST)),
+  ROUTER_ERROR(240, Stage.ROUTER_ERRORS, Sets.union(ends(), Set.of(PUNT)).immutableCopy()),
   /** Sends packets to the controller. */
   CONTROL(245, Stage.CONTROL, Set.of(DATAPATH, INPORT, FLAGS, PUNT, ETH_SRC, ETH_DST, VLAN_TCI)),
   /** Finds the mirrors of the port that sends a packet. */

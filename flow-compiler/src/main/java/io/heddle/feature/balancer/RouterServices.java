@@ -63,7 +63,7 @@ public final class RouterServices implements Feature {
   public List<Relation<?, ?>> relations() {
     return Stream.of(
             ServiceAddresses.RELATIONS,
-            List.of(ServiceSources.HOLDERS),
+            List.of(ServiceSources.HOLDERS, LongRequests.RECEIVERS),
             LocalServices.RELATIONS,
             StatelessServices.RELATIONS)
         .<Relation<?, ?>>flatMap(List::stream)
@@ -82,6 +82,7 @@ public final class RouterServices implements Feature {
                 Rule.forEach(Domain.rows(LogicalRouter.class), ServiceSources::emit),
                 Rule.forEach(Domain.keys(ServiceSources.HOLDERS), ServiceSources::emitHolder)),
             ServiceAddresses.RULES,
+            List.of(LongRequests.RULE),
             LocalServices.RULES,
             StatelessServices.RULES)
         .<Rule<?>>flatMap(List::stream)

@@ -1,0 +1,91 @@
+package io.heddle.feature.balancer;
+
+import io.heddle.engine.Domain;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress;
+import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.Match;
+import io.heddle.flow.Punt;
+import io.heddle.flow.Stage;
+import io.heddle.flow.Table;
+import io.heddle.plan.Emission;
+import io.heddle.plan.Feature.Rule;
+import io.heddle.plan.Layer;
+import io.heddle.topology.BalancingRouters;
+import io.heddle.topology.Gate.At;
+import io.heddle.topology.Gate.GatesOf;
+import io.heddle.topology.Routing.RouterOf;
+import io.heddle.topology.Services;
+import io.heddle.topology.Services.Frontend;
+import io.heddle.topology.Services.Offer;
+import io.heddle.topology.Services.Source;
+import io.heddle.topology.UserspaceDatapath;
+import java.util.Comparator;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * IPv6 packets that are too long for the way from a router to a back end. The userspace datapath
+ * damages an ICMPv6 error if it translates its source, so there the router answers from the address
+ * of the service to begin with. If a back end belongs to several services, that is the first one.
+ */
+final class LongRequests {
+  /** Above the sources for rows that translate addresses; back ends with a port come first. */
+  private static final int PRIORITY = 400;
+
+  /** A back end of a router's service, on one of the router's gateways. */
+  private record Receiver(UUID router, UUID chassis, Frontend backend) {}
+
+  static final Relation<Receiver, Offer> RECEIVERS =
+      new Relation<>("LONG_REQUESTS", Domain.keys(Services.OFFERS), LongRequests::receivers);
+
+  static final Rule<?> RULE = Rule.forEach(Domain.keys(RECEIVERS), LongRequests::emit);
+
+  private LongRequests() {}
+
+  private static List<Pair<Receiver, Offer>> receivers(Offer offer, Reads network) {
+    if (offer.source() instanceof Source.Own
+        || offer.frontend().endpoint().ip().family() != Family.IPV6) {
+      return List.of();
+    }
+    return network.related(BalancingRouters.ROUTERS, offer.source()).stream()
+        .flatMap(router -> receivers(offer, router, network))
+        .distinct()
+        .map(receiver -> new Pair<>(receiver, offer))
+        .toList();
+  }
+
+  private static Stream<Receiver> receivers(Offer offer, UUID router, Reads network) {
+    var service = offer.frontend();
+    return network.ask(new GatesOf(router)).stream()
+        .map(At::chassis)
+        .filter(chassis -> offer.chassis().orElse(chassis).equals(chassis))
+        .filter(chassis -> network.ask(new UserspaceDatapath(chassis)))
+        .flatMap(
+            chassis ->
+                Backends.offers(offer, network).services().get(service).stream()
+                    .map(end -> new Frontend(end.of(service.endpoint()), service.protocol()))
+                    .map(backend -> new Receiver(router, chassis, backend)));
+  }
+
+  private static void emit(Receiver receiver, Reads network, Emission.Sink out) {
+    var service =
+        network.related(RECEIVERS, receiver).stream()
+            .map(offer -> offer.frontend().endpoint().ip())
+            .min(Comparator.comparing(IpAddress::text))
+            .orElseThrow();
+    var tooLong =
+        Match.of(Field.DATAPATH, network.ask(new RouterOf(receiver.router())).datapath())
+            .and(Field.PUNT, Punt.ICMPV6_PACKET_TOO_BIG.number());
+    int priority = receiver.backend().protocol() == 0 ? PRIORITY : PRIORITY + 1;
+    out.flow(
+        new Layer.Host(receiver.chassis()),
+        Flow.of(Table.ROUTER_ERROR, priority, receiver.backend().in(tooLong), service.asNexthop())
+            .then(Stage.CONTROL));
+  }
+}
