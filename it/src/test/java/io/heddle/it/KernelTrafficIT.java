@@ -35,6 +35,9 @@ class KernelTrafficIT extends LabTest {
       Pattern.compile(
           "\\|dpif[^|]*\\|WARN\\|.*(failed to put|execute .* failed) .*\\((Invalid argument|Message too long|Numerical result)");
 
+  private static final Pattern PASSED =
+      Pattern.compile("(?:missed:|packets:(?=.*slow_path\\((?!bfd)))(\\d+)");
+
   private final List<DynamicTest> tests = new ArrayList<>();
   private List<Host> hosts;
   private TrafficNetwork network;
@@ -154,9 +157,18 @@ class KernelTrafficIT extends LabTest {
     }
   }
 
-  /** The number of packets that ovs-vswitchd has handed to the kernel. */
+  /**
+   * The number of packets that found no cached flow, or one that leaves them to ovs-vswitchd. BFD
+   * does not count, because the number of its packets depends on the time that a test takes.
+   */
   private static long passed(Host host) {
-    return Long.parseLong(host.appctl("coverage/read-counter", "dpif_execute").strip());
+    var datapath = host.run("sh", "-c", "ovs-appctl dpctl/show && ovs-appctl dpctl/dump-flows");
+    assertTrue(datapath.contains("missed:"), datapath);
+    return PASSED
+        .matcher(datapath)
+        .results()
+        .mapToLong(found -> Long.parseLong(found.group(1)))
+        .sum();
   }
 
   private static void assertNoRefusal(Host host) {

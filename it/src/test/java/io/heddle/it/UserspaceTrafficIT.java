@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import io.heddle.it.TrafficNetwork.Narrow;
 import io.heddle.it.TrafficPath.Addresses;
 import io.heddle.it.TrafficPath.Connection;
+import io.heddle.it.lab.Host;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -20,10 +21,13 @@ class UserspaceTrafficIT extends LabTest {
 
   @TestFactory
   Stream<DynamicTest> traffic() {
-    var options = TrafficNetwork.HOST.toArray(String[]::new);
-    var network = new TrafficNetwork(this, host(options), host(options));
+    var options =
+        Stream.concat(TrafficNetwork.HOST.stream(), Stream.of("--warp")).toArray(String[]::new);
+    var gateway = host(options);
+    var network = new TrafficNetwork(this, host(options), gateway);
     var tests = new ArrayList<DynamicTest>();
-    for (var path : List.of(TrafficPath.SNAT, TrafficPath.HAIRPIN_SERVICE)) {
+    for (var path :
+        List.of(TrafficPath.SNAT, TrafficPath.HAIRPIN_SERVICE, TrafficPath.ROUTER_SERVICE)) {
       for (int version : List.of(4, 6)) {
         tests.add(
             dynamicTest(
@@ -35,7 +39,18 @@ class UserspaceTrafficIT extends LabTest {
       }
     }
     tests.add(dynamicTest("connections from one port to a back end", () -> reuse(network)));
+    tests.add(dynamicTest("a fragment that stays alone", () -> expire(network, gateway)));
     return tests.stream().onClose(network::close);
+  }
+
+  /** The gateway holds a fragment for 15 s, and then releases it among other packets. */
+  private void expire(TrafficNetwork network, Host gateway) {
+    nbctl("pg-del", "secured");
+    network.use(TrafficPath.SNAT);
+    var connection = TrafficPath.SNAT.connections.get(0);
+    network.run("incomplete", connection, 4, 1);
+    gateway.appctl("time/warp", "16000");
+    network.run("steady", connection, 4, CONNECTIONS);
   }
 
   /** Each connection makes the one before expire. */
