@@ -17,7 +17,6 @@ import org.xbill.DNS.Message;
 import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Opcode;
 import org.xbill.DNS.PTRRecord;
-import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
@@ -102,9 +101,9 @@ final class DnsAnswers {
   }
 
   /**
-   * Without records the question is refused, so that the client does not wait. Records that do not
-   * fit are left out. The reply does not say so, because the client would then ask the resolver by
-   * TCP, which does not know the name.
+   * Without records the answer is empty (RFC 2308 section 2.2), which resolvers take as final.
+   * Records that do not fit are left out. The reply does not say so, because the client would then
+   * ask the resolver by TCP, which does not know the name.
    */
   private static byte[] reply(Message query, Record question, List<Record> records) {
     var reply = new Message(query.getHeader().getID());
@@ -114,7 +113,6 @@ final class DnsAnswers {
     if (query.getHeader().getFlag(Flags.RD)) {
       header.setFlag(Flags.RD);
     }
-    header.setRcode(records.isEmpty() ? Rcode.REFUSED : Rcode.NOERROR);
     reply.addRecord(question, Section.QUESTION);
     var extension = query.getOPT();
     int length = USUAL;

@@ -81,7 +81,7 @@ class DnsAnswersTest {
   void refusesOnlyMissingAddressesOfItsOwnNames() throws IOException {
     var owned = ROW.toBuilder().putOptions("ovn-owned", "true").build();
     var reply = answer(query("vm-b.example.org", Type.AAAA), owned).orElseThrow();
-    assertEquals(Rcode.REFUSED, reply.getRcode());
+    assertEquals(Rcode.NOERROR, reply.getRcode());
     for (int type : List.of(Type.MX, Type.TXT, Type.HTTPS, Type.SRV, Type.PTR)) {
       assertEquals(Optional.empty(), answer(query("vm-b.example.org", type), owned));
     }
