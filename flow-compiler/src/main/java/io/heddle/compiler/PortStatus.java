@@ -197,10 +197,13 @@ public final class PortStatus implements AutoCloseable {
       return;
     }
     var after = change.after().get().as(LogicalSwitchPort.class);
-    if (!PortClaims.requested(before).equals(PortClaims.requested(after))
-        && !PortClaims.of(before, snapshot)
-            .holder()
-            .equals(PortClaims.of(after, snapshot).holder())) {
+    if (PortClaims.requested(before).equals(PortClaims.requested(after))) {
+      return;
+    }
+    var holder = PortClaims.of(after, snapshot).holder();
+    // The new host of a migrating VM has had the flows of its networks since it got the interface.
+    boolean awaited = holder.filter(PortClaims.locations(before, snapshot)::contains).isPresent();
+    if (!(awaited && after.getUp()) && !PortClaims.of(before, snapshot).holder().equals(holder)) {
       movedBy.put(change.uuid(), change.after().get().version());
     }
   }
@@ -304,7 +307,9 @@ public final class PortStatus implements AutoCloseable {
       LogicalSwitchPort port,
       Row binding) {
     long created = snapshot.row(LogicalSwitchPort.class, uuid).map(Row::created).orElse(0L);
-    long needed = Math.max(Math.max(binding.version(), created), movedBy.getOrDefault(uuid, 0L));
+    // A later change of the binding, such as the arrival of a migrating VM, takes no port down.
+    long claimed = port.getUp() ? binding.created() : binding.version();
+    long needed = Math.max(Math.max(claimed, created), movedBy.getOrDefault(uuid, 0L));
     var chassis = UUID.fromString(binding.as(PortBinding.class).getChassis());
     var name = snapshot.get(Chassis.class, chassis).map(Chassis::getName).orElse("");
     if (!isOwn.test(name)) {

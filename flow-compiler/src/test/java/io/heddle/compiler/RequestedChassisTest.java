@@ -8,10 +8,13 @@ import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.PortBinding;
 import io.heddle.v1.Transaction;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +22,8 @@ import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Only the chassis that a port is requested for determines whether the port is up. */
 class RequestedChassisTest {
@@ -106,6 +111,28 @@ class RequestedChassisTest {
     becomes(false, this::isUp);
     confirm("hv2");
     becomes(true, this::isUp);
+  }
+
+  /** Neutron reports a port that goes down to Nova, and removes its floating IP from the host. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aMigratingPortStaysUp(boolean announced) {
+    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
+    commit(Edit.observation(Edit.put(version)));
+    request("hv1,hv2");
+    commit(Edit.observation(TestNetwork.bind("p1", "hv1", 1)));
+    commit(Edit.observation(TestNetwork.bind("p1", "hv2", 1)));
+    confirm("hv1");
+    confirm("hv2");
+    becomes(true, this::isUp);
+    if (announced) {
+      var claims = store.snapshot().index(PortBinding.class, "chassis", chassis("hv2").toString());
+      var arrived = PortBinding.newBuilder().setArrival(1).build();
+      commit(Edit.observation(Edit.update(claims.iterator().next(), arrived, "arrival")));
+      stays("it is up after the VM has arrived", QUIET, this::isUp);
+    }
+    request("hv2");
+    stays("it is up after the migration", QUIET, this::isUp);
   }
 
   @Test

@@ -148,6 +148,28 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
     return new PortClaims(accepted, refused);
   }
 
+  /**
+   * Returns the claims of a port that its VM has on several of the requested chassis, one for each
+   * chassis in the order of the option. A container has those of its VM.
+   */
+  public static List<Row> locations(LogicalSwitchPort port, RowSource rows) {
+    var requested = requested(port);
+    var vm =
+        rows.index(LogicalSwitchPort.class, "name", carrier(port)).stream()
+            .flatMap(uuid -> rows.row(LogicalSwitchPort.class, uuid).stream())
+            .map(row -> row.as(LogicalSwitchPort.class))
+            .findFirst();
+    if (requested.chassis().size() < 2 || vm.isEmpty()) {
+      return List.of();
+    }
+    var claims = of(vm.get(), rows).accepted();
+    return requested.chassis().stream()
+        .flatMap(name -> claims.stream().filter(claim -> isOf(name, claim, rows)).limit(1))
+        .filter(claim -> claim.as(PortBinding.class).getOfport() != 0)
+        .distinct()
+        .toList();
+  }
+
   /** The value for {@code arrival} of the claim at which the port's VM has just arrived. */
   public int nextArrival() {
     return 1 + (int) accepted.stream().mapToLong(PortClaims::arrival).max().orElse(0);

@@ -67,6 +67,12 @@ final class SwitchPortTable implements RowDerivation {
           port.hasParentName() ? SouthboundData.text(port.getParentName()) : Optional.empty();
       case "tag" -> port.hasTag() ? SouthboundData.number(port.getTag()) : Optional.empty();
       case "chassis" -> chassis(port, snapshot).flatMap(SouthboundData::row);
+      case "additional_chassis" ->
+          SouthboundData.rows(PortLocations.bound(port, snapshot).stream().skip(1).toList());
+      case "requested_chassis" ->
+          PortLocations.requested(port, snapshot).flatMap(SouthboundData::row);
+      case "requested_additional_chassis" ->
+          SouthboundData.rows(PortLocations.requestedAdditionally(port, snapshot));
       case "virtual_parent" -> virtualParent(port, snapshot).flatMap(SouthboundData::text);
       case "ha_chassis_group" ->
           ServedMachines.is(port) && port.hasHaChassisGroup()
@@ -107,7 +113,10 @@ final class SwitchPortTable implements RowDerivation {
 
   private static Map<String, String> options(LogicalSwitchPort port, Snapshot snapshot) {
     if (peer(port).isEmpty()) {
-      return port.getOptionsMap();
+      var own = new TreeMap<>(port.getOptionsMap());
+      PortLocations.activated(port, snapshot)
+          .ifPresent(chassis -> own.put("additional-chassis-activated", chassis));
+      return own;
     }
     var options = new TreeMap<>(Map.of("peer", peer(port).get()));
     gateway(port, snapshot)
@@ -130,7 +139,7 @@ final class SwitchPortTable implements RowDerivation {
     var gateway = gateway(port, snapshot);
     return gateway.isPresent()
         ? ChassisTable.shown(gateway.get(), snapshot)
-        : holder(port, snapshot);
+        : PortLocations.bound(port, snapshot).stream().findFirst().or(() -> holder(port, snapshot));
   }
 
   /** Returns the chassis with the port's interface, if the table of chassis contains it. */
@@ -193,6 +202,12 @@ final class SwitchPortTable implements RowDerivation {
 
   @Override
   public Stream<UUID> touched(Change change, Snapshot before, Snapshot after) {
+    return Stream.concat(
+        PortLocations.touched(change, before, after), bound(change, before, after));
+  }
+
+  /** Returns the ports whose chassis or announcements may differ. */
+  private static Stream<UUID> bound(Change change, Snapshot before, Snapshot after) {
     if (change.kind().type() == LostGateway.class) {
       return ServedMachines.affected(after, change).stream();
     }

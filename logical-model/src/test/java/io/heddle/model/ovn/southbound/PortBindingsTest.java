@@ -102,6 +102,72 @@ class PortBindingsTest extends SouthboundDatabase {
     assertEquals(List.of("none[]", "none[]", "hv1[][b]", "none[]"), seen);
   }
 
+  /** Neutron lets a live migration go on when the new host is in additional_chassis. */
+  @Test
+  void aMigratingPortHasAnAdditionalChassis() {
+    host();
+    var migrating =
+        port("vm")
+            .putOptions("requested-chassis", "hv1,rack2")
+            .putOptions("activation-strategy", "rarp");
+    observe(
+        LogicalSwitch.newBuilder().setName("s").build(), migrating.build(), claim("hv1").build());
+    assertEquals("hv1 + , requested hv1 + ", locations("vm"));
+    observe(
+        Chassis.newBuilder().setName("hv2").setHostname("rack2").build(),
+        Encap.newBuilder().setChassis("hv2").setType("geneve").setIp("192.0.2.2").build());
+    assertEquals("hv1 + , requested hv1 + hv2", locations("vm"));
+    observe(claim("hv2").build());
+    assertEquals("hv1 + hv2, requested hv1 + hv2", locations("vm"));
+    assertEquals(
+        "[activation-strategy=rarp, requested-chassis=hv1,rack2]", list("Port_Binding", "options"));
+
+    var hv2 = snapshot.index(Chassis.class, "name", "hv2").iterator().next().toString();
+    var arrived = snapshot.index(PortBinding.class, "chassis", hv2).iterator().next();
+    var edit =
+        Edit.observation(Edit.update(arrived, claim("hv2").setArrival(1).build(), "arrival"));
+    snapshot = DeltaReplay.apply(snapshot, edit).snapshot();
+    assertEquals("hv1 + hv2, requested hv1 + hv2", locations("vm"));
+    assertEquals(
+        "[activation-strategy=rarp, additional-chassis-activated=hv2, requested-chassis=hv1,rack2]",
+        list("Port_Binding", "options"));
+    observe(migrating.clone().setName("sub").setParentName("vm").setTag(5).build());
+    assertEquals("hv1 + hv2, requested hv1 + hv2", locations("sub"));
+
+    observe(port("vm").putOptions("requested-chassis", "rack2").build());
+    assertEquals("hv2 + , requested hv2 + ", locations("vm"));
+  }
+
+  private static PortBinding.Builder claim(String chassis) {
+    return PortBinding.newBuilder()
+        .setChassis(chassis)
+        .setLogicalPort("vm")
+        .setInterface("tap")
+        .setOfport(1);
+  }
+
+  private String locations(String port) {
+    var uuid = snapshot.index(LogicalSwitchPort.class, "name", port).iterator().next();
+    var row = OvnDatabase.SOUTHBOUND.tables(snapshot).row("Port_Binding", uuid).orElseThrow();
+    return "%s + %s, requested %s + %s"
+        .formatted(
+            Stream.of(
+                    "chassis",
+                    "additional_chassis",
+                    "requested_chassis",
+                    "requested_additional_chassis")
+                .map(column -> names(row.get(column)))
+                .toArray());
+  }
+
+  private String names(Datum chassis) {
+    var names = new TreeSet<String>();
+    for (var key : chassis.keys()) {
+      names.add(snapshot.get(Chassis.class, ((Atom.Id) key).value()).orElseThrow().getName());
+    }
+    return String.join(" ", names);
+  }
+
   @Test
   void machinesAreOnTheChassisThatServesThem() {
     host();

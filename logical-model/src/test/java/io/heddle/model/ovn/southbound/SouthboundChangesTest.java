@@ -259,7 +259,12 @@ class SouthboundChangesTest extends SouthboundDatabase {
                   .setLogicalSwitch(other)
                   .setUp(random.nextBoolean())
                   .putOptions(
-                      "requested-chassis", random.nextBoolean() ? "" : "n" + random.nextInt(3))
+                      "requested-chassis",
+                      random.nextBoolean()
+                          ? ""
+                          : "n"
+                              + random.nextInt(3)
+                              + (random.nextBoolean() ? "" : ",n" + random.nextInt(3)))
                   .build();
         };
     var there = List.copyOf(snapshot.rows(row.getClass()).keySet());
