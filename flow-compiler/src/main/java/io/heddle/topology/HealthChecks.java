@@ -154,7 +154,8 @@ public final class HealthChecks {
       Map<Endpoint, Map<Endpoint, Check>> services,
       List<String> faults) {
     var checked = services(vip, vips);
-    if (checked.isEmpty()) {
+    // Octavia creates the check of a pool before the pool has a listener or members.
+    if (checked.isEmpty() && !check.containsExternalIds("octavia:healthmonitor")) {
       faults.add(
           "health check of \""
               + check.getVip()

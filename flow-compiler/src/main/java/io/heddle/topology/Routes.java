@@ -53,6 +53,11 @@ public final class Routes {
     /** They are dropped. */
     record Discard() implements Hop {}
 
+    /**
+     * They are dropped unless a policy reroutes them, because the next hop is the router itself.
+     */
+    record Own() implements Hop {}
+
     /** Other routes apply, because the next hop is down. */
     record Down() implements Hop {}
 
@@ -100,8 +105,7 @@ public final class Routes {
       }
       var router = UUID.fromString(row.getLogicalRouter());
       if (nexthop.filter(ip -> network.ask(new Routing.OwnAddress(router, ip))).isPresent()) {
-        return new Hop.Nowhere(
-            "its next hop is an address of the router itself; set that of the next router");
+        return new Hop.Own();
       }
       var hop =
           row.getOutputPort().isEmpty()

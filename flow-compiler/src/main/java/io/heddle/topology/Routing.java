@@ -302,6 +302,7 @@ public final class Routing {
     var owner = network.ask(new RouterPortOf(first)).orElseThrow();
     for (var uuid : ports) {
       if (!uuid.equals(first)
+          && !(isBorrowed(key, uuid, network) || isBorrowed(key, first, network))
           && !(key instanceof RouterNetwork && together(uuid, first, network))) {
         var name = network.ask(new RouterPortOf(uuid)).orElseThrow().name();
         out.problem(
@@ -311,6 +312,21 @@ public final class Routing {
       }
     }
     return owner;
+  }
+
+  /**
+   * Whether a link to another router has a single address without a network, which it may share
+   * with another port. Incus connects its networks in this way.
+   */
+  private static boolean isBorrowed(Object key, UUID uuid, Reads network) {
+    var port = network.ask(new RouterPortOf(uuid)).orElseThrow();
+    return !port.peer().isEmpty()
+        && port.networks().stream()
+            .filter(own -> own.length() == ip(own).family().width())
+            .anyMatch(
+                own ->
+                    key.equals(network(port, own))
+                        || key.equals(new RouterAddress(port.router(), ip(own))));
   }
 
   /** Several ports may lead into one network, for instance as gateways on different hosts. */

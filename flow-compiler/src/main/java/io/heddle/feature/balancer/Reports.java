@@ -11,6 +11,7 @@ import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerGroup;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 
@@ -59,6 +60,8 @@ final class Reports {
               Services.OFFERS, new Offer(offer.source(), offer.frontend(), Optional.empty())));
     }
     others.remove(first);
+    // Incus has a row for TCP and one for UDP, each with the same service without a port.
+    others.removeIf(uuid -> service(uuid, offer, network).equals(service(first, offer, network)));
     others.forEach(
         uuid ->
             out.problem(
@@ -69,6 +72,16 @@ final class Reports {
                     + " has no effect: load balancer "
                     + name(first, network)
                     + " has it already; remove it from one of them"));
+  }
+
+  /** What a load balancer does with the connections to a service. */
+  private static List<Object> service(UUID uuid, Offer offer, Reads network) {
+    var row = network.get(LoadBalancer.class, uuid).orElseThrow();
+    var backends = network.ask(new OffersOf(new Scope(uuid, offer.chassis()))).backends();
+    return List.of(
+        Set.copyOf(backends.getOrDefault(offer.frontend(), List.of())),
+        row.getOptionsMap(),
+        Set.copyOf(row.getSelectionFieldsList()));
   }
 
   static void emitGroup(UUID uuid, Reads network, Emission.Sink out) {

@@ -2,9 +2,12 @@ package io.heddle.feature.l3;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
+import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -69,7 +72,15 @@ public final class StaticRoutes implements Feature {
             .map(Hop.Out.class::cast)
             .sorted(Comparator.comparingInt(Hop.Out::key))
             .toList();
-    if (outs.isEmpty()) {
+    if (hops.stream().allMatch(Hop.Own.class::isInstance)) {
+      // No port has the key 0, so only a policy can send these packets out.
+      var actions = new ArrayList<>(IpAddress.of(new byte[family.width() / Byte.SIZE]).asNexthop());
+      actions.add(Action.load(Field.OUTPORT, 0));
+      actions.add(Action.decTtl());
+      out.flow(
+          layer,
+          Flow.of(Table.ROUTER_IN_ROUTING, priority, match, actions).then(Stage.AFTER_ROUTING));
+    } else if (outs.isEmpty()) {
       out.flow(layer, Flow.of(Table.ROUTER_IN_ROUTING, priority, match));
     } else {
       var group = new NextHops.Group(router.datapath(), outs.get(0).key(), family, outs);

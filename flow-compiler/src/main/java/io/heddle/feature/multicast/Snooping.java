@@ -4,6 +4,7 @@ import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
+import io.heddle.topology.HealthChecks;
 import io.heddle.v1.LogicalSwitch;
 import java.time.Duration;
 import java.util.List;
@@ -38,6 +39,15 @@ record Snooping(
   record Queries(long mac, List<IpAddress> sources, Duration interval, int maxResponse) {}
 
   private static final long GROUP_BIT = 0x0100_0000_0000L;
+
+  /**
+   * Sources of queries if the row names none, as with Neutron and Incus. Neither wins an election
+   * against a multicast router (RFC 4541 section 2.1.1, RFC 3810 section 7.6.2).
+   */
+  private static final List<IpAddress> ANONYMOUS =
+      Stream.of("0.0.0.0", "fe80::ffff:ffff:ffff:ffff")
+          .map(text -> IpAddress.of(AddressText.ip(text).orElseThrow().getBytes()))
+          .toList();
 
   private static final String NO_QUERIES =
       "its VMs are not asked for their multicast groups, so memberships end after"
@@ -105,6 +115,11 @@ record Snooping(
               .toList();
       int interval = number("mcast_query_interval", 1, 3600, Math.max(1, idle / 2));
       int response = number("mcast_query_max_response", 1, 10, 1);
+      if (Stream.of("mcast_eth_src", "mcast_ip4_src", "mcast_ip6_src")
+          .noneMatch(values::containsKey)) {
+        return Optional.of(
+            new Queries(HealthChecks.MAC, ANONYMOUS, Duration.ofSeconds(interval), response));
+      }
       if (mac.isEmpty() || sources.isEmpty()) {
         faults.accept(NO_QUERIES);
         return Optional.empty();

@@ -23,8 +23,9 @@ import java.util.stream.Collectors;
 /**
  * Reports ports whose VM has a MAC address that is not in their row, so that frames do not reach
  * the VM. The VM's address is the one in {@code external_ids:attached-mac} of its interface, or
- * else the one from which it sends. Ports with the address "unknown" may have any. The class
- * follows the commits and checks only changed rows. Not thread-safe.
+ * else the one from which it sends. Ports with the address "unknown" may have any. The interface of
+ * a container shows only the address of its VM. The class follows the commits and checks only
+ * changed rows. Not thread-safe.
  */
 public final class DifferentMacs {
   /** Maximum number of ports reported one by one; a last problem contains the number of others. */
@@ -73,7 +74,7 @@ public final class DifferentMacs {
     return snapshot.index(LogicalSwitchPort.class, "name", name).stream()
         .findFirst()
         .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid))
-        .filter(port -> port.getType().isEmpty())
+        .filter(port -> port.getType().isEmpty() && port.getParentName().isEmpty())
         .flatMap(port -> problem(snapshot, port));
   }
 
