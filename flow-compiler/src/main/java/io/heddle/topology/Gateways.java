@@ -53,6 +53,11 @@ public final class Gateways {
       return scope == Scope.GATEWAYS;
     }
 
+    /** Whether the port leads into a physical network without a gateway. */
+    public boolean routesIntoNetwork() {
+      return scope == Scope.CONNECTED || scope == Scope.ONE;
+    }
+
     private static Place of(Stream<UUID> chassis) {
       return new Place(Scope.GATEWAYS, chassis.toList());
     }

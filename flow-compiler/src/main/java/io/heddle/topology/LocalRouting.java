@@ -200,7 +200,7 @@ public final class LocalRouting {
     public List<RouterPort> answer(Reads network) {
       return network.related(Nodes.ROUTER_PORTS_OF, logicalSwitch).stream()
           .flatMap(at -> network.ask(new RouterPortBehind(at)).stream())
-          .filter(port -> network.ask(new PlaceOf(port.uuid())).scope() == Scope.CONNECTED)
+          .filter(port -> network.ask(new PlaceOf(port.uuid())).routesIntoNetwork())
           .sorted(Comparator.comparingInt(RouterPort::datapath).thenComparingInt(RouterPort::key))
           .toList();
     }

@@ -9,6 +9,7 @@ import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
@@ -19,6 +20,7 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.DuplicateAddresses;
 import io.heddle.topology.Filters.FilterOf;
+import io.heddle.topology.Gateways.PlaceOf;
 import io.heddle.topology.LocalRouting;
 import io.heddle.topology.LocalRouting.GivenMac;
 import io.heddle.topology.LocalRouting.MacsOf;
@@ -64,6 +66,11 @@ public final class RoutingHosts implements Feature {
   /** Priority above those of all other frames from physical networks. */
   private static final int FROM_HOST = 140;
 
+  private static final int ICMPV6 = 58;
+
+  /** Router advertisement, neighbour solicitation and advertisement (RFC 4861 section 4). */
+  private static final List<Integer> DISCOVERY = List.of(134, 135, 136);
+
   @Override
   public List<Rule<?>> rules() {
     return List.of(
@@ -83,6 +90,10 @@ public final class RoutingHosts implements Feature {
     }
     for (var chassis : network.ask(new RoutersAt(uuid))) {
       emitRouter(port.get(), at.get(), chassis, network, out);
+    }
+    var place = network.ask(new PlaceOf(uuid));
+    if (place.routesIntoNetwork() && port.get().peer().isEmpty()) {
+      place.chassis().forEach(chassis -> emitHolder(port.get(), at.get(), chassis, network, out));
     }
     for (var chassis : network.ask(new RedirectingAt(uuid))) {
       emitRedirection(port.get(), at.get(), chassis, network, out);
@@ -118,6 +129,35 @@ public final class RoutingHosts implements Feature {
     var arriving = Match.of(Field.DATAPATH, at.datapath()).and(Field.INPORT, uplink.key());
     for (long mac : List.of(port.mac(), SecondMac.of(port.mac()))) {
       out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, 150, arriving.and(Field.ETH_DST, mac)));
+    }
+  }
+
+  /**
+   * The chassis that has the port's address in the physical network routes with its own too, if it
+   * was given one. ARP and neighbour discovery still show the network where the router is.
+   */
+  private static void emitHolder(
+      RouterPort port, Port at, UUID chassis, Reads network, Emission.Sink out) {
+    var site = new Site(at.logicalSwitch(), chassis);
+    if (network.ask(new GivenMac(site)).isEmpty()) {
+      return;
+    }
+    var uplink = network.first(Uplinks.UPLINKS, site).orElseThrow();
+    int number = network.ask(new Numbered(at.logicalSwitch())).indexOf(port);
+    var own = load(Field.ETH_SRC, network.ask(new OwnMac(site, number)).orElseThrow());
+    var send = Mirroring.output(uplink, network);
+    var table =
+        network.ask(new FilterOf(at.logicalSwitch())).leaving()
+            ? Table.PORT_OUT
+            : Table.PHYSICAL_OUT;
+    var leaving = leaving(port, at).and(Field.OUTPORT, uplink.key());
+    var layer = new Layer.Host(chassis);
+    for (var family : Family.values()) {
+      out.flow(layer, Flow.of(table, 110, family.of(leaving), own, send));
+    }
+    var icmp = Family.IPV6.of(leaving).and(Field.IP_PROTO, ICMPV6);
+    for (int type : DISCOVERY) {
+      out.flow(layer, Flow.of(table, 111, icmp.and(Field.ICMPV6_TYPE, type), send));
     }
   }
 
