@@ -4,6 +4,7 @@ import inet.ipaddr.mac.MACAddress;
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Edit;
 import io.heddle.model.Store;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.punt.FairChanges;
@@ -80,6 +81,9 @@ final class MacBindingWriter {
     var known = snapshot.index(MacBinding.class, "logical_port,ip", key).stream().findFirst();
     if (mac.isEmpty()) {
       return known.map(uuid -> Edit.delete(MacBinding.class, uuid));
+    }
+    if (!FormatVersion.allowsMac(FormatVersion.of(snapshot), mac.get())) {
+      return Optional.empty();
     }
     row.setMac(new MACAddress(mac.get()).toColonDelimitedString());
     return Optional.of(

@@ -162,6 +162,7 @@ public final class SenderWatch implements PacketInHandler {
         .flatMap(
             port ->
                 Optional.ofNullable(batch.get(entrance(snapshot, row, port)))
+                    .filter(mac -> FormatVersion.allowsMac(FormatVersion.of(snapshot), mac))
                     .flatMap(mac -> seen(port, mac)))
         .filter(seen -> !seen.equals(row.getSeenMac()) && counts(binding.uuid(), seen, now))
         .map(seen -> PortBinding.newBuilder().setSeenMac(seen).build())

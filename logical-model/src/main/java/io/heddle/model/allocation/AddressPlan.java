@@ -6,6 +6,7 @@ import io.heddle.model.net.AddressText;
 import io.heddle.model.net.OvnSpelling;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.PortAddresses.Dynamic;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
 import java.util.Locale;
@@ -54,20 +55,22 @@ public record AddressPlan(Optional<Subnet> subnet, OptionalLong ipv6Prefix, long
    *
    * @param macPrefix the upper 24 bits of MAC addresses in switches without a mac_prefix
    * @param asOvn whether to accept every notation that OVN accepts
+   * @param allMacs see {@link FormatVersion#ALL_MACS}
    */
-  public record Terms(long macPrefix, boolean asOvn) {
-    public static final Terms FIRST = new Terms(DEFAULT_MAC_PREFIX, false);
+  public record Terms(long macPrefix, boolean asOvn, boolean allMacs) {
+    public static final Terms FIRST = new Terms(DEFAULT_MAC_PREFIX, false, false);
 
     /**
      * Returns the same terms with the prefix for all switches in NB_Global's options, or the
      * default.
      */
     Terms with(Map<String, String> options, BiConsumer<String, String> sink) {
-      return new Terms(new Reader(options, with(DEFAULT_MAC_PREFIX), sink).macPrefix(), asOvn);
+      return new Terms(
+          new Reader(options, with(DEFAULT_MAC_PREFIX), sink).macPrefix(), asOvn, allMacs);
     }
 
     Terms with(long prefix) {
-      return new Terms(prefix, asOvn);
+      return new Terms(prefix, asOvn, allMacs);
     }
   }
 
@@ -189,8 +192,8 @@ public record AddressPlan(Optional<Subnet> subnet, OptionalLong ipv6Prefix, long
         fault("mac_prefix", text, "the prefix of unicast addresses");
         return terms.macPrefix;
       }
-      if (PortAddresses.standsForNextHop(prefix << 24)) {
-        fault("mac_prefix", text, "available to ports: 0a:fe and 0a:ff are reserved for next hops");
+      if (!terms.allMacs && PortAddresses.standsForNextHop(prefix << 24)) {
+        fault("mac_prefix", text, "available until all members of the cluster are updated");
         return terms.asOvn ? terms.macPrefix : prefix;
       }
       return prefix;

@@ -121,7 +121,10 @@ public record UsedAddresses(
                 .findFirst()
                 .flatMap(uuid -> valid.row(ROUTER_PORTS, uuid));
     var terms =
-        new Terms(AddressPlan.DEFAULT_MAC_PREFIX, formatVersion >= FormatVersion.OVN_SPELLING);
+        new Terms(
+            AddressPlan.DEFAULT_MAC_PREFIX,
+            formatVersion >= FormatVersion.OVN_SPELLING,
+            formatVersion >= FormatVersion.ALL_MACS);
     var global = valid.rows(GLOBAL).values().stream().findFirst();
     var used = EMPTY.with(terms);
     used = used.with(terms.with(used.macPrefix(global, (key, why) -> {})));

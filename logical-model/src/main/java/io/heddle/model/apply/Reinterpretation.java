@@ -24,8 +24,9 @@ import java.util.Set;
 
 /**
  * Interprets all rows again when the format version changes the meaning of their texts: when all
- * members support {@link FormatVersion#OVN_SPELLING}, or when a backup from an older version is
- * restored. Values that were rejected or misread before take effect without being written again.
+ * members support {@link FormatVersion#OVN_SPELLING} or a later version, or when a backup from an
+ * older version is restored. Values that were rejected or misread before take effect without being
+ * written again.
  */
 final class Reinterpretation {
   private Reinterpretation() {}
@@ -36,16 +37,25 @@ final class Reinterpretation {
    */
   static TransactionResult follow(Snapshot before, TransactionResult applied) {
     var after = applied.snapshot();
-    if (after == before || isCurrent(after)) {
-      return applied;
-    }
-    var read = reread(after);
+    return after == before || isCurrent(after, FormatVersion.of(before))
+        ? applied
+        : again(before, applied);
+  }
+
+  /** The same for the rows of a backup, which were interpreted under its format version. */
+  static TransactionResult ofBackup(Snapshot before, TransactionResult applied, int savedWith) {
+    return isCurrent(applied.snapshot(), savedWith) ? applied : again(before, applied);
+  }
+
+  private static TransactionResult again(Snapshot before, TransactionResult applied) {
+    var read = reread(applied.snapshot());
     return new TransactionResult(read, Difference.between(before, read), applied.outcome());
   }
 
-  private static boolean isCurrent(Snapshot snapshot) {
-    return snapshot.addresses.terms().asOvn()
-        == FormatVersion.of(snapshot) >= FormatVersion.OVN_SPELLING;
+  private static boolean isCurrent(Snapshot snapshot, int readWith) {
+    int formatVersion = FormatVersion.of(snapshot);
+    return snapshot.addresses.terms().asOvn() == formatVersion >= FormatVersion.OVN_SPELLING
+        && (formatVersion == readWith || formatVersion < FormatVersion.LARGE_FIELDS);
   }
 
   private static Snapshot reread(Snapshot old) {

@@ -102,8 +102,10 @@ public final class Restoration {
     long revision = Math.max(before.revision(), saved.revision()) + 1;
     var after = StoredSnapshots.restore(saved, before, revision);
     var receipt = Receipt.newBuilder().setRevision(revision).build();
-    return new TransactionResult(
-        after, Difference.between(before, after), new Outcome.Committed(receipt));
+    var restored =
+        new TransactionResult(
+            after, Difference.between(before, after), new Outcome.Committed(receipt));
+    return Reinterpretation.ofBackup(before, restored, FormatVersion.of(saved));
   }
 
   private static IOException newer(Snapshot saved, Snapshot before) {

@@ -208,20 +208,14 @@ public sealed interface PortAddresses {
     if (mac.isEmpty()) {
       return Optional.of("\"" + text + "\" is not a MAC address");
     }
-    if (standsForNextHop(mac.get().low())) {
-      return Optional.of(
-          "\""
-              + text
-              + "\" cannot be a port's address: 0a:fe and 0a:ff are reserved for next hops");
-    }
     return (mac.get().low() & GROUP) != 0
         ? Optional.of("\"" + text + "\" is a group address; a port needs a unicast address")
         : Optional.empty();
   }
 
   /**
-   * Returns whether the MAC address (48 bits) represents a next hop. Chassis use such addresses in
-   * frames between each other, so no port may have one, and no frame of a VM may be sent to one.
+   * Returns whether the MAC address (48 bits) has the form of those that represent next hops in
+   * frames between chassis. Older format versions allow no such address in rows.
    */
   static boolean standsForNextHop(long mac) {
     return (mac & NEXT_HOPS_MASK) == NEXT_HOPS;

@@ -7,6 +7,7 @@ import com.google.protobuf.MessageOrBuilder;
 import io.heddle.v1.Allocation;
 import io.heddle.v1.ColumnOptions;
 import io.heddle.v1.Format;
+import io.heddle.v1.MissingValue;
 import io.heddle.v1.OnDelete;
 import io.heddle.v1.SchemaProto;
 import io.heddle.v1.Widening;
@@ -29,6 +30,10 @@ public final class Column {
   private final boolean repeated;
   private final boolean presence;
   private final boolean map;
+
+  /** Whether the field holds the clients' own data. Hosts write the southbound tables. */
+  private final boolean ofClients;
+
   private final Optional<String> references;
   private final Optional<String> owner;
   private final Optional<String> ovnKey;
@@ -44,6 +49,13 @@ public final class Column {
     this.repeated = field.isRepeated();
     this.presence = field.hasPresence();
     this.map = field.isMapField();
+    this.ofClients =
+        field.getName().equals("external_ids")
+            && !field
+                .getContainingType()
+                .getOptions()
+                .getExtension(SchemaProto.kind)
+                .getSouthbound();
     this.references = nonEmpty(options.getReferences());
     this.owner = nonEmpty(options.getOwner());
     this.ovnKey = nonEmpty(options.getOvnKey());
@@ -159,6 +171,9 @@ public final class Column {
 
   /** Returns the maximum length in characters that this format version allows. */
   public int maxLength(int formatVersion) {
+    if (ofClients && formatVersion < FormatVersion.LARGE_FIELDS) {
+      return DEFAULT_MAX_LENGTH;
+    }
     return unknown(formatVersion)
         .map(Widening::getMaxLength)
         .filter(most -> most > 0)
@@ -222,9 +237,12 @@ public final class Column {
    * does not …".
    */
   public Optional<String> missing(String value) {
+    return unsupported(value).map(missing -> "Heddle " + missing.getReason());
+  }
+
+  private Optional<MissingValue> unsupported(String value) {
     return options.getMissingList().stream()
         .filter(missing -> missing.getValueList().stream().anyMatch(known -> fits(known, value)))
-        .map(missing -> "Heddle " + missing.getReason())
         .findFirst();
   }
 
@@ -240,13 +258,24 @@ public final class Column {
   }
 
   public int maxLength() {
-    return options.getMaxLength() == 0 ? DEFAULT_MAX_LENGTH : options.getMaxLength();
+    if (options.getMaxLength() != 0) {
+      return options.getMaxLength();
+    }
+    return ofClients ? ModelLimits.EXTERNAL_ID_LENGTH : DEFAULT_MAX_LENGTH;
   }
 
   public int maxElements() {
-    return options.getMaxElements() == 0
-        ? ModelLimits.ELEMENTS_PER_FIELD
-        : options.getMaxElements();
+    return maxElements(FormatVersion.VERSION);
+  }
+
+  /** Returns the maximum number of elements that this format version allows. */
+  public int maxElements(int formatVersion) {
+    if (options.getMaxElements() != 0) {
+      return options.getMaxElements();
+    }
+    return (ofClients || references.isPresent()) && formatVersion >= FormatVersion.LARGE_FIELDS
+        ? ModelLimits.REFERENCES_PER_FIELD
+        : ModelLimits.ELEMENTS_PER_FIELD;
   }
 
   /** Returns the largest allowed value; numbers of 32 bits are unsigned. */

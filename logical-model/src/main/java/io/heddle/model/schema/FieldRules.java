@@ -1,8 +1,10 @@
 package io.heddle.model.schema;
 
 import com.google.protobuf.Message;
+import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Formats;
 import io.heddle.model.net.OvnSpelling;
+import io.heddle.model.net.PortAddresses;
 import io.heddle.v1.Format;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,10 +56,9 @@ public final class FieldRules {
 
   private static void checkElements(
       Column column, List<?> elements, int formatVersion, List<InvalidValue> faults) {
-    if (elements.size() > column.maxElements()) {
-      faults.add(
-          InvalidValue.of(
-              column, elements.size() + " elements, more than " + column.maxElements()));
+    int most = column.maxElements(formatVersion);
+    if (elements.size() > most) {
+      faults.add(InvalidValue.of(column, elements.size() + " elements, more than " + most));
     }
     for (int i = 0; i < elements.size(); i++) {
       var fault = checkListed(column, elements.get(i), formatVersion);
@@ -77,6 +78,7 @@ public final class FieldRules {
             || tooLong(column, text, formatVersion).isPresent()
         ? Optional.empty()
         : OvnSpelling.of(column.format(), text)
+            .filter(spelling -> newerMac(column, spelling.text(), formatVersion).isEmpty())
             .map(spelling -> InvalidValue.of(column, index, text, spelling));
   }
 
@@ -108,7 +110,22 @@ public final class FieldRules {
     if (fault.isEmpty()) {
       fault = tooLong(column, text, formatVersion);
     }
+    if (fault.isEmpty()) {
+      fault = newerMac(column, text, formatVersion);
+    }
     return fault.isEmpty() ? Formats.fault(column.format(), text) : fault;
+  }
+
+  /** Returns the fault of a text that begins with a MAC address that older members refuse. */
+  private static Optional<String> newerMac(Column column, String text, int formatVersion) {
+    if (formatVersion >= FormatVersion.ALL_MACS
+        || (column.format() != Format.MAC_ADDRESS && column.format() != Format.PORT_ADDRESSES)) {
+      return Optional.empty();
+    }
+    var word = text.strip().split(" ", 2)[0];
+    return AddressText.mac(word)
+        .filter(mac -> PortAddresses.standsForNextHop(mac.low()))
+        .map(mac -> "a MAC address that begins with 0a:fe or 0a:ff " + NewerParts.CAUSE);
   }
 
   private static Optional<String> noneOf(Column column, String text, int formatVersion) {

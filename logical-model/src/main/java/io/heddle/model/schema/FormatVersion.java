@@ -1,5 +1,6 @@
 package io.heddle.model.schema;
 
+import io.heddle.model.net.PortAddresses;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.EffectProto;
 import io.heddle.v1.SnapshotProto;
@@ -104,6 +105,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, switches get subnets from {@code subnet_pool}. */
   public static final int SUBNET_POOLS = 6;
 
+  /** From this version on, rows may contain MAC addresses that begin with 0a:fe or 0a:ff. */
+  public static final int ALL_MACS = 7;
+
   /** From this version on, {@code ovn-sbctl set-connection} is accepted. */
   public static final int LISTENERS = 6;
 
@@ -116,6 +120,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, valid parts of rows keep {@link RestrictingValues}. */
   static final int RESTRICTING_VALUES = 7;
 
+  /** From this version on, {@code external_ids} and lists of references have higher limits. */
+  public static final int LARGE_FIELDS = 7;
+
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
 
@@ -127,6 +134,11 @@ public record FormatVersion(int version, String schema) {
         .findFirst()
         .map(row -> row.as(ClusterVersion.class).getVersion())
         .orElse(1);
+  }
+
+  /** Returns whether rows of a format version may contain a unicast MAC address (48 bits). */
+  public static boolean allowsMac(int formatVersion, long mac) {
+    return formatVersion >= ALL_MACS || !PortAddresses.standsForNextHop(mac);
   }
 
   /** Returns the reason why this build cannot join a cluster of that version, if there is one. */

@@ -39,6 +39,12 @@ public final class ModelLimits {
   /** Elements of one repeated field or map of a row. */
   public static final int ELEMENTS_PER_FIELD = 1_000;
 
+  /** Elements of a list of references, and entries of {@code external_ids}. */
+  public static final int REFERENCES_PER_FIELD = 100_000;
+
+  /** Characters of a key or value of {@code external_ids}, where clients keep their own data. */
+  public static final int EXTERNAL_ID_LENGTH = 1 << 20;
+
   /** Violations reported for one transaction; further ones are dropped. */
   public static final int REPORTED_VIOLATIONS = 100;
 

@@ -45,7 +45,7 @@ public record InvalidRows(
    * and other invalid values are removed, unless they restrict traffic. Empty if the row would mean
    * something else without an invalid value.
    */
-  public static Optional<Message> part(Message row, List<InvalidValue> faults) {
+  public static Optional<Message> part(Message row, List<InvalidValue> faults, int formatVersion) {
     var valid = row.toBuilder();
     for (var fault : faults) {
       if (fault.kept()) {
@@ -67,11 +67,13 @@ public record InvalidRows(
         .flatMap(fault -> fault.column().stream())
         .filter(Column::isRepeated)
         .distinct()
-        .forEach(column -> valid.setField(column.field(), elements(column, row, faults)));
+        .forEach(
+            column -> valid.setField(column.field(), elements(column, row, faults, formatVersion)));
     return Optional.of(valid.build());
   }
 
-  private static List<Object> elements(Column column, Message row, List<InvalidValue> faults) {
+  private static List<Object> elements(
+      Column column, Message row, List<InvalidValue> faults, int formatVersion) {
     var all = column.elements(row);
     var readings =
         faults.stream()
@@ -79,7 +81,7 @@ public record InvalidRows(
             .collect(Collectors.toMap(InvalidValue::element, InvalidValue::reading));
     var kept = new ArrayList<>();
     // A fault of the field as a whole is that it has too many elements.
-    int count = readings.containsKey(-1) ? column.maxElements() : all.size();
+    int count = readings.containsKey(-1) ? column.maxElements(formatVersion) : all.size();
     for (int i = 0; i < count; i++) {
       var reading = readings.get(i);
       if (reading == null) {
@@ -95,7 +97,9 @@ public record InvalidRows(
   public static InvalidRows of(Iterable<Row> rows, int formatVersion) {
     var invalid = NONE;
     for (var row : rows) {
-      invalid = invalid.with(row, FieldRules.faults(row.kind(), row.value(), formatVersion));
+      invalid =
+          invalid.with(
+              row, FieldRules.faults(row.kind(), row.value(), formatVersion), formatVersion);
     }
     return invalid;
   }
@@ -109,13 +113,13 @@ public record InvalidRows(
   }
 
   /** Replaces the entry of a row by one with these faults. */
-  InvalidRows with(Row row, List<InvalidValue> faults) {
+  InvalidRows with(Row row, List<InvalidValue> faults, int formatVersion) {
     var others = without(row.kind(), row.uuid());
     if (faults.isEmpty()) {
       return others;
     }
     var valid =
-        part(row.value(), faults)
+        part(row.value(), faults, formatVersion)
             .map(value -> new Row(row.uuid(), value, row.created(), row.version()));
     var kind = row.kind();
     var part = new Part(row, valid);

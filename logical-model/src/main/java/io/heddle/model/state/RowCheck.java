@@ -49,7 +49,7 @@ final class RowCheck {
 
   private void check(Row row) {
     var faults = FieldRules.faults(row.kind(), row.value(), formatVersion);
-    invalid = invalid.with(row, faults);
+    invalid = invalid.with(row, faults, formatVersion);
     for (var fault : faults) {
       if (!fault.isSpelling() && fault.column().filter(c -> !isNew(row, c)).isEmpty()) {
         draft.fault(row, fault.path(), fault.message());
@@ -76,7 +76,9 @@ final class RowCheck {
   void repeat(RowIdentity place) {
     if (invalid.part(place.kind(), place.uuid()).isPresent()) {
       var now = draft.row(place).orElseThrow();
-      invalid = invalid.with(now, FieldRules.faults(now.kind(), now.value(), formatVersion));
+      invalid =
+          invalid.with(
+              now, FieldRules.faults(now.kind(), now.value(), formatVersion), formatVersion);
     }
   }
 

@@ -139,7 +139,7 @@ class StoreFuzzTest {
           .map(OvnSpelling::text)
           .ifPresent(read -> assertEquals(Optional.empty(), Formats.fault(format, read)));
     }
-    for (var terms : List.of(Terms.FIRST, new Terms(AddressPlan.DEFAULT_MAC_PREFIX, true))) {
+    for (var terms : List.of(Terms.FIRST, new Terms(AddressPlan.DEFAULT_MAC_PREFIX, true, true))) {
       AddressPlan.of(
           Map.of("subnet", text, "exclude_ips", text, "mac_prefix", text), terms, (f, why) -> {});
       AddressPlan.of(

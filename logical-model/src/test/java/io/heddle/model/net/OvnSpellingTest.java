@@ -59,8 +59,7 @@ class OvnSpellingTest {
         "dynamic 10.0.0.2,10.0.0.3",
         "dynamic nonsense",
         "0a-00-00-00-00-01 10.0.0.2",
-        "01:00:5e:00:00:01 10.0.0.2/24",
-        "0a:fe:00:00:00:01 10.0.0.2/24"
+        "01:00:5e:00:00:01 10.0.0.2/24"
       })
   void invalidAddressesOfPorts(String text) {
     assertEquals(Optional.empty(), read(Format.PORT_ADDRESSES, text));

@@ -8,7 +8,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.FieldMask;
 import com.google.protobuf.Message;
 import io.heddle.model.net.SimilarNames;
-import io.heddle.model.schema.ModelLimits;
+import io.heddle.model.schema.Schema;
 import io.heddle.northbound.rowfile.FileValue.Mapping;
 import io.heddle.northbound.rowfile.FileValue.Scalar;
 import io.heddle.northbound.rowfile.FileValue.Sequence;
@@ -120,9 +120,12 @@ final class MessageReader {
         value instanceof Sequence sequence
             ? sequence.elements().size()
             : value instanceof Mapping mapping ? mapping.fields().size() : 0;
-    int most = field.getOptions().getExtension(SchemaProto.column).getMaxElements();
-    int limit = most == 0 ? ModelLimits.ELEMENTS_PER_FIELD : most;
-    if (size > limit && field.getContainingType().getOptions().hasExtension(SchemaProto.kind)) {
+    int limit =
+        Schema.rows()
+            .kind(field.getContainingType().getName())
+            .map(kind -> kind.column(field.getName()).maxElements())
+            .orElse(Integer.MAX_VALUE);
+    if (size > limit) {
       throw new FaultException(name, size + " elements, more than " + limit, value.line());
     }
   }

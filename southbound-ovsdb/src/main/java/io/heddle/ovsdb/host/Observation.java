@@ -333,7 +333,11 @@ public record Observation(
     private String attachedMac(Interface claim) {
       var mac = claim.externalIds().getOrDefault("attached-mac", "");
       boolean taken = FormatVersion.of(snapshot) >= FormatVersion.ATTACHED_MAC;
-      return taken && PortAddresses.macFault(mac).isEmpty() ? mac : "";
+      return taken
+              && PortAddresses.macFault(mac).isEmpty()
+              && FormatVersion.allowsMac(FormatVersion.of(snapshot), PortAddresses.macBits(mac))
+          ? mac
+          : "";
     }
 
     private <T extends com.google.protobuf.Message> List<Row> ownRows(Class<T> type) {

@@ -1,0 +1,66 @@
+package io.heddle.model.apply;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.heddle.model.Edit;
+import io.heddle.model.TestRows;
+import io.heddle.model.relation.Atom;
+import io.heddle.model.relation.Datum;
+import io.heddle.model.relation.Operation;
+import io.heddle.model.relation.OperationMessages;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.SnapshotFile;
+import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.Transaction;
+import io.vavr.collection.HashMap;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Values that were too large for an older format version take effect without another write. */
+class LargeFieldsTest {
+  private static final UUID SWITCH = new UUID(1, 1);
+  private static final UUID VERSION = new UUID(2, 2);
+  private static final String LONG = "x".repeat(300);
+
+  private final TestRows rows = new TestRows();
+
+  @BeforeEach
+  void writeUnderTheOlderVersion() {
+    version(FormatVersion.LARGE_FIELDS - 1);
+    Datum ids = Datum.Pairs.EMPTY.with(Atom.of("groups"), Atom.of(LONG));
+    var insert = new Operation.Insert("Logical_Switch", SWITCH, HashMap.of("external_ids", ids));
+    rows.apply(Transaction.newBuilder().setOvsdb(OperationMessages.write(List.of(insert))).build());
+    assertEquals("", value());
+  }
+
+  private void version(int number) {
+    rows.observe(Edit.put(VERSION, ClusterVersion.newBuilder().setVersion(number).build()));
+  }
+
+  private String value() {
+    var row = rows.snapshot.valid().get(LogicalSwitch.class, SWITCH).orElseThrow();
+    return row.getExternalIdsOrDefault("groups", "");
+  }
+
+  @Test
+  void theyTakeEffectWhenAllMembersAreUpdated() {
+    version(FormatVersion.LARGE_FIELDS);
+    assertEquals(LONG, value());
+    assertTrue(rows.changes.stream().anyMatch(change -> change.uuid().equals(SWITCH)));
+  }
+
+  @Test
+  void theyTakeEffectWhenAnOlderBackupIsRestored() throws IOException {
+    var backup = new ByteArrayOutputStream();
+    SnapshotFile.write(rows.snapshot, backup);
+    version(FormatVersion.LARGE_FIELDS);
+    rows.commit(Restoration.of(backup.toByteArray()));
+    assertEquals(LONG, value());
+  }
+}
