@@ -15,6 +15,7 @@ import io.heddle.feature.direct.DirectRouting;
 import io.heddle.feature.dns.DnsQueries;
 import io.heddle.feature.dns.MachineQueries;
 import io.heddle.feature.dns.RoutedQueries;
+import io.heddle.feature.fabric.EscapedMacs;
 import io.heddle.feature.fabric.LocalPorts;
 import io.heddle.feature.fabric.PathMtu;
 import io.heddle.feature.fabric.Ports;
@@ -38,6 +39,7 @@ import io.heddle.feature.l2.MacLearning;
 import io.heddle.feature.l2.PortVlanTags;
 import io.heddle.feature.l2.SwitchLinks;
 import io.heddle.feature.l2.SwitchPipeline;
+import io.heddle.feature.l2.UnknownRequests;
 import io.heddle.feature.l2.VlanTags;
 import io.heddle.feature.l3.Martians;
 import io.heddle.feature.l3.RemoteNextHops;
@@ -120,6 +122,7 @@ public final class Features {
           new ForwardingGroups(),
           new MacLearning(),
           new Flooding(),
+          new UnknownRequests(),
           new SwitchLinks(),
           new MulticastSnooping(),
           new MulticastGroups(),
@@ -137,6 +140,7 @@ public final class Features {
           new AddressTranslation(),
           new Tunnels(),
           new SenderKeys(),
+          new EscapedMacs(),
           new SharedTunnels(),
           new TunnelProbes(),
           new RouterPipeline(),

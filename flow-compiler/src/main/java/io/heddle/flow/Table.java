@@ -97,7 +97,9 @@ public enum Table {
    */
   TUNNEL_SENDER(2, Stage.ARRIVAL, Stage.ARRIVAL, Set.of(DATAPATH)),
   /** Finds packets from tunnels that access rules must let pass. */
-  TUNNEL_EXEMPT(3, Stage.ARRIVAL, Stage.TUNNEL_ARRIVAL, Set.of(ETH_SRC, VLAN_TCI)),
+  TUNNEL_EXEMPT(3, Stage.ARRIVAL, Stage.ARRIVAL, Set.of(ETH_SRC, VLAN_TCI)),
+  /** Separates MAC addresses that stand for next hops from real ones of the same form. */
+  TUNNEL_UNESCAPE(4, Stage.ARRIVAL, Stage.TUNNEL_ARRIVAL, Set.of(FLAGS, ETH_DST)),
   /** Delivers packets from tunnels, and learns where unknown senders are. */
   TUNNEL_IN(
       5,
@@ -512,6 +514,10 @@ public enum Table {
           IP_PROTO,
           IPV4_DST,
           IPV6_DST,
+          IP_TTL,
+          ARP_OP,
+          ARP_TPA,
+          ND_TARGET,
           ICMPV6_TYPE,
           ICMPV6_CODE)),
   /**
@@ -573,8 +579,10 @@ public enum Table {
    * of the receiver need it.
    */
   TUNNEL_KEY(189, Stage.TRANSMISSION, Stage.TRANSMISSION, Set.of(DATAPATH, INPORT)),
+  /** Marks real MAC addresses that another chassis would take for those of next hops. */
+  TUNNEL_ESCAPE(190, Stage.TRANSMISSION, Stage.TRANSMISSION, Set.of(OUTPORT, CHASSIS, ETH_DST)),
   /** Measures the length of packets for other chassis; packets for this chassis go on. */
-  TRANSMIT(190, Stage.TRANSMISSION, Set.of(CHASSIS, FLAGS)),
+  TRANSMIT(191, Stage.TRANSMISSION, Set.of(CHASSIS, FLAGS)),
   /** Copies packets for several chassis. */
   REPLICATE(
       195, Stage.TRANSMISSION, Set.of(DATAPATH, OUTPORT, FLAGS, ETH_TYPE, IPV4_DST, IPV6_DST)),

@@ -47,6 +47,9 @@ public final class Floods {
   /** Look-ups from a port into a switch and from there into groups, including error replies. */
   public static final int SWITCH_LOOKUPS = 20;
 
+  /** The look-up before tunnels that finds MAC addresses of the form of {@link NextHopMacs}. */
+  private static final int ESCAPE_LOOKUPS = 1;
+
   /** Look-ups from one router into the next, including error replies. */
   public static final int ROUTER_LOOKUPS = 20;
 
@@ -62,7 +65,7 @@ public final class Floods {
 
   /** The same for a flood through the given number of linked switches. */
   public static int lookUps(int routers, int switches) {
-    return switches * SWITCH_LOOKUPS + CHASSIS + PORTS + routers * ROUTER_LOOKUPS;
+    return switches * SWITCH_LOOKUPS + ESCAPE_LOOKUPS + CHASSIS + PORTS + routers * ROUTER_LOOKUPS;
   }
 
   /** Size of the actions of such a packet, in bytes. */

@@ -3,13 +3,14 @@ package io.heddle.topology;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.model.gateway.WatchTimers;
 import io.heddle.v1.NbGlobal;
 
 /**
  * Options of the whole network. Their row also has counters, which change each time when a client
  * waits for its commit. So queries read single options: then the counters affect none of them.
  */
-final class GlobalOptions {
+public final class GlobalOptions {
   /** The values of all options. */
   static final Relation<String, String> OPTIONS =
       new Relation<>(
@@ -25,10 +26,15 @@ final class GlobalOptions {
   /**
    * @param otherwise the value if the option is not set, or neither true nor false
    */
-  static boolean isTrue(String option, boolean otherwise, Reads network) {
+  public static boolean isTrue(String option, boolean otherwise, Reads network) {
     return network.related(OPTIONS, option).stream()
         .findFirst()
         .map(value -> otherwise ? !value.equalsIgnoreCase("false") : value.equalsIgnoreCase("true"))
         .orElse(otherwise);
+  }
+
+  /** The timers by which hosts watch gateways. */
+  public static WatchTimers timers(Reads network) {
+    return WatchTimers.of(option -> network.related(OPTIONS, option).stream().findFirst());
   }
 }

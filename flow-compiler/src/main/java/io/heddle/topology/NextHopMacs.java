@@ -3,10 +3,13 @@ package io.heddle.topology;
 import static io.heddle.flow.Action.load;
 
 import io.heddle.flow.Action;
+import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.Match;
 import io.heddle.flow.Punt;
 import io.heddle.flow.ReservedPorts;
+import io.heddle.model.net.PortAddresses;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,6 +26,15 @@ public final class NextHopMacs {
    * if it is the packet's destination.
    */
   public static final long IPV6 = 0x0aff_0000_0000L;
+
+  /** Frames to an address of this form. Ports may have one too; see {@link #ESCAPED}. */
+  public static final Match FRAMES = to(PortAddresses.NEXT_HOPS);
+
+  /** Frames to a real address of this form while they are in a tunnel: it has the group bit. */
+  public static final Match ESCAPED = to(PortAddresses.NEXT_HOPS | PortAddresses.GROUP);
+
+  public static final Action ESCAPE = group(1);
+  public static final Action UNESCAPE = group(0);
 
   /** For packets from a tunnel: their next hop may be on the chassis that sent them. */
   public static final Action MAY_RETURN = Action.mayReturn();
@@ -61,5 +73,13 @@ public final class NextHopMacs {
   private static List<Action> searching(Family family) {
     var reason = family == Family.IPV4 ? Punt.RESOLVE_IPV4 : Punt.RESOLVE_IPV6;
     return List.of(load(Field.PUNT, reason.number()), load(Field.OUTPORT, ReservedPorts.NEXTHOP));
+  }
+
+  private static Match to(long prefix) {
+    return Match.ALL.and(Field.ETH_DST, Bits.of(prefix), Bits.of(PortAddresses.NEXT_HOPS_MASK));
+  }
+
+  private static Action group(int bit) {
+    return load(Field.ETH_DST, Long.numberOfTrailingZeros(PortAddresses.GROUP), 1, bit);
   }
 }

@@ -2,7 +2,6 @@ package io.heddle.topology;
 
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.model.net.PortAddresses;
 import io.heddle.topology.Addressing.Mac;
 
 /**
@@ -33,10 +32,9 @@ public final class SecondMac {
     @Override
     public Boolean answer(Reads network) {
       long second = SecondMac.of(first.address());
-      return !PortAddresses.standsForNextHop(second)
-          && network
-              .related(Addressing.PORTS_WITH_MAC, new Mac(first.logicalSwitch(), second))
-              .isEmpty();
+      return network
+          .related(Addressing.PORTS_WITH_MAC, new Mac(first.logicalSwitch(), second))
+          .isEmpty();
     }
   }
 }

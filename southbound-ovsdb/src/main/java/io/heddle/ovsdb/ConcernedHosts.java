@@ -3,6 +3,7 @@ package io.heddle.ovsdb;
 import io.heddle.model.Ownership;
 import io.heddle.model.ProviderPort;
 import io.heddle.model.TunnelPlan;
+import io.heddle.model.gateway.WatchTimers;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
@@ -13,6 +14,7 @@ import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.HaChassis;
+import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.PortBinding;
@@ -63,6 +65,9 @@ record ConcernedHosts(Set<UUID> chassis, boolean all) {
     } else if (type.equals(NbGlobal.class)) {
       // The row also has counters.
       return !tunnels(change.before()).equals(tunnels(change.after()));
+    } else if (type.equals(LogicalSwitch.class)) {
+      // Patch ports carry the switch's tags inside their own.
+      return rows(change).map(ConcernedHosts::tagging).distinct().count() > 1;
     }
     return (type.equals(LogicalSwitchPort.class)
             && rows(change).anyMatch(row -> ProviderPort.is(row.as(LogicalSwitchPort.class))))
@@ -71,10 +76,17 @@ record ConcernedHosts(Set<UUID> chassis, boolean all) {
         || Ownership.dependsOn(change.kind());
   }
 
-  /** The settings of the network that tunnels depend on. */
+  /** The settings of the network that tunnels and the sessions over them depend on. */
   private static List<Object> tunnels(Optional<Row> row) {
     var global = row.map(r -> r.as(NbGlobal.class)).orElse(NbGlobal.getDefaultInstance());
-    return List.of(global.getOptionsOrDefault(TunnelPlan.OPTION, ""), global.getIpsec());
+    return List.of(
+        global.getOptionsOrDefault(TunnelPlan.OPTION, ""),
+        global.getIpsec(),
+        WatchTimers.of(option -> Optional.ofNullable(global.getOptionsMap().get(option))));
+  }
+
+  private static String tagging(Row logicalSwitch) {
+    return logicalSwitch.as(LogicalSwitch.class).getOtherConfigOrDefault("vlan-passthru", "");
   }
 
   private static Stream<Row> rows(Change change) {

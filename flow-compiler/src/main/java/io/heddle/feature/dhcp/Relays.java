@@ -6,11 +6,13 @@ import static io.heddle.flow.Action.load;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.flow.Field;
+import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
 import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
+import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
@@ -102,7 +104,11 @@ public final class Relays implements Feature {
           Flow.of(Table.ROUTER_IN_OWN, 110, arrived, ctClear(), enter, from, to, answer, chassis)
               .then(Stage.TRANSMISSION));
       var sent = Match.of(Field.DATAPATH, relay.switchKey()).and(Field.ETH_DST, ANSWER);
-      out.flow(here, Flow.of(Table.TUNNEL_IN, 250, sent, from, to, punt));
+      // Frames to a port with this MAC address have its key, or none yet after VXLAN.
+      var byGeneve = sent.and(Field.OUTPORT, 0).and(Flag.LOOK_UP_AGAIN, false);
+      for (var match : List.of(byGeneve, sent.and(Field.OUTPORT, ReservedPorts.NEXTHOP))) {
+        out.flow(here, Flow.of(Table.TUNNEL_IN, 250, match, from, to, punt));
+      }
     }
   }
 

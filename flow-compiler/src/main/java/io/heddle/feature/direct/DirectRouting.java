@@ -17,6 +17,7 @@ import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
+import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
@@ -199,6 +200,7 @@ public final class DirectRouting implements Feature {
     actions.add(load(Field.ETH_SRC, port.mac()));
     actions.add(load(Field.DATAPATH, at.datapath()));
     actions.add(load(Field.INPORT, at.key()));
+    actions.add(load(Field.OUTPORT, ReservedPorts.NEXTHOP));
     actions.add(set(Flag.FROM_TUNNEL));
     actions.add(set(Flag.LOOK_UP_AGAIN));
     out.flow(

@@ -23,6 +23,7 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
+import io.heddle.topology.NextHopMacs;
 import io.heddle.topology.Residence;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;
@@ -89,6 +90,17 @@ public final class PathMtu implements Feature {
       out.flow(layer, because(byRouter, table, 200, large).then(Stage.ROUTER_ERRORS));
     }
     out.flow(layer, because(byRouter, Table.TUNNEL_OUT, 200, large).then(Table.TUNNEL_ERROR));
+    // This is no group address, and the error comes from the real one.
+    var escaped = family.of(NextHopMacs.ESCAPED.and(TOO_LARGE));
+    out.flow(
+        layer,
+        Flow.of(
+                Table.TUNNEL_OUT,
+                310,
+                escaped,
+                NextHopMacs.UNESCAPE,
+                load(Field.PUNT, byRouter.number()))
+            .then(Table.TUNNEL_ERROR));
     out.flow(layer, because(inSwitch, Table.TUNNEL_ERROR, 0, family.packets()).then(Stage.CONTROL));
   }
 

@@ -2,6 +2,7 @@ package io.heddle.feature.gateway;
 
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
+import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.topology.Topology.Port;
 
@@ -11,14 +12,24 @@ import io.heddle.topology.Topology.Port;
  * They contain the keys of the router's switch port and of the gateway.
  */
 final class Claims {
-  private static final long PREFIX = 0x0afe_4000_0000L;
-  private static final long PREFIX_BITS = 0xffff_f000_0000L;
+  static final long PREFIX = 0x0afe_4000_0000L;
+  static final long PREFIX_BITS = 0xffff_f000_0000L;
   private static final int GATEWAY_BITS = 13;
+
+  private static final int UDP = 17;
+
+  /** RFC 5881 section 4. */
+  private static final int BFD = 3784;
 
   private Claims() {}
 
   static long of(Port at, int gateway) {
     return PREFIX | (long) at.key() << GATEWAY_BITS | gateway;
+  }
+
+  /** Restricts a match to BFD packets, from which gateways make all of their own frames. */
+  static Match heartbeats(Match frames) {
+    return Family.IPV4.of(frames).and(Field.IP_PROTO, UDP).and(Field.UDP_DST, BFD);
   }
 
   /** Matches the frames of a gateway for all its ports. */

@@ -32,7 +32,7 @@ import java.util.List;
  * network learns where each gateway is.
  */
 public final class LinkHeartbeats implements Feature {
-  private static final long PREFIX = 0x0afe_8000_0000L;
+  static final long PREFIX = 0x0afe_8000_0000L;
   private static final int KIND = 26;
   private static final int FROM = 13;
 
@@ -117,7 +117,7 @@ public final class LinkHeartbeats implements Feature {
       actions.add(load(Field.ETH_DST, kind.mac(from, to)));
       actions.add(load(Field.ETH_SRC, answer));
       if (always) {
-        actions.addAll(ReturningGateways.replace(from, to));
+        actions.addAll(ReturningGateways.replace(from, to, network));
         actions.add(output(uplink));
       } else {
         actions.addAll(ReplacedGateways.markSilence(Field.ETH_SRC, SILENT));
@@ -129,7 +129,7 @@ public final class LinkHeartbeats implements Feature {
     var answers = Match.of(Field.ETH_SRC, answer);
     out.flow(layer, Flow.of(Table.LINK_HEARTBEAT, 10, answers, output(uplink)));
     if (from < to) {
-      var replaces = new ArrayList<>(ReturningGateways.replace(from, to));
+      var replaces = new ArrayList<>(ReturningGateways.replace(from, to, network));
       replaces.add(output(uplink));
       var cutOff = answers.and(Field.ETH_DST, Kind.CUT_OFF.mac(from, to));
       out.flow(layer, Flow.of(Table.LINK_HEARTBEAT, 15, cutOff, replaces));

@@ -122,7 +122,7 @@ public final class ReplacedGateways implements Feature {
     int own = network.ask(new ChassisKey(chassis));
     for (var other : seat.later()) {
       var announced =
-          Match.of(Field.DATAPATH, at.datapath())
+          Claims.heartbeats(Match.of(Field.DATAPATH, at.datapath()))
               .and(Field.INPORT, uplink.key())
               .and(Field.ETH_DST, Claims.of(at, network.ask(new ChassisKey(other))));
       var actions = new ArrayList<Action>();

@@ -22,6 +22,7 @@ import io.heddle.plan.Layer;
 import io.heddle.topology.GatewayPeers;
 import io.heddle.topology.GatewayPeers.Link;
 import io.heddle.topology.GatewayPeers.Seat;
+import io.heddle.topology.GlobalOptions;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.Port;
@@ -74,12 +75,12 @@ public final class ReturningGateways implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(new Domain.Once(), (once, network, out) -> emitLearning(out)),
+        Rule.forEach(new Domain.Once(), (once, network, out) -> emitLearning(network, out)),
         Rule.forEach(Domain.keys(GatewayPeers.LINKS), ReturningGateways::emitHeartbeats),
         Rule.forEach(Domain.rows(LogicalRouterPort.class), ReturningGateways::emit));
   }
 
-  private static void emitLearning(Emission.Sink out) {
+  private static void emitLearning(Reads network, Emission.Sink out) {
     var answered = List.<Spec>of(new Spec.LoadValue(Bits.ZERO, Field.CHASSIS));
     out.flow(
         new Layer.Pipeline(),
@@ -87,7 +88,8 @@ public final class ReturningGateways implements Feature {
             Table.LINK_HEARTBEAT,
             10,
             FirstLive.none(Field.CHASSIS).and(Field.ETH_SRC, RETURNED),
-            new Action.Learn(Table.ANSWERED, 1, ANSWERED_SECONDS, 0, answered)));
+            new Action.Learn(
+                Table.ANSWERED, 1, stretched(ANSWERED_SECONDS, network), 0, answered)));
     var specs =
         List.<Spec>of(
             new Spec.MatchField(Field.DATAPATH, Field.DATAPATH),
@@ -99,7 +101,7 @@ public final class ReturningGateways implements Feature {
             Table.RETURN,
             10,
             FirstLive.none(Field.CHASSIS),
-            new Action.Learn(Table.RETURNED, 1, ANNOUNCED_SECONDS, 0, specs)));
+            new Action.Learn(Table.RETURNED, 1, stretched(ANNOUNCED_SECONDS, network), 0, specs)));
   }
 
   /**
@@ -108,14 +110,19 @@ public final class ReturningGateways implements Feature {
    *
    * @param key key of this gateway
    */
-  static List<Action> replace(int cutOff, int key) {
+  static List<Action> replace(int cutOff, int key, Reads network) {
     var specs =
         List.<Spec>of(
             new Spec.MatchField(Field.CHASSIS, Field.CHASSIS, FirstLive.WIDTH),
             new Spec.LoadValue(Bits.of(key), Field.CHASSIS));
     return List.of(
         load(Field.CHASSIS, 0, FirstLive.WIDTH, WatchPort.linkSession(cutOff)),
-        new Action.Learn(Table.RETURNED, 0, CUT_OFF_SECONDS, 0, specs));
+        new Action.Learn(Table.RETURNED, 0, stretched(CUT_OFF_SECONDS, network), 0, specs));
+  }
+
+  /** The times above are for sessions that send at least one heartbeat a second. */
+  private static int stretched(int seconds, Reads network) {
+    return seconds * GlobalOptions.timers(network).intervalSeconds();
   }
 
   private static void emitHeartbeats(Link link, Reads network, Emission.Sink out) {
@@ -153,7 +160,7 @@ public final class ReturningGateways implements Feature {
     for (var other : seat.earlier()) {
       int key = network.ask(new ChassisKey(other));
       var claimed =
-          Match.of(Field.DATAPATH, at.datapath())
+          Claims.heartbeats(Match.of(Field.DATAPATH, at.datapath()))
               .and(Field.INPORT, uplink.key())
               .and(Field.ETH_DST, Claims.of(at, key));
       var announced = claimed.and(Field.ETH_SRC, port.mac());

@@ -78,6 +78,12 @@ public final class SharedPorts implements Feature {
   }
 
   private static void emitSpeech(Emission.Sink out) {
+    // VMs neither get the frames of gateways nor forge them. Other frames may have these addresses.
+    for (long kind : List.of(UNUSED, Claims.PREFIX, LinkHeartbeats.PREFIX)) {
+      var mask = Bits.of(kind == UNUSED ? 0xffff_ffff_ffffL : Claims.PREFIX_BITS);
+      var frames = Claims.heartbeats(Match.ALL.and(Field.ETH_DST, Bits.of(kind), mask));
+      out.flow(new Layer.Pipeline(), Flow.of(Table.SWITCH_IN_ADMISSION, 90, frames));
+    }
     out.flow(
         new Layer.Pipeline(),
         Flow.of(Table.SPEAK, 10, FirstLive.none(Field.CHASSIS)).then(Stage.EGRESS));

@@ -15,6 +15,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -26,10 +27,14 @@ import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
+import io.heddle.topology.Topology.Site;
 import io.heddle.topology.Topology.WhereaboutsOf;
+import io.heddle.topology.Uplinks;
 import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -43,11 +48,17 @@ import java.util.UUID;
  * the link on this chassis are learned at the link's port.
  *
  * <p>No address is learned at ports with lsp_learn_fdb=false or is-nf=true. Switches with the
- * option vlan-passthru learn the addresses of each VLAN separately.
+ * option vlan-passthru learn the addresses of each VLAN separately. Addresses in a physical network
+ * are learned only with localnet_learn_fdb=true.
  */
 public final class MacLearning implements Feature {
   /** Seconds after which an address that sends nothing is forgotten; IEEE 802.1Q's default. */
   private static final int AGEING_SECONDS = 300;
+
+  /** The longest time after which OpenFlow can remove a flow. */
+  private static final int LONGEST_SECONDS = 0xffff;
+
+  private static final String AGE = "fdb_age_threshold";
 
   /** Addresses learned from one port, or from the VXLAN peers of one switch, on one chassis. */
   private static final int ADDRESSES_LEARNED = 4_096;
@@ -69,14 +80,69 @@ public final class MacLearning implements Feature {
     }
   }
 
+  /**
+   * How a switch learns.
+   *
+   * @param vlans whether each VLAN has its own addresses
+   * @param seconds until an address is forgotten; 0 for never
+   */
+  private record Memory(boolean vlans, int seconds) {}
+
+  private record MemoryOf(UUID logicalSwitch) implements Query<Memory> {
+    @Override
+    public Memory answer(Reads network) {
+      var row = network.get(LogicalSwitch.class, logicalSwitch).orElseThrow();
+      return new Memory(network.ask(new Passes(logicalSwitch)), age(row).orElse(AGEING_SECONDS));
+    }
+  }
+
+  /** Empty if the option is invalid. */
+  private static Optional<Integer> age(LogicalSwitch row) {
+    return Optional.of(row.getOtherConfigOrDefault(AGE, String.valueOf(AGEING_SECONDS)).strip())
+        .filter(text -> text.matches("\\d{1,18}"))
+        .map(text -> (int) Math.min(LONGEST_SECONDS, Long.parseLong(text)));
+  }
+
   @Override
   public List<Rule<?>> rules() {
     return List.of(
+        Rule.forEach(Domain.rows(LogicalSwitch.class), MacLearning::report),
+        Rule.forEach(Domain.keys(Uplinks.UPLINKS), MacLearning::emitUplink),
         Rule.forEach(Domain.keys(Topology.UNKNOWN_PORTS), MacLearning::emitPort),
         Rule.forEach(Domain.keys(Topology.UNKNOWN_CHASSIS_OF), MacLearning::emitSwitch),
         Rule.forEach(Domain.keys(Segments.LINKS_OF), MacLearning::emitLinked),
         Rule.forEach(Domain.keys(Segments.ENDS), MacLearning::emitLink),
         Rule.forEach(Domain.keys(Topology.FUNCTION_ENDS), MacLearning::emitFunction));
+  }
+
+  private static void report(UUID uuid, Reads network, Emission.Sink out) {
+    var row = network.get(LogicalSwitch.class, uuid).orElseThrow();
+    if (age(row).isEmpty()) {
+      out.problem(
+          Impact.DEGRADED,
+          "LogicalSwitch",
+          row.getName(),
+          "other_config:%s is not a number of seconds, so it is %d; set one"
+              .formatted(AGE, AGEING_SECONDS));
+    }
+  }
+
+  private static void emitUplink(Site site, Reads network, Emission.Sink out) {
+    var uuid = network.first(Uplinks.UPLINKS, site).orElseThrow().port();
+    var port = network.ask(new PortOf(uuid)).orElseThrow();
+    var row = network.get(LogicalSwitchPort.class, uuid).orElseThrow();
+    if (port.unknown()
+        && row.getOptionsOrDefault("localnet_learn_fdb", "").equalsIgnoreCase("true")) {
+      var memory = network.ask(new MemoryOf(site.logicalSwitch()));
+      out.flow(
+          new Layer.Host(site.chassis()),
+          Flow.of(
+                  Table.SWITCH_IN_LEARN,
+                  100,
+                  Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key()),
+                  learn(port.name(), memory, new Spec.LoadField(Field.INPORT, Field.OUTPORT)))
+              .proceed());
+    }
   }
 
   private static void emitPort(UUID uuid, Reads network, Emission.Sink out) {
@@ -86,8 +152,8 @@ public final class MacLearning implements Feature {
       return;
     }
     var sent = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
-    boolean vlans = network.ask(new Passes(port.logicalSwitch()));
-    var learn = learn(port.name(), vlans, new Spec.LoadField(Field.INPORT, Field.OUTPORT));
+    var memory = network.ask(new MemoryOf(port.logicalSwitch()));
+    var learn = learn(port.name(), memory, new Spec.LoadField(Field.INPORT, Field.OUTPORT));
     out.flow(
         new Layer.Host(placed.binding().chassis()),
         Flow.of(Table.SWITCH_IN_LEARN, 100, sent, learn).proceed());
@@ -99,16 +165,16 @@ public final class MacLearning implements Feature {
       return;
     }
     var port = network.ask(new PortOf(uuid)).orElseThrow();
-    boolean vlans = network.ask(new Passes(port.logicalSwitch()));
+    var memory = network.ask(new MemoryOf(port.logicalSwitch()));
     out.flow(
         new Layer.Datapath(port.logicalSwitch()),
         Flow.of(
                 Table.SWITCH_IN_LEARN,
                 100,
                 Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key()),
-                learn(port.name(), vlans, new Spec.LoadField(Field.INPORT, Field.OUTPORT)))
+                learn(port.name(), memory, new Spec.LoadField(Field.INPORT, Field.OUTPORT)))
             .proceed());
-    emitHeard(port, learnSomewhere(port.name(), vlans), network, out);
+    emitHeard(port, learnSomewhere(port.name(), memory), network, out);
   }
 
   /** Frames that have passed a network function come from the chassis of their real sender. */
@@ -116,8 +182,8 @@ public final class MacLearning implements Feature {
     var port = network.ask(new PortOf(uuid)).orElseThrow();
     if (port.behind() == Topology.Behind.VM
         && !network.related(Topology.UNKNOWN_CHASSIS_OF, port.logicalSwitch()).isEmpty()) {
-      boolean vlans = network.ask(new Passes(port.logicalSwitch()));
-      emitHeard(port, learnSomewhere(port.name(), vlans), network, out);
+      var memory = network.ask(new MemoryOf(port.logicalSwitch()));
+      emitHeard(port, learnSomewhere(port.name(), memory), network, out);
     }
   }
 
@@ -155,34 +221,34 @@ public final class MacLearning implements Feature {
                 100,
                 fromVxlan,
                 learnSomewhere(
-                    network.ask(new NameOf(logicalSwitch)), network.ask(new Passes(logicalSwitch))))
+                    network.ask(new NameOf(logicalSwitch)),
+                    network.ask(new MemoryOf(logicalSwitch))))
             .then(Stage.LOOKUP));
   }
 
-  private static Action learnSomewhere(String owner, boolean vlans) {
+  private static Action learnSomewhere(String owner, Memory memory) {
     return learn(
         owner,
-        vlans,
+        memory,
         new Spec.LoadValue(Bits.of(ReservedPorts.SOMEWHERE), Field.OUTPORT),
         new Spec.LoadField(Field.CHASSIS, Field.CHASSIS));
   }
 
   /**
    * @param owner the name of the port or switch that the learned addresses belong to
-   * @param vlans whether each VLAN has its own addresses
    */
-  private static Action learn(String owner, boolean vlans, Spec... loads) {
+  private static Action learn(String owner, Memory memory, Spec... loads) {
     var specs =
         new ArrayList<Spec>(
             List.of(
                 new Spec.MatchField(Field.DATAPATH, Field.DATAPATH),
                 new Spec.MatchField(Field.ETH_SRC, Field.ETH_DST)));
-    if (vlans) {
+    if (memory.vlans()) {
       specs.add(new Spec.MatchField(Field.VLAN_TCI, Field.VLAN_TCI, VLAN_BITS));
     }
     specs.addAll(List.of(loads));
     long bits = Hashing.farmHashFingerprint64().hashUnencodedChars(owner).asLong();
     return new Learn(
-        Table.LEARNED, PRIORITY, AGEING_SECONDS, ADDRESSES_LEARNED, specs, bits & OWNER);
+        Table.LEARNED, PRIORITY, memory.seconds(), ADDRESSES_LEARNED, specs, bits & OWNER);
   }
 }

@@ -12,7 +12,6 @@ import io.heddle.flow.Match;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
-import io.heddle.model.net.PortAddresses;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -21,9 +20,9 @@ import java.util.List;
 
 /**
  * Flows that every switch needs, whatever its ports. They include the tables' miss rules. Frames
- * from a group address are dropped, and so are frames to a MAC address that stands for a next hop
- * between chassis. Frames to a group address go to all ports. Frames to an address that is neither
- * configured nor learned are dropped. Frames from a tunnel never enter another tunnel.
+ * from a group address are dropped. Frames to a group address go to all ports. Frames to an address
+ * that is neither configured nor learned are dropped. Frames from a tunnel never enter another
+ * tunnel.
  */
 public final class SwitchPipeline implements Feature {
   private static final Bits GROUP_BIT = Bits.of(0x0100_0000_0000L);
@@ -40,11 +39,6 @@ public final class SwitchPipeline implements Feature {
 
     var fromGroup = Match.ALL.and(Field.ETH_SRC, GROUP_BIT, GROUP_BIT);
     out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, 100, fromGroup));
-
-    // VXLAN carries only the network, so the receiver would take such a frame for a router's.
-    var nextHops = Bits.of(PortAddresses.NEXT_HOPS);
-    var toNextHop = Match.ALL.and(Field.ETH_DST, nextHops, Bits.of(PortAddresses.NEXT_HOPS_MASK));
-    out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, 90, toNextHop));
 
     var toGroup = Match.ALL.and(Field.ETH_DST, GROUP_BIT, GROUP_BIT);
     out.flow(

@@ -7,6 +7,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
+import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
@@ -94,7 +95,9 @@ public final class RemoteNextHops implements Feature {
         Flow.of(
                 Table.TUNNEL_IN,
                 250,
-                here.and(Field.ETH_SRC, port.mac()).and(Field.ETH_DST, mac),
+                here.and(Field.ETH_SRC, port.mac())
+                    .and(Field.ETH_DST, mac)
+                    .and(Field.OUTPORT, ReservedPorts.NEXTHOP),
                 arrived)
             .then(Stage.NEXT_HOP));
   }

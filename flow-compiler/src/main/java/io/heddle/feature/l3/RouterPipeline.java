@@ -141,9 +141,7 @@ public final class RouterPipeline implements Feature {
     var fromEth = new Move(Field.ETH_DST, 0, Field.NEXTHOP_IPV4, 0, 32);
     var fromDestination = move(Field.IPV6_DST, Field.NEXTHOP_IPV6);
     out.flow(layer, arrived(ipv4Marked.and(Field.OUTPORT, ReservedPorts.NEXTHOP), fromEth));
-    out.flow(layer, arrived(ipv4Marked.and(Flag.LOOK_UP_AGAIN, true), fromEth));
     out.flow(layer, arrived(ipv6Marked.and(Field.OUTPORT, ReservedPorts.NEXTHOP), fromDestination));
-    out.flow(layer, arrived(ipv6Marked.and(Flag.LOOK_UP_AGAIN, true), fromDestination));
   }
 
   private static Flow arrived(Match match, Action nexthop) {

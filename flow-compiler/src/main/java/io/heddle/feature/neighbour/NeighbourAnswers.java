@@ -3,6 +3,7 @@ package io.heddle.feature.neighbour;
 import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Domain;
+import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
@@ -19,10 +20,13 @@ import io.heddle.topology.Addressing.Address;
 import io.heddle.topology.Addressing.Mac;
 import io.heddle.topology.ConnectedDatapaths.Routed;
 import io.heddle.topology.DuplicateAddresses;
+import io.heddle.topology.GlobalOptions;
 import io.heddle.topology.NeighbourReply;
 import io.heddle.topology.SecondMac;
+import io.heddle.topology.Topology.Behind;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Port;
+import io.heddle.topology.Topology.WhereaboutsOf;
 import java.util.List;
 
 /**
@@ -34,7 +38,8 @@ import java.util.List;
  * <p>VMs answer some requests themselves, as in OVN. Those to a VM's own MAC address show whether
  * the VM still works. A VM whose port has the address "unknown" may use its IP address with another
  * MAC address than that of the row. So may one whose port has the option {@code
- * disable_arp_nd_rsp}.
+ * disable_arp_nd_rsp}. With {@code ignore_lsp_down=false} there is no reply for a VM that no host
+ * has.
  */
 public final class NeighbourAnswers implements Feature {
   private static final int OWN = 200;
@@ -58,7 +63,11 @@ public final class NeighbourAnswers implements Feature {
     int length = ip.family().width();
     var question = reply.questions(ip, length);
     out.flow(layer, unanswered(OWN, question.and(Field.INPORT, owner.key())));
-    out.flow(layer, answer(question, owner, reply, ip));
+    out.flow(
+        layer,
+        isAbsent(owner, network)
+            ? unanswered(NeighbourReply.ADDRESS, question)
+            : answer(question, owner, reply, ip));
     if (ip.family() == IpAddress.Family.IPV6) {
       var advertisement =
           Match.of(Field.DATAPATH, datapath)
@@ -78,6 +87,19 @@ public final class NeighbourAnswers implements Feature {
       } else if (network.ask(new Routed(owner.logicalSwitch()))) {
         out.flow(layer, known(advertisement, ip, owner));
       }
+    }
+  }
+
+  private static boolean isAbsent(Port owner, Reads network) {
+    return owner.behind() == Behind.VM
+        && !network.ask(new AnswersForAbsent())
+        && network.ask(new WhereaboutsOf(owner.uuid())).placed().isEmpty();
+  }
+
+  private record AnswersForAbsent() implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      return GlobalOptions.isTrue("ignore_lsp_down", true, network);
     }
   }
 

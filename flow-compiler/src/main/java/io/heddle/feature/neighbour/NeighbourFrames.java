@@ -6,7 +6,6 @@ import io.heddle.flow.Field;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Punt;
-import io.heddle.model.net.PortAddresses;
 import io.heddle.packet.HeaderOffsets;
 import io.heddle.packet.Packet;
 import io.heddle.punt.PuntedPacket;
@@ -115,7 +114,7 @@ final class NeighbourFrames {
   private static Optional<Binding> binding(
       Family family, Optional<Bits> address, Optional<Bits> mac) {
     return mac.map(Bits::low)
-        .filter(m -> m != 0 && (m & GROUP_BIT) == 0 && !PortAddresses.standsForNextHop(m))
+        .filter(m -> m != 0 && (m & GROUP_BIT) == 0)
         .flatMap(m -> address.map(ip -> new Binding(new IpAddress(family, ip), m)));
   }
 

@@ -50,6 +50,9 @@ public final class ProviderNetworks implements Feature {
   private static final String NO_NETWORK =
       "options:network_name is missing; set it to a network of ovn-bridge-mappings";
 
+  private static final String NO_TAG_TYPE =
+      "options:ethtype is neither 802.1q nor 802.1ad, so it is 802.1q; set one of them";
+
   @Override
   public List<Rule<?>> rules() {
     return List.of(
@@ -125,11 +128,11 @@ public final class ProviderNetworks implements Feature {
             .toList();
     var names = new TreeMap<String, String>();
     for (var port : ports) {
-      var name =
-          network
-              .get(LogicalSwitchPort.class, port.uuid())
-              .orElseThrow()
-              .getOptionsOrDefault("network_name", "");
+      var row = network.get(LogicalSwitchPort.class, port.uuid()).orElseThrow();
+      if (ProviderPort.tagType(row).isEmpty()) {
+        out.problem(Impact.DEGRADED, "LogicalSwitchPort", port.name(), NO_TAG_TYPE);
+      }
+      var name = row.getOptionsOrDefault("network_name", "");
       if (name.isEmpty()) {
         out.problem(Impact.OUTAGE, "LogicalSwitchPort", port.name(), NO_NETWORK);
       } else {

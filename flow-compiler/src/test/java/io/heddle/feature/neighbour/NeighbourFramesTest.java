@@ -66,7 +66,7 @@ class NeighbourFramesTest {
         Optional.empty(),
         said(arp, "eth 0c:99 > 0e:01 arp reply 10.0.0.99 is-at 0d:99 to 10.0.0.1"));
     assertEquals(
-        Optional.empty(),
+        Optional.of(new NeighbourFrames.Binding(ip("10.0.0.99"), 0x0afe_0a00_0063L)),
         said(
             arp,
             "eth 0a:fe:0a:00:00:63 > 0e:01 arp reply 10.0.0.99 is-at 0a:fe:0a:00:00:63 to 10.0.0.1"));

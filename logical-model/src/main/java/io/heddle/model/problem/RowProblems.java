@@ -5,6 +5,7 @@ import io.heddle.model.allocation.RequestedNumbers;
 import io.heddle.model.allocation.SubnetPool;
 import io.heddle.model.allocation.TagAllocation;
 import io.heddle.model.allocation.UsedAddresses;
+import io.heddle.model.gateway.WatchTimers;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.PortAddresses.Dynamic;
 import io.heddle.model.schema.FieldRules;
@@ -164,6 +165,7 @@ public final class RowProblems {
         subnets(row, found);
       }
     } else if (row.kind().equals(UsedAddresses.GLOBAL)) {
+      WatchTimers.of(snapshot).faults().forEach(why -> found.add(ignored(row, why)));
       snapshot.addresses.macPrefix(
           Optional.of(row), (key, why) -> found.add(ignored(row, "options[" + key + "]: " + why)));
     } else if (row.kind().equals(UsedAddresses.PORTS)) {

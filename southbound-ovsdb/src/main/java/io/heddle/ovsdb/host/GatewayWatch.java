@@ -1,6 +1,7 @@
 package io.heddle.ovsdb.host;
 
 import io.heddle.model.WatchedHosts;
+import io.heddle.model.gateway.WatchTimers;
 import io.heddle.model.net.WatchPort;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
@@ -22,13 +23,6 @@ final class GatewayWatch {
   private static final String MARK_VALUE = "gateway";
   private static final String BY_TUNNEL = "heddle-gw";
   private static final String OVER_LINK = "heddle-link";
-
-  /**
-   * A host is lost after 0.6 s without an answer. Open vSwitch's sessions raise false alarms on
-   * busy machines if they wait only 0.3 s.
-   */
-  private static final Map<String, String> SESSION =
-      Map.of("enable", "true", "min_tx", "200", "min_rx", "200", "mult", "3");
 
   private GatewayWatch() {}
 
@@ -52,13 +46,16 @@ final class GatewayWatch {
   static List<HostEdit> edits(Row chassis, HostState host, Bridge bridge, Snapshot snapshot) {
     var missing = new TreeMap<String, End>();
     var watched = WatchedHosts.of(chassis, snapshot);
+    var timers = WatchTimers.of(snapshot);
     for (var row : watched.byTunnel()) {
       int key = row.as(Chassis.class).getChassisKey();
-      patch(BY_TUNNEL + key, WatchPort.session(key), WatchPort.packets(key), missing);
+      var pace = row.uuid().equals(chassis.uuid()) ? WatchTimers.DEFAULT : timers;
+      patch(BY_TUNNEL + key, WatchPort.session(key), WatchPort.packets(key), pace, missing);
     }
     for (var row : watched.overLinks()) {
       int key = row.as(Chassis.class).getChassisKey();
-      patch(OVER_LINK + key, WatchPort.linkSession(key), WatchPort.linkPackets(key), missing);
+      patch(
+          OVER_LINK + key, WatchPort.linkSession(key), WatchPort.linkPackets(key), timers, missing);
     }
     var edits = new ArrayList<HostEdit>();
     for (var port : host.portsOf(bridge)) {
@@ -81,9 +78,20 @@ final class GatewayWatch {
     return edits;
   }
 
-  private static void patch(String name, int session, int packets, Map<String, End> ends) {
+  private static void patch(
+      String name, int session, int packets, WatchTimers timers, Map<String, End> ends) {
+    var bfd =
+        Map.of(
+            "enable",
+            "true",
+            "min_tx",
+            String.valueOf(timers.minTx()),
+            "min_rx",
+            String.valueOf(timers.minRx()),
+            "mult",
+            String.valueOf(timers.multiplier()));
     var other = name + "-p";
-    ends.put(name, new End(name, session, other, SESSION));
+    ends.put(name, new End(name, session, other, bfd));
     ends.put(other, new End(other, packets, name, Map.of()));
   }
 }

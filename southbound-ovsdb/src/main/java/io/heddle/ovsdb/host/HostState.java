@@ -48,7 +48,9 @@ public record HostState(
                   "datapath_type",
                   "datapath_id",
                   "other_config"),
-          "Port", Set.of("name", "interfaces", "external_ids", "tag", "qos"),
+          "Port",
+              Set.of(
+                  "name", "interfaces", "external_ids", "tag", "vlan_mode", "other_config", "qos"),
           "Interface",
               Set.of(
                   "name",
@@ -154,6 +156,7 @@ public record HostState(
    * A port of a bridge.
    *
    * @param tag the VLAN of an access port
+   * @param outerTag the type of this tag, if the port adds it to frames that have one already
    * @param shaping the row of table QoS that applies to what the port sends
    */
   public record Port(
@@ -162,6 +165,7 @@ public record HostState(
       Set<UUID> interfaces,
       java.util.Map<String, String> externalIds,
       OptionalInt tag,
+      Optional<String> outerTag,
       Optional<UUID> shaping) {
     static Port of(UUID uuid, RowValues row) {
       return new Port(
@@ -170,6 +174,9 @@ public record HostState(
           row.references("interfaces"),
           row.map("external_ids"),
           HostState.number(row, "tag"),
+          row.optionalText("vlan_mode")
+              .filter("dot1q-tunnel"::equals)
+              .map(mode -> row.map("other_config").getOrDefault("qinq-ethtype", "802.1ad")),
           row.references("qos").stream().findFirst());
     }
   }

@@ -30,11 +30,13 @@ record ProviderPatches(List<HostEdit> edits, List<String> faults) {
       String name,
       Map<String, String> marks,
       OptionalInt tag,
+      Optional<String> outerTag,
       String peer,
       Map<String, String> externalIds) {
     boolean is(Port port, HostState host) {
       var interfaces = host.interfacesOf(port);
       return port.tag().equals(tag)
+          && port.outerTag().equals(outerTag)
           && interfaces.size() == 1
           && interfaces.get(0).type().equals("patch")
           && interfaces.get(0).options().equals(Map.of("peer", peer));
@@ -42,6 +44,11 @@ record ProviderPatches(List<HostEdit> edits, List<String> faults) {
 
     HostEdit add() {
       var port = RowValues.of().with("external_ids", marks);
+      if (outerTag.isPresent()) {
+        port =
+            port.with("vlan_mode", "dot1q-tunnel")
+                .with("other_config", Map.of("qinq-ethtype", outerTag.get()));
+      }
       return new HostEdit.AddPort(
           bridge.uuid(),
           name,
@@ -88,8 +95,14 @@ record ProviderPatches(List<HostEdit> edits, List<String> faults) {
     var marks = Map.of(port.mark(), port.name());
     return List.of(
         new End(
-            integration, here, marks, OptionalInt.empty(), there, Map.of("iface-id", port.name())),
-        new End(provider, there, marks, port.tag(), here, Map.of()));
+            integration,
+            here,
+            marks,
+            OptionalInt.empty(),
+            Optional.empty(),
+            there,
+            Map.of("iface-id", port.name())),
+        new End(provider, there, marks, port.tag(), port.outerTag(), here, Map.of()));
   }
 
   private static List<HostEdit> edits(HostState host, Map<String, End> wanted) {

@@ -15,6 +15,8 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ProviderPatchesTest {
   private static final List<String> UNTAGGED =
@@ -77,6 +79,7 @@ class ProviderPatchesTest {
   private static String text(HostState state, Port port) {
     var row = state.interfacesOf(port).get(0);
     var tag = port.tag().isPresent() ? "=" + port.tag().getAsInt() : "";
+    tag += port.outerTag().map(type -> "/" + type).orElse("");
     var claims = row.externalIds().getOrDefault("iface-id", "");
     return (port.name() + tag + " > " + row.options().get("peer") + " " + claims).strip();
   }
@@ -86,6 +89,29 @@ class ProviderPatchesTest {
     network.observe(Edit.put(port("localnet").build()));
     assertEquals(List.of(), configure().faults());
     assertEquals(UNTAGGED, patches());
+    assertEquals(List.of(), configure().edits());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false,802.1q,=100",
+    "false,802.1AD,=100/802.1ad",
+    "true,802.11ad,=100/802.1ad",
+    "true,802.11q,=100/802.1q",
+    "true,other,=100/802.1q"
+  })
+  void theTagHasItsTypeAndLeavesRoomForThoseOfVms(String passes, String type, String expected) {
+    network.observe(Edit.put(port("localnet").setTag(100).build()));
+    configure();
+    network.observe(
+        Edit.put(
+            LogicalSwitch.newBuilder()
+                .setName("s")
+                .putOtherConfig("vlan-passthru", passes)
+                .build()),
+        Edit.put(port("localnet").setTag(100).putOptions("ethtype", type).build()));
+    configure();
+    assertEquals("br-ex patch-ln-to-br-int" + expected + " > patch-br-int-to-ln", patches().get(0));
     assertEquals(List.of(), configure().edits());
   }
 
