@@ -78,13 +78,19 @@ record PortEnd(LogicalSwitchPort port, List<Held> held, String carrier) {
           + "Open vSwitch on %s cannot use its interface %s"
               .formatted(host(snapshot, claims.accepted()), interfaceName(claims.accepted()));
     }
+    var requested = PortClaims.requested(port);
+    if (!claims.refused().isEmpty() && !requested.hasVersion(claims.refused().get(0))) {
+      return unbound
+          + "%s has its interface %s, but external_ids:iface-id-ver is not %s"
+              .formatted(host(snapshot, claims.refused()), interfaceName(claims.refused()), requested.version());
+    }
     if (!claims.refused().isEmpty()) {
       return unbound
           + "%s has its interface %s, but options:requested-chassis allows only %s"
               .formatted(
                   host(snapshot, claims.refused()),
                   interfaceName(claims.refused()),
-                  String.join(", ", PortClaims.requested(port).chassis()));
+                  String.join(", ", requested.chassis()));
     }
     return VirtualPort.is(port) && carrier.isEmpty()
         ? unbound

@@ -29,8 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
  * services and a host outside. {@code it/ovn-kubernetes/README.md} describes the cluster.
  */
 class OvnKubernetesIT extends LabTest {
-  private static final Path PAGE = Path.of("../docs/ovn-kubernetes.md");
-  private static final String PROBLEMS = "$ heddlectl problems\n";
   private static final Path RECORDING = Path.of("src/test/resources/ovn-kubernetes");
   private static final List<String> STEPS =
       List.of("1-nodes", "2-pods", "3-services", "4-policies", "5-egress");
@@ -83,32 +81,8 @@ class OvnKubernetesIT extends LabTest {
         check("egress IP", () -> leaves("shop", "172.18.0.1", "172.18.0.100")),
         check("egress firewall", this::egressFirewall),
         check("readiness of a node", this::readiness),
-        check("documented problems", this::problems),
+        check("no problems", () -> assertEquals(List.of(), northbound.problems())),
         check("transit switch", this::transitSwitch));
-  }
-
-  /**
-   * The documentation lists everything in these rows that has no effect. {@code
-   * -Dpages.rewrite=true} writes the list.
-   */
-  private void problems() throws IOException {
-    var page = Files.readString(PAGE);
-    int start = page.indexOf(PROBLEMS) + PROBLEMS.length();
-    int end = page.indexOf("```", start);
-    var found =
-        northbound.problems().stream()
-            .map(problem -> problem.getKind() + " " + problem.getMessage())
-            .map(
-                problem ->
-                    problem.replaceFirst("; this applies to \\d+ other rows? too$", "") + "\n")
-            .distinct()
-            .sorted()
-            .collect(Collectors.joining());
-    if (Boolean.getBoolean("pages.rewrite")) {
-      Files.writeString(PAGE, page.substring(0, start) + found + page.substring(end));
-    } else {
-      assertEquals(page.substring(start, end), found);
-    }
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.heddle.model;
 
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
 import io.heddle.model.state.Change;
@@ -19,14 +20,18 @@ import java.util.stream.Stream;
 
 /**
  * Interfaces that claim to be a logical port. Any host can claim any port. If the port's {@code
- * options:requested-chassis} lists chassis, only their claims count (ovn-nb(5)).
+ * options:requested-chassis} lists chassis, only their claims count. If it has {@code
+ * options:iface-id-ver}, only those with this version count (ovn-nb(5)).
  *
  * @param accepted valid claims, of which the first is in effect; sorted by the chassis' position in
  *     the option, then the newest first. After the VM has announced a move, its last place is the
  *     first
- * @param refused claims by chassis that are not listed, the newest first
+ * @param refused claims by chassis that are not listed or with another version, the newest first
  */
 public record PortClaims(List<Row> accepted, List<Row> refused) {
+  /** The option of a port, and the key in {@code external_ids} of its interface. */
+  public static final String VERSION = "iface-id-ver";
+
   private static final String REQUESTED = "requested-chassis";
   private static final String ACTIVATION = "activation-strategy";
 
@@ -36,9 +41,18 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
    * @param chassis by name or hostname, in order of preference; empty if any chassis may have it
    * @param announcements protocols of the frames by which the port's VM shows that it has moved to
    *     another of these chassis; empty for all of them
+   * @param version the {@code iface-id-ver} that its interface must have; empty for any
    */
-  public record Requested(List<String> chassis, List<String> announcements) {
-    public static final Requested ANYWHERE = new Requested(List.of(), List.of());
+  public record Requested(List<String> chassis, List<String> announcements, String version) {
+    public static final Requested ANYWHERE = new Requested(List.of(), List.of(), "");
+
+    /** A claim from before {@link FormatVersion#INTERFACE_VERSIONS} stays until it is renewed. */
+    public boolean hasVersion(Row claim) {
+      var binding = claim.as(PortBinding.class);
+      return version.isEmpty()
+          || !binding.hasIfaceIdVer()
+          || binding.getIfaceIdVer().equals(version);
+    }
   }
 
   private static final PortClaims NONE = new PortClaims(List.of(), List.of());
@@ -52,9 +66,10 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
   /** Returns where the port may be. */
   public static Requested requested(LogicalSwitchPort port) {
     var chassis = chassis(port);
-    return chassis.isEmpty()
+    var version = port.getOptionsOrDefault(VERSION, "");
+    return chassis.isEmpty() && version.isEmpty()
         ? Requested.ANYWHERE
-        : new Requested(chassis, chassis.size() > 1 ? words(port, ACTIVATION) : List.of());
+        : new Requested(chassis, chassis.size() > 1 ? words(port, ACTIVATION) : List.of(), version);
   }
 
   /** An option that consists of commas permits no chassis, instead of all. */
@@ -129,9 +144,16 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
       rows.row(PortBinding.class, uuid).ifPresent(claims::add);
     }
     claims.sort(NEWEST_FIRST);
-    return requested.chassis().isEmpty()
-        ? new PortClaims(claims, List.of())
-        : divide(claims, requested, rows);
+    var placed =
+        requested.chassis().isEmpty()
+            ? new PortClaims(claims, List.of())
+            : divide(claims, requested, rows);
+    if (requested.version().isEmpty()) {
+      return placed;
+    }
+    var accepted = placed.accepted().stream().filter(requested::hasVersion).toList();
+    return new PortClaims(
+        accepted, claims.stream().filter(claim -> !accepted.contains(claim)).toList());
   }
 
   private static PortClaims divide(List<Row> claims, Requested requested, RowSource rows) {

@@ -214,13 +214,26 @@ public final class Ports implements Feature {
     var port = network.ask(new PortOf(uuid)).orElseThrow();
     var claims = PortClaims.of(port.name(), port.carrier(), port.requested(), network);
     var requested = String.join(",", port.requested().chassis());
-    if (!claims.refused().isEmpty()) {
+    boolean contained = !port.carrier().equals(port.name());
+    var current =
+        claims.refused().stream()
+            .collect(Collectors.partitioningBy(claim -> contained || port.requested().hasVersion(claim)));
+    var impact = claims.accepted().isEmpty() ? Impact.FAILURE : Impact.DEGRADED;
+    if (!current.get(false).isEmpty()) {
       out.problem(
-          claims.accepted().isEmpty() ? Impact.FAILURE : Impact.DEGRADED,
+          impact,
+          "LogicalSwitchPort",
+          port.name(),
+          "claim by %s ignored: external_ids:iface-id-ver is not %s; set it or remove the interface's iface-id"
+              .formatted(interfaces(current.get(false), network), port.requested().version()));
+    }
+    if (!current.get(true).isEmpty()) {
+      out.problem(
+          impact,
           "LogicalSwitchPort",
           port.name(),
           "claim by "
-              + interfaces(claims.refused(), network)
+              + interfaces(current.get(true), network)
               + " ignored: options:requested-chassis allows only "
               + requested
               + "; change the option or remove the interface's iface-id");

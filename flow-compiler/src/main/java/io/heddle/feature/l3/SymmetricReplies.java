@@ -50,9 +50,8 @@ import java.util.UUID;
  * route return there, whatever other routes and policies say. If a connection begins in this other
  * direction, its next hop is kept instead, so that it stays the same when such routes are added.
  *
- * <p>This works on routers that are on one chassis. They use the connection tracking zone that they
- * need not use for address translation, because they translate nothing or {@code
- * options:snat-ct-zone} has another one.
+ * <p>This works on routers that are on one chassis. They use a connection tracking zone that they
+ * do not use for address translation.
  */
 public final class SymmetricReplies implements Feature {
   private static final String OPTION = "ecmp_symmetric_reply";
@@ -117,18 +116,24 @@ public final class SymmetricReplies implements Feature {
       if (row.getOptionsOrDefault("chassis", "").isBlank()) {
         return Optional.of("the router has no options:chassis; set it to the name of a chassis");
       }
+      return network.ask(new ZoneOf(router)) == 0
+          ? Optional.of(
+              "the router has no connection tracking zone for it; update all members of the cluster,"
+                  + " or set options:"
+                  + Gate.ZONE)
+          : Optional.empty();
+    }
+  }
+
+  /** The zone in which a router keeps the ways of connections; 0 if it has none. */
+  private record ZoneOf(UUID router) implements Query<Integer> {
+    @Override
+    public Integer answer(Reads network) {
+      var row = network.get(LogicalRouter.class, router).orElseThrow();
       boolean translates =
           !network.index(Nat.class, "routers", router.toString()).isEmpty()
               || !network.related(BalancingRouters.SOURCES, router).isEmpty();
-      if (translates && Gate.requested(row).isEmpty()) {
-        return Optional.of(
-            "the router translates addresses and has no options:"
-                + Gate.ZONE
-                + "; set it to a number from 1 to 65535");
-      }
-      return row.getNatZone() == 0
-          ? Optional.of("no connection tracking zone is free; set another options:" + Gate.ZONE)
-          : Optional.empty();
+      return translates && Gate.requested(row).isEmpty() ? row.getReplyZone() : row.getNatZone();
     }
   }
 
@@ -210,8 +215,9 @@ public final class SymmetricReplies implements Feature {
       return;
     }
     var row = network.get(LogicalRouter.class, range.router()).orElseThrow();
-    var zone = new Action.Zone.Number(row.getNatZone());
-    var owner = new Action.ZoneOwner(row.getNatZone(), owner(row));
+    int number = network.ask(new ZoneOf(range.router()));
+    var zone = new Action.Zone.Number(number);
+    var owner = new Action.ZoneOwner(number, owner(row));
     var here = Match.of(Field.DATAPATH, row.getTunnelKey());
     for (var port : ports) {
       var way =
@@ -316,11 +322,12 @@ public final class SymmetricReplies implements Feature {
     var row = network.get(LogicalRouter.class, port.router()).orElseThrow();
     var nexthop = new Action.Move(family.nexthop(), 0, Field.CT_LABEL, 0, family.width());
     var way = List.<Action>of(load(Field.CT_MARK, port.key() | HAS_NEXT_HOP), nexthop);
-    var zone = new Action.Zone.Number(row.getNatZone());
+    int number = network.ask(new ZoneOf(port.router()));
+    var zone = new Action.Zone.Number(number);
     var keep = new Action.Ct(zone, true, Optional.empty(), Optional.empty(), way);
     var leaving =
         family.of(Match.of(Field.DATAPATH, port.datapath()).and(Field.OUTPORT, port.key()));
-    var owner = new Action.ZoneOwner(row.getNatZone(), owner(row));
+    var owner = new Action.ZoneOwner(number, owner(row));
     out.flow(
         layer, Flow.of(Table.ROUTER_IN_KEEP, 100, leaving, owner, keep).then(Stage.AFTER_ROUTING));
   }

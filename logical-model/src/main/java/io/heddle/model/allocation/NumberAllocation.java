@@ -1,5 +1,6 @@
 package io.heddle.model.allocation;
 
+import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
 import io.heddle.model.schema.Column;
 import io.heddle.model.schema.Kind;
@@ -199,6 +200,12 @@ public final class NumberAllocation {
 
   private static boolean isWanted(Column column, Row row) {
     var needed = column.allocated().orElseThrow().getNeededWith();
+    int colon = needed.indexOf(':');
+    if (colon >= 0) {
+      var key = needed.substring(colon + 1);
+      return row.kind().column(needed.substring(0, colon)).elements(row.value()).stream()
+          .anyMatch(entry -> ((MapEntry<?, ?>) entry).getKey().equals(key));
+    }
     return needed.isEmpty() || !row.kind().column(needed).isDefault(row.value());
   }
 

@@ -188,11 +188,11 @@ final class UnsupportedFeatures {
       found.add(column.name());
       return;
     }
-    var known = column.options().getKeysList();
     for (var entry : column.elements(row.value())) {
       var message = (Message) entry;
       var key = message.getField(message.getDescriptorForType().findFieldByName("key"));
-      if (!known.contains(key)) {
+      var value = message.getField(message.getDescriptorForType().findFieldByName("value"));
+      if (column.lacksEffect(key.toString(), value.toString())) {
         found.add(column.name() + "[" + key + "]");
       }
     }

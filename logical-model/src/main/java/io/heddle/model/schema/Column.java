@@ -146,11 +146,14 @@ public final class Column {
     return options.getSince() <= formatVersion;
   }
 
-  /** Returns the values that only a later format version allows, if any. */
+  /** Returns the first widening after this format version, if any. */
   private Optional<Widening> unknown(int formatVersion) {
-    return options.hasWidened() && options.getWidened().getSince() > formatVersion
-        ? Optional.of(options.getWidened())
-        : Optional.empty();
+    for (int i = 0; i < options.getWidenedCount(); i++) {
+      if (options.getWidened(i).getSince() > formatVersion) {
+        return Optional.of(options.getWidened(i));
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns the values of {@link #oneOf} that exist in this format version. */
@@ -238,6 +241,17 @@ public final class Column {
    */
   public Optional<String> missing(String value) {
     return unsupported(value).map(missing -> "Heddle " + missing.getReason());
+  }
+
+  /** Returns whether an entry of a map asks for something that Heddle does not do. */
+  public boolean lacksEffect(String key, String value) {
+    return !options.getKeysList().contains(key)
+        && unsupported(key)
+            .filter(
+                missing ->
+                    missing.getNeedless()
+                        || (!value.isEmpty() && value.equalsIgnoreCase(missing.getHarmless())))
+            .isEmpty();
   }
 
   private Optional<MissingValue> unsupported(String value) {

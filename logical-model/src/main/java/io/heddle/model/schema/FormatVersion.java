@@ -123,6 +123,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, {@code external_ids} and lists of references have higher limits. */
   public static final int LARGE_FIELDS = 7;
 
+  /** From this version on, port bindings have {@code iface_id_ver}. */
+  public static final int INTERFACE_VERSIONS = 7;
+
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
 

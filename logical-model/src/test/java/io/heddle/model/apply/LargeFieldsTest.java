@@ -1,6 +1,7 @@
 package io.heddle.model.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Edit;
@@ -12,6 +13,7 @@ import io.heddle.model.relation.OperationMessages;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.SnapshotFile;
 import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Transaction;
 import io.vavr.collection.HashMap;
@@ -62,5 +64,20 @@ class LargeFieldsTest {
     version(FormatVersion.LARGE_FIELDS);
     rows.commit(Restoration.of(backup.toByteArray()));
     assertEquals(LONG, value());
+  }
+
+  @Test
+  void gatewayRoutersGetTheirSecondZoneThen() {
+    rows.commit(
+        Edit.put(LogicalRouter.newBuilder().setName("g").putOptions("chassis", "hv1").build()),
+        Edit.put(LogicalRouter.newBuilder().setName("r").putOptions("transport", "auto").build()));
+    assertEquals(0, zone("g"));
+    version(FormatVersion.LARGE_FIELDS);
+    assertNotEquals(0, zone("g"));
+    assertEquals(0, zone("r"));
+  }
+
+  private int zone(String router) {
+    return rows.row(LogicalRouter.class, router).as(LogicalRouter.class).getReplyZone();
   }
 }

@@ -37,7 +37,7 @@ class OvnPageTest {
         """
         Heddle stores all %d tables of `%s` %s (OVN 26.03). This page lists what has an effect, what has none yet, and
         what needs none ("no") because Heddle works in another way. `heddlectl problems` lists the rows that contain
-        something without effect. `external_ids` belong to the clients: any key is stored.
+        something without effect, except for options that need none or are switched off. `external_ids` belong to the clients: any key is stored.
         """
             .formatted(tables.size(), OvnSchema.NAME, OvnSchema.VERSION));
     page.heading("Tables with an effect");

@@ -2,6 +2,7 @@ package io.heddle.ovsdb.host;
 
 import io.heddle.model.Edit;
 import io.heddle.model.Mtu;
+import io.heddle.model.PortClaims;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.schema.FormatVersion;
@@ -310,7 +311,7 @@ public record Observation(
       var known =
           same.map(row -> row.as(PortBinding.class)).orElse(PortBinding.getDefaultInstance());
       var observed =
-          PortBinding.newBuilder()
+          versioned(claim)
               .setLogicalPort(port)
               .setChassis(chassis.uuid().toString())
               .setInterface(claim.name())
@@ -327,6 +328,17 @@ public record Observation(
       } else if (!same.get().value().equals(observed)) {
         operations.add(Edit.put(same.get().uuid(), observed));
       }
+    }
+
+    /** A version that the store cannot hold counts as none. */
+    private PortBinding.Builder versioned(Interface claim) {
+      if (FormatVersion.of(snapshot) < FormatVersion.INTERFACE_VERSIONS) {
+        return PortBinding.newBuilder();
+      }
+      var column = Schema.rows().kind(PortBinding.class).column("iface_id_ver");
+      var version = claim.externalIds().getOrDefault(PortClaims.VERSION, "");
+      return PortBinding.newBuilder()
+          .setIfaceIdVer(HostText.fault(column, version).isEmpty() ? version : "");
     }
 
     /** The VM's MAC address; empty if the host has none or an invalid one. */

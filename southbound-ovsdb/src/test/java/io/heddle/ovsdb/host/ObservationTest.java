@@ -1,5 +1,6 @@
 package io.heddle.ovsdb.host;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -69,6 +70,23 @@ class ObservationTest {
         "Interface", tap1.uuid(), "external_ids", Map.of("iface-id", "p1", "attached-mac", mac));
     converge();
     return binding("tap1").as(PortBinding.class).getAttachedMac();
+  }
+
+  @Test
+  void aBindingHasTheVersionOfItsInterface() {
+    vm(host.bridge("br-int"), "tap1", "p1", 1);
+    var tap1 = host.state().interfaces().values().find(i -> i.name().equals("tap1")).get().uuid();
+    host.set("Interface", tap1, "external_ids", Map.of("iface-id", "p1", "iface-id-ver", "second"));
+    converge();
+    assertFalse(binding("tap1").as(PortBinding.class).hasIfaceIdVer());
+    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.INTERFACE_VERSIONS);
+    network.observe(Edit.put(version.build()));
+    converge();
+    assertEquals("second", binding("tap1").as(PortBinding.class).getIfaceIdVer());
+    host.set("Interface", tap1, "external_ids", Map.of("iface-id", "p1"));
+    converge();
+    assertTrue(binding("tap1").as(PortBinding.class).hasIfaceIdVer());
+    assertEquals("", binding("tap1").as(PortBinding.class).getIfaceIdVer());
   }
 
   @Test

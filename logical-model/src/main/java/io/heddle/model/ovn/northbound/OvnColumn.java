@@ -31,7 +31,8 @@ public sealed interface OvnColumn {
     /** Returns whether OVN requires at least one element, or did so in an older schema. */
     boolean everNeeded() {
       var options = column.options();
-      return options.getOvnMin() > 0 || options.getWidened().getOvnMin() > 0;
+      return options.getOvnMin() > 0
+          || options.getWidenedList().stream().anyMatch(older -> older.getOvnMin() > 0);
     }
 
     /** Returns whether the column is equal in both rows. */

@@ -72,14 +72,11 @@ final class PortLocations {
 
   private static Optional<UUID> named(String name, Snapshot snapshot) {
     var named = snapshot.index(Chassis.class, "name", name);
-    return (named.isEmpty()
-            ? snapshot.rows(Chassis.class).values().stream()
-                .filter(row -> row.as(Chassis.class).getHostname().equals(name))
-                .map(Row::uuid)
-            : named.stream())
-        .filter(chassis -> ChassisTable.isShown(chassis.toString(), snapshot))
-        .sorted()
-        .findFirst();
+    return (named.isEmpty() ? snapshot.index(Chassis.class, "hostname", name) : named)
+        .stream()
+            .filter(chassis -> ChassisTable.isShown(chassis.toString(), snapshot))
+            .sorted()
+            .findFirst();
   }
 
   /** Returns the ports that request a chassis which has appeared, vanished or got another name. */
