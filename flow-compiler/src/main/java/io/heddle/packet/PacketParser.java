@@ -135,7 +135,8 @@ final class PacketParser {
           HeaderOffsets.TCP, false, tcp.word(0xffff).word(0).word(0).put(data()).bytes());
     }
     if (words.take("sctp")) {
-      var sctp = ports().word(0).word(0).word(0).word(0);
+      var sctp = ports().word(0);
+      sctp.word(words.take("tag") ? words.number("verification tag", 16) : 0).word(0).word(0);
       return new Transport(HeaderOffsets.SCTP, false, sctp.put(data()).bytes());
     }
     words.expect("proto");

@@ -21,7 +21,7 @@ import java.util.HexFormat;
  *              link-layer address option; flags: 0x80 router, 0x40 solicited, 0x20 override)
  *            icmp type N [code N] [DATA]             (DATA: what follows the checksum)
  *            tcp PORT &gt; PORT [flags N] [DATA]     (without flags a SYN)
- *            sctp PORT &gt; PORT [DATA]
+ *            sctp PORT &gt; PORT [tag N] [DATA]
  *            udp PORT &gt; PORT [DATA]
  *            proto N [DATA]
  * DATA: ("TEXT" | data HEX | zeros N)…               (N bytes of 0)
@@ -169,6 +169,7 @@ final class PacketText {
       data(text, b, l4 + HeaderOffsets.TCP_HEADER, end);
     } else if (headers.ipProto() == HeaderOffsets.SCTP && l4 + HeaderOffsets.SCTP_HEADER <= end) {
       text.append(" sctp ").append(word(b, l4)).append(" > ").append(word(b, l4 + 2));
+      text.append(word(b, l4 + 6) == 0 ? "" : " tag " + word(b, l4 + 6));
       data(text, b, l4 + HeaderOffsets.SCTP_HEADER, end);
     } else {
       text.append(" proto ").append(headers.ipProto());
