@@ -82,7 +82,10 @@ record PortEnd(LogicalSwitchPort port, List<Held> held, String carrier) {
     if (!claims.refused().isEmpty() && !requested.hasVersion(claims.refused().get(0))) {
       return unbound
           + "%s has its interface %s, but external_ids:iface-id-ver is not %s"
-              .formatted(host(snapshot, claims.refused()), interfaceName(claims.refused()), requested.version());
+              .formatted(
+                  host(snapshot, claims.refused()),
+                  interfaceName(claims.refused()),
+                  requested.version());
     }
     if (!claims.refused().isEmpty()) {
       return unbound

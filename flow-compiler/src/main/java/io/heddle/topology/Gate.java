@@ -134,7 +134,7 @@ public record Gate(RouterPort port, Port attached, Zone zone, UUID chassis, bool
                 attached.get(),
                 zone.get(),
                 at.chassis(),
-                network.ask(new UserspaceDatapath(at.chassis()))));
+                UserspaceDatapath.isUsedBy(at.chassis(), network)));
   }
 
   public static Optional<Port> attached(RouterPort port, Reads network) {

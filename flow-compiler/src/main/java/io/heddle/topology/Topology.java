@@ -291,14 +291,19 @@ public final class Topology {
    *
    * @param capabilities capabilities that flows may rely on
    * @param missing capabilities that the host has reported as missing
+   * @param userspace whether it is the {@link UserspaceDatapath}
    */
-  public record Abilities(Set<DatapathCapability> capabilities, Set<DatapathCapability> missing) {}
+  public record Abilities(
+      Set<DatapathCapability> capabilities, Set<DatapathCapability> missing, boolean userspace) {}
 
   public record AbilitiesOf(UUID chassis) implements Query<Abilities> {
     @Override
     public Abilities answer(Reads network) {
       var row = network.get(Chassis.class, chassis).orElseThrow();
-      return new Abilities(select(c -> c.of(row)), select(c -> c.reportedMissing(row)));
+      return new Abilities(
+          select(c -> c.of(row)),
+          select(c -> c.reportedMissing(row)),
+          UserspaceDatapath.isUsedBy(row));
     }
 
     private static Set<DatapathCapability> select(Predicate<DatapathCapability> are) {

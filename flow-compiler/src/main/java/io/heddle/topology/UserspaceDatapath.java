@@ -1,19 +1,19 @@
 package io.heddle.topology;
 
-import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.v1.Chassis;
 import java.util.UUID;
 
 /**
- * Whether a chassis uses Open vSwitch's userspace datapath. In Open vSwitch 3.1.0 this datapath
- * aborts on a packet of an expired connection whose translation changed neither addresses nor
- * ports. So such a chassis gets no flow that begins these connections.
+ * Open vSwitch's userspace datapath. In Open vSwitch 3.1.0 this datapath aborts on a packet of an
+ * expired connection whose translation changed neither addresses nor ports. So such a chassis gets
+ * no flow that begins these connections.
  */
-public record UserspaceDatapath(UUID chassis) implements Query<Boolean> {
-  @Override
-  public Boolean answer(Reads network) {
-    return network.get(Chassis.class, chassis).filter(UserspaceDatapath::isUsedBy).isPresent();
+public final class UserspaceDatapath {
+  private UserspaceDatapath() {}
+
+  public static boolean isUsedBy(UUID chassis, Reads network) {
+    return network.ask(new Topology.AbilitiesOf(chassis)).userspace();
   }
 
   /** Whether the host has reported this datapath for its integration bridge. */

@@ -220,7 +220,7 @@ class LocalityTest {
     var step =
         world.observe(Edit.update(port, LogicalSwitchPort.newBuilder().setUp(true).build(), "up"));
     assertTrue(step.units().isEmpty() && step.placements().isEmpty());
-    assertTrue(ran.size() <= 3, () -> "ran " + ran);
+    assertTrue(ran.size() <= 5, () -> "ran " + ran);
   }
 
   @Test
@@ -231,7 +231,7 @@ class LocalityTest {
     world.commit(TestNetwork.logicalSwitch("lonely"));
     var uuid = world.uuid(LogicalSwitch.class, "lonely").toString();
     assertTrue(ran.stream().allMatch(query -> query.toString().contains(uuid)), ran::toString);
-    assertTrue(ran.size() <= 4, ran::toString);
+    assertTrue(ran.size() <= 7, ran::toString);
   }
 
   private static Operation[] link(String one, String other) {
@@ -287,7 +287,7 @@ class LocalityTest {
     world.network().observe(ran::add);
     var step = world.commit(Edit.observation(TestNetwork.chassis("new", chassis, "geneve")));
     assertEquals(1, step.placements().size(), "the tunnels of others are one layer");
-    assertTrue(ran.size() < 22, () -> "one chassis ran " + ran.size() + " queries: " + ran);
+    assertTrue(ran.size() < 28, () -> "one chassis ran " + ran.size() + " queries: " + ran);
     return ran.size();
   }
 

@@ -63,7 +63,7 @@ final class DirectConnections {
 
   /** Lets the packets pass unchanged where their translation could abort Open vSwitch. */
   static void emitChassis(UUID chassis, Reads network, Emission.Sink out) {
-    if (network.ask(new UserspaceDatapath(chassis))) {
+    if (UserspaceDatapath.isUsedBy(chassis, network)) {
       var direct = Match.of(Field.SERVICE, Choice.DIRECT);
       out.flow(
           new Layer.Host(chassis),

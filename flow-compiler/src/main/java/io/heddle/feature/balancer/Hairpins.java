@@ -80,7 +80,7 @@ final class Hairpins {
                 }
               }
               if (!uses.isEmpty()) {
-                boolean userspace = network.ask(new UserspaceDatapath(placed.binding().chassis()));
+                boolean userspace = UserspaceDatapath.isUsedBy(placed.binding().chassis(), network);
                 emit(placed, ip, uses, userspace, out);
               }
             });

@@ -65,7 +65,7 @@ final class LongRequests {
     return network.ask(new GatesOf(router)).stream()
         .map(At::chassis)
         .filter(chassis -> offer.chassis().orElse(chassis).equals(chassis))
-        .filter(chassis -> network.ask(new UserspaceDatapath(chassis)))
+        .filter(chassis -> UserspaceDatapath.isUsedBy(chassis, network))
         .flatMap(
             chassis ->
                 Backends.offers(offer, network).services().get(service).stream()

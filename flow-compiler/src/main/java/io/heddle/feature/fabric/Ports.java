@@ -217,7 +217,9 @@ public final class Ports implements Feature {
     boolean contained = !port.carrier().equals(port.name());
     var current =
         claims.refused().stream()
-            .collect(Collectors.partitioningBy(claim -> contained || port.requested().hasVersion(claim)));
+            .collect(
+                Collectors.partitioningBy(
+                    claim -> contained || port.requested().hasVersion(claim)));
     var impact = claims.accepted().isEmpty() ? Impact.FAILURE : Impact.DEGRADED;
     if (!current.get(false).isEmpty()) {
       out.problem(
