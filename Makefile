@@ -2,7 +2,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-down run build package image check test neutron bench soak fuzz setup
+.PHONY: help demo demo-down run build package image check test kernel neutron bench soak fuzz setup
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -33,6 +33,13 @@ check: setup ## all tests but those with hosts or the distribution, the formatte
 test: setup ## all tests
 	@it/setup test || echo 'Tests that need the missing packages fail. All others run.'
 	@it/test
+
+kernel: setup ## all packet files and real traffic on the kernel datapaths of Debian 12 and 13, in QEMU; DEBIAN=13 takes one
+	@it/setup test
+	@for release in $(or $(DEBIAN),12 13); do \
+	  LAB_DEBIAN=$$release it/lab/emulated/prepare && LAB_DEBIAN=$$release it/test -pl it -am -Dtest=None \
+	    -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='Kernel*IT' -Dkernel.all=true $(ARGS) || exit; \
+	done
 
 neutron: build ## OpenStack's Neutron with ML2/OVN on Heddle: networks, VMs, agents; PEER=ovn puts OVN in Heddle's place
 	@it/setup neutron

@@ -2,6 +2,7 @@ package io.heddle.it.ovn;
 
 import io.heddle.it.lab.Command;
 import io.heddle.it.packets.ConnectedSwitches;
+import io.heddle.it.packets.DummySwitch;
 import io.heddle.it.packets.SwitchPool;
 import io.heddle.model.Store;
 import io.heddle.northbound.CannotListenException;
@@ -38,7 +39,7 @@ final class OvnHosts implements TestScene.Witness, AutoCloseable {
   private final NbctlStore rows = new NbctlStore();
   private final Nbctl southbound;
   private final Northd northd;
-  private final ConnectedSwitches switches;
+  private final ConnectedSwitches<DummySwitch> switches;
   private final Map<UUID, Process> controllers = new HashMap<>();
   private long settled = -1;
   private int sent;
@@ -49,7 +50,7 @@ final class OvnHosts implements TestScene.Witness, AutoCloseable {
   OvnHosts(SwitchPool pool, Path folder) throws CannotListenException {
     northd = new Northd(folder, rows.port());
     southbound = Nbctl.southbound(northd.southbound());
-    switches = new ConnectedSwitches(pool);
+    switches = new ConnectedSwitches<>(pool);
   }
 
   /** The store for the scene's rows. */

@@ -7,6 +7,7 @@ import io.heddle.trace.TracedNetwork;
 import io.heddle.v1.Encap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -17,27 +18,32 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /** Real switches for the hosts of a scene, and the network that carries packets between them. */
-public final class ConnectedSwitches implements AutoCloseable {
-  private record Arrival(DummySwitch at, String port, Packet packet) {}
+public final class ConnectedSwitches<S extends TestSwitch> implements AutoCloseable {
+  private record Arrival(TestSwitch at, String port, Packet packet) {}
 
-  private final SwitchPool pool;
-  private final Map<UUID, DummySwitch> switches = new LinkedHashMap<>();
+  private final TestSwitch.Pool<S> pool;
+  private final Map<UUID, S> switches = Collections.synchronizedMap(new LinkedHashMap<>());
 
   /** Packets in the network between the hosts. */
   private final Deque<Arrival> underway = new ArrayDeque<>();
 
-  public ConnectedSwitches(SwitchPool pool) {
+  public ConnectedSwitches(TestSwitch.Pool<S> pool) {
     this.pool = pool;
   }
 
   /** Returns the switches to the pool. */
   @Override
   public void close() {
-    switches.values().forEach(pool::give);
+    var used = all();
     switches.clear();
+    used.forEach(pool::give);
   }
 
-  public DummySwitch at(UUID chassis) {
+  List<S> all() {
+    return List.copyOf(switches.values());
+  }
+
+  public S at(UUID chassis) {
     return switches.get(chassis);
   }
 
@@ -113,8 +119,8 @@ public final class ConnectedSwitches implements AutoCloseable {
         .forEach(
             (port, packets) -> {
               for (var packet : packets) {
-                if (port.equals(DummySwitch.NIC)) {
-                  underway.add(new Arrival(owner(packet), DummySwitch.NIC, packet));
+                if (port.equals(TestSwitch.NIC)) {
+                  underway.add(new Arrival(owner(packet), TestSwitch.NIC, packet));
                 } else {
                   delivered.add(TestScene.text(/* host= */ host.name(), /* name= */ port, packet));
                 }
@@ -122,7 +128,7 @@ public final class ConnectedSwitches implements AutoCloseable {
             });
   }
 
-  private DummySwitch owner(Packet underlay) {
+  private S owner(Packet underlay) {
     var to =
         HexFormat.ofDelimiter(":")
             .formatHex(underlay.get(Field.ETH_DST).orElseThrow().bytes(Field.ETH_DST.length()));

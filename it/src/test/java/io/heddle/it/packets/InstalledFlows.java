@@ -29,7 +29,7 @@ final class InstalledFlows {
 
   private final String dump;
 
-  InstalledFlows(DummySwitch host) {
+  InstalledFlows(TestSwitch host) {
     this.dump = host.flows();
   }
 

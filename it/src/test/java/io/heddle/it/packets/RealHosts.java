@@ -13,6 +13,7 @@ import io.heddle.openflow.OpenflowSettings;
 import io.heddle.openflow.OpenflowSouthbound;
 import io.heddle.openflow.wire.ListenException;
 import io.heddle.packet.Packet;
+import io.heddle.packets.Script;
 import io.heddle.packets.TestScene;
 import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInReceiver;
@@ -35,6 +36,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,8 +49,9 @@ import java.util.stream.Stream;
  */
 final class RealHosts implements TestScene.Witness, AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(120);
+  private static final Duration REPLY = Duration.ofSeconds(20);
 
-  private final ConnectedSwitches switches;
+  private final ConnectedSwitches<?> switches;
 
   private final MemoryStore store = new MemoryStore();
   private final Progress progress = new Progress();
@@ -56,11 +59,17 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
   private final OpenflowSouthbound openflow;
   private final PacketInReceiver replies = Features.replies(store);
   private final Queue<Function<TestScene, String>> handovers = new ConcurrentLinkedQueue<>();
+  private final Map<UUID, List<LearnedState.Entry>> learned = new HashMap<>();
+  private final ChosenPorts ports = new ChosenPorts();
   private long settled = -1;
   private Failures failures = Failures.NONE;
 
-  RealHosts(SwitchPool pool) throws ListenException {
-    this.switches = new ConnectedSwitches(pool);
+  RealHosts(TestSwitch.Pool<?> pool) throws ListenException {
+    this(new ConnectedSwitches<>(pool));
+  }
+
+  private RealHosts(ConnectedSwitches<?> switches) throws ListenException {
+    this.switches = switches;
     var problems = new Problems();
     this.compiler = new CompileLoop(store, Features.ALL, progress, problems);
     var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -74,6 +83,22 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
             snapshot -> Ownership.sole("m1", 1),
             OpenflowSettings.defaults().withListen(loopback));
     openflow.start();
+  }
+
+  /**
+   * Plays a data file on real switches, and returns it with its results.
+   *
+   * @param atEnd gets each switch after the last line
+   */
+  static <S extends TestSwitch> Script play(
+      Script script, TestSwitch.Pool<S> pool, Consumer<S> atEnd) throws ListenException {
+    var switches = new ConnectedSwitches<>(pool);
+    try (var hosts = new RealHosts(switches)) {
+      var scene = new TestScene(hosts.store(), hosts);
+      var played = script.with(script.entries().stream().map(e -> script.play(e, scene)).toList());
+      switches.all().forEach(atEnd);
+      return played;
+    }
   }
 
   /** The store for the scene's rows, from which the switches get their flows. */
@@ -99,8 +124,8 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
                 trace.handovers().stream().map(TestScene::text))
             .sorted()
             .toList();
-    var delivered = switches.send(scene, from.chassis(), wire.name(), packet);
-    var came = withReplies(scene, delivered, expected);
+    var delivered = switches.send(scene, from.chassis(), wire.name(), ports.toReal(packet));
+    var came = ports.asTraced(packet, withReplies(scene, delivered, expected), expected);
     if (!came.equals(expected)) {
       throw new AssertionError(
           "the tracer and Open vSwitch differ"
@@ -108,6 +133,13 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
               + ("\nOpen vSwitch: " + came)
               + ("\n\n" + TraceText.of(scene.fabric(), trace))
               + ("\n" + switches.at(from.chassis()).explain(ofport, packet)));
+    }
+    for (var host : scene.fabric().hosts()) {
+      var now = trace.learned().of(host.chassis());
+      var before = learned.put(host.chassis(), now);
+      if (!now.equals(before == null ? List.of() : before)) {
+        switches.at(host.chassis()).purge();
+      }
     }
   }
 
@@ -144,7 +176,7 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
     scene.fabric().hosts().forEach(host -> awaitInstalled(host, settled));
     for (var host : scene.fabric().hosts()) {
       var plan = scene.network().plan(host.chassis()).flatMap(unit -> unit.flows().stream());
-      new InstalledFlows(switches.at(host.chassis())).require(plan.toList());
+      switches.at(host.chassis()).installed(plan.toList());
     }
   }
 
@@ -218,6 +250,7 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
                     packet.why(),
                     packet.packet(),
                     packet.registers())));
+    switches.at(chassis).expectPacketOuts();
     replies.punted(chassis, packet, back);
   }
 
@@ -226,7 +259,7 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
    * this waits while an expected packet from it is missing.
    */
   private List<String> withReplies(TestScene scene, List<String> delivered, List<String> expected) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + REPLY.toNanos();
     boolean controller = expected.stream().anyMatch(e -> e.contains(" to controller "));
     boolean waiting = true;
     while (waiting) {
@@ -237,6 +270,7 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
         delivered.add(told.apply(scene));
       }
       waiting = controller && delivered.size() < expected.size() && System.nanoTime() < deadline;
+      LockSupport.parkNanos(waiting ? 200_000 : 0);
     }
     delivered.sort(null);
     return delivered;

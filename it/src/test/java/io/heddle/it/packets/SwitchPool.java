@@ -1,18 +1,18 @@
 package io.heddle.it.packets;
 
+import com.google.common.io.MoreFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /** Switches that are started once and reused after they are cleared. */
-public final class SwitchPool implements AutoCloseable {
+public final class SwitchPool implements TestSwitch.Pool<DummySwitch>, AutoCloseable {
   private final Path folder;
   private final List<DummySwitch> all = new ArrayList<>();
   private final Deque<DummySwitch> free = new ArrayDeque<>();
@@ -35,7 +35,7 @@ public final class SwitchPool implements AutoCloseable {
     }
   }
 
-  /** Takes an empty switch from the pool. */
+  @Override
   public DummySwitch take() {
     if (free.isEmpty()) {
       var more = start(all.size() + 1);
@@ -45,7 +45,8 @@ public final class SwitchPool implements AutoCloseable {
     return free.removeFirst();
   }
 
-  void give(DummySwitch unused) {
+  @Override
+  public void give(DummySwitch unused) {
     unused.end();
     free.addLast(unused);
   }
@@ -55,10 +56,6 @@ public final class SwitchPool implements AutoCloseable {
     for (var one : all) {
       one.close();
     }
-    try (var files = Files.walk(folder)) {
-      for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
-    }
+    MoreFiles.deleteRecursively(folder);
   }
 }

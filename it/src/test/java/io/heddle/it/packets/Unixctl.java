@@ -28,7 +28,12 @@ public final class Unixctl implements AutoCloseable {
   private int calls;
 
   public Unixctl(Path socket) throws IOException {
-    this.channel = connect(UnixDomainSocketAddress.of(socket));
+    this(connect(UnixDomainSocketAddress.of(socket)));
+  }
+
+  /** Uses a connection that leads to a control socket. */
+  Unixctl(SocketChannel channel) {
+    this.channel = channel;
     this.answers = new JsonStreamParser(Channels.newReader(channel, StandardCharsets.UTF_8));
   }
 

@@ -1,0 +1,49 @@
+package io.heddle.it.packets;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.heddle.packets.Script;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.function.ThrowingConsumer;
+
+/**
+ * The data files of the packet tests. {@code -Dpackets.files=acl,nat} chooses the files whose names
+ * begin so.
+ */
+final class PacketFiles {
+  private static final Path FOLDER = Path.of("..", "flow-compiler").resolve(Script.FOLDER);
+
+  private PacketFiles() {}
+
+  /**
+   * Returns the chosen files.
+   *
+   * @param usual beginnings of names, separated by commas, for runs without the property
+   */
+  static List<Path> named(String usual) throws IOException {
+    var all = Script.all(FOLDER);
+    return Stream.of(System.getProperty("packets.files", usual).split(",", -1))
+        .flatMap(
+            name -> {
+              var found = all.stream().filter(file -> name(file).startsWith(name)).toList();
+              assertFalse(found.isEmpty(), "no packet file begins with " + name);
+              return found.stream();
+            })
+        .distinct()
+        .toList();
+  }
+
+  /** Makes a test of each file. */
+  static Stream<DynamicTest> tests(List<Path> files, ThrowingConsumer<Script> test) {
+    return files.stream()
+        .map(file -> DynamicTest.dynamicTest(name(file), () -> test.accept(Script.read(file))));
+  }
+
+  private static String name(Path file) {
+    return file.getFileName().toString();
+  }
+}

@@ -1,0 +1,112 @@
+package io.heddle.it.packets;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+
+/** The folder of one switch, with its database and the programs that run in it. */
+final class SwitchFolder {
+  private static final Duration PATIENCE = Duration.ofSeconds(120);
+
+  private final Path folder;
+  private final List<Process> daemons = new ArrayList<>();
+
+  /**
+   * Starts ovsdb-server with an empty database.
+   *
+   * @param remote one more target on which it listens
+   */
+  SwitchFolder(Path folder, Path schema, String remote) throws IOException {
+    this.folder = Files.createDirectories(folder);
+    run("ovsdb-tool", "create", path("conf.db"), schema.toString());
+    daemon(
+        "ovsdb-server", path("conf.db"), "--remote=punix:" + path("db.sock"), "--remote=" + remote);
+    vsctl(List.of("--no-wait", "init"));
+  }
+
+  /** Starts a daemon, and returns its control socket once that exists. */
+  Path daemon(String program, String... words) throws IOException {
+    var socket = folder.resolve(program + ".ctl");
+    var command = new ArrayList<>(List.of(program));
+    command.addAll(List.of(words));
+    command.add("--unixctl=" + socket);
+    command.addAll(List.of("-vconsole:off", "--log-file=" + path(program + ".log")));
+    daemons.add(process(command).redirectOutput(ProcessBuilder.Redirect.DISCARD).start());
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    while (!Files.exists(socket)) {
+      if (System.nanoTime() > deadline) {
+        throw new IOException("no " + socket + " after " + PATIENCE);
+      }
+      LockSupport.parkNanos(5_000_000);
+    }
+    return socket;
+  }
+
+  String vsctl(List<String> words) {
+    // The socket's file exists a moment before the server listens.
+    var command = new ArrayList<>(List.of("ovs-vsctl", "--db=" + database(), "--retry"));
+    command.add("--timeout=" + PATIENCE.toSeconds());
+    command.addAll(words);
+    return run(command.toArray(String[]::new));
+  }
+
+  /** Runs a program and returns its output. */
+  String run(String... command) {
+    try {
+      var process = process(List.of(command)).start();
+      var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      if (process.waitFor() != 0) {
+        throw new IllegalStateException(String.join(" ", command) + ":\n" + output);
+      }
+      return output;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(e);
+    }
+  }
+
+  ProcessBuilder process(List<String> command) {
+    var builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().put("OVS_RUNDIR", folder.toString());
+    builder.environment().put("OVS_LOGDIR", folder.toString());
+    return builder;
+  }
+
+  static List<String> words(String line) {
+    return List.of(line.split(" "));
+  }
+
+  Path path() {
+    return folder;
+  }
+
+  String path(String file) {
+    return folder.resolve(file).toString();
+  }
+
+  /** The address of the database in the form that Open vSwitch's programs expect. */
+  String database() {
+    return "unix:" + path("db.sock");
+  }
+
+  /** The processor time used by the daemons so far. */
+  Duration processorTime() {
+    return daemons.stream()
+        .map(daemon -> daemon.info().totalCpuDuration().orElseThrow())
+        .reduce(Duration.ZERO, Duration::plus);
+  }
+
+  /** Kills the daemons, which have no data worth keeping. */
+  void kill() {
+    daemons.forEach(Process::destroyForcibly);
+    daemons.forEach(daemon -> daemon.onExit().join());
+  }
+}
