@@ -1,8 +1,10 @@
 package io.heddle.compiler;
 
+import io.heddle.punt.Injection;
 import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInReceiver;
 import io.heddle.punt.PuntedPacket;
+import java.util.List;
 import java.util.UUID;
 
 /**
@@ -15,6 +17,11 @@ public record CheckedPacketIns(CompileLoop compiler, PacketInReceiver handlers)
     if (compiler.accepts(chassis, packet)) {
       handlers.punted(chassis, packet, back);
     }
+  }
+
+  @Override
+  public List<Injection> afterFlows() {
+    return handlers.afterFlows();
   }
 
   @Override
