@@ -263,6 +263,11 @@ public final class AddressTranslation implements Feature {
 
   private static List<Way> leaving(
       Selection.Effect effect, Nats.Rule rule, Gate gate, Reads network) {
+    if (effect == Selection.Effect.REFUSE) {
+      var actions = new ArrayList<Action>(List.of(set(Flag.TRANSLATES)));
+      actions.addAll(gate.existing(Table.TRANSLATED));
+      return List.of(new Way(GatewayRouters.leaving(gate, network), actions));
+    }
     if (effect != Selection.Effect.TRANSLATE) {
       return GatewayRouters.untranslated(gate, network);
     }

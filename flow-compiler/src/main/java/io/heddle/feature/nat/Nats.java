@@ -77,7 +77,7 @@ public final class Nats {
     }
   }
 
-  /** The translation of a row, or the faults that prevent it. */
+  /** The translation of a row. If it has faults too, it only keeps its sources from leaving. */
   record Read(Optional<Rule> rule, List<String> faults) {}
 
   record RuleOf(UUID nat) implements Query<Read> {
@@ -87,7 +87,6 @@ public final class Nats {
       var faults = new ArrayList<String>();
       var external = address("external_ip", row.getExternalIp(), faults);
       var logical = network("logical_ip", row.getLogicalIp(), faults);
-      var ports = ports(row.getExternalPortRange(), faults);
       if (external.isPresent()
           && logical.isPresent()
           && external.get().family() != logical.get().ip().family()) {
@@ -97,10 +96,12 @@ public final class Nats {
       if (!whole && !row.getType().equals(SOURCE)) {
         faults.add("logical_ip is a network, which only snat can have; set one address");
       }
+      boolean addressed = faults.isEmpty();
+      var ports = ports(row.getExternalPortRange(), faults);
       if (row.hasAllowedExtIps() && row.hasExemptedExtIps()) {
         faults.add("not applied: it has both allowed_ext_ips and exempted_ext_ips; remove one");
       }
-      if (!faults.isEmpty()) {
+      if (!addressed || (!faults.isEmpty() && row.getType().equals(DESTINATION))) {
         return new Read(Optional.empty(), List.copyOf(faults));
       }
       return new Read(
@@ -113,8 +114,9 @@ public final class Nats {
                   !row.getType().equals(DESTINATION),
                   !row.getType().equals(SOURCE),
                   row.getType().equals(BOTH)
+                      && faults.isEmpty()
                       && row.getOptionsOrDefault("stateless", "").equalsIgnoreCase("true"))),
-          List.of());
+          List.copyOf(faults));
     }
 
     private record Network(IpAddress ip, int length) {}

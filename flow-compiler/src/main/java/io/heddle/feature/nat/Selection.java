@@ -38,7 +38,9 @@ public record Selection(int priority, Match packets, Effect effect) {
     /** They stay as they are, because the row exempts the address at the other end. */
     EXEMPT("exempted_ext_ips"),
     /** They stay as they are, because the external address is the logical one. */
-    KEEP("keeps its address");
+    KEEP("keeps its address"),
+    /** They do not leave, except for replies, because the row cannot be realised. */
+    REFUSE("cannot be realised");
 
     private final String reason;
 
@@ -54,6 +56,9 @@ public record Selection(int priority, Match packets, Effect effect) {
 
   /** Priority of a row without a match; longer prefixes of logical addresses come first. */
   private static final int PLAIN = 200;
+
+  /** Below all valid rows, so that one of them can still translate the packets. */
+  private static final int REFUSED = 170;
 
   // Priorities above that of the row, for its other flows.
   private static final int EXEMPTED = 2;
@@ -101,9 +106,12 @@ public record Selection(int priority, Match packets, Effect effect) {
         return All.NOTHING;
       }
       var row = network.get(Nat.class, nat).orElseThrow();
-      var unusable = unusableSet(row, network);
+      var unusable =
+          network.ask(new RuleOf(nat)).faults().stream()
+              .findFirst()
+              .or(() -> unusableSet(row, network));
       if (unusable.isPresent()) {
-        return new All(List.of(), List.of(unusable.get()));
+        return refused(rule.get(), unusable.get());
       }
       boolean conditional =
           !row.getMatch().isBlank() || row.hasAllowedExtIps() || row.hasExemptedExtIps();
@@ -115,10 +123,16 @@ public record Selection(int priority, Match packets, Effect effect) {
         var all = conditional(row, rule.get(), at.get(), network);
         boolean known =
             all.stream().noneMatch(s -> leaving && s.packets().get(Field.INPORT).isPresent());
-        return known ? new All(all, List.of()) : new All(List.of(), List.of(UNKNOWN_INPORT));
+        return known ? new All(all, List.of()) : refused(rule.get(), UNKNOWN_INPORT);
       } catch (BadExpression e) {
-        return new All(List.of(), List.of("match: " + e.getMessage()));
+        return refused(rule.get(), "match: " + e.getMessage());
       }
+    }
+
+    /** Keeps the logical addresses of a faulty row from leaving the router. */
+    private All refused(Rule rule, String fault) {
+      var refused = new Selection(REFUSED, own(rule), Effect.REFUSE);
+      return new All(leaving ? List.of(refused) : List.of(), List.of(fault));
     }
 
     private Effect effect(Rule rule) {
