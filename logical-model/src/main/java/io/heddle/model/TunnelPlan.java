@@ -123,10 +123,18 @@ public final class TunnelPlan {
       return Separate.REPLACED;
     }
     // A port stays spare for as long as its probes are lost.
-    return uses.contains(Optional.of(TunnelUse.FAILED))
-            || uses.contains(Optional.of(TunnelUse.SPARE))
+    boolean unproven = uses.contains(Optional.of(TunnelUse.SPARE)) && !preferTheSame(one, other);
+    return uses.contains(Optional.of(TunnelUse.FAILED)) || unproven
         ? Separate.NEEDED
         : Separate.KEPT;
+  }
+
+  private boolean preferTheSame(UUID one, UUID other) {
+    return of(one).keySet().stream()
+        .anyMatch(
+            protocol ->
+                use(one, protocol).filter(TunnelUse::isPreferred).isPresent()
+                    && use(other, protocol).filter(TunnelUse::isPreferred).isPresent());
   }
 
   private boolean isPreferred(UUID chassis) {
