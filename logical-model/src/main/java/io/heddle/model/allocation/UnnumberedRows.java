@@ -100,7 +100,7 @@ final class UnnumberedRows {
 
   private Stream<Row> waiting(Kind kind, Column column, Returned returned) {
     var allocation = column.allocated().orElseThrow();
-    if (!allocation.getPool().equals(returned.allocation.getPool())) {
+    if (!draft.isKnown(column) || !allocation.getPool().equals(returned.allocation.getPool())) {
       return Stream.empty();
     }
     var rows =
