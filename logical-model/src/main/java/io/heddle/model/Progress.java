@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -69,6 +71,7 @@ public final class Progress {
   private Set<String> others = Set.of();
   private boolean divided;
   private long epoch;
+  private Optional<UUID> lagging = Optional.empty();
   private long compiled;
   private volatile Compiling compiling = new Compiling(0, 0);
 
@@ -300,7 +303,19 @@ public final class Progress {
   public CompletableFuture<Void> whenReachable(UUID chassis, long revision) {
     return when(
         () ->
-            complete(chassis).orElse(0) >= revision && (!divided || everywhere(false) >= revision));
+            complete(chassis).orElse(0) >= revision
+                && (!divided || (!anyLacks(revision) && everywhere(false) >= revision)));
+  }
+
+  /** Asks the chassis that was found last time first, so that few confirmations cause a search. */
+  private boolean anyLacks(long revision) {
+    Predicate<UUID> lacks =
+        chassis ->
+            installed.containsKey(chassis)
+                && !slowChassis.containsKey(chassis)
+                && configured(chassis) < revision;
+    lagging = lagging.filter(lacks).or(() -> installed.keySet().stream().filter(lacks).findAny());
+    return lagging.isPresent();
   }
 
   /**
