@@ -70,8 +70,13 @@ final class EndedConnections {
   }
 
   /** Returns the same connections to delete once more, except those with back ends in use. */
-  EndedConnections again(BackendUses used) {
-    var unused = all.stream().filter(ended -> !used.contains(ended.with())).toList();
+  static EndedConnections again(List<EndedConnections> earlier, BackendUses used) {
+    var unused =
+        earlier.stream()
+            .flatMap(some -> some.all.stream())
+            .filter(ended -> !used.contains(ended.with()))
+            .distinct()
+            .toList();
     return new EndedConnections(Set.copyOf(unused.stream().map(Ended::with).toList()), unused);
   }
 

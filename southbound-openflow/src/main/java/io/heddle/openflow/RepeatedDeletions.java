@@ -1,6 +1,7 @@
 package io.heddle.openflow;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -34,13 +35,15 @@ final class RepeatedDeletions {
   }
 
   /**
-   * Returns the next connections whose time has come.
+   * Returns all connections whose time has come.
    *
    * @param used the back ends that flows declare now; their connections stay
    */
   Optional<EndedConnections> due(long now, BackendUses used) {
-    return waiting.isEmpty() || now - waiting.peek().due() < 0
-        ? Optional.empty()
-        : Optional.of(waiting.remove().connections().again(used));
+    var due = new ArrayList<EndedConnections>();
+    while (!waiting.isEmpty() && now - waiting.peek().due() >= 0) {
+      due.add(waiting.remove().connections());
+    }
+    return due.isEmpty() ? Optional.empty() : Optional.of(EndedConnections.again(due, used));
   }
 }
