@@ -97,7 +97,8 @@ final class FlowCheck {
     var check = new ActionCheck(flow);
     boolean enters = false;
     // On the kernel's datapath, a packet from the host itself arrives with the host's connection.
-    boolean clears = flow.table().stage() == Stage.ARRIVAL && flow.table() != Table.PHYSICAL_IN;
+    boolean clears =
+        flow.table().stage() == Stage.ARRIVAL && flow.match().get(Field.IN_PORT).isEmpty();
     boolean toIpv4 = false;
     boolean toIpv6 = false;
     for (int i = 0; i < actions.size(); i++) {

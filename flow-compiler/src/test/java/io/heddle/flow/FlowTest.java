@@ -356,8 +356,9 @@ class FlowTest {
   @Test
   void packetsArriveWithoutTheConnectionOfTheHost() {
     var enter = Action.load(Field.DATAPATH, 1);
-    Flow.of(Table.PHYSICAL_IN, 1, Match.ALL, Action.ctClear(), enter);
-    refused(() -> Flow.of(Table.PHYSICAL_IN, 1, Match.ALL, enter));
+    var from = Match.of(Field.IN_PORT, 1);
+    Flow.of(Table.PHYSICAL_IN, 1, from, Action.ctClear(), enter);
+    refused(() -> Flow.of(Table.PHYSICAL_IN, 1, from, enter));
   }
 
   private static Flow larger(Table table, int bytes) {
