@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.heddle.flow.Action;
+import io.heddle.flow.Bits;
+import io.heddle.flow.Field;
 import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.state.Outcome;
@@ -13,6 +15,7 @@ import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.ControllerEvent;
 import io.heddle.v1.LoadBalancer;
+import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Operation;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +27,8 @@ class EmptyServicesTest {
   private static final UUID HOST = new UUID(1, 1);
   private static final UUID WEB = new UUID(1, 2);
   private static final UUID ANY = new UUID(1, 3);
+  private static final UUID OWN = new UUID(2, 1);
+  private static final UUID OTHER = new UUID(2, 2);
   private static final String TO_WEB =
       "eth 0a:01 > 0a:02 ip 192.0.2.1 > 203.0.113.80 tcp 4000 > 80";
 
@@ -47,11 +52,26 @@ class EmptyServicesTest {
                 .build()),
         Edit.put(
             ANY, LoadBalancer.newBuilder().setProtocol("udp").putVips("203.0.113.81", "").build()));
+    commit(
+        Edit.put(
+            OWN,
+            LogicalSwitch.newBuilder()
+                .setName("own")
+                .addLoadBalancer(WEB.toString())
+                .addLoadBalancer(ANY.toString())
+                .build()),
+        Edit.put(OTHER, LogicalSwitch.newBuilder().setName("other").build()));
   }
 
   private void punt(UUID loadBalancer, String packet) {
+    punt(OWN, loadBalancer, packet);
+  }
+
+  private void punt(UUID logicalSwitch, UUID loadBalancer, String packet) {
+    int key = store.snapshot().get(LogicalSwitch.class, logicalSwitch).orElseThrow().getTunnelKey();
+    var registers = Map.of(Field.DATAPATH, Bits.of(key));
     var why = (Action.Punt) EmptyServices.report(loadBalancer, Optional.empty());
-    reports.punted(HOST, new PuntedPacket(why, Packet.parse(packet), Map.of()), back -> {});
+    reports.punted(HOST, new PuntedPacket(why, Packet.parse(packet), registers), back -> {});
   }
 
   private List<String> events() {
@@ -88,6 +108,7 @@ class EmptyServicesTest {
     fill(6);
     punt(WEB, "eth 0a:01 > 0a:02 ip 192.0.2.1 > 203.0.113.80 tcp 4000 > 81");
     punt(new UUID(7, 7), TO_WEB);
+    punt(OTHER, WEB, TO_WEB);
     assertEquals(List.of(), events());
   }
 

@@ -64,6 +64,7 @@ class NbctlPacketsIT {
           "functions-links.packets",
           "functions-networks.packets",
           "functions-routers.packets",
+          "functions-senders.packets",
           "functions-services.packets",
           "functions-unknown.packets",
           "functions.packets",

@@ -256,10 +256,11 @@ class UnusableRowsTest {
     assertEquals(2, told.size());
     var options =
         new Datum.Pairs(
-            TreeMap.of(Atom.of("ethtype"), Atom.of("7"), Atom.of("other"), Atom.of("7")));
+            TreeMap.of(
+                Atom.of("vtep-logical-switch"), Atom.of("7"), Atom.of("other"), Atom.of("7")));
     update(HashMap.of("options", options));
     var why =
-        "p options[ethtype]: no effect: Heddle does not support this option yet; remove it if you set it yourself";
+        "p options[vtep-logical-switch]: no effect: Heddle does not connect VTEP gateways yet; remove it if you set it yourself";
     assertTrue(told.contains(why), told.toString());
     assertTrue(
         told.contains(
