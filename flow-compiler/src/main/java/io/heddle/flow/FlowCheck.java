@@ -2,10 +2,15 @@ package io.heddle.flow;
 
 import com.google.common.base.Joiner;
 import io.heddle.flow.Translation.Kind;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /** Checks rules that all flows must follow. A violation is a bug, never the result of bad input. */
 final class FlowCheck {
+  private static final Set<Field> DISCOVERY =
+      EnumSet.of(Field.ND_TARGET, Field.ND_SLL, Field.ND_TLL);
+
   private FlowCheck() {}
 
   static void check(Flow flow) {
@@ -96,9 +101,7 @@ final class FlowCheck {
   private static void checkActions(Flow flow, List<Action> actions) {
     var check = new ActionCheck(flow);
     boolean enters = false;
-    // On the kernel's datapath, a packet from the host itself arrives with the host's connection.
-    boolean clears =
-        flow.table().stage() == Stage.ARRIVAL && flow.match().get(Field.IN_PORT).isEmpty();
+    boolean clears = flow.table().stage() == Stage.ARRIVAL;
     boolean toIpv4 = false;
     boolean toIpv6 = false;
     for (int i = 0; i < actions.size(); i++) {
@@ -352,6 +355,9 @@ final class FlowCheck {
         flow,
         "uses a header that packets may lack: ",
         field);
+    // Open vSwitch accepts this, but leaves the field out of the kernel's cached flow.
+    boolean cached = !DISCOVERY.contains(field) || flow.match().requires(Field.ICMPV6_CODE, 0);
+    require(cached, flow, "does not match the ICMPv6 code, but uses ", field);
     var registers = Register.in(field);
     var nameless = bits;
     for (int i = 0; i < registers.size(); i++) {

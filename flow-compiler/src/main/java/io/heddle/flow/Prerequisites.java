@@ -74,14 +74,14 @@ public final class Prerequisites {
   }
 
   /**
-   * Open vSwitch also accepts a match without the ICMPv6 code. But then it leaves the fields of
-   * neighbour discovery out of the kernel's cached flow, so that one message decides for all
-   * others.
+   * The ICMPv6 code is 0 in all neighbour discovery messages, so a match without a code is
+   * sufficient.
    */
   private static boolean neighbour(Match match, int... types) {
+    boolean anyCode = match.get(Field.ICMPV6_CODE).isEmpty();
     return icmpv6(match)
         && matches(match, Field.ICMPV6_TYPE, types)
-        && matches(match, Field.ICMPV6_CODE, 0);
+        && (anyCode || matches(match, Field.ICMPV6_CODE, 0));
   }
 
   /** Whether the match requires one of the values. */

@@ -353,14 +353,6 @@ class FlowTest {
     refused(() -> Flow.of(Table.TUNNEL_OUT, 1, Match.ALL, ipv4, ipv6));
   }
 
-  @Test
-  void packetsArriveWithoutTheConnectionOfTheHost() {
-    var enter = Action.load(Field.DATAPATH, 1);
-    var from = Match.of(Field.IN_PORT, 1);
-    Flow.of(Table.PHYSICAL_IN, 1, from, Action.ctClear(), enter);
-    refused(() -> Flow.of(Table.PHYSICAL_IN, 1, from, enter));
-  }
-
   private static Flow larger(Table table, int bytes) {
     return Flow.of(table, 1, Match.ALL, new Action.CheckLarger(bytes, Flag.TOO_LARGE));
   }

@@ -2,7 +2,10 @@ package io.heddle.packets;
 
 import io.heddle.compiler.Network;
 import io.heddle.feature.Features;
+import io.heddle.flow.Action;
+import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
+import io.heddle.flow.Table;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
@@ -93,6 +96,10 @@ final class Checks implements TestScene.Witness {
         View.of(Network.of(Features.ALL, next)),
         after);
     distinct(network);
+    network.chassis().stream()
+        .flatMap(network::plan)
+        .flatMap(unit -> unit.flows().stream())
+        .forEach(Checks::arrivesUntracked);
     after
         .flows()
         .forEach(
@@ -134,6 +141,17 @@ final class Checks implements TestScene.Witness {
   private static void same(String fault, View expected, View actual) {
     if (!expected.equals(actual)) {
       throw new AssertionError(fault + ":\nexpected " + expected + "\nis       " + actual);
+    }
+  }
+
+  /** On the kernel's datapath, a packet from the host itself arrives with the host's connection. */
+  private static void arrivesUntracked(Flow flow) {
+    boolean enters =
+        flow.table() == Table.PHYSICAL_IN
+            && flow.actions().stream()
+                .anyMatch(a -> a instanceof Action.Load load && load.field() == Field.DATAPATH);
+    if (enters && !flow.actions().contains(Action.ctClear())) {
+      throw new AssertionError("keeps the connection of the host: " + flow);
     }
   }
 }
