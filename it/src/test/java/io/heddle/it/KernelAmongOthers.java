@@ -60,6 +60,9 @@ record KernelAmongOthers(LabTest test, Host kernel) {
     }
     northbound.commit(REFUSAL);
     northbound.awaitInstalled();
+    // Cached flows outlive a change until a whole round of revalidation has passed.
+    kernel.appctl("revalidator/wait");
+    kernel.appctl("revalidator/wait");
     for (var address : List.of("10.0.2.12", "fd00:2::12")) {
       var refused = pair.left().tryRun("ping", "-c", "2", "-s", "4000", address);
       assertTrue(refused.contains(" 0 received"), refused);

@@ -252,6 +252,9 @@ class OvnKubernetesIT extends LabTest {
                 addresses.get(0).replaceFirst("\\d+$", "1"),
                 "--gateway",
                 addresses.get(1).replaceFirst("[^:]+$", "1"));
+        // As the CNI plugin does.
+        var version = "external_ids:iface-id-ver=" + port.getOptionsOrThrow("iface-id-ver");
+        host.orElseThrow().vsctl("set", "Interface", "tap-" + name, version);
         serve(name, vm, addresses);
         ports.add(port.getName());
       }
