@@ -73,6 +73,8 @@ class NbctlPacketsIT {
           "mirrors-rules.packets",
           "mirrors.packets",
           "multicast.packets",
+          "nat-errors.packets",
+          "nat-faulty.packets",
           "nat-matches-gateway-replies.packets",
           "nat-matches-gateway-routers.packets",
           "nat-matches-stateless.packets",
