@@ -70,11 +70,12 @@ public final class ConnectedSwitches<S extends TestSwitch> implements AutoClosea
   /** Gives a host its tunnel addresses and the ways to the others. */
   public void address(TestScene scene, TracedNetwork.Host host) {
     var own = switches.get(host.chassis());
-    own.have(addresses(scene, host.chassis()).values().stream().distinct().toList());
+    var ips = addresses(scene, host.chassis()).values().stream().distinct().toList();
+    own.have(ips);
     for (var other : scene.fabric().hosts()) {
       if (!other.equals(host)) {
-        addresses(scene, other.chassis())
-            .values()
+        addresses(scene, other.chassis()).values().stream()
+            .filter(ip -> ips.stream().anyMatch(mine -> mine.contains(":") == ip.contains(":")))
             .forEach(ip -> own.know(ip, switches.get(other.chassis())));
       }
     }
