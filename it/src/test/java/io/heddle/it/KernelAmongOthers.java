@@ -38,7 +38,7 @@ record KernelAmongOthers(LabTest test, Host kernel) {
 
   private static final String HOST_INTERFACE =
       """
-      - {kind: LogicalSwitchPort, name: own0, logical_switch: s1, addresses: ["02:00:00:00:00:99 10.0.1.99"], options: {host: %s}}
+      - {kind: LogicalSwitchPort, name: own0, logical_switch: s1, addresses: ["02:00:00:00:00:99 10.0.1.99"], host: %s}
       - {kind: Acl, switches: [s1], direction: from-lport, priority: 1, action: allow-related, match: 'inport == "own0" && tcp'}
       - {kind: Acl, switches: [s1], direction: from-lport, priority: 2, action: allow-stateless, match: 'icmp4 && ip4.src == 10.0.1.99'}
       - {kind: Acl, switches: [s1], direction: from-lport, priority: 2, action: allow-stateless, match: 'icmp4 && ip4.dst == 10.0.1.99'}
