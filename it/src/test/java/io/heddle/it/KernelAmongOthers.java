@@ -40,8 +40,8 @@ record KernelAmongOthers(LabTest test, Host kernel) {
       """
       - {kind: LogicalSwitchPort, name: own0, logical_switch: s1, addresses: ["02:00:00:00:00:99 10.0.1.99"], host: %s}
       - {kind: Acl, switches: [s1], direction: from-lport, priority: 1, action: allow-related, match: 'inport == "own0" && tcp'}
-      - {kind: Acl, switches: [s1], direction: from-lport, priority: 2, action: allow-stateless, match: 'icmp4 && ip4.src == 10.0.1.99'}
-      - {kind: Acl, switches: [s1], direction: from-lport, priority: 2, action: allow-stateless, match: 'icmp4 && ip4.dst == 10.0.1.99'}
+      - {kind: Acl, switches: [s1], direction: from-lport, priority: 2, action: allow-stateless, match: 'icmp4 && (ip4.src == 10.0.1.99 || ip4.dst == 10.0.1.99)'}
+      - {kind: Acl, switches: [s1], direction: to-lport, priority: 2, action: allow-stateless, match: 'icmp4 && (ip4.src == 10.0.1.99 || ip4.dst == 10.0.1.99)'}
       """;
 
   void check() {
@@ -105,7 +105,7 @@ record KernelAmongOthers(LabTest test, Host kernel) {
     test.northbound.commit(HOST_INTERFACE.formatted(kernel.name()));
     test.northbound.awaitUp("own0");
     kernel.run("sh", "-c", "ip address add 10.0.1.99/24 dev own0 && ip link set own0 up");
-    vm.awaitReaches("10.0.1.99", PATIENCE);
+    vm.awaitReaches("10.0.1.99", Duration.ofSeconds(40));
     var ping = vm.pingAnswered("10.0.1.99", 3, Duration.ofMillis(200));
     assertTrue(ping.lossless(), ping::output);
     var own = kernel.appctl("dpctl/dump-conntrack", "zone=0");
