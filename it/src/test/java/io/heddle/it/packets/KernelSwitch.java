@@ -60,7 +60,7 @@ final class KernelSwitch implements TestSwitch {
         words(
             "--no-wait set Open_vSwitch . other_config:max-idle=3600000"
                 + " other_config:max-revalidator=60000 other_config:min-revalidate-pps=0"
-                + " other_config:stats-update-interval=3600000"));
+                + " other_config:stats-update-interval=3600000 other_config:vlan-limit=0"));
     vlans.put(NIC, machine.newInterface());
     try (var listener = EmulatedMachine.listen()) {
       int port = listener.socket().getLocalPort();
