@@ -4,6 +4,10 @@ import io.heddle.flow.Match;
 import io.heddle.model.counter.CounterLimits;
 import io.heddle.model.counter.RowCount;
 import io.heddle.model.counter.SingleFlow;
+import io.heddle.openflow.message.Multipart;
+import io.heddle.openflow.message.Protocol;
+import io.heddle.openflow.message.Requests;
+import io.heddle.openflow.message.SwitchError;
 import io.heddle.openflow.wire.OpenflowMessage;
 import io.heddle.plan.Unit;
 import java.nio.ByteBuffer;
@@ -205,7 +209,7 @@ final class FlowCounters {
   private void count(ByteBuffer flows) {
     while (flows.hasRemaining()) {
       int at = flows.position();
-      int length = SwitchInventory.entry(flows, FLOW_STATS);
+      int length = Multipart.entry(flows, FLOW_STATS);
       var flow = current.flows.get(flows.getLong(at + COOKIE_AT));
       if (flow != null) {
         long packets = known(flows.getLong(at + PACKETS_AT));

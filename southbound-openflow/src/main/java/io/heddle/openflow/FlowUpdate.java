@@ -1,6 +1,15 @@
 package io.heddle.openflow;
 
 import com.google.common.collect.Iterators;
+import io.heddle.openflow.message.Protocol;
+import io.heddle.openflow.message.Requests;
+import io.heddle.openflow.message.UnitEncoder;
+import io.heddle.openflow.update.BackendUses;
+import io.heddle.openflow.update.Bundle;
+import io.heddle.openflow.update.BundleDelivery;
+import io.heddle.openflow.update.EndedConnections;
+import io.heddle.openflow.update.RepeatedDeletions;
+import io.heddle.openflow.update.ZonePreparation;
 import io.heddle.openflow.wire.ByteSlice;
 import io.heddle.plan.Unit;
 import io.heddle.punt.Injection;

@@ -1,5 +1,8 @@
 package io.heddle.openflow;
 
+import io.heddle.openflow.message.Protocol;
+import io.heddle.openflow.message.Requests;
+import io.heddle.openflow.message.SwitchError;
 import io.heddle.openflow.wire.OpenflowMessage;
 import java.time.Duration;
 import java.util.function.IntSupplier;

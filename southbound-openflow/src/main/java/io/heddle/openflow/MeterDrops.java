@@ -1,6 +1,10 @@
 package io.heddle.openflow;
 
 import io.heddle.flow.Meter;
+import io.heddle.openflow.message.Protocol;
+import io.heddle.openflow.message.Requests;
+import io.heddle.openflow.message.SwitchError;
+import io.heddle.openflow.update.Meters;
 import io.heddle.openflow.wire.OpenflowMessage;
 import java.nio.ByteBuffer;
 import java.time.Duration;

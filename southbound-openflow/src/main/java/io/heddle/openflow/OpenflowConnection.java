@@ -2,6 +2,10 @@ package io.heddle.openflow;
 
 import io.heddle.model.counter.RowCount;
 import io.heddle.openflow.SwitchState.Role;
+import io.heddle.openflow.message.PacketIn;
+import io.heddle.openflow.message.Protocol;
+import io.heddle.openflow.message.Requests;
+import io.heddle.openflow.message.SwitchError;
 import io.heddle.openflow.wire.ChannelEnd;
 import io.heddle.openflow.wire.ChannelReceiver;
 import io.heddle.openflow.wire.OpenflowChannel;

@@ -1,5 +1,7 @@
 package io.heddle.openflow;
 
+import io.heddle.openflow.message.Protocol;
+import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.wire.OpenflowMessage;
 
 /**

@@ -1,5 +1,9 @@
 package io.heddle.openflow;
 
+import io.heddle.openflow.message.Protocol;
+import io.heddle.openflow.update.FlowDump;
+import io.heddle.openflow.update.Groups;
+import io.heddle.openflow.update.Meters;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -79,21 +83,5 @@ final class SwitchInventory {
       meters.read(reply.slice());
     }
     return (flags & Protocol.REPLY_MORE) == 0;
-  }
-
-  /**
-   * Reads the length of the next entry of a reply.
-   *
-   * @param least minimum length of such an entry
-   * @throws IllegalArgumentException if the length is below the minimum or exceeds the reply
-   */
-  static int entry(ByteBuffer entries, int least) {
-    int there = entries.remaining();
-    int length = there < least ? there : entries.getShort(entries.position()) & 0xffff;
-    if (length < least || length > there) {
-      throw new IllegalArgumentException(
-          "an entry of %d bytes, but only %d are left".formatted(length, there));
-    }
-    return length;
   }
 }

@@ -3,6 +3,8 @@ package io.heddle.openflow;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Punt;
+import io.heddle.openflow.message.PacketIn;
+import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.wire.ByteSlice;
 import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.openflow.wire.OpenflowMessage;

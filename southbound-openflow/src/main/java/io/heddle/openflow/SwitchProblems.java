@@ -2,6 +2,7 @@ package io.heddle.openflow;
 
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
+import io.heddle.openflow.message.SwitchError;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

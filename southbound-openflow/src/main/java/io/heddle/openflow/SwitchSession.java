@@ -2,6 +2,14 @@ package io.heddle.openflow;
 
 import io.heddle.model.counter.RowCount;
 import io.heddle.openflow.SwitchProblems.MissingFunction;
+import io.heddle.openflow.message.Protocol;
+import io.heddle.openflow.message.Requests;
+import io.heddle.openflow.message.SwitchError;
+import io.heddle.openflow.message.TunnelOption;
+import io.heddle.openflow.message.UnitEncoder;
+import io.heddle.openflow.update.Bundle;
+import io.heddle.openflow.update.BundleDelivery;
+import io.heddle.openflow.update.Reconciler;
 import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.openflow.wire.OpenflowMessage;
 import io.heddle.plan.Plans;

@@ -8,6 +8,8 @@ import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.openflow.message.UnitEncoder;
+import io.heddle.openflow.update.ZoneUses;
 import io.heddle.openflow.wire.ChannelEnd;
 import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.plan.Plans;

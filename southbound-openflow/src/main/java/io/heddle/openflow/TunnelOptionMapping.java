@@ -1,5 +1,7 @@
 package io.heddle.openflow;
 
+import io.heddle.openflow.message.Requests;
+import io.heddle.openflow.message.TunnelOption;
 import java.util.List;
 import java.util.function.IntSupplier;
 

@@ -15,6 +15,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.Translation;
+import io.heddle.openflow.message.Protocol;
 import io.heddle.plan.Unit;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

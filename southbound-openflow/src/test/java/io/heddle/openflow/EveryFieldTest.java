@@ -14,6 +14,8 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Prerequisites;
 import io.heddle.flow.Table;
 import io.heddle.flow.Translation;
+import io.heddle.openflow.message.FlowBytes;
+import io.heddle.openflow.message.MessageBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;

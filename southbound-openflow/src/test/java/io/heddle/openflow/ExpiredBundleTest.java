@@ -6,6 +6,8 @@ import static io.heddle.openflow.SwitchUpdateTest.units;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.openflow.message.MessageBuffer;
+import io.heddle.openflow.message.Protocol;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;

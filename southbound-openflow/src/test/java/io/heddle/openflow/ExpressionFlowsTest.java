@@ -8,6 +8,8 @@ import io.heddle.expression.Member;
 import io.heddle.expression.Names;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Table;
+import io.heddle.openflow.message.FlowBytes;
+import io.heddle.openflow.message.MessageBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

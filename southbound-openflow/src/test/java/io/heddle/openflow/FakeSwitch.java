@@ -2,6 +2,8 @@ package io.heddle.openflow;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.openflow.message.MessageBuffer;
+import io.heddle.openflow.message.Protocol;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

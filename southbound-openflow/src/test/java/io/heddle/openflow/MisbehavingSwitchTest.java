@@ -11,6 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Edit;
+import io.heddle.openflow.message.MessageBuffer;
+import io.heddle.openflow.message.Protocol;
 import io.heddle.v1.Division;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -1,6 +1,8 @@
 package io.heddle.openflow;
 
 import io.heddle.model.Eventually;
+import io.heddle.openflow.message.Protocol;
+import io.heddle.openflow.message.Requests;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;

@@ -3,6 +3,12 @@ package io.heddle.openflow;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.heddle.openflow.message.PacketIn;
+import io.heddle.openflow.message.Protocol;
+import io.heddle.openflow.message.SwitchError;
+import io.heddle.openflow.message.TunnelOption;
+import io.heddle.openflow.update.FlowDump;
+import io.heddle.openflow.update.Meters;
 import io.heddle.openflow.wire.OpenflowMessage;
 import java.nio.BufferUnderflowException;
 

@@ -20,6 +20,8 @@ import io.heddle.model.MemoryStore;
 import io.heddle.model.Ownership;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.openflow.SwitchState.Role;
+import io.heddle.openflow.message.Protocol;
+import io.heddle.openflow.message.Requests;
 import io.heddle.plan.Unit;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Division;

@@ -12,6 +12,7 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.openflow.message.Protocol;
 import io.heddle.plan.Unit;
 import java.util.ArrayList;
 import java.util.List;

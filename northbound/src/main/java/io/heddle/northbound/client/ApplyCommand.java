@@ -2,6 +2,8 @@ package io.heddle.northbound.client;
 
 import io.grpc.StatusRuntimeException;
 import io.heddle.northbound.client.Heddlectl.FailedException;
+import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.api.Stage;

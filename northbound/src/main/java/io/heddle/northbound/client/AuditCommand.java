@@ -2,6 +2,8 @@ package io.heddle.northbound.client;
 
 import com.google.protobuf.Timestamp;
 import io.heddle.model.AuditQuery;
+import io.heddle.northbound.client.text.RowText;
+import io.heddle.northbound.client.text.TextTable;
 import io.heddle.v1.api.ListCommitsRequest;
 import java.time.Instant;
 import java.util.concurrent.Callable;

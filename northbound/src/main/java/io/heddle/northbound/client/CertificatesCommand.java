@@ -3,6 +3,8 @@ package io.heddle.northbound.client;
 import io.heddle.northbound.authority.CertificateAuthority;
 import io.heddle.northbound.authority.CertificateAuthority.Use;
 import io.heddle.northbound.client.Heddlectl.FailedException;
+import io.heddle.northbound.client.text.RowText;
+import io.heddle.northbound.client.text.TextTable;
 import io.heddle.northbound.rowfile.UnusableFile;
 import io.heddle.v1.MemberActivity;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package io.heddle.northbound.client;
 
+import io.heddle.northbound.client.text.RowText;
+import io.heddle.northbound.client.text.TextTable;
 import io.heddle.v1.api.GetMembersResponse;
 import io.heddle.v1.api.MemberStatus;
 import java.util.concurrent.Callable;

@@ -3,6 +3,7 @@ package io.heddle.northbound.client;
 import io.grpc.StatusRuntimeException;
 import io.heddle.model.schema.Kind;
 import io.heddle.northbound.client.Heddlectl.FailedException;
+import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.v1.Operation;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.Transaction;

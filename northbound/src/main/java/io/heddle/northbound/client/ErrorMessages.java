@@ -5,6 +5,7 @@ import com.google.rpc.BadRequest;
 import com.google.rpc.BadRequest.FieldViolation;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
+import io.heddle.northbound.client.connection.UnusableServer;
 import io.heddle.tls.TlsFailure;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.heddle.northbound.client;
 
 import io.grpc.StatusRuntimeException;
+import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.rowfile.FileText;
 import io.heddle.northbound.rowfile.RowFile.MalformedException;
 import io.heddle.northbound.rowfile.UnusableFile;

@@ -1,6 +1,7 @@
 package io.heddle.northbound.client;
 
 import io.heddle.model.net.SimilarNames;
+import io.heddle.northbound.client.text.RowText;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;

@@ -4,6 +4,8 @@ import io.grpc.StatusRuntimeException;
 import io.heddle.model.net.SimilarNames;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Schema;
+import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.rowfile.KindNames;
 import io.heddle.v1.RowRef;
 import java.util.Iterator;

@@ -2,6 +2,9 @@ package io.heddle.northbound.client;
 
 import com.google.gson.JsonArray;
 import io.heddle.model.schema.Kind;
+import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.text.RowText;
+import io.heddle.northbound.client.text.TextTable;
 import io.heddle.v1.api.Filter;
 import io.heddle.v1.api.RowMessage;
 import java.util.ArrayList;

@@ -2,6 +2,8 @@ package io.heddle.northbound.client;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.text.RowText;
 import io.heddle.v1.api.ReadLogRequest;
 import io.heddle.v1.api.ReadLogResponse;
 import java.time.Duration;

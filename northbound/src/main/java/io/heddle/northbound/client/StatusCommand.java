@@ -2,6 +2,9 @@ package io.heddle.northbound.client;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.text.RowText;
+import io.heddle.northbound.client.text.TextTable;
 import io.heddle.v1.api.ChassisStatus;
 import io.heddle.v1.api.SystemStatus;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.heddle.northbound.client;
 
+import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsException;
 import io.heddle.tls.TlsFiles;

@@ -2,6 +2,9 @@ package io.heddle.northbound.client;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.text.ActivityText;
+import io.heddle.northbound.client.text.RowText;
 import io.heddle.v1.api.Activity;
 import java.time.Duration;
 import java.util.Optional;

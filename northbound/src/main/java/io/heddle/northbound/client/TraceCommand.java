@@ -1,6 +1,8 @@
 package io.heddle.northbound.client;
 
 import io.heddle.northbound.client.Heddlectl.FailedException;
+import io.heddle.northbound.client.text.TraceOutput;
+import io.heddle.northbound.client.text.TracePicture;
 import io.heddle.northbound.rowfile.UnusableFile;
 import io.heddle.v1.api.TraceRequest;
 import io.heddle.v1.api.TraceResponse;

@@ -1,5 +1,6 @@
 package io.heddle.northbound.client;
 
+import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.v1.api.Stage;
 import java.time.Duration;
 import java.util.concurrent.Callable;

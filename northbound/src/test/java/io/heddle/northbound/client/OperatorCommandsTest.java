@@ -11,6 +11,7 @@ import io.heddle.model.activity.ActivityReport;
 import io.heddle.model.counter.LivePath;
 import io.heddle.model.counter.LivePath.Flow;
 import io.heddle.model.schema.Schema;
+import io.heddle.northbound.client.text.ActivityText;
 import io.heddle.northbound.grpc.TestServer;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;

@@ -11,6 +11,8 @@ import io.grpc.stub.StreamObserver;
 import io.heddle.model.Edit;
 import io.heddle.model.FreePort;
 import io.heddle.northbound.CommitHistory;
+import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.grpc.GrpcServer;
 import io.heddle.northbound.grpc.GrpcSettings;
 import io.heddle.northbound.grpc.TestServer;

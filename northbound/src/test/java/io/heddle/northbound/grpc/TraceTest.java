@@ -14,7 +14,7 @@ import io.heddle.model.Reachability.Watch;
 import io.heddle.model.counter.LivePath;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
-import io.heddle.northbound.client.HeddleClient;
+import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.v1.api.TraceRequest;
 import io.heddle.v1.api.TraceStep;
 import java.util.List;

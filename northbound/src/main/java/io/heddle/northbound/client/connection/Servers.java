@@ -1,0 +1,185 @@
+package io.heddle.northbound.client.connection;
+
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import javax.net.ssl.SSLException;
+
+/** The members of a cluster. Calls go to the member that answered last, until it fails. */
+final class Servers implements AutoCloseable {
+  /** A server that does not answer a health check in this time counts as unavailable. */
+  static final Duration HEALTH_TIME = Duration.ofSeconds(5);
+
+  /** If there is only one server, it counts as silent when connecting takes longer than this. */
+  private static final Duration CONNECTION_TIME = Duration.ofSeconds(10);
+
+  /** A server that answered within this time is called without a check. */
+  private static final Duration TRUST = Duration.ofSeconds(2);
+
+  private final List<String> addresses;
+  private final List<ManagedChannel> channels;
+  private final boolean encrypted;
+  private volatile int current;
+  private volatile long trustedUntil = System.nanoTime();
+
+  /**
+   * @param addresses the servers' names in messages
+   * @param channels one for each address
+   * @param encrypted whether the channels use TLS
+   */
+  Servers(List<String> addresses, List<ManagedChannel> channels, boolean encrypted) {
+    this.addresses = addresses;
+    this.channels = channels;
+    this.encrypted = encrypted;
+  }
+
+  /**
+   * Calls one server after the other until one answers.
+   *
+   * @throws StatusRuntimeException the error that a server returned, or the most informative
+   *     failure if none answered
+   */
+  <T> T ask(Function<ManagedChannel, T> call) {
+    var failures = new ArrayList<StatusRuntimeException>();
+    while (true) {
+      try {
+        if (System.nanoTime() - trustedUntil >= 0) {
+          check();
+        }
+        var answer = call.apply(current());
+        trustedUntil = System.nanoTime() + TRUST.toNanos();
+        return answer;
+      } catch (StatusRuntimeException answered) {
+        var e = explained(answered);
+        if (e.getStatus().getCode() != Code.UNAVAILABLE) {
+          throw e;
+        }
+        failures.add(e);
+        next();
+        if (failures.size() == channels.size()) {
+          throw best(failures);
+        }
+      }
+    }
+  }
+
+  /** The current server's failure, with a specific message if the cause is known. */
+  StatusRuntimeException explained(StatusRuntimeException failure) {
+    return UnusableServer.of(failure, addresses.get(current), encrypted);
+  }
+
+  /**
+   * With several servers, the current one must answer a health check. A single server only needs a
+   * connection, which saves a call.
+   */
+  private void check() {
+    if (alone()) {
+      awaitConnection();
+    } else {
+      checkHealth();
+    }
+  }
+
+  /**
+   * Waits until the current server is connected or the connection has failed. In the second case
+   * the next call reports the cause.
+   *
+   * @throws UnusableServer if the server accepts the connection but sends nothing
+   */
+  void awaitConnection() {
+    long end = System.nanoTime() + CONNECTION_TIME.toNanos();
+    var state = current().getState(true);
+    while (state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING) {
+      var changed = new CountDownLatch(1);
+      current().notifyWhenStateChanged(state, changed::countDown);
+      try {
+        if (!changed.await(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+          throw UnusableServer.silence(addresses.get(current));
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw Status.CANCELLED.withDescription("interrupted").withCause(e).asRuntimeException();
+      }
+      state = current().getState(true);
+    }
+  }
+
+  int size() {
+    return channels.size();
+  }
+
+  boolean alone() {
+    return channels.size() == 1;
+  }
+
+  ManagedChannel current() {
+    return channels.get(current);
+  }
+
+  /** Switches to the next server. */
+  void next() {
+    current = (current + 1) % channels.size();
+    trustedUntil = System.nanoTime();
+  }
+
+  /**
+   * Returns if the current server answers a health check, whatever the result is.
+   *
+   * @throws StatusRuntimeException with the code UNAVAILABLE if it does not answer
+   */
+  void checkHealth() {
+    try {
+      HealthGrpc.newBlockingStub(current())
+          .withDeadlineAfter(HEALTH_TIME.toMillis(), TimeUnit.MILLISECONDS)
+          .check(HealthCheckRequest.getDefaultInstance());
+    } catch (StatusRuntimeException e) {
+      var failure = explained(e);
+      if (failure.getStatus().getCode() == Code.UNAVAILABLE) {
+        throw failure;
+      }
+      if (e.getStatus().getCode() == Code.DEADLINE_EXCEEDED) {
+        throw UnusableServer.silence(addresses.get(current));
+      }
+    }
+  }
+
+  /** The most informative failure; the first one if several are equally informative. */
+  static StatusRuntimeException best(List<StatusRuntimeException> failures) {
+    return failures.stream().min(Comparator.comparingInt(Servers::rank)).orElseThrow();
+  }
+
+  /**
+   * Errors returned by a server come first, then certificate errors, because both last until they
+   * are fixed. Refused connections, silent servers and unknown host names follow.
+   */
+  private static int rank(StatusRuntimeException failure) {
+    var causes = new ArrayList<Throwable>();
+    for (var cause = failure.getCause(); cause != null; cause = cause.getCause()) {
+      causes.add(cause);
+    }
+    if (causes.isEmpty()) {
+      return failure instanceof UnusableServer fault && fault.isSilence() ? 3 : 0;
+    }
+    if (causes.stream().anyMatch(SSLException.class::isInstance)) {
+      return 1;
+    }
+    return causes.stream().anyMatch(UnknownHostException.class::isInstance) ? 4 : 2;
+  }
+
+  @Override
+  public void close() {
+    channels.forEach(ManagedChannel::shutdownNow);
+  }
+}

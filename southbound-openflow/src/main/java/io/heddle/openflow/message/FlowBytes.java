@@ -1,0 +1,140 @@
+package io.heddle.openflow.message;
+
+import io.heddle.flow.Action;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flow;
+import io.heddle.flow.Match;
+import io.heddle.flow.Table;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Encodes flows as messages. Every message is a bundle-add with the same bundle ID and transaction
+ * ID, so the bytes of a flow are the same for all switches.
+ */
+public final class FlowBytes {
+  /** Bundle ID of all flow changes; a switch has at most one open bundle. */
+  public static final int BUNDLE = 1;
+
+  /**
+   * Transaction ID of all messages in bundles. The data of an error shows which message it
+   * concerns.
+   */
+  public static final int XID = 0xf000_0001;
+
+  /** Size of a bundle-add message before the message that it adds, in bytes. */
+  public static final int BUNDLE_ADD = 24;
+
+  /** Size of a flow-mod before its match, in bytes. */
+  static final int FLOW_MOD = 48;
+
+  private FlowBytes() {}
+
+  /**
+   * Appends the message that adds a flow. Returns false and appends nothing if the message would be
+   * too long.
+   */
+  public static boolean add(MessageBuffer out, Flow flow) {
+    return add(out, flow.key(), flow.cookie(), flow.actions(), flow.next(), true);
+  }
+
+  /** Does the same for a switch without meters, which would refuse a flow that names one. */
+  static boolean addUnlimited(MessageBuffer out, Flow flow) {
+    return add(out, flow.key(), flow.cookie(), flow.actions(), flow.next(), false);
+  }
+
+  /** Does the same with the parts of a flow, without the checks of {@link Flow}. */
+  public static boolean add(
+      MessageBuffer out, Flow.Key key, long cookie, List<Action> actions, Optional<Table> next) {
+    return add(out, key, cookie, actions, next, true);
+  }
+
+  private static boolean add(
+      MessageBuffer out,
+      Flow.Key key,
+      long cookie,
+      List<Action> actions,
+      Optional<Table> next,
+      boolean limited) {
+    int start = out.size();
+    header(out);
+    int mod = out.size();
+    out.u64(cookie).u64(0).u8(key.table().number()).u8(Protocol.FLOW_ADD);
+    out.u16(0).u16(0).u16(key.priority());
+    out.u32(Protocol.NO_BUFFER).u32(Protocol.ANY).u32(Protocol.ANY).u16(0).zeros(2);
+    match(out, key.match());
+    if (!actions.isEmpty() && actions.get(0) instanceof Action.Police police) {
+      if (limited) {
+        out.u16(Protocol.INSTRUCTION_METER).u16(8).u32(police.limit().id());
+      }
+      instructions(out, cookie, actions.subList(1, actions.size()), next);
+    } else {
+      instructions(out, cookie, actions, next);
+    }
+    return end(out, start, mod);
+  }
+
+  /** Appends the message that deletes all flows with the cookie from a table. */
+  public static void delete(MessageBuffer out, int table, long cookie) {
+    int start = out.size();
+    header(out);
+    int mod = out.size();
+    out.u64(cookie).u64(-1).u8(table).u8(Protocol.FLOW_DELETE);
+    out.u16(0).u16(0).u16(0);
+    out.u32(Protocol.NO_BUFFER).u32(Protocol.ANY).u32(Protocol.ANY).u16(0).zeros(2);
+    match(out, Match.ALL);
+    end(out, start, mod);
+  }
+
+  private static void header(MessageBuffer out) {
+    out.u8(Protocol.VERSION).u8(Protocol.EXPERIMENTER).u16(0).u32(XID);
+    out.u32(Protocol.ONF).u32(Protocol.ONF_BUNDLE_ADD);
+    out.u32(BUNDLE).u16(0).u16(Protocol.BUNDLE_ATOMIC_ORDERED);
+    out.u8(Protocol.VERSION).u8(Protocol.FLOW_MOD).u16(0).u32(XID);
+  }
+
+  private static boolean end(MessageBuffer out, int start, int mod) {
+    int length = out.size() - start;
+    if (length > Protocol.LONGEST_MESSAGE) {
+      out.truncate(start);
+      return false;
+    }
+    out.setU16(start + 2, length);
+    out.setU16(mod - Protocol.HEADER + 2, length - BUNDLE_ADD);
+    return true;
+  }
+
+  /**
+   * Appends a match (section 7.2.3). Fields are ordered so that prerequisites come first, as
+   * required.
+   */
+  public static void match(MessageBuffer out, Match match) {
+    int start = out.size();
+    out.u16(Protocol.MATCH_OXM).u16(0);
+    match.forEach((field, masked) -> field(out, field, masked));
+    out.setU16(start + 2, out.size() - start);
+    out.padTo8(start);
+  }
+
+  private static void field(MessageBuffer out, Field field, Match.Masked masked) {
+    int length = field.length();
+    if (masked.mask().equals(field.all())) {
+      out.u32(field.header()).raw(masked.value().bytes(length));
+    } else {
+      out.u16(field.oxmClass()).u8(field.oxmField() << 1 | 1).u8(2 * length);
+      out.raw(masked.value().bytes(length)).raw(masked.mask().bytes(length));
+    }
+  }
+
+  private static void instructions(
+      MessageBuffer out, long cookie, List<Action> actions, Optional<Table> next) {
+    if (!actions.isEmpty()) {
+      int start = out.size();
+      out.u16(Protocol.INSTRUCTION_APPLY_ACTIONS).u16(0).u32(0);
+      new ActionBytes(out, cookie).write(actions);
+      out.setU16(start + 2, out.size() - start);
+    }
+    next.ifPresent(
+        table -> out.u16(Protocol.INSTRUCTION_GOTO_TABLE).u16(8).u8(table.number()).zeros(3));
+  }
+}

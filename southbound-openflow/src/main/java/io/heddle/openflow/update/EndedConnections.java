@@ -1,0 +1,158 @@
+package io.heddle.openflow.update;
+
+import io.heddle.flow.Action.BackendUse;
+import io.heddle.flow.BackendZones;
+import io.heddle.flow.IpAddress;
+import io.heddle.flow.IpAddress.Family;
+import io.heddle.openflow.message.MessageBuffer;
+import io.heddle.openflow.message.Protocol;
+import io.heddle.openflow.message.SwitchError;
+import io.heddle.plan.Unit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/**
+ * Connections with back ends that load balancers do not use any more. The switch deletes them after
+ * it has the flows without these back ends; otherwise the next packet of a client would begin such
+ * a connection again. For each request Open vSwitch goes through all connections of the host, so a
+ * barrier follows every few requests.
+ */
+public final class EndedConnections {
+  public static final EndedConnections NONE = new EndedConnections(Set.of(), List.of());
+
+  private static final int REQUESTS_AT_ONCE = 16;
+
+  /**
+   * Connections to delete.
+   *
+   * @param zone empty for all zones
+   */
+  private record Ended(BackendUse with, OptionalInt zone) {}
+
+  private final Set<BackendUse> uses;
+  private final List<Ended> all;
+  private int requested;
+  private int xid;
+
+  private EndedConnections(Set<BackendUse> uses, List<Ended> all) {
+    this.uses = Set.copyOf(uses);
+    this.all = all;
+  }
+
+  /**
+   * @param bundle changes after which the switch has no flow with certain back ends
+   * @param zoned the units of the plan that show the conntrack zones of ports and routers
+   */
+  public static EndedConnections of(Bundle bundle, Iterable<Unit> zoned) {
+    var uses = bundle.ended();
+    if (uses.isEmpty()) {
+      return NONE;
+    }
+    var zones = new BackendZones();
+    zoned.forEach(unit -> unit.flows().forEach(zones::add));
+    // A switch may have lost its load balancers together with these back ends.
+    bundle.before().forEach(unit -> unit.flows().forEach(zones::add));
+    var all = new ArrayList<Ended>();
+    for (var use : uses) {
+      zones
+          .of(use)
+          .ifPresentOrElse(
+              in -> in.forEach(zone -> all.add(new Ended(use, OptionalInt.of(zone)))),
+              () -> all.add(new Ended(use, OptionalInt.empty())));
+    }
+    return new EndedConnections(uses, all);
+  }
+
+  /** The back ends that have gone, for the next connection if this one ends too early. */
+  public ZoneUses interrupted() {
+    var remaining = new ZoneUses();
+    uses.forEach(remaining.backends()::add);
+    return remaining;
+  }
+
+  /** Returns the same connections to delete once more, except those with back ends in use. */
+  static EndedConnections again(List<EndedConnections> earlier, BackendUses used) {
+    var unused =
+        earlier.stream()
+            .flatMap(some -> some.all.stream())
+            .filter(ended -> !used.contains(ended.with()))
+            .distinct()
+            .toList();
+    return new EndedConnections(Set.copyOf(unused.stream().map(Ended::with).toList()), unused);
+  }
+
+  public boolean isOver() {
+    return requested == all.size();
+  }
+
+  /** Returns the next requests, all with the given transaction ID. */
+  public byte[] next(int id) {
+    xid = id;
+    int first = requested;
+    requested = Math.min(all.size(), first + REQUESTS_AT_ONCE);
+    var out = new MessageBuffer(128);
+    all.subList(first, requested).forEach(ended -> write(ended, out));
+    return out.toArray();
+  }
+
+  /**
+   * Handles the error if it concerns these requests, and skips the remaining ones. Returns whether
+   * it does.
+   */
+  public boolean handles(SwitchError error) {
+    if (error.xid() != xid) {
+      return false;
+    }
+    requested = all.size();
+    return true;
+  }
+
+  /** Writes Open vSwitch's request to delete connections (NXT_CT_FLUSH, since 3.1). */
+  private void write(Ended ended, MessageBuffer out) {
+    var with = ended.with();
+    int start = out.size();
+    out.u8(Protocol.VERSION).u8(Protocol.EXPERIMENTER).u16(0).u32(xid);
+    out.u32(Protocol.NICIRA).u32(Protocol.NX_CT_FLUSH).u8(with.protocol()).zeros(7);
+    int original = begin(Protocol.NX_CT_ORIGINAL, out);
+    address(Protocol.NX_CT_TUPLE_DST, with.service(), out);
+    port(Protocol.NX_CT_TUPLE_DST_PORT, with.servicePort(), out);
+    out.setU16(original + 2, out.size() - original);
+    int reply = begin(Protocol.NX_CT_REPLY, out);
+    address(Protocol.NX_CT_TUPLE_SRC, with.backend(), out);
+    port(Protocol.NX_CT_TUPLE_SRC_PORT, with.port(), out);
+    out.setU16(reply + 2, out.size() - reply);
+    ended.zone().ifPresent(zone -> number(Protocol.NX_CT_ZONE, zone, out));
+    out.setU16(start + 2, out.size() - start);
+  }
+
+  /** Begins a property that contains others, and returns its offset. */
+  private static int begin(int property, MessageBuffer out) {
+    int start = out.size();
+    out.u16(property).u16(0).zeros(4);
+    return start;
+  }
+
+  /** Writes an IPv4 address as an IPv6 address (RFC 4291 section 2.5.5.2). */
+  private static void address(int property, IpAddress ip, MessageBuffer out) {
+    out.u16(property).u16(20);
+    if (ip.family() == Family.IPV4) {
+      out.zeros(10).u16(0xffff).raw(ip.bits().bytes(4));
+    } else {
+      out.raw(ip.bits().bytes(16));
+    }
+    out.zeros(4);
+  }
+
+  /** Writes a port; 0 stands for all. */
+  private static void port(int property, int value, MessageBuffer out) {
+    if (value != 0) {
+      number(property, value, out);
+    }
+  }
+
+  private static void number(int property, int value, MessageBuffer out) {
+    out.u16(property).u16(6).u16(value).zeros(2);
+  }
+}

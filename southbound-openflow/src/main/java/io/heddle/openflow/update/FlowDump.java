@@ -1,0 +1,83 @@
+package io.heddle.openflow.update;
+
+import io.heddle.flow.Flow;
+import io.heddle.flow.Table;
+import io.heddle.openflow.message.Multipart;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * The flows that a switch reports, without learned ones: the cookie, table and priority of each,
+ * and the conntrack zones that they use. Other parts of a reply are skipped by their length
+ * (OpenFlow 1.3 section 7.3.5.2).
+ */
+public final class FlowDump {
+  /**
+   * Limits the memory that a faulty switch can take; far above the number of flows of a real one.
+   */
+  static final int MOST_FLOWS = 8_000_000;
+
+  /** Size of a flow's statistics before its match, in bytes. */
+  private static final int FLOW_STATS = 48;
+
+  private static final int PRIORITY_AT = 12;
+  private static final int COOKIE_AT = 24;
+
+  private long[] cookies = new long[256];
+  private int[] places = new int[256];
+  private int size;
+  private final ZoneUses zones = new ZoneUses();
+
+  /** Conntrack zones that the flows use. */
+  ZoneUses zones() {
+    return zones;
+  }
+
+  public int size() {
+    return size;
+  }
+
+  long cookie(int flow) {
+    return cookies[flow];
+  }
+
+  int table(int flow) {
+    return places[flow] >>> 16;
+  }
+
+  /** Whether the reported flow has the table and priority of the given flow. */
+  boolean agrees(int found, Flow flow) {
+    return places[found] == place(flow.table().number(), flow.priority());
+  }
+
+  /** Packs a table and a priority into one number. */
+  private static int place(int table, int priority) {
+    return table << 16 | priority;
+  }
+
+  /** Reads the flows of one multipart reply. */
+  public void read(ByteBuffer flows) {
+    while (flows.hasRemaining()) {
+      int length = Multipart.entry(flows, FLOW_STATS);
+      read(flows, flows.position(), length);
+      flows.position(flows.position() + length);
+    }
+  }
+
+  private void read(ByteBuffer flows, int at, int length) {
+    int table = flows.get(at + 2) & 0xff;
+    if (Table.of(table).filter(Table::learned).isPresent()) {
+      return;
+    }
+    if (size == MOST_FLOWS) {
+      throw new IllegalArgumentException("the switch has more than " + MOST_FLOWS + " flows");
+    }
+    if (size == cookies.length) {
+      cookies = Arrays.copyOf(cookies, 2 * size);
+      places = Arrays.copyOf(places, 2 * size);
+    }
+    cookies[size] = flows.getLong(at + COOKIE_AT);
+    places[size++] = place(table, flows.getShort(at + PRIORITY_AT) & 0xffff);
+    zones.read(flows, at + FLOW_STATS, at + length);
+  }
+}

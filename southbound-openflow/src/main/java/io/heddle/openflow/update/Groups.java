@@ -1,0 +1,51 @@
+package io.heddle.openflow.update;
+
+import io.heddle.flow.Action;
+import io.heddle.flow.Flow;
+import io.heddle.openflow.message.MessageBuffer;
+import io.heddle.openflow.message.Requests;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The groups by which a switch selects one of several members. A group must exist before the flows
+ * that name it. Its number determines its buckets, so it never changes, and a group that no flow
+ * needs any more does no harm. This class does no input or output.
+ */
+public final class Groups {
+  private final Set<Action.Select> installed = new HashSet<>();
+
+  /** Adds the selections of a flow. */
+  static void collect(Flow flow, Set<Action.Select> to) {
+    collect(flow.actions(), to);
+  }
+
+  private static void collect(List<Action> actions, Set<Action.Select> to) {
+    for (int i = 0; i < actions.size(); i++) {
+      var action = actions.get(i);
+      if (action instanceof Action.Select select) {
+        to.add(select);
+      } else if (action instanceof Action.Clone clone) {
+        collect(clone.actions(), to);
+      }
+    }
+  }
+
+  /** Clears the known groups, so that all are sent again. */
+  public void forget() {
+    installed.clear();
+  }
+
+  /** Returns messages that add missing groups. */
+  public Optional<byte[]> also(int xid, Set<Action.Select> needed) {
+    var out = new MessageBuffer(64);
+    needed.stream()
+        .filter(installed::add)
+        .sorted(Comparator.comparingInt(Action.Select::group))
+        .forEach(select -> Requests.group(out, xid, select));
+    return out.size() == 0 ? Optional.empty() : Optional.of(out.toArray());
+  }
+}

@@ -1,0 +1,162 @@
+package io.heddle.openflow.update;
+
+import io.heddle.flow.Action;
+import io.heddle.flow.Flow;
+import io.heddle.flow.Limit;
+import io.heddle.flow.Meter;
+import io.heddle.flow.Punt;
+import io.heddle.openflow.message.MessageBuffer;
+import io.heddle.openflow.message.Multipart;
+import io.heddle.openflow.message.Protocol;
+import io.heddle.openflow.message.Requests;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The meters of a switch. A meter must exist before the flows that name it: Open vSwitch does not
+ * limit a flow whose meter is missing, even if the meter is added later. Flows are sent even if the
+ * switch cannot have a meter. This class does no input or output.
+ */
+public final class Meters {
+  /** Size of a meter's configuration before its bands, in bytes (OpenFlow 1.3 section 7.3.5.13). */
+  private static final int CONFIG = 8;
+
+  /** The meters that flows name, by ID. */
+  static final class Needed {
+    private final Map<Integer, Limit> byId = new TreeMap<>();
+
+    /** The kinds of packets that meters of rows limit, by ID. */
+    private final Map<Integer, Meter> kinds = new HashMap<>();
+
+    void add(Flow flow) {
+      flow.punt().ifPresent(this::add);
+      flow.police().ifPresent(this::add);
+    }
+
+    private void add(Action.Punt punt) {
+      add(punt.limit());
+      if (Meter.defined(punt.limit().id())) {
+        kinds.put(punt.limit().id(), punt.reason().meter());
+      }
+    }
+
+    private void add(Limit limit) {
+      byId.put(limit.id(), limit);
+    }
+  }
+
+  /** By ID; without a limit if another connection installed the meter. */
+  private final Map<Integer, Optional<Limit>> installed = new HashMap<>();
+
+  /** See {@link Needed#kinds}. */
+  private final Map<Integer, Meter> kinds = new HashMap<>();
+
+  private final Set<Integer> refused = new HashSet<>();
+  private boolean possible = true;
+
+  /**
+   * Takes the limit from the meter features.
+   *
+   * @param most maximum number of meters; 0 means that the datapath has none
+   */
+  public void limit(int most) {
+    possible = most != 0;
+  }
+
+  /** Whether the datapath supports meters. */
+  public boolean possible() {
+    return possible;
+  }
+
+  /** Returns the kind of packet-ins that a meter limits; empty if it limits other traffic. */
+  public Optional<Meter> kind(int id) {
+    return Meter.defined(id) ? Optional.ofNullable(kinds.get(id)) : Meter.of(id);
+  }
+
+  /** Marks a meter as refused, so that it is not sent again over this connection. */
+  public void refuse(int id) {
+    refused.add(id);
+    installed.remove(id);
+  }
+
+  private boolean wanted(int id) {
+    return possible && !refused.contains(id);
+  }
+
+  /** Clears the known meters before they are read again. */
+  public void forget() {
+    installed.clear();
+  }
+
+  /** Reads the meters of one multipart reply. */
+  public void read(ByteBuffer configs) {
+    while (configs.hasRemaining()) {
+      int length = Multipart.entry(configs, CONFIG);
+      installed.put(configs.getInt(configs.position() + 4), Optional.empty());
+      configs.position(configs.position() + length);
+    }
+  }
+
+  /**
+   * Whether the flow can stay as it is: its meter exists already, or it needs none, or the switch
+   * cannot have it.
+   */
+  boolean serve(Flow flow) {
+    return flow.punt().map(Action.Punt::limit).filter(this::missing).isEmpty()
+        && flow.police().filter(this::missing).isEmpty();
+  }
+
+  private boolean missing(Limit limit) {
+    return wanted(limit.id()) && !installed.containsKey(limit.id());
+  }
+
+  /** Returns messages that add or update the needed and the shared meters and delete all others. */
+  public Optional<byte[]> exactly(int xid, Needed needed) {
+    var all = new TreeMap<>(needed.byId);
+    Arrays.stream(Punt.values())
+        .map(reason -> new Action.Punt(reason).limit())
+        .forEach(limit -> all.put(limit.id(), limit));
+    all.keySet().removeIf(id -> !wanted(id));
+    var out = new MessageBuffer(64);
+    for (int id : installed.keySet()) {
+      if (!all.containsKey(id)) {
+        Requests.deleteMeter(out, xid, id);
+      }
+    }
+    var before = Set.copyOf(installed.keySet());
+    installed.clear();
+    kinds.clear();
+    kinds.putAll(needed.kinds);
+    all.forEach((id, limit) -> install(out, xid, limit, before.contains(id)));
+    return written(out);
+  }
+
+  private void install(MessageBuffer out, int xid, Limit limit, boolean exists) {
+    Requests.meter(out, xid, exists ? Protocol.METER_MODIFY : Protocol.METER_ADD, limit);
+    installed.put(limit.id(), Optional.of(limit));
+  }
+
+  /** Returns messages that add missing meters and update those whose limits have changed. */
+  public Optional<byte[]> also(int xid, Needed needed) {
+    kinds.putAll(needed.kinds);
+    var out = new MessageBuffer(64);
+    needed.byId.forEach(
+        (id, limit) -> {
+          var before = installed.get(id);
+          if (wanted(id) && !Optional.of(limit).equals(before)) {
+            install(out, xid, limit, before != null);
+          }
+        });
+    return written(out);
+  }
+
+  private static Optional<byte[]> written(MessageBuffer out) {
+    return out.size() == 0 ? Optional.empty() : Optional.of(out.toArray());
+  }
+}

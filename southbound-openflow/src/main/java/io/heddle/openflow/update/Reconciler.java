@@ -1,0 +1,301 @@
+package io.heddle.openflow.update;
+
+import io.heddle.flow.Action;
+import io.heddle.flow.Action.BackendUse;
+import io.heddle.flow.BackendZones;
+import io.heddle.plan.Plans.PlanChange;
+import io.heddle.plan.Unit;
+import io.heddle.plan.UnitKey;
+import io.heddle.plan.Units;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Compares the flows that one switch should have with those that it was sent. It does no input or
+ * output.
+ *
+ * <p>Flows are identified by their cookies. A flow that several units contain exists once on the
+ * switch, so cookies are counted.
+ */
+public final class Reconciler {
+  /**
+   * A flow that the switch refused.
+   *
+   * @param unit unit that contains the flow
+   * @param reason the switch's error, for people
+   */
+  public record Refused(UnitKey unit, String reason) {}
+
+  private final Units desired = new Units();
+
+  /** Those of these units that show in which conntrack zones there can be connections. */
+  private final Units zoned = new Units();
+
+  /** Units that changed since the last bundle, as they were then. */
+  private final Map<UnitKey, Optional<Unit>> dirty = new LinkedHashMap<>();
+
+  /** How many units contain each flow, as of the last bundle. */
+  private Cookies sent = Cookies.none();
+
+  /** Conntrack zones that these flows use. */
+  private ZoneUses zones = new ZoneUses();
+
+  /**
+   * Cookies of refused flows and the reasons. Such a flow is not sent again until its unit changes.
+   */
+  private final Map<Long, String> refused = new HashMap<>();
+
+  private boolean planned;
+  private boolean synced;
+  private long revision;
+
+  public void plan(PlanChange change) {
+    change.removed().forEach(this::drop);
+    if (change.whole()) {
+      dropAllBut(change.set());
+      desired.expect(change.set().size());
+      planned = true;
+    }
+    change.set().forEach(this::set);
+    revision = change.revision();
+  }
+
+  private void dropAllBut(List<Unit> units) {
+    if (!desired.isEmpty()) {
+      var stays = new HashSet<UnitKey>();
+      units.forEach(u -> stays.add(u.key()));
+      var goes = new ArrayList<UnitKey>();
+      desired.forEach(
+          u -> {
+            if (!stays.contains(u.key())) {
+              goes.add(u.key());
+            }
+          });
+      goes.forEach(this::drop);
+    }
+  }
+
+  private void drop(UnitKey key) {
+    var before = desired.remove(key);
+    zoned.remove(key);
+    if (before.isPresent()) {
+      changed(key, before);
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // A unit is one object.
+  private void set(Unit unit) {
+    var before = desired.put(unit);
+    if (showsZones(unit)) {
+      zoned.put(unit);
+    } else if (before.isPresent()) {
+      zoned.remove(unit.key());
+    }
+    if (before.isEmpty() || before.get() != unit) {
+      changed(unit.key(), before);
+    }
+  }
+
+  private static boolean showsZones(Unit unit) {
+    // By index, because there are very many units.
+    for (int i = 0; i < unit.flows().size(); i++) {
+      if (BackendZones.areShownBy(unit.flows().get(i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Before the first read-back there is nothing to compare with, so changes are not recorded. */
+  private void changed(UnitKey key, Optional<Unit> before) {
+    if (synced) {
+      dirty.putIfAbsent(key, before);
+    }
+  }
+
+  /** Whether the whole plan has arrived. */
+  public boolean planned() {
+    return planned;
+  }
+
+  /** The whole plan. */
+  public Iterable<Unit> desired() {
+    return desired;
+  }
+
+  /** The units of the plan that show in which conntrack zones there can be connections. */
+  public Iterable<Unit> zoned() {
+    return zoned;
+  }
+
+  /** Revision of the newest plan. */
+  public long revision() {
+    return revision;
+  }
+
+  /** Conntrack zones that flows use as of the last bundle. */
+  public ZoneUses zones() {
+    return zones;
+  }
+
+  /** Whether there are changes to send. */
+  public boolean due() {
+    return !dirty.isEmpty();
+  }
+
+  /** Number of flows on the switch as of the last bundle, without refused flows. */
+  public int flows() {
+    return sent.size() - refused.size();
+  }
+
+  /** Returns the changes since the last bundle and records them as sent. */
+  public Bundle next() {
+    var bundle = new Bundle();
+    for (var key : dirty.keySet()) {
+      desired.get(key).ifPresent(now -> send(bundle, now));
+    }
+    dirty.values().forEach(before -> before.ifPresent(unit -> forget(bundle, unit)));
+    dirty.clear();
+    sent.compact();
+    return bundle;
+  }
+
+  private void send(Bundle bundle, Unit unit) {
+    for (int i = 0; i < unit.flows().size(); i++) {
+      long cookie = unit.flows().get(i).cookie();
+      boolean again = refused.remove(cookie) != null;
+      boolean first = sent.add(cookie, 1) == 1;
+      if (first || again) {
+        bundle.add(unit, i);
+      }
+      if (first) {
+        ZoneUses.forEach(unit.flows().get(i), use -> begin(bundle, use, ZoneUses.NONE));
+        BackendUses.forEach(unit.flows().get(i), zones.backends()::add);
+      }
+    }
+  }
+
+  /**
+   * Requires that the zone's connections are deleted if it gets a new owner, which must not inherit
+   * them.
+   */
+  private void begin(Bundle bundle, Action.ZoneOwner use, ZoneUses before) {
+    if (zones.add(use) && !before.contains(use)) {
+      bundle.flush(use.zone());
+    }
+  }
+
+  /** Requires that the connections with a back end are deleted if no flow declares it any more. */
+  private void end(Bundle bundle, BackendUse use) {
+    if (!zones.backends().contains(use)) {
+      bundle.end(use);
+    }
+  }
+
+  private void forget(Bundle bundle, Unit unit) {
+    bundle.replaces(unit);
+    for (var flow : unit.flows()) {
+      boolean last = sent.add(flow.cookie(), -1) == 0;
+      if (last) {
+        ZoneUses.forEach(flow, zones::remove);
+        BackendUses.forEach(
+            flow,
+            use -> {
+              zones.backends().remove(use);
+              end(bundle, use);
+            });
+      }
+      if (last && refused.remove(flow.cookie()) == null) {
+        bundle.delete(flow);
+      }
+    }
+  }
+
+  /**
+   * Returns the difference between the switch's flows and the plan, and records it as sent. The
+   * bundle needs all meters of the plan.
+   *
+   * @param last zones in use over the last connection. They count if the switch has no flows, for
+   *     example after a crash: connections in the kernel survive that. Its back ends always count,
+   *     because that connection may have ended before those with removed ones were deleted
+   */
+  public Bundle resync(FlowDump dump, Meters meters, ZoneUses last) {
+    var bundle = new Bundle();
+    var has = index(dump);
+    var kept = new BitSet(dump.size());
+    dirty.clear();
+    var counts = new LongHashMap();
+    synced = true;
+    zones = new ZoneUses();
+    var used = dump.size() == 0 ? last : dump.zones();
+    for (var unit : desired) {
+      for (int i = 0; i < unit.flows().size(); i++) {
+        var flow = unit.flows().get(i);
+        if (counts.add(flow.cookie(), 1) > 1) {
+          continue;
+        }
+        ZoneUses.forEach(flow, use -> begin(bundle, use, used));
+        BackendUses.forEach(flow, zones.backends()::add);
+        int found = has.get(flow.cookie()) - 1;
+        if (found >= 0 && dump.agrees(found, flow) && meters.serve(flow)) {
+          kept.set(found);
+          bundle.keep(flow);
+          refused.remove(flow.cookie());
+        } else if (!refused.containsKey(flow.cookie())) {
+          bundle.add(unit, i);
+        }
+      }
+    }
+    used.backends().all().forEach(use -> end(bundle, use));
+    last.backends().all().forEach(use -> end(bundle, use));
+    sent = Cookies.of(counts);
+    refused.keySet().removeIf(cookie -> sent.count(cookie) == 0);
+    for (int i = kept.nextClearBit(0); i < dump.size(); i = kept.nextClearBit(i + 1)) {
+      bundle.delete(dump.table(i), dump.cookie(i));
+    }
+    return bundle;
+  }
+
+  /**
+   * Maps each cookie to its index in the dump plus one. A cookie that occurs twice gets -1:
+   * deleting the foreign flow by cookie deletes ours too, so both are deleted and ours is added
+   * again.
+   */
+  private static LongHashMap index(FlowDump dump) {
+    var index = new LongHashMap();
+    for (int i = 0; i < dump.size(); i++) {
+      index.put(dump.cookie(i), index.get(dump.cookie(i)) == 0 ? i + 1 : -1);
+    }
+    return index;
+  }
+
+  /** Records that the switch refused a flow. */
+  public void refuse(long cookie, String reason) {
+    if (sent.count(cookie) != 0) {
+      refused.put(cookie, reason);
+    }
+  }
+
+  /** All refused flows with their units. */
+  public List<Refused> refused() {
+    var found = new ArrayList<Refused>();
+    if (refused.isEmpty()) {
+      return found;
+    }
+    for (var unit : desired) {
+      for (var flow : unit.flows()) {
+        var reason = refused.get(flow.cookie());
+        if (reason != null) {
+          found.add(new Refused(unit.key(), reason));
+        }
+      }
+    }
+    return found;
+  }
+}

@@ -1,0 +1,115 @@
+package io.heddle.openflow.update;
+
+import io.heddle.flow.Action;
+import io.heddle.flow.Action.ZoneOwner;
+import io.heddle.flow.Flow;
+import io.heddle.openflow.message.Notes;
+import io.heddle.openflow.message.Protocol;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The conntrack zones that the flows of one switch use, and their owners. They are read from the
+ * switch's flows, not derived from cookies: another version of Heddle may write other flows, with
+ * other cookies, for the same port, whose connections must survive that. A zone for which no flow
+ * names an owner is shared with the host or other programs, so its connections are never deleted.
+ */
+public final class ZoneUses {
+  public static final ZoneUses NONE = new ZoneUses();
+
+  private static final int EXPERIMENTER_ACTION = 16;
+
+  /** Number of flows per use. */
+  private final Map<ZoneOwner, Integer> flows = new HashMap<>();
+
+  private final BackendUses backends = new BackendUses();
+
+  /** The back ends whose connections depend on the same flows. */
+  public BackendUses backends() {
+    return backends;
+  }
+
+  boolean contains(ZoneOwner use) {
+    return flows.containsKey(use);
+  }
+
+  /** Adds a use by one more flow; returns whether it is the first. */
+  boolean add(ZoneOwner use) {
+    return flows.merge(use, 1, Integer::sum) == 1;
+  }
+
+  void remove(ZoneOwner use) {
+    flows.computeIfPresent(use, (u, count) -> count == 1 ? null : count - 1);
+  }
+
+  static void forEach(Flow flow, Consumer<ZoneOwner> sink) {
+    forEach(flow.actions(), sink);
+  }
+
+  private static void forEach(List<Action> actions, Consumer<ZoneOwner> sink) {
+    for (int i = 0; i < actions.size(); i++) {
+      var action = actions.get(i);
+      if (action instanceof ZoneOwner owner) {
+        sink.accept(owner);
+      } else if (action instanceof Action.Clone clone) {
+        forEach(clone.actions(), sink);
+      }
+    }
+  }
+
+  /**
+   * Adds the zones that a flow of the switch uses.
+   *
+   * @param from offset of the flow's match, which its instructions follow (OpenFlow 1.3 section
+   *     7.3.5.2)
+   * @throws IllegalArgumentException if a part's length exceeds the flow
+   */
+  void read(ByteBuffer flow, int from, int end) {
+    // The match's length excludes its padding to 8 bytes.
+    int at = from + (length(flow, from, end) + 7 & ~7);
+    while (at < end) {
+      int length = length(flow, at, end);
+      if (flow.getShort(at) == Protocol.INSTRUCTION_APPLY_ACTIONS) {
+        actions(flow, at + 8, at + length);
+      }
+      at += length;
+    }
+  }
+
+  private void actions(ByteBuffer flow, int from, int end) {
+    for (int at = from; at < end; ) {
+      int length = length(flow, at, end);
+      boolean extension = (flow.getShort(at) & 0xffff) == Protocol.ACTION_EXPERIMENTER;
+      if (extension && length >= EXPERIMENTER_ACTION && flow.getInt(at + 4) == Protocol.NICIRA) {
+        extension(flow, at, length);
+      }
+      at += length;
+    }
+  }
+
+  private void extension(ByteBuffer flow, int at, int length) {
+    int subtype = flow.getShort(at + 8);
+    if (subtype == Protocol.NX_CLONE) {
+      actions(flow, at + EXPERIMENTER_ACTION, at + length);
+    } else if (subtype == Protocol.NX_NOTE
+        && length == Notes.ZONE_LENGTH
+        && flow.getInt(at + 10) == Notes.ZONE) {
+      add(new ZoneOwner(flow.getShort(at + 14) & 0xffff, flow.getLong(at + 16)));
+    } else if (subtype == Protocol.NX_NOTE
+        && length == Notes.BACKEND_LENGTH
+        && flow.getInt(at + 10) == Notes.BACKEND) {
+      backends.add(BackendUses.read(flow, at));
+    }
+  }
+
+  private static int length(ByteBuffer flow, int at, int end) {
+    int length = end - at < 4 ? 0 : flow.getShort(at + 2) & 0xffff;
+    if (length < 4 || length > end - at) {
+      throw new IllegalArgumentException("a part of %d bytes in a flow".formatted(length));
+    }
+    return length;
+  }
+}
