@@ -40,6 +40,9 @@ public final class Engine {
   /** A root and its answer before this update. */
   private record RecordedRoot(Memo root, Optional<Object> before) {}
 
+  /**
+   * @param relations in the order of their updates; see {@link RelationOrder}
+   */
   public Engine(
       List<Relation<?, ?>> relations, List<Partition<?>> partitions, List<Roots<?, ?>> families) {
     for (var relation : relations) {
@@ -51,6 +54,9 @@ public final class Engine {
           .add(values);
       graph.add(relation, values);
     }
+    this.relations.forEach(
+        (relation, values) ->
+            relation.partOf().map(this.relations::get).ifPresent(values::contributeTo));
     for (var partition : partitions) {
       var parted = new PartitionState<>(partition, graph);
       this.partitions.add(parted);

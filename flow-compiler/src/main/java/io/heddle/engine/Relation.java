@@ -1,6 +1,7 @@
 package io.heddle.engine;
 
 import com.google.protobuf.Message;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -11,10 +12,20 @@ import java.util.function.Function;
 /**
  * An index over derived facts. Each subject, such as each row of a kind, contributes pairs; a key's
  * values are those of all subjects together. A change of one subject affects only the keys of its
- * own pairs, however many subjects share a key. A relation may read relations that are declared
- * before it, and its subjects may be the keys of one.
+ * own pairs, however many subjects share a key. A relation may read relations that are updated
+ * before it ({@link RelationOrder}), and its subjects may be the keys of one.
  */
 public final class Relation<K, V> {
+  /** Joins lists of relations, in their order. */
+  @SafeVarargs
+  public static List<Relation<?, ?>> all(List<? extends Relation<?, ?>>... lists) {
+    var all = new ArrayList<Relation<?, ?>>();
+    for (var list : lists) {
+      all.addAll(list);
+    }
+    return List.copyOf(all);
+  }
+
   /** One value under one key. */
   public record Pair<K, V>(K key, V value) {}
 
@@ -37,6 +48,7 @@ public final class Relation<K, V> {
   private final Facts<?, ?> facts;
   private final Function<Object, Collection<Pair<K, V>>> pairs;
   private final Optional<Comparator<? super V>> order;
+  private final Optional<Relation<K, V>> union;
 
   /** Derives the relation from a query about each row that only this relation uses. */
   public Relation(String name, Class<? extends Message> of, Contribution<UUID, K, V> contribution) {
@@ -50,6 +62,7 @@ public final class Relation<K, V> {
     this.facts = new Facts<>(of, subject -> new Contributed<>(this, contribution, subject));
     this.pairs = answer -> (Collection<Pair<K, V>>) answer;
     this.order = Optional.empty();
+    this.union = Optional.empty();
   }
 
   /**
@@ -63,27 +76,44 @@ public final class Relation<K, V> {
     this.facts = facts;
     this.pairs = answer -> pairs.apply((A) answer);
     this.order = Optional.empty();
+    this.union = Optional.empty();
   }
 
   private Relation(
-      String name,
-      Facts<?, ?> facts,
-      Function<Object, Collection<Pair<K, V>>> pairs,
-      Comparator<? super V> order) {
-    this.name = name;
-    this.facts = facts;
-    this.pairs = pairs;
-    this.order = Optional.of(order);
+      Relation<K, V> like, Optional<Comparator<? super V>> order, Optional<Relation<K, V>> union) {
+    this.name = like.name;
+    this.facts = like.facts;
+    this.pairs = like.pairs;
+    this.order = order;
+    this.union = union;
+  }
+
+  /**
+   * Creates a relation that has the pairs of all its {@link #part parts}. So code can read what
+   * other code contributes without depending on it.
+   */
+  public static <K, V> Relation<K, V> union(String name) {
+    return new Relation<>(name, new Domain.Once(), (once, reads) -> List.of());
+  }
+
+  /** Returns the given relation as a part of this {@link #union}. It can also be read alone. */
+  public Relation<K, V> part(Relation<K, V> relation) {
+    return new Relation<>(relation, relation.order, Optional.of(this));
   }
 
   /** Returns the relation with each key's values in order, for {@link Reads#first}. */
   public static <K, V extends Comparable<V>> Relation<K, V> inOrder(Relation<K, V> relation) {
-    return new Relation<>(relation.name, relation.facts, relation.pairs, Comparator.naturalOrder());
+    return new Relation<>(relation, Optional.of(Comparator.<V>naturalOrder()), relation.union);
   }
 
   /** Order of each key's values, if they have one. */
   Optional<Comparator<? super V>> order() {
     return order;
+  }
+
+  /** The union that this relation is a part of. */
+  Optional<Relation<K, V>> partOf() {
+    return union;
   }
 
   Facts<?, ?> facts() {

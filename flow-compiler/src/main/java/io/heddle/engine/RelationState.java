@@ -47,6 +47,7 @@ final class RelationState {
   private List<Moved> moved = new ArrayList<>();
 
   private boolean settled;
+  private Optional<RelationState> union = Optional.empty();
 
   /** A pair that was added or removed in this update. */
   record Moved(Pair<?, ?> pair, boolean added) {}
@@ -57,6 +58,11 @@ final class RelationState {
     this.order = relation.order().map(o -> (Comparator<Object>) o);
     this.graph = graph;
     this.links = links;
+  }
+
+  /** Counts each pair in a union as well. */
+  void contributeTo(RelationState union) {
+    this.union = Optional.of(union);
   }
 
   /** Whether the relation can be read. */
@@ -155,6 +161,9 @@ final class RelationState {
   private void count(Pair<?, ?> pair, int step) {
     if (step == 0) {
       return;
+    }
+    if (union.isPresent()) {
+      union.get().count(pair, step);
     }
     var counts = values.getOrDefault(pair.key(), Map.of());
     int before = counts.getOrDefault(pair.value(), 0);
