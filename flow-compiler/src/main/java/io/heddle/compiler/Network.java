@@ -4,6 +4,7 @@ import io.heddle.engine.Engine;
 import io.heddle.engine.Engine.Changed;
 import io.heddle.engine.Query;
 import io.heddle.engine.Relation;
+import io.heddle.engine.RelationOrder;
 import io.heddle.engine.Roots;
 import io.heddle.model.PlanHashes;
 import io.heddle.model.problem.Problem;
@@ -84,8 +85,11 @@ public final class Network {
 
   /** All relations, each after those that it reads. Features may share relations. */
   private static List<Relation<?, ?>> relations(List<Feature> features) {
-    var ofFeatures = features.stream().<Relation<?, ?>>flatMap(f -> f.relations().stream());
-    return Stream.concat(Relations.ALL.stream(), ofFeatures).distinct().toList();
+    var exported = new ArrayList<>(List.of(Relations.ALL));
+    features.forEach(feature -> exported.add(feature.exports()));
+    Relations.UNIONS.forEach(union -> exported.add(List.of(union)));
+    var own = features.stream().<Relation<?, ?>>flatMap(feature -> feature.relations().stream());
+    return Stream.concat(RelationOrder.of(exported).stream(), own).distinct().toList();
   }
 
   /** Compiles a whole snapshot. */

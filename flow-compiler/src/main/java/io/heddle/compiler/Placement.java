@@ -8,8 +8,7 @@ import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.plan.Layer;
-import io.heddle.topology.BalancingRouters;
-import io.heddle.topology.Residence.NetworksOf;
+import io.heddle.topology.Presence.NetworksOf;
 import io.heddle.topology.Topology.AbilitiesOf;
 import io.heddle.topology.Topology.ChassisName;
 import io.heddle.topology.Underlay;
@@ -33,7 +32,7 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
     layers.add(new Layer.Pipeline());
     layers.add(new Layer.Host(chassis));
     layers.addAll(network.ask(new NetworksOf(chassis)));
-    layers.addAll(network.ask(new BalancingRouters.LayersAt(chassis)));
+
     var tunnels = new HashSet<Layer>();
     network.ask(new Encapsulations(chassis)).forEach(type -> tunnels.add(new Layer.Tunnels(type)));
     network.ask(new Underlay.WaysTo(chassis)).forEach(way -> tunnels.add(way.layer()));

@@ -1,11 +1,11 @@
 package io.heddle.explain;
 
+import io.heddle.feature.function.FunctionGroups;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.model.PortClaims;
 import io.heddle.model.state.Snapshot;
 import io.heddle.packet.Packet;
-import io.heddle.topology.FunctionGroups;
 import io.heddle.trace.Trace;
 import io.heddle.trace.Trace.Delivery;
 import io.heddle.trace.TracedNetwork;

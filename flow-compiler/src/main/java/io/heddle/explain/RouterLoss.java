@@ -1,5 +1,6 @@
 package io.heddle.explain;
 
+import io.heddle.feature.l3.Routes;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.IpAddress;
@@ -9,7 +10,6 @@ import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.plan.UnitKey;
-import io.heddle.topology.Routes;
 import io.heddle.trace.Trace.Drop;
 import io.heddle.trace.TracedNetwork;
 import io.heddle.v1.LogicalRouterPolicy;

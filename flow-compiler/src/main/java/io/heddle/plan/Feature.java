@@ -8,16 +8,25 @@ import java.util.List;
 
 /**
  * One function of the network, expressed as flows. A feature consists of pure functions from the
- * network to flows and declares the keys that they are called for. Features depend on the
- * pipeline's tables, not on each other.
+ * network to flows and declares the keys that they are called for. It belongs to a topic;
+ * ARCHITECTURE.md lists the topics that each topic may use.
  */
 public interface Feature {
   /** The rules of the feature, in any order. */
   List<Rule<?>> rules();
 
   /**
-   * Relations that only this feature needs. They may read those of {@link io.heddle.topology}. Each
-   * must come after the relations that it reads.
+   * Relations that other topics read, directly or as parts of a {@link Relation#union}. They may
+   * read those of {@code topology}. Any other relation that one of them reads must precede it in
+   * the list.
+   */
+  default List<Relation<?, ?>> exports() {
+    return List.of();
+  }
+
+  /**
+   * Relations that only this feature's topic needs. They may read those of {@code topology}, all
+   * {@link #exports}, and those that precede them in the list.
    */
   default List<Relation<?, ?>> relations() {
     return List.of();

@@ -26,6 +26,9 @@ import java.util.stream.Stream;
 
 /** Addresses of switch ports and their owners. */
 public final class Addressing {
+  /** The source MAC address of the controller's own packets, such as health checks. */
+  public static final long CONTROLLER_MAC = 0x0efd_6865_616cL;
+
   private Addressing() {}
 
   // Mac and Address define equals and hashCode themselves, because maps contain one of them for

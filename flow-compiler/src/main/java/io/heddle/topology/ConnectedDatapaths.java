@@ -129,4 +129,14 @@ public final class ConnectedDatapaths {
         ? network.ask(new DomainOf(owner.logicalSwitch()))
         : new Layer.Datapath(owner.logicalSwitch());
   }
+
+  /**
+   * The layer of flows that all frames of a switch pass. Frames between routers pass on any chassis
+   * of the routers' domain.
+   */
+  public static Layer ofFrames(UUID logicalSwitch, Reads network) {
+    return network.ask(new Transit(logicalSwitch))
+        ? network.ask(new DomainOf(logicalSwitch))
+        : new Layer.Datapath(logicalSwitch);
+  }
 }

@@ -3,7 +3,6 @@ package io.heddle.topology;
 import inet.ipaddr.mac.MACAddress;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
-import io.heddle.plan.Emission;
 import io.heddle.topology.Addressing.Claim;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
@@ -26,11 +25,7 @@ public final class DuplicateAddresses {
    * @param relation an ordered relation
    */
   public static <K> Port owner(
-      Reads network,
-      Relation<K, Claim> relation,
-      K key,
-      Supplier<String> address,
-      Emission.Sink out) {
+      Reads network, Relation<K, Claim> relation, K key, Supplier<String> address, Conflicts out) {
     var claims = network.related(relation, key);
     var owner = network.ask(new PortOf(claims.iterator().next().port())).orElseThrow();
     if (claims.size() > 1) {
@@ -41,7 +36,7 @@ public final class DuplicateAddresses {
   }
 
   private static void report(
-      Reads network, Set<Claim> claims, Port owner, String text, Emission.Sink out) {
+      Reads network, Set<Claim> claims, Port owner, String text, Conflicts out) {
     var taken = "address " + text + " already belongs to port " + owner.name() + "; set another";
     claims.stream()
         .skip(1)

@@ -25,6 +25,11 @@ public record Endpoint(IpAddress ip, int port) {
     }
   }
 
+  /** Parses an address without a port, with or without brackets. */
+  public static Optional<IpAddress> address(String text) {
+    return parse(text).filter(found -> found.port() == 0).map(Endpoint::ip);
+  }
+
   /** Returns this back end with the port of its service if it has none of its own. */
   public Endpoint of(Endpoint service) {
     return port == 0 ? new Endpoint(ip, service.port()) : this;

@@ -12,7 +12,7 @@ import io.heddle.v1.NbGlobal;
  */
 public final class GlobalOptions {
   /** The values of all options. */
-  static final Relation<String, String> OPTIONS =
+  public static final Relation<String, String> OPTIONS =
       new Relation<>(
           "GLOBAL_OPTIONS",
           NbGlobal.class,

@@ -8,16 +8,12 @@ import io.heddle.model.gateway.ServedMachines;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.topology.Addressing.Claim;
 import io.heddle.topology.Addressing.Mac;
-import io.heddle.topology.Gateways.PlaceOf;
-import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Topology.Site;
 import io.heddle.topology.Uplinks.Uplink;
 import io.heddle.v1.LogicalSwitchPort;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * Ports of type "external": machines that reach a switch by its physical network, such as VMs with
@@ -55,22 +51,6 @@ public final class Machines {
                 .map(chassis -> new Pair<>(chassis, UUID.fromString(row.getLogicalSwitch())))
                 .toList();
           });
-
-  /**
-   * The chassis that receive what a machine sends to hosts outside its network and to services of
-   * its switch: the one that serves it, and the gateways of the switch's routers.
-   */
-  public static List<UUID> reached(LogicalSwitchPort row, Reads network) {
-    var logicalSwitch = UUID.fromString(row.getLogicalSwitch());
-    var gateways =
-        network.related(Nodes.ROUTER_PORTS_OF, logicalSwitch).stream()
-            .flatMap(end -> network.ask(new RouterPortBehind(end)).stream())
-            .flatMap(port -> network.ask(new PlaceOf(port.uuid())).chassis().stream());
-    return Stream.concat(ServedMachines.chassis(row, network).stream(), gateways)
-        .distinct()
-        .sorted()
-        .toList();
-  }
 
   /** The interface by which this chassis reaches the machine. */
   public static Optional<Uplink> uplink(LogicalSwitchPort row, UUID chassis, Reads network) {

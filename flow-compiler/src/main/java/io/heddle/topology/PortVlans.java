@@ -1,14 +1,8 @@
 package io.heddle.topology;
 
-import static io.heddle.flow.Action.load;
-
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Match;
-import io.heddle.topology.Topology.Behind;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
@@ -31,10 +25,8 @@ public record PortVlans(boolean applies, int tag, List<Range> trunks, Optional<S
   public static final String TAG = "vlan_tag";
   public static final String TRUNKS = "vlan_trunks";
 
-  /** The bit of VLAN_TCI that is set if there is a tag. */
-  private static final int TAGGED = 0x1000;
-
-  private static final int VLAN_ID = 0xfff;
+  /** The bits of a tag that contain the VLAN. */
+  public static final int VLAN_ID = 0xfff;
 
   /** The ID 4095 is reserved (IEEE 802.1Q); access rules use it for their answers. */
   private static final int LAST = 4094;
@@ -59,14 +51,14 @@ public record PortVlans(boolean applies, int tag, List<Range> trunks, Optional<S
   }
 
   /** The VLANs of a port; empty if it has neither option. */
-  static Optional<PortVlans> of(LogicalSwitchPort port, Behind behind, Reads network) {
+  static Optional<PortVlans> of(LogicalSwitchPort port, boolean ofVm, Reads network) {
     var tag = port.getOptionsOrDefault(TAG, "").strip();
     var trunks = port.getOptionsOrDefault(TRUNKS, "").strip();
     if (tag.isEmpty() && trunks.isEmpty()) {
       return Optional.empty();
     }
     var option = "options:" + (tag.isEmpty() ? TRUNKS : TAG);
-    if (behind != Behind.VM || !port.getParentName().isEmpty()) {
+    if (!ofVm || !port.getParentName().isEmpty()) {
       return Optional.of(without(option + " has no effect on this type of port; remove it"));
     }
     if (!network.ask(new Passes(UUID.fromString(port.getLogicalSwitch())))) {
@@ -148,42 +140,5 @@ public record PortVlans(boolean applies, int tag, List<Range> trunks, Optional<S
     long vlan = tci.low() & VLAN_ID;
     return vlan == 0
         || port.filter(row -> vlan == number(row.getOptionsOrDefault(TAG, "").strip())).isPresent();
-  }
-
-  /** Selects frames without a tag, or with one that contains only a priority. */
-  public static Match withoutVlan(Match frames) {
-    return frames.and(Field.VLAN_TCI, Bits.ZERO, Bits.of(VLAN_ID));
-  }
-
-  /** Selects frames without a tag. */
-  public static Match withoutTag(Match frames) {
-    return frames.and(Field.VLAN_TCI, Bits.ZERO, Bits.of(TAGGED));
-  }
-
-  /** Selects frames with the tag of the port's own VLAN. */
-  public Match ofOwn(Match frames) {
-    return frames.and(Field.VLAN_TCI, Bits.of(TAGGED | tag), Bits.of(TAGGED | VLAN_ID));
-  }
-
-  /** Gives a frame the tag of the port's own VLAN, and keeps its priority. */
-  public Action addTag() {
-    return load(Field.VLAN_TCI, 0, 13, TAGGED | tag);
-  }
-
-  /** Selects the frames of {@code trunks} that have a tag, with as few matches as possible. */
-  public List<Match> ofTrunks(Match frames) {
-    var matches = new ArrayList<Match>();
-    for (var range : trunks) {
-      for (int vlan = range.first(); vlan <= range.last(); ) {
-        int size = vlan == 0 ? VLAN_ID + 1 : Integer.lowestOneBit(vlan);
-        while (vlan + size - 1 > range.last()) {
-          size /= 2;
-        }
-        var mask = Bits.of(TAGGED | (VLAN_ID & -size));
-        matches.add(frames.and(Field.VLAN_TCI, Bits.of(TAGGED | vlan), mask));
-        vlan += size;
-      }
-    }
-    return matches;
   }
 }

@@ -12,7 +12,7 @@ import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.Row;
-import io.heddle.plan.Emission;
+import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
@@ -193,6 +193,15 @@ public final class Routing {
     }
   }
 
+  /** The switch that a router's port leads to. */
+  public static Optional<UUID> switchBehind(UUID routerPort, Reads network) {
+    return network
+        .ask(
+            new Attachment(
+                network.get(LogicalRouterPort.class, routerPort).orElseThrow().getName()))
+        .map(at -> network.ask(new PortOf(at)).orElseThrow().logicalSwitch());
+  }
+
   /** The working router port that a switch port leads to. */
   public record RouterPortBehind(UUID switchPort) implements Query<Optional<RouterPort>> {
     @Override
@@ -289,7 +298,7 @@ public final class Routing {
 
   /** Returns the oldest of several ports that conflict, and reports a problem for the others. */
   public static <K> RouterPort owner(
-      Reads network, Relation<K, UUID> relation, K key, Emission.Sink out) {
+      Reads network, Relation<K, UUID> relation, K key, Conflicts out) {
     var ports = network.related(relation, key);
     var first =
         ports.size() == 1
@@ -331,8 +340,8 @@ public final class Routing {
 
   /** Several ports may lead into one network, for instance as gateways on different hosts. */
   private static boolean together(UUID port, UUID other, Reads network) {
-    var behind = Translations.behind(port, network);
-    return behind.isPresent() && behind.equals(Translations.behind(other, network));
+    var behind = switchBehind(port, network);
+    return behind.isPresent() && behind.equals(switchBehind(other, network));
   }
 
   /** Whether an address is one of the router's own. */
@@ -351,7 +360,7 @@ public final class Routing {
           .sorted(Comparator.reverseOrder())
           .map(length -> new RouterNetwork(router, ip.network(length), length))
           .filter(key -> !network.related(ROUTER_NETWORKS, key).isEmpty())
-          .map(key -> owner(network, ROUTER_NETWORKS, key, new Emission.Sink()).uuid())
+          .map(key -> owner(network, ROUTER_NETWORKS, key, Conflicts.IGNORED).uuid())
           .findFirst();
     }
   }
@@ -373,9 +382,6 @@ public final class Routing {
                   .stream()
                   .toList());
 
-  /** Relations that those of {@link Topology} read. */
-  static final List<Relation<?, ?>> FIRST_RELATIONS = List.of(LEADING_TO);
-
   static final List<Relation<?, ?>> RELATIONS =
-      List.of(TABLE_USERS, ROUTER_ADDRESSES, ROUTER_NETWORKS, PREFIX_LENGTHS);
+      List.of(LEADING_TO, TABLE_USERS, ROUTER_ADDRESSES, ROUTER_NETWORKS, PREFIX_LENGTHS);
 }

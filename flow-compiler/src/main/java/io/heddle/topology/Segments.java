@@ -164,7 +164,8 @@ public final class Segments {
     }
   }
 
-  static Node first(UUID logicalSwitch, Reads network) {
+  /** The first switch of a switch's segment, which identifies the segment. */
+  public static Node first(UUID logicalSwitch, Reads network) {
     return network.part(SEGMENTS, network.ask(new SwitchNode(logicalSwitch)));
   }
 

@@ -65,18 +65,17 @@ public final class Topology {
    * @param ofRouter whether the port leads to a router or its addresses include "router"
    * @param ofFunction whether its VM is a network function, which forwards the frames of others
    * @param learns whether the switch learns the addresses that its VM sends from
-   * @param secured whether its row has port_security; see {@link SecuredPorts}
+   * @param secured whether its row has port_security
    * @param carrier the port whose interface carries its frames; see {@link PortClaims#carrier}
    * @param tag the VLAN tag that its frames have there; 0 for none
    * @param requested where the port may be
    * @param groups its port groups
-   * @param groupSet number of this set of groups; see {@link PortGroups}
+   * @param groupSet number of this set of groups; see {@link GroupSets}
    * @param vlans its VLANs, if its row restricts them
-   * @param queued whether its row asks for a queue; see {@link PortQueues}
-   * @param mirrors the mirrors that copy its packets; see {@link Mirroring}
+   * @param queued whether its row asks for a queue
+   * @param mirrors the mirrors that copy its packets, in a fixed order
    * @param senderKey the number of its frames in VXLAN and GRE; 0 if it has none
-   * @param containerZone its own zone, if it shares the interface of another port; see {@link
-   *     Zones}
+   * @param containerZone its own zone, if it shares the interface of another port
    */
   public record Port(
       UUID uuid,
@@ -143,8 +142,8 @@ public final class Topology {
                 int datapath = network.ask(new DatapathKey(owner));
                 boolean silent = row.getOptionsOrDefault(SILENT, "").equalsIgnoreCase("true");
                 boolean function = row.getOptionsOrDefault(FUNCTION, "").equalsIgnoreCase("true");
-                var groups = PortGroups.of(row);
-                var vlans = PortVlans.of(row, behind, network);
+                var groups = GroupSets.of(row);
+                var vlans = PortVlans.of(row, behind == Behind.VM, network);
                 boolean unknown =
                     PortAddresses.takesUnknown(row) || vlans.filter(PortVlans::applies).isPresent();
                 return new Port(
@@ -167,13 +166,19 @@ public final class Topology {
                     row.getParentName().isEmpty() ? 0 : row.getTag(),
                     PortClaims.requested(row),
                     groups,
-                    PortGroups.set(groups, behind.ofVms() ? 0 : datapath, network),
+                    GroupSets.number(groups, behind.ofVms() ? 0 : datapath, network),
                     vlans,
                     PortQueue.isWanted(row),
-                    Mirroring.of(row),
+                    mirrors(row),
                     row.getSenderKey(),
                     row.getContainerZone());
               });
+    }
+
+    private static List<UUID> mirrors(LogicalSwitchPort row) {
+      return row.getMirrorRulesCount() == 0
+          ? List.of()
+          : row.getMirrorRulesList().stream().distinct().map(UUID::fromString).sorted().toList();
     }
 
     private static Behind behind(String type) {
@@ -189,7 +194,7 @@ public final class Topology {
     }
   }
 
-  static final Facts<UUID, Optional<Port>> PORTS =
+  public static final Facts<UUID, Optional<Port>> PORTS =
       new Facts<>(Domain.rows(LogicalSwitchPort.class), PortOf::new);
 
   /** Ports that refer to a router, each mapped to itself. */
@@ -223,33 +228,8 @@ public final class Topology {
   public static final Relation<UUID, UUID> MACHINE_ENDS =
       ends("MACHINE_ENDS", port -> port.behind() == Behind.MACHINE && port.enabled());
 
-  /** Addresses that several VMs share, each mapped to itself. */
-  public static final Relation<UUID, UUID> VIRTUAL_ENDS =
-      ends("VIRTUAL_ENDS", port -> port.behind() == Behind.VIRTUAL);
-
-  /** Ports of network functions, each mapped to itself. */
-  public static final Relation<UUID, UUID> FUNCTION_ENDS = ends("FUNCTION_ENDS", Port::ofFunction);
-
-  /** Ports whose rows have port_security, each mapped to itself. */
-  public static final Relation<UUID, UUID> SECURED_PORTS = ends("SECURED_PORTS", Port::secured);
-
-  /** These ports by switch. */
-  public static final Relation<UUID, UUID> SECURED_IN =
-      new Relation<>(
-          "SECURED_IN",
-          Domain.keys(SECURED_PORTS),
-          (uuid, network) ->
-              List.of(
-                  new Pair<>(network.ask(new PortOf(uuid)).orElseThrow().logicalSwitch(), uuid)));
-
-  /** Ports whose rows restrict their VLANs, each mapped to itself. */
-  public static final Relation<UUID, UUID> VLAN_PORTS =
-      ends("VLAN_PORTS", port -> port.vlans().isPresent());
-
-  /** Ports whose rows ask for a queue, each mapped to itself. */
-  public static final Relation<UUID, UUID> QUEUED_PORTS = ends("QUEUED_PORTS", Port::queued);
-
-  private static Relation<UUID, UUID> ends(String name, Predicate<Port> are) {
+  /** Creates a relation of some ports, each mapped to itself. It runs no query of its own. */
+  public static Relation<UUID, UUID> ends(String name, Predicate<Port> are) {
     Function<Optional<Port>, Collection<Pair<UUID, UUID>>> pairs =
         port -> port.filter(are).map(p -> itself(p.uuid())).orElse(List.of());
     return new Relation<>(name, PORTS, pairs);
@@ -291,7 +271,7 @@ public final class Topology {
    *
    * @param capabilities capabilities that flows may rely on
    * @param missing capabilities that the host has reported as missing
-   * @param userspace whether it is the {@link UserspaceDatapath}
+   * @param userspace whether it is Open vSwitch's userspace datapath
    */
   public record Abilities(
       Set<DatapathCapability> capabilities, Set<DatapathCapability> missing, boolean userspace) {}
@@ -301,9 +281,11 @@ public final class Topology {
     public Abilities answer(Reads network) {
       var row = network.get(Chassis.class, chassis).orElseThrow();
       return new Abilities(
-          select(c -> c.of(row)),
-          select(c -> c.reportedMissing(row)),
-          UserspaceDatapath.isUsedBy(row));
+          select(c -> c.of(row)), select(c -> c.reportedMissing(row)), isUserspace(row));
+    }
+
+    static boolean isUserspace(Chassis row) {
+      return row.getOtherConfigOrDefault("datapath-type", "").equals("netdev");
     }
 
     private static Set<DatapathCapability> select(Predicate<DatapathCapability> are) {
@@ -380,7 +362,7 @@ public final class Topology {
     }
   }
 
-  static final Facts<UUID, Whereabouts> WHEREABOUTS =
+  public static final Facts<UUID, Whereabouts> WHEREABOUTS =
       new Facts<>(Domain.rows(LogicalSwitchPort.class), WhereaboutsOf::new);
 
   /** Ports that further interfaces claim besides the one that has them, each mapped to itself. */
@@ -427,8 +409,8 @@ public final class Topology {
       ofPlacedPorts(
           "SWITCHES_OF", p -> List.of(new Pair<>(p.binding().chassis(), p.port().logicalSwitch())));
 
-  /** Relations that those of {@link Routing} read. */
-  static final List<Relation<?, ?>> FIRST_RELATIONS =
+  /** Each after those that it reads. */
+  static final List<Relation<?, ?>> RELATIONS =
       List.of(
           ROUTER_ENDS,
           SWITCH_ENDS,
@@ -436,17 +418,7 @@ public final class Topology {
           LOCAL_PORTS,
           USED_SWITCHES,
           MACHINE_ENDS,
-          VIRTUAL_ENDS,
-          FUNCTION_ENDS,
-          SECURED_PORTS,
-          SECURED_IN,
-          VLAN_PORTS,
-          QUEUED_PORTS,
-          LACKING);
-
-  /** Each after those that it reads. */
-  static final List<Relation<?, ?>> RELATIONS =
-      List.of(
+          LACKING,
           CONTESTED_PORTS,
           PLACED_PORTS,
           PORTS_AT,

@@ -17,7 +17,6 @@ import io.heddle.plan.Layer;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
-import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.SharedTunnel;
 import java.util.Comparator;
 import java.util.List;
@@ -192,22 +191,7 @@ public final class Underlay {
           Chassis.class,
           (uuid, network) -> List.of(new Pair<>(new Domain.Once(), network.ask(new MtuOf(uuid)))));
 
-  /** The switches whose ports get their DHCPv4 options from a row. */
-  public static final Relation<UUID, UUID> SWITCHES_WITH_OPTIONS =
-      new Relation<>(
-          "SWITCHES_WITH_OPTIONS",
-          LogicalSwitchPort.class,
-          (uuid, network) ->
-              network.get(LogicalSwitchPort.class, uuid).stream()
-                  .filter(LogicalSwitchPort::hasDhcpv4Options)
-                  .map(
-                      port ->
-                          new Pair<>(
-                              UUID.fromString(port.getDhcpv4Options()),
-                              UUID.fromString(port.getLogicalSwitch())))
-                  .toList());
-
   /** Each after those that it reads. */
   static final List<Relation<?, ?>> RELATIONS =
-      List.of(CHASSIS_WITH, COMBINATIONS, SHARED, CARRIED, SWITCHES_WITH_OPTIONS);
+      List.of(CHASSIS_WITH, COMBINATIONS, SHARED, CARRIED);
 }

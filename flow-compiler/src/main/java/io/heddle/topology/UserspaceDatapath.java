@@ -18,6 +18,6 @@ public final class UserspaceDatapath {
 
   /** Whether the host has reported this datapath for its integration bridge. */
   public static boolean isUsedBy(Chassis row) {
-    return row.getOtherConfigOrDefault("datapath-type", "").equals("netdev");
+    return Topology.AbilitiesOf.isUserspace(row);
   }
 }

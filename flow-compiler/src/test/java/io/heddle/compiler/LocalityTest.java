@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.engine.Query;
+import io.heddle.feature.gateway.LocalRouting.MacsOf;
 import io.heddle.model.Edit;
 import io.heddle.plan.Layer;
-import io.heddle.topology.LocalRouting.MacsOf;
 import io.heddle.topology.Topology.AbilitiesOf;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.ChassisName;

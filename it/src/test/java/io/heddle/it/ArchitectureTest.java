@@ -1,18 +1,29 @@
 package io.heddle.it;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.heddle.flow.Bits;
+import io.heddle.flow.IpAddress;
+import io.heddle.plan.Layer;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Checks the dependencies that ARCHITECTURE.md allows. */
@@ -34,6 +45,8 @@ class ArchitectureTest {
     "io.heddle.packet..",
     "io.heddle.plan..",
     "io.heddle.topology..",
+    "io.heddle.rule..",
+    "io.heddle.pipeline..",
     "io.heddle.compiler..",
     "io.heddle.trace..",
     "io.heddle.punt..",
@@ -45,10 +58,62 @@ class ArchitectureTest {
     slices().matching("io.heddle.(**)").should().beFreeOfCycles().check(CLASSES);
   }
 
-  /** Code shared by several features is in topology, plan, packet or punt. */
   @Test
-  void topicsDoNotDependOnEachOther() {
-    slices().matching("io.heddle.feature.(*)..").should().notDependOnEachOther().check(CLASSES);
+  void packagesHaveAtMostFortyFiles() {
+    var files =
+        CLASSES.stream()
+            .filter(type -> type.isTopLevelClass() && !type.getPackageName().endsWith(".internal"))
+            .collect(groupingBy(JavaClass::getPackageName, counting()));
+    assertTrue(files.get("io.heddle.topology") <= 25, () -> "" + files);
+    files.values().removeIf(count -> count <= 40);
+    assertEquals(Map.of(), files);
+  }
+
+  @Test
+  void topologyKnowsNoFlows() {
+    ArchRule rule =
+        noClasses()
+            .that()
+            .resideInAPackage("io.heddle.topology..")
+            .should()
+            .dependOnClassesThat(
+                resideInAnyPackage(COMPILER)
+                    .and(not(resideInAnyPackage("io.heddle.topology..", "io.heddle.engine..")))
+                    .and(not(belongToAnyOf(IpAddress.class, Bits.class, Layer.class))));
+    rule.check(CLASSES);
+  }
+
+  @Test
+  void topologyHasNoCycleBetweenClasses() {
+    var byFile =
+        new SliceAssignment() {
+          @Override
+          public SliceIdentifier getIdentifierOf(JavaClass type) {
+            return type.getPackageName().equals("io.heddle.topology")
+                ? SliceIdentifier.of(type.getName().replaceFirst("\\$.*", ""))
+                : SliceIdentifier.ignore();
+          }
+
+          @Override
+          public String getDescription() {
+            return "the files of topology";
+          }
+        };
+    slices().assignedFrom(byFile).should().beFreeOfCycles().check(CLASSES);
+  }
+
+  /** Only the component that starts the compiler, and explanations, name topics. */
+  @Test
+  void sharedCodeKnowsNoTopic() {
+    ArchRule rule =
+        noClasses()
+            .that(resideInAnyPackage(COMPILER))
+            .and()
+            .resideOutsideOfPackages("io.heddle.feature..", "io.heddle.compiler.osgi..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.heddle.feature..");
+    rule.check(CLASSES);
   }
 
   @Test

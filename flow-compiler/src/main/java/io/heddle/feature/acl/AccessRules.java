@@ -10,6 +10,7 @@ import io.heddle.feature.acl.Acls.MeaningOf;
 import io.heddle.feature.acl.Acls.PacketsOf;
 import io.heddle.feature.acl.Acls.Stored;
 import io.heddle.feature.acl.Acls.Verdict;
+import io.heddle.feature.acl.Filters.DropsOthers;
 import io.heddle.feature.acl.Logs.Logging;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
@@ -20,8 +21,7 @@ import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.punt.PacketIns;
-import io.heddle.topology.Filters.DropsOthers;
-import io.heddle.topology.Residence;
+import io.heddle.rule.RulePlaces;
 import io.heddle.v1.Acl;
 import java.util.Comparator;
 import java.util.List;
@@ -165,7 +165,7 @@ public final class AccessRules implements Feature {
 
   private static void emitStored(Stored rule, Reads network, Emission.Sink out) {
     var here = Acls.here(rule.scope(), network);
-    var layer = Residence.layer(rule.chassis(), Acls.layer(rule.scope(), network));
+    var layer = RulePlaces.layer(rule.chassis(), Acls.layer(rule.scope(), network));
     var row = decider(rule, network);
     Sessions.emitRule(here, rule, row, network.ask(new MeaningOf(row)).label(), layer, out);
     Samples.related(rule, here, network.related(Acls.STORED, rule), network)

@@ -11,20 +11,20 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Match;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Conjunctions;
 import io.heddle.plan.Layer;
-import io.heddle.topology.Filters;
-import io.heddle.topology.Filters.FilterOf;
-import io.heddle.topology.Filters.RuleSet;
+import io.heddle.rule.PortTerms;
+import io.heddle.rule.RulePackets;
+import io.heddle.rule.RulePlaces;
+import io.heddle.rule.RuleSet;
+import io.heddle.rule.SwitchNames;
+import io.heddle.rule.WrittenMatch;
+import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.PortGroups;
 import io.heddle.topology.PortGroups.Scope;
-import io.heddle.topology.PortTerms;
-import io.heddle.topology.Residence;
 import io.heddle.topology.Routing;
-import io.heddle.topology.RulePackets;
-import io.heddle.topology.SwitchNames;
 import io.heddle.topology.Topology.DatapathKey;
-import io.heddle.topology.WrittenMatch;
 import io.heddle.v1.Acl;
 import io.heddle.v1.PortGroup;
 import java.util.LinkedHashSet;
@@ -273,7 +273,7 @@ public final class Acls {
     if (scope instanceof Scope.Groups groups) {
       return new Layer.Groups(groups.set());
     }
-    return Filters.layer(
+    return ConnectedDatapaths.ofFrames(
         scope instanceof Scope.Links links
             ? links.logicalSwitch()
             : ((Scope.Switch) scope).logicalSwitch(),
@@ -286,7 +286,7 @@ public final class Acls {
 
   /** The layer of a rule's flows. */
   static Layer layer(Applied applied, Reads network) {
-    return Residence.layer(applied.chassis(), layer(applied.scope(), network));
+    return RulePlaces.layer(applied.chassis(), layer(applied.scope(), network));
   }
 
   /** Matches of the flows that decide about a rule's packets. */
@@ -349,7 +349,7 @@ public final class Acls {
     return verdict == Verdict.ALLOW
         || (verdict == Verdict.ALLOW_STATELESS
             && Samples.switches(applied.scope(), network).stream()
-                .anyMatch(in -> network.ask(new FilterOf(in)).tracks()));
+                .anyMatch(in -> Need.TRACKING.in(in, network)));
   }
 
   /**

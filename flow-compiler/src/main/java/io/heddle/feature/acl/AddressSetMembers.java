@@ -1,17 +1,23 @@
 package io.heddle.feature.acl;
 
 import io.heddle.engine.Domain;
+import io.heddle.engine.Relation;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.Feature;
-import io.heddle.topology.AddressSets;
+import io.heddle.rule.AddressSets;
 import io.heddle.v1.AddressSet;
 import java.util.List;
 
 /**
  * Reports members of address sets that are no addresses. The rules that depend on them have
- * problems of their own; see {@link io.heddle.topology.RulePackets}.
+ * problems of their own; see {@link io.heddle.rule.RulePackets}.
  */
 public final class AddressSetMembers implements Feature {
+  @Override
+  public List<Relation<?, ?>> exports() {
+    return AddressSets.RELATIONS;
+  }
+
   @Override
   public List<Rule<?>> rules() {
     return List.of(

@@ -3,27 +3,28 @@ package io.heddle.feature.acl;
 import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Reads;
+import io.heddle.feature.acl.Filters.Filter;
+import io.heddle.feature.acl.Filters.FilterOf;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.SwitchNeeds.Need;
+import io.heddle.pipeline.Zones.SharedZoneOf;
+import io.heddle.pipeline.Zones.ZoneOf;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
-import io.heddle.topology.Filters;
-import io.heddle.topology.Filters.Filter;
-import io.heddle.topology.Filters.FilterOf;
-import io.heddle.topology.Gateways.PlaceOf;
+import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Topology.Site;
 import io.heddle.topology.Uplinks;
-import io.heddle.topology.Zones.SharedZoneOf;
-import io.heddle.topology.Zones.ZoneOf;
 import io.heddle.v1.PortBinding;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,11 +63,11 @@ final class FilteredPorts {
   private static Flow classified(
       Filter filter, boolean leaving, int priority, Match match, List<Action> port) {
     var actions = new ArrayList<Action>();
-    if (leaving && filter.tracks()) {
+    if (leaving && filter.has(Need.TRACKING)) {
       // Its connection belongs to the port that it came in by.
       actions.add(Action.ctClear());
     }
-    if (filter.tracks() && port.stream().noneMatch(Action.ZoneOwner.class::isInstance)) {
+    if (filter.has(Need.TRACKING) && port.stream().noneMatch(Action.ZoneOwner.class::isInstance)) {
       actions.add(zone(0));
       if (!leaving) {
         // It may be a reply in another switch that the frame comes from.
@@ -76,23 +77,27 @@ final class FilteredPorts {
     actions.addAll(port);
     var table = leaving ? Table.PHYSICAL_OUT : Table.SWITCH_IN_CLASSIFY;
     var flow = Flow.of(table, priority, match, actions);
-    if (leaving && filter.senders()) {
+    if (leaving && filter.has(Need.SENDERS)) {
       return flow.then(Table.SWITCH_OUT_SENDER);
     }
-    return filter.tracks() ? flow.then(Tables.stateless(leaving)) : Tables.untracked(flow, leaving);
+    return filter.has(Need.TRACKING)
+        ? flow.then(Tables.stateless(leaving))
+        : Tables.untracked(flow, leaving);
   }
 
   /** Emits the groups and zones of a switch's ports on one chassis. */
   static void emitPorts(Site site, Reads network, Emission.Sink out) {
     var filter = network.ask(new FilterOf(site.logicalSwitch()));
-    boolean filters = filter.entering() || filter.leaving();
+    boolean filters = filter.has(Need.ENTERING) || filter.has(Need.LEAVING);
     if (!filters) {
       return;
     }
     for (var uuid : network.related(Topology.PORTS_AT, site)) {
       var port = network.ask(new PortOf(uuid)).orElseThrow();
       var zone =
-          filter.tracks() ? network.ask(new ZoneOf(uuid)) : Optional.<Action.ZoneOwner>empty();
+          filter.has(Need.TRACKING)
+              ? network.ask(new ZoneOf(uuid))
+              : Optional.<Action.ZoneOwner>empty();
       emitOwn(port, filter, PORT, zone, site.chassis(), out);
       if (port.ofFunction() && zone.isPresent()) {
         Functions.emitReplies(port, new Layer.Host(site.chassis()), out);
@@ -104,7 +109,7 @@ final class FilteredPorts {
   /** Emits the groups and zones of the ports that each chassis has for itself. */
   static void emitLocal(UUID logicalSwitch, Reads network, Emission.Sink out) {
     var filter = network.ask(new FilterOf(logicalSwitch));
-    if (!filter.entering() && !filter.leaving()) {
+    if (!filter.has(Need.ENTERING) && !filter.has(Need.LEAVING)) {
       return;
     }
     for (var uuid : network.related(Topology.LOCAL_PORTS, logicalSwitch)) {
@@ -125,9 +130,9 @@ final class FilteredPorts {
     var filter = network.ask(new FilterOf(site.logicalSwitch()));
     var uplink = network.first(Uplinks.UPLINKS, site).orElseThrow().port();
     var port = network.ask(new PortOf(uplink)).orElseThrow();
-    if (filter.balances()) {
+    if (filter.has(Need.SERVICES)) {
       emitShared(port, site.chassis(), filter, UPLINK, network, out);
-    } else if (filter.leaving()) {
+    } else if (filter.has(Need.LEAVING)) {
       var leaving = Match.of(Field.DATAPATH, port.datapath()).and(Field.OUTPORT, port.key());
       Answers.emitUplink(leaving, new Layer.Host(site.chassis()), out);
     }
@@ -137,7 +142,7 @@ final class FilteredPorts {
   private static void emitShared(
       Port port, UUID chassis, Filter filter, int priority, Reads network, Emission.Sink out) {
     var zone =
-        filter.tracks()
+        filter.has(Need.TRACKING)
             ? network.ask(new SharedZoneOf(port.uuid(), chassis))
             : Optional.<Action.ZoneOwner>empty();
     emitOwn(port, filter, priority, zone, chassis, out);
@@ -167,11 +172,11 @@ final class FilteredPorts {
       Layer layer,
       Emission.Sink out) {
     var here = Match.of(Field.DATAPATH, port.datapath());
-    if (filter.entering()) {
+    if (filter.has(Need.ENTERING)) {
       var entering = here.and(Field.INPORT, port.key());
       out.flow(layer, classified(filter, false, priority, entering, actions));
     }
-    if (filter.leaving()) {
+    if (filter.has(Need.LEAVING)) {
       var leaving = here.and(Field.OUTPORT, port.key());
       out.flow(layer, classified(filter, true, priority, leaving, actions));
     }
@@ -184,7 +189,7 @@ final class FilteredPorts {
   private static void emitSender(
       Port port, Filter filter, Layer layer, Reads network, Emission.Sink out) {
     // Frames of a function skip rules, so no other frame may be taken for one of them.
-    if (filter.senders() && !port.ofFunction()) {
+    if (filter.has(Need.SENDERS) && !port.ofFunction()) {
       Addressing.macs(port, network)
           .map(mac -> Flow.of(Table.SWITCH_OUT_SENDER, 100, unknown(port, mac), inport(port)))
           .forEach(flow -> out.flow(layer, flow.proceed()));
@@ -205,16 +210,16 @@ final class FilteredPorts {
     if (!port.router()) {
       return;
     }
-    if (!filter.entering() && !filter.leaving()) {
+    if (!filter.has(Need.ENTERING) && !filter.has(Need.LEAVING)) {
       return;
     }
     emitLink(uuid, network, out);
-    var layer = Filters.layer(port.logicalSwitch(), network);
-    if (filter.tracks() && !isDistributed(port, network)) {
+    var layer = ConnectedDatapaths.ofFrames(port.logicalSwitch(), network);
+    if (filter.has(Need.TRACKING) && !isDistributed(port, network)) {
       out.flow(layer, Answers.sent(Match.of(Field.DATAPATH, port.datapath()), port.key()));
     }
     emitSender(port, filter, layer, network, out);
-    if (filter.entering()) {
+    if (filter.has(Need.ENTERING)) {
       var known = new ArrayList<Action>(ofLink(port));
       known.add(inport(port));
       Addressing.macs(port, network)
@@ -232,7 +237,7 @@ final class FilteredPorts {
     var port = network.ask(new PortOf(uuid)).orElseThrow();
     if (!port.groups().isEmpty()) {
       var filter = network.ask(new FilterOf(port.logicalSwitch()));
-      var layer = Filters.layer(port.logicalSwitch(), network);
+      var layer = ConnectedDatapaths.ofFrames(port.logicalSwitch(), network);
       emitPort(port, filter, PORT, ofLink(port), layer, out);
     }
   }

@@ -2,9 +2,13 @@ package io.heddle.feature.acl;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
 import io.heddle.expression.BadExpression;
 import io.heddle.expression.Expression;
 import io.heddle.expression.Names;
+import io.heddle.feature.acl.Filters.DropsInvalid;
+import io.heddle.feature.acl.Filters.Filter;
+import io.heddle.feature.acl.Filters.FilterOf;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
@@ -12,18 +16,15 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.SwitchNeeds;
+import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
-import io.heddle.topology.Filters;
-import io.heddle.topology.Filters.DropsInvalid;
-import io.heddle.topology.Filters.Filter;
-import io.heddle.topology.Filters.FilterOf;
-import io.heddle.topology.Filters.RuleSet;
-import io.heddle.topology.PortGroups;
+import io.heddle.rule.RuleSet;
+import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.Segments;
-import io.heddle.topology.Services;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Uplinks;
@@ -61,13 +62,15 @@ public final class FilteredSwitches implements Feature {
   }
 
   @Override
+  public List<Relation<?, ?>> exports() {
+    return Filters.RELATIONS;
+  }
+
+  @Override
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(new Domain.Once(), (once, network, out) -> emitPassed(out)),
-        Rule.forEach(Domain.keys(Filters.OF_SWITCHES), FilteredSwitches::emit),
-        Rule.forEach(Domain.keys(PortGroups.GROUPS_IN), FilteredSwitches::emitGrouped),
-        Rule.forEach(Domain.keys(Services.SOURCES_IN), FilteredSwitches::emitBalanced),
-        Rule.forEach(Domain.keys(Filters.MARKINGS), FilteredSwitches::emitMarked),
+        Rule.forEach(Domain.keys(SwitchNeeds.NEEDS), FilteredSwitches::emit),
         Rule.forEach(Domain.keys(Topology.PORTS_AT), FilteredPorts::emitPorts),
         Rule.forEach(Domain.keys(Uplinks.UPLINKS), FilteredPorts::emitUplink),
         Rule.forEach(Domain.keys(Topology.ROUTER_ENDS), FilteredPorts::emitRouter),
@@ -88,44 +91,22 @@ public final class FilteredSwitches implements Feature {
     ReversedReplies.emit(out);
   }
 
-  /** Emits the flows of a switch that has services, but no rules. */
-  private static void emitBalanced(UUID logicalSwitch, Reads network, Emission.Sink out) {
-    if (network.related(Filters.OF_SWITCHES, logicalSwitch).isEmpty()
-        && network.related(PortGroups.GROUPS_IN, logicalSwitch).isEmpty()) {
-      emit(logicalSwitch, network, out);
-    }
-  }
-
-  /** Emits the flows of a switch that has Qos rows, but no rules or services. */
-  private static void emitMarked(UUID logicalSwitch, Reads network, Emission.Sink out) {
-    if (network.related(Services.SOURCES_IN, logicalSwitch).isEmpty()) {
-      emitBalanced(logicalSwitch, network, out);
-    }
-  }
-
-  /** Emits the flows of a switch that has no rules itself, but ports in groups with rules. */
-  private static void emitGrouped(UUID logicalSwitch, Reads network, Emission.Sink out) {
-    if (network.related(Filters.OF_SWITCHES, logicalSwitch).isEmpty()) {
-      emit(logicalSwitch, network, out);
-    }
-  }
-
   private static void emit(UUID logicalSwitch, Reads network, Emission.Sink out) {
     var filter = network.ask(new FilterOf(logicalSwitch));
     var here = Match.of(Field.DATAPATH, network.ask(new DatapathKey(logicalSwitch)));
-    var layer = Filters.layer(logicalSwitch, network);
-    if (filter.entering()) {
+    var layer = ConnectedDatapaths.ofFrames(logicalSwitch, network);
+    if (filter.has(Need.ENTERING)) {
       // Frames of ports that are in no group and have no zone.
       out.flow(layer, FilteredPorts.others(filter, false, here));
       emitRules(RuleSet.ENTERING, filter, here, layer, out);
       emitRules(RuleSet.BALANCED, filter, here, layer, out);
       emitDirection(filter, false, here, layer, network, out);
     }
-    if (filter.leaving()) {
+    if (filter.has(Need.LEAVING)) {
       out.flow(layer, FilteredPorts.others(filter, true, here));
       emitRules(RuleSet.LEAVING, filter, here, layer, out);
       emitDirection(filter, true, here, layer, network, out);
-      if (filter.tracks()) {
+      if (filter.has(Need.TRACKING)) {
         Answers.emitSwitch(logicalSwitch, here, layer, network, out);
         boolean physical = !network.related(Uplinks.NETWORK_PORTS, logicalSwitch).isEmpty();
         ReversedReplies.emitSwitch(filter, physical, here, layer, out);
@@ -171,14 +152,14 @@ public final class FilteredSwitches implements Feature {
       out.flow(layer, Tables.passed(flow, leaving), Decision.without(ALWAYS));
     }
     Sessions.emitDrops(here, leaving, layer, out);
-    if (filter.tracks()) {
-      Sessions.emitTracking(here, leaving, filter.balances(), layer, out);
+    if (filter.has(Need.TRACKING)) {
+      Sessions.emitTracking(here, leaving, filter.has(Need.SERVICES), layer, out);
       boolean dropsInvalid = !filter.tracksAll() && network.ask(new DropsInvalid());
       Sessions.emitSwitch(here, leaving, dropsInvalid, layer, out);
       if (filter.tracksAll()) {
         out.flow(layer, Flow.of(Tables.stateless(leaving), TRACKED, here).proceed());
       }
-      boolean passes = filter.balances() || filter.marksEntering();
+      boolean passes = filter.has(Need.SERVICES) || filter.has(Need.MARKED_ENTERING);
       Fragments.emit(here, leaving, passes, layer, out);
       if (!filter.drops()) {
         Sessions.emitAccepted(here, leaving, layer, out);

@@ -7,7 +7,7 @@ import io.heddle.flow.Action;
 import io.heddle.flow.Limit;
 import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
-import io.heddle.topology.MeterRows;
+import io.heddle.pipeline.MeterRows;
 import io.heddle.topology.Routing;
 import io.heddle.v1.Acl;
 import java.util.Collection;

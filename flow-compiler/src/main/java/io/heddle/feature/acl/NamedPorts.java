@@ -10,7 +10,7 @@ import io.heddle.expression.Expression.Not;
 import io.heddle.expression.Symbol;
 import io.heddle.expression.Value;
 import io.heddle.flow.Field;
-import io.heddle.topology.Filters.RuleSet;
+import io.heddle.rule.RuleSet;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.Optional;

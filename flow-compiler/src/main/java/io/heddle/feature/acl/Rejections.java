@@ -16,15 +16,14 @@ import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.pipeline.SwitchNeeds;
+import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
-import io.heddle.topology.Filters;
-import io.heddle.topology.Filters.FilterOf;
-import io.heddle.topology.PortGroups;
-import io.heddle.topology.Services;
+import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Site;
 import io.heddle.topology.Uplinks;
@@ -65,9 +64,7 @@ public final class Rejections implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(new Domain.Once(), (once, network, out) -> emit(out)),
-        Rule.forEach(Domain.keys(Filters.OF_SWITCHES), Rejections::emitMeters),
-        Rule.forEach(Domain.keys(PortGroups.GROUPS_IN), Rejections::emitGrouped),
-        Rule.forEach(Domain.keys(Services.SOURCES_IN), Rejections::emitBalanced),
+        Rule.forEach(Domain.keys(SwitchNeeds.NEEDS), Rejections::emitMeters),
         Rule.forEach(Domain.keys(Uplinks.UPLINKS), Rejections::emitPhysical));
   }
 
@@ -102,27 +99,12 @@ public final class Rejections implements Feature {
     out.flow(layer, Flow.of(Table.CONTROL, 200, rejected.and(Field.VLAN_TCI, TAGGED, TAGGED)));
   }
 
-  /** Emits the flows of a switch that has no rules itself, but ports in groups with rules. */
-  private static void emitGrouped(UUID logicalSwitch, Reads network, Emission.Sink out) {
-    if (network.related(Filters.OF_SWITCHES, logicalSwitch).isEmpty()) {
-      emitMeters(logicalSwitch, network, out);
-    }
-  }
-
-  /** Emits the flows of a switch without rules, whose services reject packets. */
-  private static void emitBalanced(UUID logicalSwitch, Reads network, Emission.Sink out) {
-    if (network.related(Filters.OF_SWITCHES, logicalSwitch).isEmpty()
-        && network.related(PortGroups.GROUPS_IN, logicalSwitch).isEmpty()) {
-      emitMeters(logicalSwitch, network, out);
-    }
-  }
-
   /**
    * Looks up the receivers of answers to frames from a physical network, as if their port were
    * unknown. A tunnel takes them to other chassis, because the physical network has no such tag.
    */
   private static void emitPhysical(Site site, Reads network, Emission.Sink out) {
-    if (!network.ask(new FilterOf(site.logicalSwitch())).rejects()) {
+    if (!Need.REJECTIONS.in(site.logicalSwitch(), network)) {
       return;
     }
     var layer = new Layer.Host(site.chassis());
@@ -145,7 +127,7 @@ public final class Rejections implements Feature {
   }
 
   private static void emitMeters(UUID logicalSwitch, Reads network, Emission.Sink out) {
-    if (!network.ask(new FilterOf(logicalSwitch)).rejects()) {
+    if (!Need.REJECTIONS.in(logicalSwitch, network)) {
       return;
     }
     int datapath = network.ask(new DatapathKey(logicalSwitch));
@@ -153,7 +135,7 @@ public final class Rejections implements Feature {
     for (long part = 0; part <= SHARED_BY.low(); part++) {
       var some = here.and(Field.INPORT, Bits.of(part), SHARED_BY);
       out.flow(
-          Filters.layer(logicalSwitch, network),
+          ConnectedDatapaths.ofFrames(logicalSwitch, network),
           Flow.of(Table.CONTROL, 100, some, Action.punt(Punt.REJECTED, share(datapath, part))));
     }
   }

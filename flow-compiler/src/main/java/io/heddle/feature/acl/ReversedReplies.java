@@ -3,6 +3,8 @@ package io.heddle.feature.acl;
 import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.move;
 
+import io.heddle.feature.acl.Filters.Filter;
+import io.heddle.feature.acl.Filters.Trait;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
@@ -15,12 +17,11 @@ import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.packet.HeaderOffsets;
+import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
-import io.heddle.topology.Filters.Filter;
-import io.heddle.topology.Filters.RuleSet;
-import io.heddle.topology.Filters.Trait;
+import io.heddle.rule.RuleSet;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -111,7 +112,7 @@ final class ReversedReplies {
       var unknown = reversed.and(Field.INPORT, 0);
       out.flow(layer, Flow.of(Table.SWITCH_OUT_STATELESS, FIRST + 1, unknown));
     }
-    if (filter.balances() && filter.tiers(RuleSet.BALANCED) > 0) {
+    if (filter.has(Need.SERVICES) && filter.tiers(RuleSet.BALANCED) > 0) {
       // The address of a service has replaced that of its back end.
       var translated = Sessions.replies(here, ConnectionState.SOURCE_TRANSLATED);
       out.flow(

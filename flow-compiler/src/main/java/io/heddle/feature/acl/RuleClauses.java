@@ -12,7 +12,7 @@ import io.heddle.flow.Action;
 import io.heddle.plan.AddressSource;
 import io.heddle.plan.Conjunctions;
 import io.heddle.plan.Conjunctions.Clause;
-import io.heddle.topology.AddressSets;
+import io.heddle.rule.AddressSets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

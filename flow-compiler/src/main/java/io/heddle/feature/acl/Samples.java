@@ -10,7 +10,7 @@ import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
-import io.heddle.topology.Filters.FilterOf;
+import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.topology.PortGroups;
 import io.heddle.topology.PortGroups.Part;
 import io.heddle.topology.PortGroups.Scope;
@@ -136,7 +136,7 @@ final class Samples {
   }
 
   private static boolean tracked(Meaning meaning, UUID logicalSwitch, Reads network) {
-    return meaning.verdict() == Verdict.ALLOW && network.ask(new FilterOf(logicalSwitch)).tracks();
+    return meaning.verdict() == Verdict.ALLOW && Need.TRACKING.in(logicalSwitch, network);
   }
 
   private static List<Action> sample(List<Action.Sample> samples, int datapath) {

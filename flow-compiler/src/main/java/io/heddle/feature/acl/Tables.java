@@ -9,8 +9,8 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
-import io.heddle.topology.Filters.RuleSet;
-import io.heddle.topology.RejectedPackets;
+import io.heddle.pipeline.RejectedPackets;
+import io.heddle.rule.RuleSet;
 import java.util.List;
 import java.util.stream.Stream;
 

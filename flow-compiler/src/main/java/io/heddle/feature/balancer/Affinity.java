@@ -13,7 +13,6 @@ import io.heddle.flow.Table;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.topology.Endpoint;
-import io.heddle.topology.ServiceOptions;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

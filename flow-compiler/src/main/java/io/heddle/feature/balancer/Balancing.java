@@ -2,6 +2,7 @@ package io.heddle.feature.balancer;
 
 import static io.heddle.flow.Action.load;
 
+import io.heddle.feature.balancer.Services.Source;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
@@ -10,10 +11,8 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.Translation;
+import io.heddle.pipeline.RejectedPackets;
 import io.heddle.plan.Layer;
-import io.heddle.topology.RejectedPackets;
-import io.heddle.topology.ServiceOptions;
-import io.heddle.topology.Services.Source;
 import java.util.List;
 import java.util.Optional;
 

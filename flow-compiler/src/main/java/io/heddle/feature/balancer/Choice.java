@@ -15,8 +15,6 @@ import io.heddle.flow.Stage;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
-import io.heddle.topology.SelectionFields;
-import io.heddle.topology.ServiceOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

@@ -1,5 +1,6 @@
 package io.heddle.feature.balancer;
 
+import io.heddle.feature.balancer.Services.Use;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
@@ -11,8 +12,6 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.Translation;
-import io.heddle.topology.Services;
-import io.heddle.topology.Services.Use;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.heddle.feature.balancer;
 
 import io.heddle.engine.Reads;
+import io.heddle.feature.balancer.Services.Source;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.IpAddress;
@@ -16,14 +17,13 @@ import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.packet.Packet;
+import io.heddle.pipeline.ProtocolLimit;
+import io.heddle.pipeline.ProtocolLimit.Protocol;
 import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.rule.Templates;
 import io.heddle.topology.Endpoint;
-import io.heddle.topology.ProtocolLimit;
-import io.heddle.topology.ProtocolLimit.Protocol;
-import io.heddle.topology.Services.Source;
-import io.heddle.topology.Templates;
 import io.heddle.v1.ControllerEvent;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerGroup;

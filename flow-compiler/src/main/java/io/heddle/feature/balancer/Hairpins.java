@@ -4,6 +4,8 @@ import static io.heddle.flow.Action.ctClear;
 import static io.heddle.flow.Action.move;
 
 import io.heddle.engine.Reads;
+import io.heddle.feature.balancer.Services.Backend;
+import io.heddle.feature.balancer.Services.Use;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
@@ -15,9 +17,6 @@ import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing.AddressesOf;
-import io.heddle.topology.Services;
-import io.heddle.topology.Services.Backend;
-import io.heddle.topology.Services.Use;
 import io.heddle.topology.Topology.Placed;
 import io.heddle.topology.Topology.WhereaboutsOf;
 import io.heddle.topology.UserspaceDatapath;

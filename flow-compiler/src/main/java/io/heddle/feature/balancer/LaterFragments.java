@@ -3,6 +3,9 @@ package io.heddle.feature.balancer;
 import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Reads;
+import io.heddle.feature.balancer.Services.DatagramAddress;
+import io.heddle.feature.balancer.Services.Offer;
+import io.heddle.feature.balancer.Services.Source;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
@@ -12,10 +15,6 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Table;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
-import io.heddle.topology.Services;
-import io.heddle.topology.Services.DatagramAddress;
-import io.heddle.topology.Services.Offer;
-import io.heddle.topology.Services.Source;
 import java.util.ArrayList;
 import java.util.Optional;
 

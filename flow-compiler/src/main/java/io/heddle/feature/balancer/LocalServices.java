@@ -6,6 +6,13 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.balancer.LocalBackends.GatesOf;
+import io.heddle.feature.balancer.Services.Offer;
+import io.heddle.feature.balancer.Services.Source;
+import io.heddle.feature.l3.RouterEntrance;
+import io.heddle.feature.nat.Gate;
+import io.heddle.feature.nat.Gate.At;
+import io.heddle.feature.neighbour.NeighbourReply;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
@@ -13,21 +20,11 @@ import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.topology.Addressing;
-import io.heddle.topology.BalancingRouters;
 import io.heddle.topology.Endpoint;
-import io.heddle.topology.Filters.FilterOf;
-import io.heddle.topology.Gate;
-import io.heddle.topology.Gate.At;
-import io.heddle.topology.LocalBackends;
-import io.heddle.topology.LocalBackends.GatesOf;
-import io.heddle.topology.NeighbourReply;
-import io.heddle.topology.RouterEntrance;
-import io.heddle.topology.Services;
-import io.heddle.topology.Services.Offer;
-import io.heddle.topology.Services.Source;
 import io.heddle.topology.Topology.Site;
 import io.heddle.topology.Uplinks;
 import io.heddle.v1.LoadBalancer;
@@ -136,7 +133,7 @@ final class LocalServices {
   }
 
   private static boolean filtered(Gate gate, Reads network) {
-    return network.ask(new FilterOf(gate.attached().logicalSwitch())).leaving();
+    return Need.LEAVING.in(gate.attached().logicalSwitch(), network);
   }
 
   private static void emitReply(Reply reply, Reads network, Emission.Sink out) {

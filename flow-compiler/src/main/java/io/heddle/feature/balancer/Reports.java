@@ -1,11 +1,10 @@
 package io.heddle.feature.balancer;
 
 import io.heddle.engine.Reads;
+import io.heddle.feature.balancer.Services.Offer;
+import io.heddle.feature.balancer.Services.OffersOf;
+import io.heddle.feature.balancer.Services.Scope;
 import io.heddle.plan.Emission;
-import io.heddle.topology.Services;
-import io.heddle.topology.Services.Offer;
-import io.heddle.topology.Services.OffersOf;
-import io.heddle.topology.Services.Scope;
 import io.heddle.topology.Topology.ChassisName;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerGroup;

@@ -1,6 +1,10 @@
 package io.heddle.feature.balancer;
 
 import io.heddle.engine.Reads;
+import io.heddle.feature.balancer.Services.Frontend;
+import io.heddle.feature.balancer.Services.KeyOf;
+import io.heddle.feature.balancer.Services.Offer;
+import io.heddle.feature.balancer.Services.Source;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
@@ -9,11 +13,6 @@ import io.heddle.flow.Match;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Endpoint;
 import io.heddle.topology.Routing.RouterOf;
-import io.heddle.topology.Services;
-import io.heddle.topology.Services.Frontend;
-import io.heddle.topology.Services.KeyOf;
-import io.heddle.topology.Services.Offer;
-import io.heddle.topology.Services.Source;
 import io.heddle.topology.Topology.DatapathKey;
 import java.util.List;
 import java.util.Optional;

@@ -4,6 +4,11 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.nat.Gate;
+import io.heddle.feature.nat.HeldAddress;
+import io.heddle.feature.nat.HeldAddress.Reason;
+import io.heddle.feature.nat.SourceAddresses;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
@@ -19,18 +24,12 @@ import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Address;
-import io.heddle.topology.BalancingRouters;
-import io.heddle.topology.Gate;
-import io.heddle.topology.Gateways.PlaceOf;
-import io.heddle.topology.HeldAddress;
-import io.heddle.topology.HeldAddress.Reason;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.OwnAddress;
 import io.heddle.topology.Routing.PortTowards;
 import io.heddle.topology.Routing.RouterAddress;
 import io.heddle.topology.Routing.RouterName;
 import io.heddle.topology.Routing.RouterPort;
-import io.heddle.topology.SourceAddresses;
 import io.heddle.topology.UserspaceDatapath;
 import io.heddle.v1.LogicalRouter;
 import java.util.ArrayList;
@@ -235,7 +234,7 @@ final class ServiceSources {
 
   /** The router has the address in the network that contains it. */
   static void emitHolder(Address address, Reads network, Emission.Sink out) {
-    var port = Routing.owner(network, HOLDERS, address, out);
+    var port = Routing.owner(network, HOLDERS, address, out::problem);
     var at = Gate.attached(port, network).orElseThrow();
     new HeldAddress(address.ip(), port.mac(), port.router(), at, Reason.SOURCE)
         .emit(network.ask(new PlaceOf(port.uuid())).chassis(), network, out);

@@ -7,6 +7,8 @@ import static io.heddle.flow.Action.resubmit;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.feature.balancer.Services.Source;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
@@ -26,9 +28,6 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
-import io.heddle.topology.ServiceScopes;
-import io.heddle.topology.Services;
-import io.heddle.topology.Services.Source;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.v1.Chassis;
@@ -63,6 +62,16 @@ public final class SwitchServices implements Feature {
 
   private static Bits bits(ConnectionState... states) {
     return Bits.of(Set.of(states).stream().mapToInt(ConnectionState::bit).sum());
+  }
+
+  @Override
+  public List<Relation<?, ?>> exports() {
+    return Relation.all(
+        ServiceScopes.RELATIONS,
+        Services.RELATIONS,
+        BalancingRouters.RELATIONS,
+        LocalBackends.RELATIONS,
+        ServiceNeeds.RELATIONS);
   }
 
   @Override

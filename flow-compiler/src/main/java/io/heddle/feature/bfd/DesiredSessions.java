@@ -1,11 +1,10 @@
 package io.heddle.feature.bfd;
 
+import io.heddle.feature.neighbour.Links;
+import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
-import io.heddle.topology.Links;
-import io.heddle.topology.Monitoring;
-import io.heddle.topology.NeighbourMacs.Neighbour;
 import io.heddle.v1.Bfd;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouter;

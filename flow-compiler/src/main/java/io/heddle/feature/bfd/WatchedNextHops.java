@@ -2,6 +2,10 @@ package io.heddle.feature.bfd;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.feature.l3.PolicyLabel;
+import io.heddle.feature.l3.Routes;
+import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
@@ -10,16 +14,12 @@ import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
+import io.heddle.pipeline.ProtocolLimit;
+import io.heddle.pipeline.ProtocolLimit.Protocol;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.punt.PacketIns;
 import io.heddle.topology.ConnectedDatapaths.EntryLayer;
-import io.heddle.topology.Monitoring;
-import io.heddle.topology.NeighbourMacs.Neighbour;
-import io.heddle.topology.PolicyLabel;
-import io.heddle.topology.ProtocolLimit;
-import io.heddle.topology.ProtocolLimit.Protocol;
-import io.heddle.topology.Routes;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;
@@ -42,6 +42,11 @@ public final class WatchedNextHops implements Feature {
   private static final int UDP = 17;
   private static final int CONTROL = 3784;
   private static final int NEIGHBOURS_TTL = 255;
+
+  @Override
+  public List<Relation<?, ?>> relations() {
+    return Monitoring.RELATIONS;
+  }
 
   @Override
   public List<Rule<?>> rules() {

@@ -11,6 +11,10 @@ import io.heddle.feature.direct.DirectLinks.CarriedRouter;
 import io.heddle.feature.direct.DirectLinks.Carrier;
 import io.heddle.feature.direct.DirectLinks.CarriersOf;
 import io.heddle.feature.direct.DirectLinks.DetoursOf;
+import io.heddle.feature.fabric.NextHopMacs;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.gateway.LocalRouting.OwnMac;
+import io.heddle.feature.l3.RoutePriority;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
@@ -24,11 +28,8 @@ import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
+import io.heddle.topology.Conflicts;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
-import io.heddle.topology.Gateways.PlaceOf;
-import io.heddle.topology.LocalRouting.OwnMac;
-import io.heddle.topology.NextHopMacs;
-import io.heddle.topology.RoutePriority;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterNetwork;
@@ -148,7 +149,7 @@ public final class DirectRouting implements Feature {
     if (carriers.isEmpty()) {
       return;
     }
-    var port = Routing.owner(network, Routing.ROUTER_NETWORKS, to, new Emission.Sink());
+    var port = Routing.owner(network, Routing.ROUTER_NETWORKS, to, Conflicts.IGNORED);
     if (!port.peer().isEmpty() || !network.ask(new PlaceOf(port.uuid())).everywhere()) {
       return;
     }

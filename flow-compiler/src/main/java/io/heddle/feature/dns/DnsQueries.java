@@ -5,6 +5,8 @@ import static io.heddle.flow.Action.resubmit;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
@@ -13,18 +15,20 @@ import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.PortShare;
+import io.heddle.pipeline.ProtocolLimit;
+import io.heddle.pipeline.ProtocolLimit.Protocol;
+import io.heddle.pipeline.SwitchNeeds;
+import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
-import io.heddle.topology.HasNames;
-import io.heddle.topology.PortShare;
-import io.heddle.topology.ProtocolLimit;
-import io.heddle.topology.ProtocolLimit.Protocol;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.WhereaboutsOf;
 import io.heddle.v1.Dns;
+import io.heddle.v1.LogicalSwitch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -51,6 +55,22 @@ public final class DnsQueries implements Feature {
     return List.of(
         PacketIns.replied(Set.of(Punt.DNS), DnsReplies::new),
         PacketIns.sent(ControllerHeartbeat::new));
+  }
+
+  /** Switches with Dns rows. */
+  private static final Relation<UUID, Need> NEEDS =
+      SwitchNeeds.NEEDS.part(
+          new Relation<>(
+              "NEEDS_OF_DNS",
+              Dns.class,
+              (dns, network) ->
+                  network.index(LogicalSwitch.class, "dns_records", dns.toString()).stream()
+                      .map(user -> new Pair<>(user, Need.NAMES))
+                      .toList()));
+
+  @Override
+  public List<Relation<?, ?>> exports() {
+    return List.of(NEEDS);
   }
 
   @Override

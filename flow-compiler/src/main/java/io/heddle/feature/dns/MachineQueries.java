@@ -2,17 +2,23 @@ package io.heddle.feature.dns;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.flow.Field;
 import io.heddle.flow.Match;
+import io.heddle.model.gateway.ServedMachines;
+import io.heddle.pipeline.PortShare;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing.Mac;
 import io.heddle.topology.Machines;
-import io.heddle.topology.PortShare;
+import io.heddle.topology.Nodes;
+import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Answers DNS queries of machines in physical networks, on the chassis that receive them: the one
@@ -28,7 +34,7 @@ public final class MachineQueries implements Feature {
     var uuid = network.first(Machines.MACHINES, mac).orElseThrow().port();
     var row = network.get(LogicalSwitchPort.class, uuid).orElseThrow();
     var port = network.ask(new PortOf(uuid)).orElseThrow();
-    for (var chassis : Machines.reached(row, network)) {
+    for (var chassis : reached(row, network)) {
       Machines.uplink(row, chassis, network)
           .map(
               uplink ->
@@ -45,5 +51,21 @@ public final class MachineQueries implements Feature {
                       network,
                       out));
     }
+  }
+
+  /**
+   * The chassis that receive what a machine sends to hosts outside its network and to services of
+   * its switch: the one that serves it, and the gateways of the switch's routers.
+   */
+  private static List<UUID> reached(LogicalSwitchPort row, Reads network) {
+    var logicalSwitch = UUID.fromString(row.getLogicalSwitch());
+    var gateways =
+        network.related(Nodes.ROUTER_PORTS_OF, logicalSwitch).stream()
+            .flatMap(end -> network.ask(new RouterPortBehind(end)).stream())
+            .flatMap(port -> network.ask(new PlaceOf(port.uuid())).chassis().stream());
+    return Stream.concat(ServedMachines.chassis(row, network).stream(), gateways)
+        .distinct()
+        .sorted()
+        .toList();
   }
 }

@@ -6,14 +6,13 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.flow.Field;
 import io.heddle.flow.Match;
+import io.heddle.pipeline.PortShare;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.AddressesOf;
 import io.heddle.topology.Addressing.Held;
-import io.heddle.topology.Filters;
-import io.heddle.topology.HasNames;
-import io.heddle.topology.PortShare;
+import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Segments;
 import io.heddle.topology.Segments.PeerOf;
@@ -45,7 +44,7 @@ public final class RoutedQueries implements Feature {
     // VXLAN does not carry the port that a packet came in by.
     var unknown = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, 0);
     var known = List.of(load(Field.INPORT, port.key()));
-    var layer = Filters.layer(port.logicalSwitch(), network);
+    var layer = ConnectedDatapaths.ofFrames(port.logicalSwitch(), network);
     network.ask(new AddressesOf(uuid)).held().stream()
         .map(Held::mac)
         .distinct()
@@ -64,7 +63,7 @@ public final class RoutedQueries implements Feature {
         port,
         PortShare.withoutZone(port),
         Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key()),
-        Filters.layer(port.logicalSwitch(), network),
+        ConnectedDatapaths.ofFrames(port.logicalSwitch(), network),
         network,
         out);
   }

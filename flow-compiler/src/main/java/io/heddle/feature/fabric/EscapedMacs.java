@@ -1,8 +1,8 @@
 package io.heddle.feature.fabric;
 
+import static io.heddle.feature.fabric.NextHopMacs.ESCAPED;
+import static io.heddle.feature.fabric.NextHopMacs.FRAMES;
 import static io.heddle.flow.Action.load;
-import static io.heddle.topology.NextHopMacs.ESCAPED;
-import static io.heddle.topology.NextHopMacs.FRAMES;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
@@ -14,7 +14,6 @@ import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
-import io.heddle.topology.NextHopMacs;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.v1.Chassis;
 import java.util.List;

@@ -5,6 +5,7 @@ import static io.heddle.flow.Action.set;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.mirror.Mirroring;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
@@ -13,13 +14,12 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.gateway.ServedMachines;
+import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing.Mac;
-import io.heddle.topology.Filters.FilterOf;
 import io.heddle.topology.Machines;
-import io.heddle.topology.Mirroring;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.DatapathKey;
@@ -51,7 +51,7 @@ public final class LocalPorts implements Feature {
   }
 
   private static void emit(Port port, Reads network, Emission.Sink out) {
-    boolean filtered = network.ask(new FilterOf(port.logicalSwitch())).leaving();
+    boolean filtered = Need.LEAVING.in(port.logicalSwitch(), network);
     var exit = filtered ? Table.PORT_OUT : Table.PHYSICAL_OUT;
     network.index(PortBinding.class, "logical_port", port.name()).stream()
         .sorted()

@@ -8,9 +8,9 @@ import io.heddle.expression.Product;
 import io.heddle.flow.Field;
 import io.heddle.flow.Match;
 import io.heddle.flow.Match.Masked;
+import io.heddle.rule.RouterNames;
+import io.heddle.rule.RulePlaces;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
-import io.heddle.topology.Residence;
-import io.heddle.topology.RouterNames;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -37,7 +37,7 @@ record MtuBypass(List<Match> matches, Optional<String> fault) {
     return new MtuBypass(List.of(), Optional.of(fault));
   }
 
-  /** Where the packets of a port are not measured; see {@link Residence#places}. */
+  /** Where the packets of a port are not measured; see {@link RulePlaces#places}. */
   record PlacesOf(UUID routerPort) implements Query<List<Optional<UUID>>> {
     @Override
     public List<Optional<UUID>> answer(Reads network) {
@@ -47,7 +47,7 @@ record MtuBypass(List<Match> matches, Optional<String> fault) {
         var text = row.getOptionsOrDefault(OPTION, "");
         return text.isBlank()
             ? List.of()
-            : Residence.places(Expression.parse(text), layer, network);
+            : RulePlaces.places(Expression.parse(text), layer, network);
       } catch (BadExpression e) {
         // Of reports it.
         return List.of();

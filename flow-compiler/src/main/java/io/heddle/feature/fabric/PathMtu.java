@@ -22,9 +22,8 @@ import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
+import io.heddle.rule.RulePlaces;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
-import io.heddle.topology.NextHopMacs;
-import io.heddle.topology.Residence;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
@@ -174,7 +173,7 @@ public final class PathMtu implements Feature {
         layer, measuring(Table.ROUTER_IN_LENGTH, 100, entering, mtu).then(Table.ROUTER_IN_FIT));
     out.flow(layer, measuring(Table.ROUTER_OUT, 100, leaving, mtu).then(Table.ROUTER_OUT_FIT));
     for (var chassis : network.ask(new MtuBypass.PlacesOf(port.uuid()))) {
-      var where = Residence.layer(chassis, layer);
+      var where = RulePlaces.layer(chassis, layer);
       var unmeasured = network.ask(new MtuBypass.Of(port.uuid(), chassis)).matches();
       unmeasured.stream()
           // Packets that enter a router have no output port yet.

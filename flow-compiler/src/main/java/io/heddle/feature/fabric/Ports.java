@@ -6,6 +6,9 @@ import static io.heddle.flow.Action.resubmit;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.mirror.Mirroring;
+import io.heddle.feature.qos.PortQueues;
+import io.heddle.feature.security.SecuredPorts;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
@@ -18,14 +21,11 @@ import io.heddle.model.PortClaims;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.schema.Row;
+import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
-import io.heddle.topology.Filters.FilterOf;
-import io.heddle.topology.Mirroring;
-import io.heddle.topology.PortQueues;
-import io.heddle.topology.SecuredPorts;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.ChassisName;
 import io.heddle.topology.Topology.Placed;
@@ -98,7 +98,7 @@ public final class Ports implements Feature {
       out.flow(layer, Flow.of(Table.PHYSICAL_OUT, 130, own));
     }
     var leave = leave(placed, network);
-    boolean filtered = network.ask(new FilterOf(placed.port().logicalSwitch())).leaving();
+    boolean filtered = Need.LEAVING.in(placed.port().logicalSwitch(), network);
     // The rules of a switch come between these tables, and so does the check of IP addresses.
     var exit = filtered ? Table.PORT_OUT : Table.PHYSICAL_OUT;
     var security = SecuredPorts.rules(network, placed.port());

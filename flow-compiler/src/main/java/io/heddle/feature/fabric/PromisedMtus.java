@@ -3,6 +3,8 @@ package io.heddle.feature.fabric;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
 import io.heddle.model.Mtu;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
@@ -16,6 +18,7 @@ import io.heddle.topology.Uplinks;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitchPort;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -73,10 +76,30 @@ public final class PromisedMtus implements Feature {
     }
   }
 
+  /** The switches whose ports get their DHCPv4 options from a row. */
+  private static final Relation<UUID, UUID> SWITCHES_WITH_OPTIONS =
+      new Relation<>(
+          "SWITCHES_WITH_OPTIONS",
+          LogicalSwitchPort.class,
+          (uuid, network) ->
+              network.get(LogicalSwitchPort.class, uuid).stream()
+                  .filter(LogicalSwitchPort::hasDhcpv4Options)
+                  .map(
+                      port ->
+                          new Pair<>(
+                              UUID.fromString(port.getDhcpv4Options()),
+                              UUID.fromString(port.getLogicalSwitch())))
+                  .toList());
+
+  @Override
+  public List<Relation<?, ?>> relations() {
+    return List.of(SWITCHES_WITH_OPTIONS);
+  }
+
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(Domain.keys(Underlay.SWITCHES_WITH_OPTIONS), PromisedMtus::checkDhcp),
+        Rule.forEach(Domain.keys(SWITCHES_WITH_OPTIONS), PromisedMtus::checkDhcp),
         Rule.forEach(Domain.rows(LogicalRouterPort.class), PromisedMtus::checkAdvertisements));
   }
 
@@ -84,7 +107,7 @@ public final class PromisedMtus implements Feature {
     var row = network.get(DhcpOptions.class, options);
     var text = row.map(r -> r.getOptionsOrDefault("mtu", "")).orElse("");
     Supplier<Stream<UUID>> switches =
-        () -> network.related(Underlay.SWITCHES_WITH_OPTIONS, options).stream();
+        () -> network.related(SWITCHES_WITH_OPTIONS, options).stream();
     fault("options:mtu", number(text).filter(mtu -> mtu <= Mtu.LARGEST), switches, network)
         .ifPresent(why -> out.problem(Impact.DEGRADED, "DhcpOptions", row.get().getCidr(), why));
   }

@@ -9,11 +9,11 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
-import io.heddle.topology.Filters;
-import io.heddle.topology.Filters.FilterOf;
+import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Underlay;
@@ -52,14 +52,14 @@ public final class SenderKeys implements Feature {
     if (key == 0 || port.router() || !network.ask(new Underlay.HidesPorts())) {
       return;
     }
-    boolean needed = network.ask(new FilterOf(port.logicalSwitch())).senders();
+    boolean needed = Need.SENDERS.in(port.logicalSwitch(), network);
     if (Topology.isDatapathKey(key, network)) {
       if (needed) {
         out.problem("LogicalSwitchPort", port.name(), TAKEN.formatted(key));
       }
       return;
     }
-    var layer = Filters.layer(port.logicalSwitch(), network);
+    var layer = ConnectedDatapaths.ofFrames(port.logicalSwitch(), network);
     var arriving = Match.of(Field.DATAPATH, key);
     out.flow(
         layer,

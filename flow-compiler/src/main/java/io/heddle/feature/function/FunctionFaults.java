@@ -6,7 +6,6 @@ import io.heddle.feature.function.Uses.Use;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.schema.Row;
 import io.heddle.plan.Emission;
-import io.heddle.topology.FunctionGroups;
 import io.heddle.topology.Topology.Port;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.NetworkFunction;

@@ -5,6 +5,7 @@ import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Reads;
 import io.heddle.feature.function.Uses.Ends;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.flow.Action;
 import io.heddle.flow.Action.Spec;
 import io.heddle.flow.Bits;
@@ -18,8 +19,7 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
-import io.heddle.topology.Filters;
-import io.heddle.topology.Gateways.PlaceOf;
+import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.Nodes;
 import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Topology.Placed;
@@ -58,7 +58,7 @@ final class FunctionPorts {
     }
     var ends = Uses.endsOf(uuid, network);
     var port = placed.get().port();
-    var layer = Filters.layer(port.logicalSwitch(), network);
+    var layer = ConnectedDatapaths.ofFrames(port.logicalSwitch(), network);
     var there =
         List.of(
             load(Field.OUTPORT, 0),

@@ -18,7 +18,7 @@ import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
-import io.heddle.topology.Filters;
+import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.Segments.CarryingPorts;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Port;
@@ -63,7 +63,7 @@ public final class NetworkFunctions implements Feature {
 
   private static void emit(Use use, Reads network, Emission.Sink out) {
     var group = network.get(NetworkFunctionGroup.class, use.group()).orElseThrow();
-    var layer = Filters.layer(use.logicalSwitch(), network);
+    var layer = ConnectedDatapaths.ofFrames(use.logicalSwitch(), network);
     var frames =
         Match.of(Field.DATAPATH, network.ask(new DatapathKey(use.logicalSwitch())))
             .and(Field.FUNCTION, group.getId())

@@ -10,12 +10,12 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.StoredFunction;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
-import io.heddle.topology.Filters;
-import io.heddle.topology.Filters.FilterOf;
+import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.Segments.CarryingPorts;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Port;
@@ -70,7 +70,7 @@ final class Receivers {
   private record OnTheWay(UUID logicalSwitch) implements Query<List<Port>> {
     @Override
     public List<Port> answer(Reads network) {
-      if (!network.ask(new FilterOf(logicalSwitch)).balances()) {
+      if (!Need.SERVICES.in(logicalSwitch, network)) {
         return List.of();
       }
       return network.related(Uplinks.NETWORK_PORTS, logicalSwitch).stream()
@@ -109,10 +109,7 @@ final class Receivers {
     if (network.ask(new Uncertain(inport.logicalSwitch()))) {
       // The rules that judge a frame again would send it to the function for ever.
       out.flow(layer, Flow.of(Table.SWITCH_OUT_FUNCTION, NOT_SENT + 1, from(inport)).proceed());
-      if (network
-          .ask(new FilterOf(inport.logicalSwitch()))
-          .traits()
-          .contains(Filters.Trait.REFUSES_SENDERS)) {
+      if (Need.REFUSED_SENDERS.in(inport.logicalSwitch(), network)) {
         out.flow(
             layer,
             Flow.of(Table.SWITCH_OUT_STATELESS, JUDGED - 1, from(inport)),
@@ -136,7 +133,7 @@ final class Receivers {
   static void emitOwner(UUID uuid, Reads network, Emission.Sink out) {
     var port = network.ask(new PortOf(uuid)).orElseThrow();
     var in = port.logicalSwitch();
-    var layer = Filters.layer(in, network);
+    var layer = ConnectedDatapaths.ofFrames(in, network);
     for (long mac : Addressing.macs(port, network).toList()) {
       network
           .related(INPORTS, in)

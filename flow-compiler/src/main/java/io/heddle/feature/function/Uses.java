@@ -6,7 +6,6 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.model.schema.Row;
-import io.heddle.topology.FunctionGroups;
 import io.heddle.topology.PortGroups;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Port;

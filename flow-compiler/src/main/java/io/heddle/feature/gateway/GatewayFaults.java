@@ -1,13 +1,13 @@
 package io.heddle.feature.gateway;
 
 import io.heddle.engine.Reads;
+import io.heddle.feature.gateway.Gateways.Place;
+import io.heddle.feature.gateway.LocalRouting.RedirectingAt;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.GatewayChoice.Origin;
 import io.heddle.model.net.Quoted;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
-import io.heddle.topology.Gateways.Place;
-import io.heddle.topology.LocalRouting.RedirectingAt;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Topology.PortOf;

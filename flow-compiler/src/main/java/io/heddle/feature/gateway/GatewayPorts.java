@@ -4,6 +4,11 @@ import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.feature.fabric.NextHopMacs;
+import io.heddle.feature.gateway.GatewayPeers.SeatOf;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.neighbour.NeighbourReply;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
@@ -17,14 +22,8 @@ import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
-import io.heddle.topology.ActiveGateway;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
-import io.heddle.topology.GatewayPeers.SeatOf;
-import io.heddle.topology.Gateways;
-import io.heddle.topology.Gateways.PlaceOf;
-import io.heddle.topology.NeighbourReply;
-import io.heddle.topology.NextHopMacs;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
@@ -48,6 +47,16 @@ import java.util.UUID;
 public final class GatewayPorts implements Feature {
   private static final int HERE = 100;
   private static final int ELSEWHERE = 40;
+
+  @Override
+  public List<Relation<?, ?>> exports() {
+    return Relation.all(Gateways.RELATIONS, LocalRouting.RELATIONS);
+  }
+
+  @Override
+  public List<Relation<?, ?>> relations() {
+    return GatewayPeers.RELATIONS;
+  }
 
   @Override
   public List<Rule<?>> rules() {

@@ -5,6 +5,7 @@ import static io.heddle.flow.Action.output;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.gateway.GatewayPeers.Link;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
@@ -14,8 +15,6 @@ import io.heddle.model.net.WatchPort;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
-import io.heddle.topology.GatewayPeers;
-import io.heddle.topology.GatewayPeers.Link;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.Site;
 import io.heddle.topology.Uplinks;

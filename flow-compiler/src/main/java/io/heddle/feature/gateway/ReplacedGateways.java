@@ -6,6 +6,7 @@ import static io.heddle.flow.Action.resubmit;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.gateway.GatewayPeers.Seat;
 import io.heddle.flow.Action;
 import io.heddle.flow.Action.FirstLive;
 import io.heddle.flow.Action.Spec;
@@ -18,8 +19,6 @@ import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
-import io.heddle.topology.GatewayPeers;
-import io.heddle.topology.GatewayPeers.Seat;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.DatapathKey;

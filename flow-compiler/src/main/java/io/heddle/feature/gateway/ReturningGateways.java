@@ -6,6 +6,8 @@ import static io.heddle.flow.Action.resubmit;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.gateway.GatewayPeers.Link;
+import io.heddle.feature.gateway.GatewayPeers.Seat;
 import io.heddle.flow.Action;
 import io.heddle.flow.Action.FirstLive;
 import io.heddle.flow.Action.Spec;
@@ -19,9 +21,6 @@ import io.heddle.model.net.WatchPort;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
-import io.heddle.topology.GatewayPeers;
-import io.heddle.topology.GatewayPeers.Link;
-import io.heddle.topology.GatewayPeers.Seat;
 import io.heddle.topology.GlobalOptions;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Topology.ChassisKey;

@@ -5,6 +5,11 @@ import static io.heddle.flow.Action.resubmit;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.gateway.GatewayPeers.Seat;
+import io.heddle.feature.gateway.GatewayPeers.SeatOf;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.mirror.Mirroring;
+import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.flow.Action;
 import io.heddle.flow.Action.FirstLive;
 import io.heddle.flow.Bits;
@@ -16,20 +21,14 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.problem.Impact;
+import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing.Mac;
-import io.heddle.topology.Filters.FilterOf;
-import io.heddle.topology.GatewayPeers;
-import io.heddle.topology.GatewayPeers.Seat;
-import io.heddle.topology.GatewayPeers.SeatOf;
-import io.heddle.topology.Gateways.PlaceOf;
-import io.heddle.topology.Mirroring;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
-import io.heddle.topology.SecondMac;
 import io.heddle.topology.Topology.AbilitiesOf;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.ChassisName;
@@ -205,7 +204,7 @@ public final class SharedPorts implements Feature {
       Layer layer,
       Reads network,
       Emission.Sink out) {
-    boolean filtered = network.ask(new FilterOf(at.logicalSwitch())).leaving();
+    boolean filtered = Need.LEAVING.in(at.logicalSwitch(), network);
     out.flow(
         layer,
         Flow.of(

@@ -4,6 +4,9 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.health.HealthChecks.Check;
+import io.heddle.feature.health.HealthChecks.Checks;
+import io.heddle.feature.neighbour.NeighbourReply;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
@@ -15,20 +18,14 @@ import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Table;
 import io.heddle.packet.HeaderOffsets;
+import io.heddle.pipeline.ProtocolLimit;
+import io.heddle.pipeline.ProtocolLimit.Protocol;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Address;
-import io.heddle.topology.FunctionChecks;
-import io.heddle.topology.HealthChecks;
-import io.heddle.topology.HealthChecks.Check;
-import io.heddle.topology.HealthChecks.Checks;
-import io.heddle.topology.NeighbourReply;
-import io.heddle.topology.PortChecks;
-import io.heddle.topology.ProtocolLimit;
-import io.heddle.topology.ProtocolLimit.Protocol;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
@@ -245,7 +242,7 @@ public final class CheckedBackends implements Feature {
       var ip = source.ip();
       out.flow(
           new Layer.Datapath(source.logicalSwitch()),
-          new NeighbourReply(datapath, 0, HealthChecks.MAC, false)
+          new NeighbourReply(datapath, 0, Addressing.CONTROLLER_MAC, false)
               .flow(NeighbourReply.PROBES, ip, ip.family().width()));
     }
   }

@@ -1,15 +1,12 @@
 package io.heddle.feature.health;
 
+import io.heddle.feature.function.FunctionGroups;
+import io.heddle.feature.health.HealthChecks.Check;
 import io.heddle.feature.health.ServiceProbes.Sender;
 import io.heddle.model.PortClaims;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
-import io.heddle.topology.FunctionChecks;
-import io.heddle.topology.FunctionGroups;
-import io.heddle.topology.HealthChecks;
-import io.heddle.topology.HealthChecks.Check;
-import io.heddle.topology.PortChecks;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ChassisTemplateVar;
 import io.heddle.v1.LoadBalancerHealthCheck;

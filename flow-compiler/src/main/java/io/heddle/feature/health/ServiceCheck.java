@@ -1,6 +1,5 @@
 package io.heddle.feature.health;
 
-import io.heddle.topology.CheckTiming;
 import java.util.Optional;
 
 /**

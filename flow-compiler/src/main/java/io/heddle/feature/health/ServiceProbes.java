@@ -11,7 +11,7 @@ import io.heddle.packet.Packet;
 import io.heddle.packet.QuotedPacket;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PuntedPacket;
-import io.heddle.topology.HealthChecks;
+import io.heddle.topology.Addressing;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +28,7 @@ final class ServiceProbes {
   static final int PORTS = 8;
 
   /** The destination MAC address of probes that network functions forward. */
-  static final long BEYOND = HealthChecks.MAC + 1;
+  static final long BEYOND = Addressing.CONTROLLER_MAC + 1;
 
   private static final String TCP = "tcp";
   private static final String UDP = "udp";
@@ -143,7 +143,12 @@ final class ServiceProbes {
           default -> datagram(sender.port(), source(number));
         };
     return IpPackets.of(
-        place.mac(), HealthChecks.MAC, sender.ip(), place.source(), sender.number(), message);
+        place.mac(),
+        Addressing.CONTROLLER_MAC,
+        sender.ip(),
+        place.source(),
+        sender.number(),
+        message);
   }
 
   private static int source(int number) {
@@ -195,7 +200,7 @@ final class ServiceProbes {
   private static Packet packet(Place place, ByteBuffer message) {
     var to = place.sender();
     return IpPackets.of(
-        HealthChecks.MAC, place.mac(), place.source(), to.ip(), to.number(), message);
+        Addressing.CONTROLLER_MAC, place.mac(), place.source(), to.ip(), to.number(), message);
   }
 
   /** Reads an answer; empty if the packet is none. */

@@ -1,5 +1,6 @@
 package io.heddle.feature.health;
 
+import io.heddle.feature.function.FunctionGroups;
 import io.heddle.feature.health.ServiceCheck.Result;
 import io.heddle.feature.health.ServiceProbes.Answer;
 import io.heddle.feature.health.ServiceProbes.Reply;
@@ -17,7 +18,6 @@ import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
-import io.heddle.topology.FunctionGroups;
 import io.heddle.v1.ChassisTemplateVar;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LoadBalancer;

@@ -7,6 +7,7 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.neighbour.NeighbourReply;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
@@ -16,6 +17,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.net.AddressText;
+import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -23,8 +25,6 @@ import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Address;
 import io.heddle.topology.Addressing.Mac;
 import io.heddle.topology.ConnectedDatapaths.Routed;
-import io.heddle.topology.Filters;
-import io.heddle.topology.NeighbourReply;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
@@ -118,7 +118,7 @@ public final class ForwardingGroups implements Feature {
                   load(Field.ETH_DST, mac(row)),
                   load(Field.OUTPORT, 0),
                   clear(Flag.FROM_TUNNEL))
-              .then(Filters.afterRouters(vip.logicalSwitch(), network)));
+              .then(SwitchNeeds.afterRouters(vip.logicalSwitch(), network)));
     }
   }
 

@@ -4,6 +4,7 @@ import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
@@ -17,7 +18,6 @@ import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Mac;
 import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.DuplicateAddresses;
-import io.heddle.topology.SecondMac;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Port;
 import java.util.List;
@@ -43,7 +43,7 @@ public final class KnownUnicast implements Feature {
             Addressing.PORTS_WITH_MAC,
             mac,
             () -> DuplicateAddresses.macText(mac.address()),
-            out);
+            out::problem);
     int datapath = network.ask(new DatapathKey(mac.logicalSwitch()));
     var layer = ConnectedDatapaths.layer(network, owner);
     out.flow(layer, to(owner, datapath, mac.address()));

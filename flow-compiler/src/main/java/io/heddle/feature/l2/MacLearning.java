@@ -4,6 +4,7 @@ import com.google.common.hash.Hashing;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
 import io.heddle.flow.Action;
 import io.heddle.flow.Action.Learn;
 import io.heddle.flow.Action.Spec;
@@ -52,6 +53,10 @@ import java.util.UUID;
  * are learned only with localnet_learn_fdb=true.
  */
 public final class MacLearning implements Feature {
+  /** Ports of network functions, each mapped to itself. */
+  private static final Relation<UUID, UUID> FUNCTION_ENDS =
+      Topology.ends("FUNCTION_ENDS", Port::ofFunction);
+
   /** Seconds after which an address that sends nothing is forgotten; IEEE 802.1Q's default. */
   private static final int AGEING_SECONDS = 300;
 
@@ -104,6 +109,11 @@ public final class MacLearning implements Feature {
   }
 
   @Override
+  public List<Relation<?, ?>> relations() {
+    return List.of(FUNCTION_ENDS);
+  }
+
+  @Override
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(Domain.rows(LogicalSwitch.class), MacLearning::report),
@@ -112,7 +122,7 @@ public final class MacLearning implements Feature {
         Rule.forEach(Domain.keys(Topology.UNKNOWN_CHASSIS_OF), MacLearning::emitSwitch),
         Rule.forEach(Domain.keys(Segments.LINKS_OF), MacLearning::emitLinked),
         Rule.forEach(Domain.keys(Segments.ENDS), MacLearning::emitLink),
-        Rule.forEach(Domain.keys(Topology.FUNCTION_ENDS), MacLearning::emitFunction));
+        Rule.forEach(Domain.keys(FUNCTION_ENDS), MacLearning::emitFunction));
   }
 
   private static void report(UUID uuid, Reads network, Emission.Sink out) {

@@ -4,6 +4,9 @@ import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.feature.mirror.Mirroring;
+import io.heddle.feature.security.SecuredPorts;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
@@ -12,9 +15,7 @@ import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
-import io.heddle.topology.Mirroring;
 import io.heddle.topology.PortVlans;
-import io.heddle.topology.SecuredPorts;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Placed;
 import io.heddle.topology.Topology.PortOf;
@@ -31,12 +32,21 @@ import java.util.UUID;
  * VLAN separately, and does not answer requests for them.
  */
 public final class PortVlanTags implements Feature {
+  /** Ports whose rows restrict their VLANs, each mapped to itself. */
+  private static final Relation<UUID, UUID> VLAN_PORTS =
+      Topology.ends("VLAN_PORTS", port -> port.vlans().isPresent());
+
   private static final int OWN = 110;
   private static final int TRUNKS = 100;
 
   @Override
+  public List<Relation<?, ?>> relations() {
+    return List.of(VLAN_PORTS);
+  }
+
+  @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.forEach(Domain.keys(Topology.VLAN_PORTS), PortVlanTags::emit));
+    return List.of(Rule.forEach(Domain.keys(VLAN_PORTS), PortVlanTags::emit));
   }
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
@@ -63,15 +73,15 @@ public final class PortVlanTags implements Feature {
     var sent = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
     var next = SecuredPorts.entrance(port, network);
     if (vlans.tag() != 0) {
-      var plain = PortVlans.withoutVlan(sent);
-      out.flow(layer, Flow.of(Table.VLAN_IN, OWN, plain, vlans.addTag()).then(next));
+      var plain = VlanFrames.withoutVlan(sent);
+      out.flow(layer, Flow.of(Table.VLAN_IN, OWN, plain, VlanFrames.addTag(vlans)).then(next));
     } else if (vlans.untagged()) {
-      out.flow(layer, Flow.of(Table.VLAN_IN, OWN, PortVlans.withoutVlan(sent)).then(next));
+      out.flow(layer, Flow.of(Table.VLAN_IN, OWN, VlanFrames.withoutVlan(sent)).then(next));
     }
     if (vlans.strips() && !vlans.trunks().isEmpty()) {
-      out.flow(layer, Flow.of(Table.VLAN_IN, OWN, vlans.ofOwn(sent)).then(next));
+      out.flow(layer, Flow.of(Table.VLAN_IN, OWN, VlanFrames.ofOwn(vlans, sent)).then(next));
     }
-    for (var tagged : vlans.ofTrunks(sent)) {
+    for (var tagged : VlanFrames.ofTrunks(vlans, sent)) {
       out.flow(layer, Flow.of(Table.VLAN_IN, TRUNKS, tagged).then(next));
     }
   }
@@ -82,12 +92,12 @@ public final class PortVlanTags implements Feature {
     var delivered = Match.of(Field.DATAPATH, port.datapath()).and(Field.OUTPORT, port.key());
     var output = Mirroring.output(port, placed.binding().ofport(), network);
     if (vlans.strips()) {
-      var own = vlans.ofOwn(delivered);
+      var own = VlanFrames.ofOwn(vlans, delivered);
       out.flow(layer, Flow.of(Table.VLAN_OUT, OWN, own, load(Field.VLAN_TCI, 0), output));
     } else if (vlans.untagged()) {
-      out.flow(layer, Flow.of(Table.VLAN_OUT, OWN, PortVlans.withoutTag(delivered), output));
+      out.flow(layer, Flow.of(Table.VLAN_OUT, OWN, VlanFrames.withoutTag(delivered), output));
     }
-    for (var tagged : vlans.ofTrunks(delivered)) {
+    for (var tagged : VlanFrames.ofTrunks(vlans, delivered)) {
       out.flow(layer, Flow.of(Table.VLAN_OUT, TRUNKS, tagged, output));
     }
   }

@@ -6,19 +6,19 @@ import static io.heddle.flow.Action.resubmit;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.mirror.Mirroring;
+import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.ConnectedDatapaths.DomainOf;
 import io.heddle.topology.ConnectedDatapaths.Transit;
-import io.heddle.topology.Filters.FilterOf;
-import io.heddle.topology.Mirroring;
-import io.heddle.topology.SecondMac;
 import io.heddle.topology.Segments;
 import io.heddle.topology.Segments.Link;
 import io.heddle.topology.Segments.LinkOf;
@@ -79,7 +79,7 @@ public final class SwitchLinks implements Feature {
     // A frame from a tunnel crosses the link as well if its destination is behind the link here.
     out.flow(layer, Flow.of(Table.LOCATE, 300, leaving).then(Stage.LINKS));
     out.flow(layer, Flow.of(Table.SWITCH_LINK, 200, leaving.and(Field.INPORT, port.key())));
-    boolean filtered = network.ask(new FilterOf(port.logicalSwitch())).leaving();
+    boolean filtered = Need.LEAVING.in(port.logicalSwitch(), network);
     if (filtered) {
       out.flow(layer, Flow.of(Table.SWITCH_LINK, 100, leaving).then(Stage.EGRESS));
     }

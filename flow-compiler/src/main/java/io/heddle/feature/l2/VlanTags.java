@@ -2,15 +2,16 @@ package io.heddle.feature.l2;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.security.SecuredPorts;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
-import io.heddle.topology.Filters.FilterOf;
 import io.heddle.topology.PortVlans.Passes;
 import io.heddle.topology.Segments;
 import io.heddle.topology.Topology;
@@ -83,10 +84,9 @@ public final class VlanTags implements Feature {
     var here = tagged(Match.of(Field.DATAPATH, network.ask(new DatapathKey(logicalSwitch))));
     out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, PASSING, here).proceed());
     out.flow(layer, Flow.of(Table.SWITCH_IN_NEIGHBOURS, FIRST, here).proceed());
-    var filter = network.ask(new FilterOf(logicalSwitch));
-    if (filter.entering()
-        || filter.leaving()
-        || !network.related(Topology.SECURED_IN, logicalSwitch).isEmpty()) {
+    if (Need.ENTERING.in(logicalSwitch, network)
+        || Need.LEAVING.in(logicalSwitch, network)
+        || !network.related(SecuredPorts.SECURED_IN, logicalSwitch).isEmpty()) {
       dropOpaque(layer, here, OPAQUE, out);
     }
   }

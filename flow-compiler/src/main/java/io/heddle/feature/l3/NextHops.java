@@ -3,6 +3,7 @@ package io.heddle.feature.l3;
 import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.move;
 
+import io.heddle.feature.l3.Routes.Hop;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
@@ -11,7 +12,6 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
-import io.heddle.topology.Routes.Hop;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -9,20 +9,19 @@ import io.heddle.expression.BadExpression;
 import io.heddle.expression.Expression;
 import io.heddle.expression.Product;
 import io.heddle.feature.l3.Chains.Place;
+import io.heddle.feature.l3.Routes.Hop;
+import io.heddle.feature.l3.Routes.HopIpv6;
 import io.heddle.flow.IpAddress;
 import io.heddle.model.schema.Row;
 import io.heddle.plan.Conjunctions;
+import io.heddle.rule.RouterNames;
+import io.heddle.rule.RulePackets;
+import io.heddle.rule.RulePlaces;
+import io.heddle.rule.WrittenMatch;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
-import io.heddle.topology.Monitoring;
-import io.heddle.topology.Residence;
-import io.heddle.topology.RouterNames;
-import io.heddle.topology.Routes.Hop;
-import io.heddle.topology.Routes.HopIpv6;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.PortTowards;
 import io.heddle.topology.Routing.RouterPortOf;
-import io.heddle.topology.RulePackets;
-import io.heddle.topology.WrittenMatch;
 import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
@@ -117,7 +116,7 @@ public final class Policies {
               written, restricts(row), some -> products(packets(row, some), names), network);
       var faults = new ArrayList<>(packets.faults());
       if (chassis.isPresent()) {
-        written.expression().ifPresent(match -> faults.addAll(Residence.faults(match, network)));
+        written.expression().ifPresent(match -> faults.addAll(RulePlaces.faults(match, network)));
       }
       unknown.forEach(
           name ->
@@ -317,7 +316,7 @@ public final class Policies {
   /** Whether a session watches the next hop and says that it is down. */
   private static boolean down(LogicalRouterPolicy row, IpAddress nexthop, Reads network) {
     return row.getBfdSessionsList().stream()
-        .map(session -> network.ask(new Monitoring.SessionState(UUID.fromString(session))))
+        .map(session -> network.ask(new SessionState(UUID.fromString(session))))
         .anyMatch(state -> state.peer().equals(nexthop) && !state.up());
   }
 

@@ -4,6 +4,7 @@ import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.move;
 
 import io.heddle.engine.Domain;
+import io.heddle.feature.fabric.NextHopMacs;
 import io.heddle.flow.Action;
 import io.heddle.flow.Action.Move;
 import io.heddle.flow.Bits;
@@ -21,7 +22,6 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.punt.ErrorReplies;
 import io.heddle.punt.PacketIns;
-import io.heddle.topology.NextHopMacs;
 import java.util.ArrayList;
 import java.util.List;
 

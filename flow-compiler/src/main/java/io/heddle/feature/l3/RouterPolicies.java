@@ -17,12 +17,11 @@ import io.heddle.plan.Conjunctions.Clause;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
-import io.heddle.topology.AddressSets;
+import io.heddle.rule.AddressSets;
+import io.heddle.rule.RulePlaces;
+import io.heddle.rule.WrittenMatch;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
-import io.heddle.topology.PolicyLabel;
-import io.heddle.topology.Residence;
 import io.heddle.topology.Routing.RouterOf;
-import io.heddle.topology.WrittenMatch;
 import io.heddle.v1.LogicalRouterPolicy;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -113,7 +112,7 @@ public final class RouterPolicies implements Feature {
     faults.forEach(fault -> problem(uuid, fault, network, out));
     for (var policy : Policies.all(uuid, network)) {
       var matches = decided(uuid, policy, network, out);
-      var layer = Residence.layer(policy.chassis(), domain);
+      var layer = RulePlaces.layer(policy.chassis(), domain);
       emit(policy, router.datapath(), matches, layer, out);
     }
   }

@@ -7,6 +7,9 @@ import static io.heddle.flow.Action.move;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.gateway.ActiveGateway;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.gateway.LocalRouting.RoutersAt;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
@@ -16,19 +19,14 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.net.Prefix;
+import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
-import io.heddle.topology.ActiveGateway;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.ConnectedDatapaths.EntryLayer;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
-import io.heddle.topology.Filters.FilterOf;
-import io.heddle.topology.Gateways.PlaceOf;
-import io.heddle.topology.LocalRouting.RoutersAt;
-import io.heddle.topology.RoutePriority;
-import io.heddle.topology.RouterEntrance;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.PeerOf;
@@ -112,7 +110,7 @@ public final class RouterPorts implements Feature {
     }
 
     private boolean filtered(Reads network) {
-      return network.ask(new FilterOf(from.logicalSwitch())).leaving();
+      return Need.LEAVING.in(from.logicalSwitch(), network);
     }
 
     /** The actions for a table after the lifetime of the flag. */
@@ -222,7 +220,7 @@ public final class RouterPorts implements Feature {
   }
 
   private static void emitOwn(RouterAddress own, Reads network, Emission.Sink out) {
-    var port = Routing.owner(network, Routing.ROUTER_ADDRESSES, own, out);
+    var port = Routing.owner(network, Routing.ROUTER_ADDRESSES, own, out::problem);
     var here = Match.of(Field.DATAPATH, port.datapath());
     var layer = network.ask(new RouterDomain(own.router()));
     emitAddress(layer, own.ip().in(own.ip().family().destination(), here), out);
@@ -233,7 +231,7 @@ public final class RouterPorts implements Feature {
   }
 
   private static void emitConnected(RouterNetwork connected, Reads network, Emission.Sink out) {
-    var port = Routing.owner(network, Routing.ROUTER_NETWORKS, connected, out);
+    var port = Routing.owner(network, Routing.ROUTER_NETWORKS, connected, out::problem);
     var here = Match.of(Field.DATAPATH, port.datapath());
     var layer = network.ask(new RouterDomain(connected.router()));
     emitNetwork(layer, port, connected.ip(), connected.length(), here, out);

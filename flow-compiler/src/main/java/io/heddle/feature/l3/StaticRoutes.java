@@ -2,6 +2,9 @@ package io.heddle.feature.l3;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.feature.l3.Routes.Hop;
+import io.heddle.feature.l3.Routes.HopOf;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
@@ -12,10 +15,6 @@ import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
-import io.heddle.topology.RoutePriority;
-import io.heddle.topology.Routes;
-import io.heddle.topology.Routes.Hop;
-import io.heddle.topology.Routes.HopOf;
 import io.heddle.topology.Routing.RouterOf;
 import io.heddle.topology.Routing.TableNumber;
 import java.util.ArrayList;
@@ -30,6 +29,11 @@ import java.util.List;
  * its route table.
  */
 public final class StaticRoutes implements Feature {
+  @Override
+  public List<Relation<?, ?>> exports() {
+    return Routes.RELATIONS;
+  }
+
   @Override
   public List<Rule<?>> rules() {
     return List.of(Rule.forEach(Domain.keys(Routes.ROUTES), StaticRoutes::emit));

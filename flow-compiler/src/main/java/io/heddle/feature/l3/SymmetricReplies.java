@@ -10,6 +10,9 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.l3.Routes.Hop;
+import io.heddle.feature.l3.Routes.HopOf;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
@@ -20,16 +23,10 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
+import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
-import io.heddle.topology.BalancingRouters;
-import io.heddle.topology.Filters;
-import io.heddle.topology.Gate;
-import io.heddle.topology.Gateways.PlaceOf;
-import io.heddle.topology.Routes;
-import io.heddle.topology.Routes.Hop;
-import io.heddle.topology.Routes.HopOf;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
@@ -120,7 +117,7 @@ public final class SymmetricReplies implements Feature {
           ? Optional.of(
               "the router has no connection tracking zone for it; update all members of the cluster,"
                   + " or set options:"
-                  + Gate.ZONE)
+                  + RouterZones.OPTION)
           : Optional.empty();
     }
   }
@@ -132,8 +129,10 @@ public final class SymmetricReplies implements Feature {
       var row = network.get(LogicalRouter.class, router).orElseThrow();
       boolean translates =
           !network.index(Nat.class, "routers", router.toString()).isEmpty()
-              || !network.related(BalancingRouters.SOURCES, router).isEmpty();
-      return translates && Gate.requested(row).isEmpty() ? row.getReplyZone() : row.getNatZone();
+              || !network.related(RouterZones.TRANSLATING, router).isEmpty();
+      return translates && RouterZones.requested(row).isEmpty()
+          ? row.getReplyZone()
+          : row.getNatZone();
     }
   }
 
@@ -312,7 +311,7 @@ public final class SymmetricReplies implements Feature {
                   KNOWN,
                   none(family).in(family.nexthop(), leaving),
                   clear(Flag.FROM_TUNNEL))
-              .then(Filters.afterRouters(at.get().logicalSwitch(), network)));
+              .then(SwitchNeeds.afterRouters(at.get().logicalSwitch(), network)));
     }
   }
 

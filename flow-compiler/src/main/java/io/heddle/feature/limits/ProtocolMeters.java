@@ -2,6 +2,8 @@ package io.heddle.feature.limits;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.feature.neighbour.NeighbourMacs.SegmentOf;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
@@ -11,15 +13,14 @@ import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
+import io.heddle.pipeline.MeterRows;
+import io.heddle.pipeline.ProtocolLimit;
+import io.heddle.pipeline.ProtocolLimit.Protocol;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.ConnectedDatapaths.DomainOf;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
-import io.heddle.topology.MeterRows;
-import io.heddle.topology.NeighbourMacs.SegmentOf;
-import io.heddle.topology.ProtocolLimit;
-import io.heddle.topology.ProtocolLimit.Protocol;
 import io.heddle.topology.Routing.RouterOf;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Topology.DatapathKey;
@@ -54,6 +55,11 @@ public final class ProtocolMeters implements Feature {
       new TreeMap<>(
           Map.of(
               Protocol.ARP_RESOLVE, Punt.RESOLVE_IPV4, Protocol.ND_NS_RESOLVE, Punt.RESOLVE_IPV6));
+
+  @Override
+  public List<Relation<?, ?>> exports() {
+    return ProtocolLimit.RELATIONS;
+  }
 
   @Override
   public List<Rule<?>> rules() {

@@ -2,6 +2,7 @@ package io.heddle.feature.migration;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
@@ -46,6 +47,11 @@ public final class Migrations implements Feature {
               Match.of(Field.ETH_TYPE, 0x86dd).and(Field.IP_PROTO, 58).and(Field.ICMPV6_TYPE, 136));
 
   private static final List<String> ALL = List.of("rarp", "garp", "na");
+
+  @Override
+  public List<Relation<?, ?>> exports() {
+    return AwaitedPorts.RELATIONS;
+  }
 
   @Override
   public List<Rule<?>> rules() {

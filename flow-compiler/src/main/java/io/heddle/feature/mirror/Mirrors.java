@@ -6,6 +6,7 @@ import static io.heddle.flow.Action.resubmit;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
+import io.heddle.feature.mirror.Mirroring.UseOf;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
@@ -16,13 +17,11 @@ import io.heddle.flow.Table;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.problem.Impact;
+import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.ConnectedDatapaths.DomainOf;
-import io.heddle.topology.Filters;
-import io.heddle.topology.Mirroring;
-import io.heddle.topology.Mirroring.UseOf;
 import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Topology.Behind;
 import io.heddle.topology.Topology.DatapathKey;
@@ -65,6 +64,11 @@ public final class Mirrors implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return List.of(Sinks.USERS, Sinks.TUNNELLED);
+  }
+
+  @Override
+  public List<Relation<?, ?>> exports() {
+    return Mirroring.RELATIONS;
   }
 
   @Override
@@ -185,7 +189,7 @@ public final class Mirrors implements Feature {
       return;
     }
     var layer = network.ask(new DomainOf(logicalSwitch));
-    var entrance = Filters.entrance(logicalSwitch, network);
+    var entrance = SwitchNeeds.entrance(logicalSwitch, network);
     var here = Match.of(Field.DATAPATH, network.ask(new DatapathKey(logicalSwitch)));
     out.flow(layer, Flow.of(Table.FROM_ROUTER, 10, here).then(entrance));
     for (var port : ports) {

@@ -18,7 +18,6 @@ import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelType;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
-import io.heddle.topology.Mirroring;
 import io.heddle.topology.Topology.Binding;
 import io.heddle.topology.Topology.ChassisName;
 import io.heddle.topology.Topology.Placed;

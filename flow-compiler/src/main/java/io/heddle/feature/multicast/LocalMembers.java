@@ -1,14 +1,14 @@
 package io.heddle.feature.multicast;
 
 import io.heddle.engine.Reads;
+import io.heddle.feature.l2.Copies;
+import io.heddle.feature.l2.Floods;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Stage;
+import io.heddle.pipeline.PortShare;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
-import io.heddle.topology.Copies;
-import io.heddle.topology.Floods;
-import io.heddle.topology.PortShare;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.PortOf;
 import java.util.List;

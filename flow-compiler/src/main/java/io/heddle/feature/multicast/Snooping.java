@@ -4,7 +4,7 @@ import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
-import io.heddle.topology.HealthChecks;
+import io.heddle.topology.Addressing;
 import io.heddle.v1.LogicalSwitch;
 import java.time.Duration;
 import java.util.List;
@@ -118,7 +118,8 @@ record Snooping(
       if (Stream.of("mcast_eth_src", "mcast_ip4_src", "mcast_ip6_src")
           .noneMatch(values::containsKey)) {
         return Optional.of(
-            new Queries(HealthChecks.MAC, ANONYMOUS, Duration.ofSeconds(interval), response));
+            new Queries(
+                Addressing.CONTROLLER_MAC, ANONYMOUS, Duration.ofSeconds(interval), response));
       }
       if (mac.isEmpty() || sources.isEmpty()) {
         faults.accept(NO_QUERIES);

@@ -7,6 +7,7 @@ import static io.heddle.flow.Action.set;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
+import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.GatewayRouters.Way;
 import io.heddle.feature.nat.NatKeys.Case;
 import io.heddle.feature.nat.NatKeys.Entrance;
@@ -14,6 +15,7 @@ import io.heddle.feature.nat.NatKeys.Inside;
 import io.heddle.feature.nat.NatKeys.Own;
 import io.heddle.feature.nat.Nats.PlacesOf;
 import io.heddle.feature.nat.Nats.RuleOf;
+import io.heddle.feature.nat.Translations.Scope;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
@@ -32,11 +34,8 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
 import io.heddle.topology.Addressing;
-import io.heddle.topology.Gate;
-import io.heddle.topology.Gate.At;
 import io.heddle.topology.Routing.OwnAddress;
 import io.heddle.topology.Routing.RouterPortOf;
-import io.heddle.topology.Translations.Scope;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.Nat;
 import java.util.ArrayList;
@@ -91,6 +90,11 @@ public final class AddressTranslation implements Feature {
   @Override
   public List<PacketIns> packetIns() {
     return List.of(PacketIns.replied(Set.of(Punt.QUOTED_ADDRESS), store -> new StatelessErrors()));
+  }
+
+  @Override
+  public List<Relation<?, ?>> exports() {
+    return Translations.RELATIONS;
   }
 
   @Override

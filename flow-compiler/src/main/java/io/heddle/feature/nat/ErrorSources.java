@@ -14,7 +14,6 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
-import io.heddle.topology.Gate;
 import java.util.List;
 
 /**

@@ -2,22 +2,20 @@ package io.heddle.feature.nat;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.nat.Gate.At;
+import io.heddle.feature.nat.HeldAddress.Reason;
 import io.heddle.feature.nat.NatKeys.External;
 import io.heddle.feature.nat.Nats.PlacesOf;
+import io.heddle.feature.nat.Translations.Scope;
 import io.heddle.flow.IpAddress;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Address;
-import io.heddle.topology.Gate;
-import io.heddle.topology.Gate.At;
-import io.heddle.topology.HeldAddress;
-import io.heddle.topology.HeldAddress.Reason;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.Port;
-import io.heddle.topology.Translations.Scope;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.List;
 

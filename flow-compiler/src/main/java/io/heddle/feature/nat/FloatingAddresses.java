@@ -5,9 +5,15 @@ import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.l3.RouterEntrance;
+import io.heddle.feature.mirror.Mirroring;
+import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.NatKeys.Entrance;
 import io.heddle.feature.nat.Nats.PlacesOf;
 import io.heddle.feature.nat.Nats.RuleOf;
+import io.heddle.feature.nat.Translations.Scope;
+import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
@@ -19,23 +25,16 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.schema.Row;
+import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Mac;
 import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.DuplicateAddresses;
-import io.heddle.topology.Filters.FilterOf;
-import io.heddle.topology.Gate;
-import io.heddle.topology.Gate.At;
-import io.heddle.topology.Gateways.PlaceOf;
-import io.heddle.topology.Mirroring;
-import io.heddle.topology.RouterEntrance;
 import io.heddle.topology.Routing;
-import io.heddle.topology.SecondMac;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.Site;
-import io.heddle.topology.Translations.Scope;
 import io.heddle.topology.Uplinks;
 import io.heddle.v1.Nat;
 import java.util.ArrayList;
@@ -109,7 +108,7 @@ final class FloatingAddresses {
     var frames = Match.of(Field.DATAPATH, in.datapath()).and(Field.ETH_DST, mac);
     var toPort = load(Field.OUTPORT, in.key());
     var entering = RouterEntrance.by(gate.port(), network);
-    if (network.ask(new FilterOf(in.logicalSwitch())).leaving()) {
+    if (Need.LEAVING.in(in.logicalSwitch(), network)) {
       out.flow(
           gate.layer(),
           Flow.of(Table.SWITCH_IN_LOOKUP, 55, frames, toPort, clear(Flag.FROM_TUNNEL))
@@ -153,7 +152,7 @@ final class FloatingAddresses {
           .flatMap(
               gate -> {
                 var to = gate.attached().logicalSwitch();
-                boolean filtered = network.ask(new FilterOf(to)).leaving();
+                boolean filtered = Need.LEAVING.in(to, network);
                 var gateways = network.ask(new PlaceOf(at.port())).chassis();
                 return network
                     .first(Uplinks.UPLINKS, new Site(to, at.chassis()))

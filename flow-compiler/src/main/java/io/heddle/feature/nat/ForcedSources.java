@@ -5,6 +5,9 @@ import static io.heddle.flow.Action.set;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.l3.RouterZones;
+import io.heddle.feature.nat.HeldAddress.Reason;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
@@ -20,13 +23,8 @@ import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.topology.Addressing.Address;
-import io.heddle.topology.Gate;
-import io.heddle.topology.Gateways.PlaceOf;
-import io.heddle.topology.HeldAddress;
-import io.heddle.topology.HeldAddress.Reason;
 import io.heddle.topology.Routing.PortTowards;
 import io.heddle.topology.Routing.RouterName;
-import io.heddle.topology.SourceAddresses;
 import io.heddle.v1.LogicalRouter;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,9 +57,10 @@ final class ForcedSources {
 
   private static void emit(UUID router, Reads network, Emission.Sink out) {
     var row = network.get(LogicalRouter.class, router).orElseThrow();
-    var zone = row.getOptionsOrDefault(Gate.ZONE, "");
-    if (!zone.isBlank() && Gate.requested(row).isEmpty()) {
-      report(router, Gate.ZONE + " is ignored; set a number from 0 to 65535", network, out);
+    var zone = row.getOptionsOrDefault(RouterZones.OPTION, "");
+    if (!zone.isBlank() && RouterZones.requested(row).isEmpty()) {
+      report(
+          router, RouterZones.OPTION + " is ignored; set a number from 0 to 65535", network, out);
     }
     var text = row.getOptionsOrDefault(OPTION, "");
     if (text.isBlank()) {

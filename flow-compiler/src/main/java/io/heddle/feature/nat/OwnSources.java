@@ -4,6 +4,8 @@ import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.nat.Gate.At;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
@@ -15,9 +17,6 @@ import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.topology.Addressing;
-import io.heddle.topology.Gate;
-import io.heddle.topology.Gate.At;
-import io.heddle.topology.Gateways.PlaceOf;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.List;
 import java.util.UUID;

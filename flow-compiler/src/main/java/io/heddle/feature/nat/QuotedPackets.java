@@ -17,7 +17,6 @@ import io.heddle.flow.Table;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
-import io.heddle.topology.Gate;
 import io.heddle.v1.Nat;
 import java.util.ArrayList;
 import java.util.List;

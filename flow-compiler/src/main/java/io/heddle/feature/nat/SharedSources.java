@@ -11,7 +11,6 @@ import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
-import io.heddle.topology.Gate;
 import io.heddle.topology.Routing.RouterPortOf;
 import java.util.List;
 

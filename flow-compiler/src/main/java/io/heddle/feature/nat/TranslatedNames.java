@@ -4,8 +4,8 @@ import io.heddle.engine.Reads;
 import io.heddle.expression.Member;
 import io.heddle.expression.Names;
 import io.heddle.flow.Field;
-import io.heddle.topology.AddressSets;
-import io.heddle.topology.Residence;
+import io.heddle.rule.AddressSets;
+import io.heddle.rule.RulePlaces;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortNamed;
 import io.heddle.v1.LogicalRouterPort;
@@ -48,7 +48,7 @@ record TranslatedNames(RouterPort at, boolean leaving, Optional<UUID> chassis, R
   /** Only the active gateway translates, so a new one need not wait for the controller. */
   @Override
   public boolean resident(String port) {
-    return port.equals("cr-" + at.name()) || Residence.at(chassis, port, network);
+    return port.equals("cr-" + at.name()) || RulePlaces.at(chassis, port, network);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.heddle.feature.neighbour;
 
 import io.heddle.engine.Reads;
+import io.heddle.feature.neighbour.NeighbourMacs.Learned;
+import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
@@ -9,14 +11,11 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.ProtocolLimit;
+import io.heddle.pipeline.ProtocolLimit.Protocol;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing.Address;
-import io.heddle.topology.NeighbourMacs;
-import io.heddle.topology.NeighbourMacs.Learned;
-import io.heddle.topology.NeighbourMacs.Neighbour;
-import io.heddle.topology.ProtocolLimit;
-import io.heddle.topology.ProtocolLimit.Protocol;
 import io.heddle.topology.Routing.RouterPortNamed;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.DatapathKey;

@@ -23,9 +23,7 @@ import io.heddle.topology.Addressing.Claim;
 import io.heddle.topology.Addressing.Mac;
 import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.DuplicateAddresses;
-import io.heddle.topology.NeighbourReply;
 import io.heddle.topology.Routing.RouterPortBehind;
-import io.heddle.topology.SecondMac;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
@@ -174,7 +172,8 @@ public final class ArpProxy implements Feature {
     var ip = proxied.ip();
     int length = proxied.length();
     var owner =
-        DuplicateAddresses.owner(network, NETWORKS, proxied, () -> ip.text() + "/" + length, out);
+        DuplicateAddresses.owner(
+            network, NETWORKS, proxied, () -> ip.text() + "/" + length, out::problem);
     long mac = mac(owner, network);
     boolean second = hasSecond(new Mac(proxied.logicalSwitch(), mac), network);
     var reply = new NeighbourReply(owner.datapath(), owner.key(), mac, second);
@@ -217,7 +216,7 @@ public final class ArpProxy implements Feature {
   private static void emitLookup(Mac mac, Reads network, Emission.Sink out) {
     var owner =
         DuplicateAddresses.owner(
-            network, MACS, mac, () -> DuplicateAddresses.macText(mac.address()), out);
+            network, MACS, mac, () -> DuplicateAddresses.macText(mac.address()), out::problem);
     var holder = holder(mac, network);
     if (!holder.uuid().equals(owner.uuid())) {
       var text = DuplicateAddresses.macText(mac.address());

@@ -1,6 +1,7 @@
 package io.heddle.feature.neighbour;
 
 import inet.ipaddr.mac.MACAddress;
+import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Edit;
 import io.heddle.model.Store;
@@ -8,8 +9,6 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.punt.FairChanges;
-import io.heddle.topology.Links;
-import io.heddle.topology.NeighbourMacs.Neighbour;
 import io.heddle.v1.MacBinding;
 import io.heddle.v1.Operation;
 import java.util.ArrayList;

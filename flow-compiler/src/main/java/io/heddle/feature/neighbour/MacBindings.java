@@ -5,6 +5,9 @@ import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
+import io.heddle.feature.neighbour.NeighbourMacs.SegmentOf;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
@@ -17,17 +20,14 @@ import io.heddle.flow.Table;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.schema.Row;
+import io.heddle.pipeline.ProtocolLimit;
+import io.heddle.pipeline.ProtocolLimit.Protocol;
+import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
 import io.heddle.topology.ConnectedDatapaths.EntryLayer;
-import io.heddle.topology.Filters;
-import io.heddle.topology.NeighbourMacs;
-import io.heddle.topology.NeighbourMacs.Neighbour;
-import io.heddle.topology.NeighbourMacs.SegmentOf;
-import io.heddle.topology.ProtocolLimit;
-import io.heddle.topology.ProtocolLimit.Protocol;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.v1.LogicalRouterPort;
@@ -56,6 +56,11 @@ public final class MacBindings implements Feature {
 
   private static final Comparator<Row> FIRST =
       Comparator.comparingLong(Row::created).thenComparing(Row::uuid);
+
+  @Override
+  public List<Relation<?, ?>> relations() {
+    return NeighbourMacs.RELATIONS;
+  }
 
   @Override
   public List<Rule<?>> rules() {
@@ -131,7 +136,7 @@ public final class MacBindings implements Feature {
                           // Removes the group with which the packet came here to find its next hop.
                           load(Field.OUTPORT, 0),
                           clear(Flag.FROM_TUNNEL))
-                      .then(Filters.afterRouters(segment.logicalSwitch(), network)));
+                      .then(SwitchNeeds.afterRouters(segment.logicalSwitch(), network)));
             });
   }
 

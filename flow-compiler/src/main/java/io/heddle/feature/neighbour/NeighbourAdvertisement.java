@@ -9,7 +9,6 @@ import io.heddle.packet.Packet;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.punt.Replies;
-import io.heddle.topology.NeighbourReply;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.EnumMap;

@@ -21,8 +21,6 @@ import io.heddle.topology.Addressing.Mac;
 import io.heddle.topology.ConnectedDatapaths.Routed;
 import io.heddle.topology.DuplicateAddresses;
 import io.heddle.topology.GlobalOptions;
-import io.heddle.topology.NeighbourReply;
-import io.heddle.topology.SecondMac;
 import io.heddle.topology.Topology.Behind;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Port;
@@ -55,7 +53,9 @@ public final class NeighbourAnswers implements Feature {
 
   private static void emit(Address address, Reads network, Emission.Sink out) {
     var ip = address.ip();
-    var owner = DuplicateAddresses.owner(network, Addressing.PORTS_WITH_IP, address, ip::text, out);
+    var owner =
+        DuplicateAddresses.owner(
+            network, Addressing.PORTS_WITH_IP, address, ip::text, out::problem);
     int datapath = network.ask(new DatapathKey(address.logicalSwitch()));
     long mac = Addressing.mac(network, owner, ip);
     var reply = new NeighbourReply(datapath, owner.key(), mac, owner.router());

@@ -1,6 +1,8 @@
 package io.heddle.feature.neighbour;
 
+import io.heddle.feature.neighbour.Links.Link;
 import io.heddle.feature.neighbour.NeighbourAction.Held;
+import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
@@ -25,9 +27,6 @@ import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.topology.LinkedSwitches;
-import io.heddle.topology.Links;
-import io.heddle.topology.Links.Link;
-import io.heddle.topology.NeighbourMacs.Neighbour;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.MacBinding;

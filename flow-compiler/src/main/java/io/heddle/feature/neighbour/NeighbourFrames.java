@@ -1,6 +1,7 @@
 package io.heddle.feature.neighbour;
 
 import inet.ipaddr.IPAddress;
+import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.IpAddress;
@@ -9,7 +10,6 @@ import io.heddle.flow.Punt;
 import io.heddle.packet.HeaderOffsets;
 import io.heddle.packet.Packet;
 import io.heddle.punt.PuntedPacket;
-import io.heddle.topology.NeighbourMacs.Neighbour;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;

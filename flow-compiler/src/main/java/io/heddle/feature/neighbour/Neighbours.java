@@ -12,6 +12,7 @@ import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.topology.Addressing;
@@ -23,7 +24,6 @@ import io.heddle.topology.ConnectedDatapaths.DomainOf;
 import io.heddle.topology.ConnectedDatapaths.Home;
 import io.heddle.topology.ConnectedDatapaths.Routed;
 import io.heddle.topology.ConnectedDatapaths.Transit;
-import io.heddle.topology.Filters;
 import io.heddle.topology.Nodes;
 import io.heddle.topology.Segments.Members;
 import io.heddle.topology.Topology;
@@ -84,7 +84,7 @@ public final class Neighbours implements Feature {
             load(Field.ETH_DST, Addressing.mac(network, owner, ip)),
             // The packet may have come by a tunnel, but not yet within this switch.
             clear(Flag.FROM_TUNNEL))
-        .then(Filters.afterRouters(logicalSwitch, network));
+        .then(SwitchNeeds.afterRouters(logicalSwitch, network));
   }
 
   /**

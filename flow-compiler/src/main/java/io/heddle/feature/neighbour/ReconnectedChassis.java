@@ -1,9 +1,8 @@
 package io.heddle.feature.neighbour;
 
+import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.model.state.Snapshot;
 import io.heddle.topology.LinkedSwitches;
-import io.heddle.topology.Links;
-import io.heddle.topology.NeighbourMacs.Neighbour;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.MacBinding;

@@ -1,6 +1,6 @@
 package io.heddle.feature.neighbour;
 
-import io.heddle.topology.NeighbourMacs.Neighbour;
+import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.UUID;

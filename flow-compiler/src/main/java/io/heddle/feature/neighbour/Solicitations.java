@@ -23,8 +23,6 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
-import io.heddle.topology.NeighbourReply;
-import io.heddle.topology.SecondMac;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

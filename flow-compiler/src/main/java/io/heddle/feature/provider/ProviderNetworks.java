@@ -4,6 +4,9 @@ import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.gateway.Gateways;
+import io.heddle.feature.mirror.Mirroring;
+import io.heddle.feature.neighbour.NeighbourReply;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
@@ -14,13 +17,10 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.ProviderPort;
 import io.heddle.model.problem.Impact;
+import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
-import io.heddle.topology.Filters.FilterOf;
-import io.heddle.topology.Gateways;
-import io.heddle.topology.Mirroring;
-import io.heddle.topology.NeighbourReply;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.ChassisName;
@@ -77,7 +77,7 @@ public final class ProviderNetworks implements Feature {
         layer,
         Flow.of(Table.PHYSICAL_IN, 100, Match.of(Field.IN_PORT, uplink.ofport()), entering)
             .then(Stage.SWITCH_ADMISSION));
-    boolean filtered = network.ask(new FilterOf(site.logicalSwitch())).leaving();
+    boolean filtered = Need.LEAVING.in(site.logicalSwitch(), network);
     out.flow(
         layer,
         Flow.of(
@@ -112,8 +112,8 @@ public final class ProviderNetworks implements Feature {
     var several = here.and(Field.CHASSIS, ReservedPorts.EVERYWHERE);
     out.flow(layer, Flow.of(Table.UPLINK, 105, several, toNetwork).then(Stage.EGRESS));
     var actions = new ArrayList<>(List.of(toNetwork));
-    var filter = network.ask(new FilterOf(site.logicalSwitch()));
-    if (filter.leaving() && !filter.balances()) {
+    if (Need.LEAVING.in(site.logicalSwitch(), network)
+        && !Need.SERVICES.in(site.logicalSwitch(), network)) {
       // The chassis of the receiver applies the rules, because it knows the port's connections.
       actions.add(Action.set(Flag.ANSWER));
     }

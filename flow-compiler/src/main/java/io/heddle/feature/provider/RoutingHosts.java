@@ -5,6 +5,17 @@ import static io.heddle.flow.Action.load;
 import com.google.common.collect.Iterables;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.gateway.LocalRouting;
+import io.heddle.feature.gateway.LocalRouting.GivenMac;
+import io.heddle.feature.gateway.LocalRouting.MacsOf;
+import io.heddle.feature.gateway.LocalRouting.Numbered;
+import io.heddle.feature.gateway.LocalRouting.OwnMac;
+import io.heddle.feature.gateway.LocalRouting.RedirectingAt;
+import io.heddle.feature.gateway.LocalRouting.RoutersAt;
+import io.heddle.feature.gateway.LocalRouting.Sender;
+import io.heddle.feature.mirror.Mirroring;
+import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
@@ -15,25 +26,14 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.net.ChassisMacs;
 import io.heddle.model.problem.Impact;
+import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.DuplicateAddresses;
-import io.heddle.topology.Filters.FilterOf;
-import io.heddle.topology.Gateways.PlaceOf;
-import io.heddle.topology.LocalRouting;
-import io.heddle.topology.LocalRouting.GivenMac;
-import io.heddle.topology.LocalRouting.MacsOf;
-import io.heddle.topology.LocalRouting.Numbered;
-import io.heddle.topology.LocalRouting.OwnMac;
-import io.heddle.topology.LocalRouting.RedirectingAt;
-import io.heddle.topology.LocalRouting.RoutersAt;
-import io.heddle.topology.LocalRouting.Sender;
-import io.heddle.topology.Mirroring;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
-import io.heddle.topology.SecondMac;
 import io.heddle.topology.Topology.ChassisName;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
@@ -117,7 +117,7 @@ public final class RoutingHosts implements Feature {
         layer,
         Flow.of(Table.ACTIVE_GATEWAY, 30, leaving, Action.clear(Flag.BY_GATEWAY))
             .then(Table.NEIGHBOUR));
-    boolean filtered = network.ask(new FilterOf(at.logicalSwitch())).leaving();
+    boolean filtered = Need.LEAVING.in(at.logicalSwitch(), network);
     out.flow(
         layer,
         Flow.of(
@@ -146,10 +146,7 @@ public final class RoutingHosts implements Feature {
     int number = network.ask(new Numbered(at.logicalSwitch())).indexOf(port);
     var own = load(Field.ETH_SRC, network.ask(new OwnMac(site, number)).orElseThrow());
     var send = Mirroring.output(uplink, network);
-    var table =
-        network.ask(new FilterOf(at.logicalSwitch())).leaving()
-            ? Table.PORT_OUT
-            : Table.PHYSICAL_OUT;
+    var table = Need.LEAVING.in(at.logicalSwitch(), network) ? Table.PORT_OUT : Table.PHYSICAL_OUT;
     var leaving = leaving(port, at).and(Field.OUTPORT, uplink.key());
     var layer = new Layer.Host(chassis);
     for (var family : Family.values()) {

@@ -14,15 +14,15 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Meter;
 import io.heddle.flow.Table;
 import io.heddle.plan.Layer;
-import io.heddle.topology.Filters;
-import io.heddle.topology.Filters.RuleSet;
+import io.heddle.rule.PortTerms;
+import io.heddle.rule.RulePackets;
+import io.heddle.rule.RulePlaces;
+import io.heddle.rule.RuleSet;
+import io.heddle.rule.SwitchNames;
+import io.heddle.rule.WrittenMatch;
+import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.PortGroups.Scope;
-import io.heddle.topology.PortTerms;
-import io.heddle.topology.Residence;
-import io.heddle.topology.RulePackets;
-import io.heddle.topology.SwitchNames;
 import io.heddle.topology.Topology.DatapathKey;
-import io.heddle.topology.WrittenMatch;
 import io.heddle.v1.Qos;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -138,7 +138,7 @@ public final class QosPackets {
                   WrittenMatch.places(
                           match(qos, network),
                           effect.limits(),
-                          Filters.layer(owner, network),
+                          ConnectedDatapaths.ofFrames(owner, network),
                           network)
                       .stream()
                       .map(chassis -> new Applied(qos, owner, chassis)))
@@ -199,7 +199,8 @@ public final class QosPackets {
   }
 
   static Layer layer(Applied applied, Reads network) {
-    return Residence.layer(applied.chassis(), Filters.layer(applied.logicalSwitch(), network));
+    return RulePlaces.layer(
+        applied.chassis(), ConnectedDatapaths.ofFrames(applied.logicalSwitch(), network));
   }
 
   /** What is wrong with a rule in itself. */
@@ -207,7 +208,7 @@ public final class QosPackets {
     var row = network.get(Qos.class, qos).orElseThrow();
     var layers =
         row.getSwitchesList().stream()
-            .map(owner -> Filters.layer(UUID.fromString(owner), network))
+            .map(owner -> ConnectedDatapaths.ofFrames(UUID.fromString(owner), network))
             .toList();
     boolean limits = network.ask(new EffectOf(qos)).limits();
     var faults = new LinkedHashSet<>(WrittenMatch.faults(row.getMatch(), limits, layers, network));

@@ -18,7 +18,7 @@ import io.heddle.plan.Conjunctions.Clause;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
-import io.heddle.topology.AddressSets;
+import io.heddle.rule.AddressSets;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Qos;
 import java.util.LinkedHashSet;
@@ -47,6 +47,11 @@ public final class QosRules implements Feature {
     return Stream.concat(
             Stream.of(QosPackets.APPLIED, Precedence.RIVALS), CLAUSES.relations().stream())
         .toList();
+  }
+
+  @Override
+  public List<Relation<?, ?>> exports() {
+    return List.of(QosNeeds.OF_SWITCHES);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.heddle.feature.qos;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
@@ -11,9 +12,9 @@ import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
-import io.heddle.topology.PortQueues;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.ChassisName;
+import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Topology.WhereaboutsOf;
 import io.heddle.v1.LogicalSwitchPort;
@@ -26,12 +27,21 @@ import java.util.UUID;
  * nothing, because its frames would have no limit.
  */
 public final class Queues implements Feature {
+  /** Ports whose rows ask for a queue, each mapped to itself. */
+  private static final Relation<UUID, UUID> QUEUED_PORTS =
+      Topology.ends("QUEUED_PORTS", Port::queued);
+
   /** Priority above all flows that admit the frames of a VM. */
   private static final int UNLIMITED = 300;
 
   @Override
+  public List<Relation<?, ?>> relations() {
+    return List.of(QUEUED_PORTS);
+  }
+
+  @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.forEach(Domain.keys(Topology.QUEUED_PORTS), Queues::report));
+    return List.of(Rule.forEach(Domain.keys(QUEUED_PORTS), Queues::report));
   }
 
   private static void report(UUID uuid, Reads network, Emission.Sink out) {

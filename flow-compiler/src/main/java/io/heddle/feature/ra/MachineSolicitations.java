@@ -2,6 +2,7 @@ package io.heddle.feature.ra;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
@@ -13,7 +14,6 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing.Mac;
-import io.heddle.topology.Gateways.PlaceOf;
 import io.heddle.topology.Machines;
 import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Topology.ChassisKey;

@@ -2,6 +2,11 @@ package io.heddle.feature.security;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.feature.security.SecuredPorts.Announcement;
+import io.heddle.feature.security.SecuredPorts.Network;
+import io.heddle.feature.security.SecuredPorts.RulesOf;
+import io.heddle.feature.security.SecuredPorts.Station;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
@@ -13,11 +18,6 @@ import io.heddle.model.net.PortAddresses;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
-import io.heddle.topology.SecuredPorts.Announcement;
-import io.heddle.topology.SecuredPorts.Network;
-import io.heddle.topology.SecuredPorts.RulesOf;
-import io.heddle.topology.SecuredPorts.Station;
-import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Topology.WhereaboutsOf;
 import java.util.ArrayList;
@@ -76,10 +76,15 @@ public final class PortSecurity implements Feature {
   private static final int FIRST = 200;
 
   @Override
+  public List<Relation<?, ?>> exports() {
+    return List.of(SecuredPorts.SECURED_PORTS, SecuredPorts.SECURED_IN);
+  }
+
+  @Override
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(new Domain.Once(), (once, network, out) -> emitShared(out)),
-        Rule.forEach(Domain.keys(Topology.SECURED_PORTS), PortSecurity::emit));
+        Rule.forEach(Domain.keys(SecuredPorts.SECURED_PORTS), PortSecurity::emit));
   }
 
   private static Match icmp6(Match packets, int type) {

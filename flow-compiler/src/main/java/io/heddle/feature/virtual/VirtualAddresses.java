@@ -23,6 +23,7 @@ import io.heddle.topology.Addressing.Address;
 import io.heddle.topology.Addressing.Claim;
 import io.heddle.topology.DuplicateAddresses;
 import io.heddle.topology.Topology;
+import io.heddle.topology.Topology.Behind;
 import io.heddle.topology.Topology.Placed;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
@@ -42,6 +43,10 @@ import java.util.UUID;
  * announcement itself, also while there is no controller.
  */
 public final class VirtualAddresses implements Feature {
+  /** Addresses that several VMs share, each mapped to itself. */
+  private static final Relation<UUID, UUID> VIRTUAL_ENDS =
+      Topology.ends("VIRTUAL_ENDS", port -> port.behind() == Behind.VIRTUAL);
+
   private static final int PRIORITY = 220;
 
   private static final int REQUEST = 1;
@@ -59,7 +64,7 @@ public final class VirtualAddresses implements Feature {
       Relation.inOrder(
           new Relation<Address, Claim>(
               "SHARED_ADDRESSES",
-              Domain.keys(Topology.VIRTUAL_ENDS),
+              Domain.keys(VIRTUAL_ENDS),
               (uuid, network) -> {
                 var port = network.ask(new PortOf(uuid)).orElseThrow();
                 return VirtualPort.address(network.get(LogicalSwitchPort.class, uuid).orElseThrow())
@@ -71,14 +76,14 @@ public final class VirtualAddresses implements Feature {
 
   @Override
   public List<Relation<?, ?>> relations() {
-    return List.of(SHARED_ADDRESSES);
+    return List.of(VIRTUAL_ENDS, SHARED_ADDRESSES);
   }
 
   @Override
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(Domain.keys(SHARED_ADDRESSES), VirtualAddresses::emit),
-        Rule.forEach(Domain.keys(Topology.VIRTUAL_ENDS), VirtualAddresses::report));
+        Rule.forEach(Domain.keys(VIRTUAL_ENDS), VirtualAddresses::report));
   }
 
   @Override
@@ -88,7 +93,7 @@ public final class VirtualAddresses implements Feature {
 
   private static void emit(Address address, Reads network, Emission.Sink out) {
     var ip = address.ip();
-    var port = DuplicateAddresses.owner(network, SHARED_ADDRESSES, address, ip::text, out);
+    var port = DuplicateAddresses.owner(network, SHARED_ADDRESSES, address, ip::text, out::problem);
     var row = network.get(LogicalSwitchPort.class, port.uuid()).orElseThrow();
     VirtualPort.parents(row).stream()
         .distinct()

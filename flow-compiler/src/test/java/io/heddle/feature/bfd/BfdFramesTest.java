@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import inet.ipaddr.IPAddressString;
 import io.heddle.feature.bfd.BfdFrames.ReceivedDatagram;
+import io.heddle.feature.neighbour.Links.Link;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
@@ -14,7 +15,6 @@ import io.heddle.flow.Punt;
 import io.heddle.flow.Table;
 import io.heddle.packet.Packet;
 import io.heddle.punt.PuntedPacket;
-import io.heddle.topology.Links.Link;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;

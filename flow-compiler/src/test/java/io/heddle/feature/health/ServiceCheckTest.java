@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.feature.health.ServiceCheck.Result;
-import io.heddle.topology.CheckTiming;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -25,7 +25,7 @@ import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInDispatcher;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.punt.RoutedHost;
-import io.heddle.topology.HealthChecks;
+import io.heddle.topology.Addressing;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Division;
 import io.heddle.v1.LoadBalancer;
@@ -201,7 +201,7 @@ class ServiceWatchTest {
     var to = IpAddress.of(new byte[] {10, 0, 0, 9});
     send(
         reporter.get(),
-        IpPackets.of(0x0a00_0000_0002L, HealthChecks.MAC, from, to, protocol, message));
+        IpPackets.of(0x0a00_0000_0002L, Addressing.CONTROLLER_MAC, from, to, protocol, message));
   }
 
   private void send(UUID chassis, Packet packet) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.LargeNetworks;
 import io.heddle.compiler.TestNetwork;
+import io.heddle.feature.l2.Floods;
 import io.heddle.flow.Bounds;
 import io.heddle.flow.Table;
 import io.heddle.model.Edit;
@@ -15,7 +16,6 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.packet.Packet;
-import io.heddle.topology.Floods;
 import io.heddle.trace.LearnedState;
 import io.heddle.trace.Trace;
 import io.heddle.trace.TracedNetwork;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.LargeNetworks;
+import io.heddle.feature.l2.Floods;
 import io.heddle.feature.limits.RouterPaths;
 import io.heddle.openflow.wire.ListenException;
 import io.heddle.packet.Packet;
-import io.heddle.topology.Floods;
 import io.heddle.v1.Operation;
 import java.io.IOException;
 import java.util.ArrayList;

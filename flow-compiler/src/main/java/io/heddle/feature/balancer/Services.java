@@ -1,0 +1,356 @@
+package io.heddle.feature.balancer;
+
+import io.heddle.engine.Domain;
+import io.heddle.engine.Facts;
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.health.HealthChecks;
+import io.heddle.flow.Field;
+import io.heddle.flow.IpAddress;
+import io.heddle.flow.Match;
+import io.heddle.rule.Templates;
+import io.heddle.topology.Endpoint;
+import io.heddle.v1.LoadBalancer;
+import io.heddle.v1.LoadBalancerGroup;
+import io.heddle.v1.LogicalSwitch;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The services that load balancers offer in switches. */
+public final class Services {
+  static final int TCP = 6;
+  public static final int UDP = 17;
+  static final int SCTP = 132;
+
+  private Services() {}
+
+  /** Load balancers that are searched at once. */
+  public sealed interface Source {
+    /** Those that a switch has itself. */
+    record Own(UUID logicalSwitch) implements Source {}
+
+    /** Those that a router has itself. */
+    record OfRouter(UUID router) implements Source {}
+
+    /** Those of a group, which several switches and routers may have. */
+    record Group(UUID group) implements Source {}
+  }
+
+  /**
+   * The packets that clients send to a service.
+   *
+   * @param protocol 0 for all protocols, if the service has no port
+   */
+  public record Frontend(Endpoint endpoint, int protocol) {
+    /** Adds the packets' headers to a match. */
+    public Match in(Match here) {
+      var ip = endpoint.ip();
+      var packets = ip.in(ip.family().destination(), here);
+      return protocol == 0
+          ? packets
+          : packets.and(Field.IP_PROTO, protocol).and(port(false), endpoint.port());
+    }
+
+    /** The field for the port at one end of these packets. */
+    public Field port(boolean source) {
+      return switch (protocol) {
+        case TCP -> source ? Field.TCP_SRC : Field.TCP_DST;
+        case UDP -> source ? Field.UDP_SRC : Field.UDP_DST;
+        case SCTP -> source ? Field.SCTP_SRC : Field.SCTP_DST;
+        default -> throw new IllegalStateException("no port: " + this);
+      };
+    }
+  }
+
+  /** Matches what a back end sends to clients of a service with this protocol. */
+  public static Match from(Endpoint backend, int protocol, Match here) {
+    var packets = backend.ip().in(backend.ip().family().source(), here);
+    return protocol == 0
+        ? packets
+        : packets
+            .and(Field.IP_PROTO, protocol)
+            .and(new Frontend(backend, protocol).port(true), backend.port());
+  }
+
+  /**
+   * Where the row of a load balancer has one meaning.
+   *
+   * @param chassis the only chassis, if the row contains variables or each chassis uses only its
+   *     own back ends; otherwise empty
+   */
+  public record Scope(UUID loadBalancer, Optional<UUID> chassis) {}
+
+  /**
+   * A service in one place.
+   *
+   * @param chassis the only chassis that has it; empty for all
+   */
+  public record Offer(Source source, Frontend frontend, Optional<UUID> chassis) {
+    /** Priority of its flows. A chassis may have a service of its own instead of a common one. */
+    public int priority() {
+      return (frontend.protocol() == 0 ? 100 : 200) + (chassis.isPresent() ? 1 : 0);
+    }
+  }
+
+  /**
+   * What the row of a load balancer says.
+   *
+   * @param services the back ends of each service that work
+   * @param backends all its back ends
+   * @param elsewhere the services that have back ends that work, but on other chassis only
+   * @param hairpins source addresses of connections from a back end to itself; empty to use the
+   *     service's address
+   */
+  public record Offers(
+      Map<Frontend, List<Endpoint>> services,
+      Map<Frontend, List<Endpoint>> backends,
+      Set<Frontend> elsewhere,
+      List<IpAddress> hairpins,
+      ServiceOptions options,
+      List<String> faults) {
+    /** The options for a service. Only a service without any back end has an answer. */
+    public ServiceOptions options(Frontend frontend) {
+      return elsewhere.contains(frontend) ? options.silent() : options;
+    }
+
+    /** The source address of these connections, if it is not that of the service. */
+    public Optional<IpAddress> hairpin(Frontend frontend) {
+      var family = frontend.endpoint().ip().family();
+      return hairpins.stream().filter(ip -> ip.family() == family).findFirst();
+    }
+  }
+
+  public record OffersOf(Scope scope) implements Query<Offers> {
+    @Override
+    public Offers answer(Reads network) {
+      var row = network.get(LoadBalancer.class, scope.loadBalancer()).orElseThrow();
+      var faults = new ArrayList<String>();
+      var services = ServiceRow.services(row, vips(row, network, faults), faults);
+      var hairpins = ServiceRow.hairpins(row, faults);
+      var available = new LinkedHashMap<Frontend, List<Endpoint>>();
+      services.forEach(
+          (frontend, all) ->
+              available.put(
+                  frontend,
+                  HealthChecks.available(
+                      scope.loadBalancer(), scope.chassis(), frontend.endpoint(), all, network)));
+      var elsewhere = new HashSet<Frontend>();
+      if (LocalBackends.are(row)) {
+        LocalBackends.check(row, services.values(), faults);
+        scope.chassis().ifPresent(here -> keepLocal(here, available, elsewhere, network));
+      }
+      var options = ServiceOptions.of(row, services.keySet(), network, faults);
+      return new Offers(
+          available, services, Set.copyOf(elsewhere), hairpins, options, List.copyOf(faults));
+    }
+
+    /** Removes the back ends that are on other chassis. */
+    private void keepLocal(
+        UUID here,
+        Map<Frontend, List<Endpoint>> available,
+        Set<Frontend> elsewhere,
+        Reads network) {
+      available.replaceAll(
+          (frontend, all) -> {
+            var local = LocalBackends.at(scope.loadBalancer(), here, all, network);
+            if (local.isEmpty() && !all.isEmpty()) {
+              elsewhere.add(frontend);
+            }
+            return local;
+          });
+    }
+
+    /** The services as text, with the values of variables. */
+    private Map<String, String> vips(LoadBalancer row, Reads network, List<String> faults) {
+      if (!Templates.is(row)) {
+        return row.getVipsMap();
+      }
+      var variables = scope.chassis().map(in -> network.ask(new Templates.VariablesOf(in)));
+      return Templates.vips(row, variables, faults);
+    }
+  }
+
+  /** A load balancer, and the places where it offers its services. */
+  private record Offered(Scope scope, List<Source> sources, Offers offers) {}
+
+  private record OfferedBy(Scope scope) implements Query<Offered> {
+    @Override
+    public Offered answer(Reads network) {
+      return new Offered(
+          scope,
+          List.copyOf(network.related(ServiceScopes.SCOPES, scope)),
+          network.ask(new OffersOf(scope)));
+    }
+  }
+
+  private static final Facts<Scope, Offered> OFFERED =
+      new Facts<>(Domain.keys(ServiceScopes.SCOPES), OfferedBy::new);
+
+  /** The load balancers that have a service, normally one. */
+  public static final Relation<Offer, UUID> OFFERS =
+      ofServices(
+          "OFFERS",
+          (offered, source, frontend) ->
+              Stream.of(
+                  new Pair<>(
+                      new Offer(source, frontend, offered.scope().chassis()),
+                      offered.scope().loadBalancer())));
+
+  /** Numbers of back ends that services have, each mapped to itself. */
+  public static final Relation<Integer, Integer> SIZES =
+      ofServices(
+          "SIZES",
+          (offered, source, frontend) -> {
+            int size = offered.offers().services().get(frontend).size();
+            return Stream.of(new Pair<>(size, size));
+          });
+
+  /** Sources that have services, each mapped to itself. */
+  private static final Relation<Source, Source> FILLED =
+      sources("FILLED_SOURCES", (offered, frontend) -> true);
+
+  /** Sources with services that answer clients if they have no back end, mapped to themselves. */
+  static final Relation<Source, Source> REJECTING =
+      sources("REJECTING_SOURCES", (offered, frontend) -> offered.offers().options().rejects());
+
+  /** Sources with services for all packets to an address, mapped to themselves. */
+  public static final Relation<Source, Source> WITHOUT_PORT =
+      sources("SOURCES_WITHOUT_PORT", (offered, frontend) -> frontend.protocol() == 0);
+
+  private static Relation<Source, Source> sources(
+      String name, BiPredicate<Offered, Frontend> have) {
+    return ofServices(
+        name,
+        (offered, source, frontend) ->
+            Stream.of(new Pair<>(source, source)).filter(pair -> have.test(offered, frontend)));
+  }
+
+  /**
+   * An address at which a source has services for datagrams.
+   *
+   * @param chassis the only chassis where it has them; empty for all
+   */
+  public record DatagramAddress(Source source, IpAddress ip, Optional<UUID> chassis) {}
+
+  /** These services. Only the first fragment of a datagram shows which one it is for. */
+  public static final Relation<DatagramAddress, Frontend> DATAGRAMS =
+      ofServices(
+          "DATAGRAM_SERVICES",
+          (offered, source, frontend) ->
+              frontend.protocol() == UDP
+                  ? Stream.of(
+                      new Pair<>(
+                          new DatagramAddress(
+                              source, frontend.endpoint().ip(), offered.scope().chassis()),
+                          frontend))
+                  : Stream.of());
+
+  /**
+   * An address that is a back end of services of one source.
+   *
+   * @param chassis the only chassis where it is one; empty for all
+   */
+  public record Backend(Source source, IpAddress ip, Optional<UUID> chassis) {}
+
+  /**
+   * A use of a back end.
+   *
+   * @param client the source address of its connections to itself
+   * @param service its port there, if the service has one
+   */
+  public record Use(IpAddress client, Frontend service, int port) {
+    /** Adds to a match of packets from the back end that they may be replies to itself. */
+    public Match replies(Match here) {
+      var to = here.and(client.family().destination(), client.bits());
+      return service.protocol() == 0
+          ? to
+          : to.and(Field.IP_PROTO, service.protocol()).and(service.port(true), port);
+    }
+  }
+
+  /** Back ends, and the services that they belong to. */
+  public static final Relation<Backend, Use> BACKENDS =
+      ofServices(
+          "BACKENDS",
+          (offered, source, frontend) -> {
+            var service = frontend.endpoint();
+            var client = offered.offers().hairpin(frontend).orElse(service.ip());
+            // Connections of a back end that no longer works may still exist.
+            return offered.offers().backends().get(frontend).stream()
+                .map(
+                    backend ->
+                        new Pair<>(
+                            new Backend(source, backend.ip(), offered.scope().chassis()),
+                            new Use(
+                                client,
+                                frontend,
+                                backend.port() == 0 ? service.port() : backend.port())));
+          });
+
+  private interface PairsOf<K, V> {
+    Stream<Pair<K, V>> of(Offered offered, Source source, Frontend frontend);
+  }
+
+  /** Derives pairs from each service in each place. */
+  private static <K, V> Relation<K, V> ofServices(String name, PairsOf<K, V> pairs) {
+    Function<Offered, Collection<Pair<K, V>>> all =
+        offered ->
+            offered.sources().stream()
+                .flatMap(
+                    source ->
+                        offered.offers().services().keySet().stream()
+                            .flatMap(frontend -> pairs.of(offered, source, frontend)))
+                .distinct()
+                .toList();
+    return new Relation<>(name, OFFERED, all);
+  }
+
+  /** Switches in which load balancers have services, and where these come from. */
+  public static final Relation<UUID, Source> SOURCES_IN =
+      new Relation<>(
+          "SOURCES_IN",
+          LogicalSwitch.class,
+          (uuid, network) -> {
+            var row = network.get(LogicalSwitch.class, uuid).orElseThrow();
+            var own = new Source.Own(uuid);
+            return filled(own, row.getLoadBalancerGroupList(), network).stream()
+                .map(source -> new Pair<UUID, Source>(uuid, source))
+                .toList();
+          });
+
+  /** The sources with services, of a switch or router with these groups. */
+  static List<Source> filled(Source own, List<String> groups, Reads network) {
+    var sources = new LinkedHashSet<Source>(List.of(own));
+    groups.forEach(group -> sources.add(new Source.Group(UUID.fromString(group))));
+    return sources.stream()
+        .filter(source -> !network.related(FILLED, source).isEmpty())
+        .filter(source -> source.equals(own) || network.ask(new KeyOf(source)) > 0)
+        .toList();
+  }
+
+  static final List<Relation<?, ?>> RELATIONS =
+      List.of(OFFERS, SIZES, FILLED, REJECTING, WITHOUT_PORT, DATAGRAMS, BACKENDS, SOURCES_IN);
+
+  /** The number of a source in flows; 0 for those that a switch or router has itself. */
+  public record KeyOf(Source source) implements Query<Integer> {
+    @Override
+    public Integer answer(Reads network) {
+      return source instanceof Source.Group in
+          ? network.get(LoadBalancerGroup.class, in.group()).orElseThrow().getGroupKey()
+          : 0;
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package io.heddle.feature.gateway;
+
+import static io.heddle.flow.Action.load;
+import static io.heddle.flow.Action.resubmit;
+
+import io.heddle.engine.Reads;
+import io.heddle.feature.gateway.GatewayPeers.Seat;
+import io.heddle.flow.Action;
+import io.heddle.flow.Bits;
+import io.heddle.flow.Field;
+import io.heddle.flow.Match;
+import io.heddle.flow.Stage;
+import io.heddle.model.net.WatchPort;
+import io.heddle.topology.Topology.ChassisKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * Actions that write the key of the active one of several gateways to {@link Field#CHASSIS}: the
+ * first one that answers. The switch itself decides, so it needs no controller for a failover.
+ */
+public final class ActiveGateway {
+  private ActiveGateway() {}
+
+  /**
+   * Matches packets for which a host that is none of the gateways, or the last of them, found no
+   * port: it does not have the ports yet by which it watches gateways.
+   */
+  public static Match unknown(Match packets) {
+    return packets.and(Field.CHASSIS, Bits.ones(WatchPort.KEY_BITS).low());
+  }
+
+  /** For hosts that are none of the gateways. If no gateway answers, they use the first one. */
+  public static List<Action> of(List<UUID> gateways, Reads network) {
+    return of(gateways, gateways.size(), 0, network);
+  }
+
+  /** For one of the gateways, which is active unless an earlier one answers. */
+  public static List<Action> at(int own, List<UUID> gateways, Reads network) {
+    return of(gateways, own, own, network);
+  }
+
+  /**
+   * For one of the gateways into a physical network. It is active unless an earlier one answers by
+   * tunnel or there: if only the tunnel between the two is broken, other hosts use that one, and
+   * the network must not learn a second place of the router. {@link Stage#RETURNED} can choose
+   * another gateway.
+   *
+   * @param seat its place among the gateways with a link into this network
+   */
+  public static List<Action> at(int own, List<UUID> gateways, Seat seat, Reads network) {
+    var ports = new ArrayList<>(sessions(gateways.subList(0, own), network));
+    seat.earlier()
+        .forEach(chassis -> ports.add(WatchPort.linkSession(network.ask(new ChassisKey(chassis)))));
+    ports.add(WatchPort.packets(network.ask(new ChassisKey(gateways.get(own)))));
+    return List.of(
+        new Action.FirstLive(ports, Field.CHASSIS), resubmit(Stage.RETURNED), keyOfPort());
+  }
+
+  /**
+   * @param watched number of gateways that are chosen if they answer
+   * @param otherwise index of the gateway that is chosen if none of these does
+   */
+  private static List<Action> of(List<UUID> gateways, int watched, int otherwise, Reads network) {
+    int last = network.ask(new ChassisKey(gateways.get(otherwise)));
+    if (watched == 0 || gateways.size() == 1) {
+      return List.of(load(Field.CHASSIS, last));
+    }
+    var ports = new ArrayList<>(sessions(gateways.subList(0, watched), network));
+    ports.add(WatchPort.packets(last));
+    return List.of(new Action.FirstLive(ports, Field.CHASSIS), keyOfPort());
+  }
+
+  private static List<Integer> sessions(List<UUID> gateways, Reads network) {
+    return gateways.stream()
+        .map(chassis -> WatchPort.session(network.ask(new ChassisKey(chassis))))
+        .toList();
+  }
+
+  /** The lower bits of each port's number contain the gateway's key. */
+  private static Action keyOfPort() {
+    int other = Field.CHASSIS.width() - WatchPort.KEY_BITS;
+    return load(Field.CHASSIS, WatchPort.KEY_BITS, other, 0);
+  }
+}

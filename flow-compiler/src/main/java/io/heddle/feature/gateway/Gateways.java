@@ -1,0 +1,185 @@
+package io.heddle.feature.gateway;
+
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
+import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.gateway.GatewayChoice.Origin;
+import io.heddle.model.gateway.PhysicalNetworks;
+import io.heddle.model.net.WatchPort;
+import io.heddle.topology.Presence;
+import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing.RouterPortOf;
+import io.heddle.topology.Topology.ChassisKey;
+import io.heddle.topology.Topology.ChassisName;
+import io.heddle.topology.Topology.PortOf;
+import io.heddle.topology.Uplinks;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.GatewayChassis;
+import io.heddle.v1.HaChassis;
+import io.heddle.v1.LogicalRouterPort;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * Router ports that packets pass on one chassis only, the gateway. The others are on every chassis.
+ */
+public final class Gateways {
+  private Gateways() {}
+
+  /**
+   * Where packets pass a router's port.
+   *
+   * @param scope whether they pass it on the chassis where they are
+   * @param chassis the gateways, of which the first one that works is active, or the one that has
+   *     the port's address in a physical network; empty if there is none
+   */
+  public record Place(Scope scope, List<UUID> chassis) {
+    private static final Place EVERYWHERE = new Place(Scope.EVERYWHERE, List.of());
+
+    public Place {
+      chassis = List.copyOf(chassis);
+    }
+
+    public boolean everywhere() {
+      return scope == Scope.EVERYWHERE;
+    }
+
+    /** Whether all packets pass the port on these chassis, so that they can track connections. */
+    public boolean isGateway() {
+      return scope == Scope.GATEWAYS;
+    }
+
+    /** Whether the port leads into a physical network without a gateway. */
+    public boolean routesIntoNetwork() {
+      return scope == Scope.CONNECTED || scope == Scope.ONE;
+    }
+
+    private static Place of(Stream<UUID> chassis) {
+      return new Place(Scope.GATEWAYS, chassis.toList());
+    }
+  }
+
+  /** The chassis on which packets pass a router's port. */
+  public enum Scope {
+    /** Each one. */
+    EVERYWHERE,
+    /** Each one that has its physical network, but only one has its address there. */
+    CONNECTED,
+    /** One that has its physical network. */
+    ONE,
+    /** Its gateways. */
+    GATEWAYS
+  }
+
+  /**
+   * The gateways of a router's port: the chassis of the router, or else the existing ones of the
+   * port's own, by priority. If a port without any leads into a physical network, its gateway is
+   * that of the router's other port ({@code reside-on-redirect-chassis}). Otherwise one of the
+   * chassis with that network has its MAC address there, which must not appear at several places.
+   */
+  public record PlaceOf(UUID routerPort) implements Query<Place> {
+    @Override
+    public Place answer(Reads network) {
+      var row = network.get(LogicalRouterPort.class, routerPort).orElseThrow();
+      var choice = GatewayChoice.of(routerPort, row, network);
+      if (choice.isOfPort() || choice.origin() == Origin.ROUTER) {
+        return Place.of(watched(choice.candidates(), network));
+      }
+      var physical =
+          network
+              .ask(new Attachment(row.getName()))
+              .map(uuid -> network.ask(new PortOf(uuid)).orElseThrow().logicalSwitch())
+              .filter(to -> !network.related(Uplinks.NETWORK_PORTS, to).isEmpty());
+      if (physical.isEmpty()) {
+        return Place.EVERYWHERE;
+      }
+      return choice.origin() == Origin.OTHER_PORT
+          ? Place.of(watched(choice.candidates(), network))
+          : new Place(
+              scope(UUID.fromString(row.getLogicalRouter()), physical.get(), network),
+              network.ask(new Designated(physical.get())).stream().toList());
+    }
+
+    private static Scope scope(UUID router, UUID logicalSwitch, Reads network) {
+      if (network.ask(new IsTracking(router))) {
+        return Scope.GATEWAYS;
+      }
+      return PhysicalNetworks.isTracked(logicalSwitch, network) ? Scope.ONE : Scope.CONNECTED;
+    }
+
+    private static Stream<UUID> named(String chassis, Reads network) {
+      return network.index(Chassis.class, "name", chassis).stream().limit(1);
+    }
+
+    /** The existing ones; only the first of them if it cannot be watched. */
+    private static Stream<UUID> watched(List<String> names, Reads network) {
+      var all = names.stream().flatMap(name -> named(name, network)).toList();
+      boolean watched =
+          all.stream().allMatch(c -> network.ask(new ChassisKey(c)) <= WatchPort.MOST);
+      return all.stream().limit(watched ? all.size() : 1);
+    }
+  }
+
+  /** Whether a router tracks connections at its ports into physical networks. */
+  private record IsTracking(UUID router) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      return GatewayChoice.isTracking(router, network);
+    }
+  }
+
+  /** Whether all hosts watch a chassis, because rows name it as one of several gateways. */
+  public record Watched(UUID chassis) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      var name = network.ask(new ChassisName(chassis));
+      boolean named =
+          !network.index(GatewayChassis.class, "chassis_name", name).isEmpty()
+              || !network.index(HaChassis.class, "chassis_name", name).isEmpty();
+      return named && network.ask(new ChassisKey(chassis)) <= WatchPort.MOST;
+    }
+  }
+
+  /** The chassis with the least key among those that are connected to a switch's network. */
+  private record Designated(UUID logicalSwitch) implements Query<Optional<UUID>> {
+    @Override
+    public Optional<UUID> answer(Reads network) {
+      return network.related(Uplinks.CONNECTED_CHASSIS, logicalSwitch).stream()
+          .min(Comparator.comparingInt(chassis -> network.ask(new ChassisKey(chassis))));
+    }
+  }
+
+  /** Switches that a chassis is a gateway to, or from. */
+  public static final Relation<UUID, UUID> SWITCHES_BY_GATEWAY =
+      Presence.ATTACHED.part(
+          new Relation<>("SWITCHES_BY_GATEWAY", LogicalRouterPort.class, Gateways::switches));
+
+  private static Collection<Pair<UUID, UUID>> switches(UUID port, Reads network) {
+    return network.ask(new PlaceOf(port)).chassis().stream()
+        .flatMap(
+            chassis ->
+                network.ask(new RouterPortOf(port)).stream()
+                    .flatMap(p -> network.ask(new Attachment(p.name())).stream())
+                    .map(at -> network.ask(new PortOf(at)).orElseThrow().logicalSwitch())
+                    .map(to -> new Pair<>(chassis, to)))
+        .toList();
+  }
+
+  /** The gateways of the routers' ports in a switch. */
+  public static final Relation<UUID, UUID> GATEWAYS_OF =
+      new Relation<>(
+          "GATEWAYS_OF",
+          LogicalRouterPort.class,
+          (port, network) ->
+              switches(port, network).stream()
+                  .map(place -> new Pair<>(place.value(), place.key()))
+                  .toList());
+
+  static final List<Relation<?, ?>> RELATIONS = List.of(SWITCHES_BY_GATEWAY, GATEWAYS_OF);
+}

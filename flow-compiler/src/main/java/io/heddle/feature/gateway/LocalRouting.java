@@ -1,0 +1,237 @@
+package io.heddle.feature.gateway;
+
+import io.heddle.engine.Domain;
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.gateway.Gateways.Scope;
+import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.net.ChassisMacs;
+import io.heddle.plan.Layer;
+import io.heddle.topology.ConnectedDatapaths.DomainOf;
+import io.heddle.topology.ConnectedDatapaths.RouterDomain;
+import io.heddle.topology.Nodes;
+import io.heddle.topology.Presence;
+import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing.RouterPort;
+import io.heddle.topology.Routing.RouterPortBehind;
+import io.heddle.topology.Routing.RouterPortOf;
+import io.heddle.topology.Topology;
+import io.heddle.topology.Topology.PortOf;
+import io.heddle.topology.Topology.Site;
+import io.heddle.topology.Uplinks;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Hosts that route into physical networks. The MAC address of a router's port must not appear at
+ * several places of a physical network. So one chassis has it there, and the others send the
+ * packets that they have routed with MAC addresses of their own ({@link ChassisMacs}).
+ */
+public final class LocalRouting {
+  private LocalRouting() {}
+
+  public record MacsOf(UUID chassis) implements Query<ChassisMacs> {
+    @Override
+    public ChassisMacs answer(Reads network) {
+      return ChassisMacs.of(network.get(Chassis.class, chassis).orElseThrow());
+    }
+  }
+
+  /**
+   * A chassis' own MAC address in the physical network of a switch, if it is connected.
+   *
+   * @param router the number of the router whose packets have it, see {@link Numbered}
+   */
+  public record OwnMac(Site site, int router) implements Query<Optional<Long>> {
+    public OwnMac(Site site) {
+      this(site, 0);
+    }
+
+    @Override
+    public Optional<Long> answer(Reads network) {
+      return networkOf(site, network)
+          .map(name -> network.ask(new MacsOf(site.chassis())).mac(name, router));
+    }
+  }
+
+  /** The MAC address that a chassis was given for the physical network of a switch, if any. */
+  public record GivenMac(Site site) implements Query<Optional<Long>> {
+    @Override
+    public Optional<Long> answer(Reads network) {
+      return networkOf(site, network)
+          .flatMap(name -> network.ask(new MacsOf(site.chassis())).given(name));
+    }
+  }
+
+  /** The name of the physical network by which a chassis is connected to a switch. */
+  private static Optional<String> networkOf(Site site, Reads network) {
+    return network
+        .first(Uplinks.UPLINKS, site)
+        .flatMap(uplink -> network.get(LogicalSwitchPort.class, uplink.port()))
+        .map(port -> port.getOptionsOrDefault("network_name", ""));
+  }
+
+  /** The networks that a chassis has ports, gateways or translated addresses in. */
+  private record DomainsOf(UUID chassis) implements Query<Set<Layer>> {
+    @Override
+    public Set<Layer> answer(Reads network) {
+      return Presence.attached(chassis, network).stream()
+          .map(to -> network.ask(new DomainOf(to)))
+          .collect(Collectors.toUnmodifiableSet());
+    }
+  }
+
+  /**
+   * The chassis that are connected to the physical network behind a router's port, of those that
+   * have anything to do with the router.
+   */
+  public record SendersAt(UUID routerPort) implements Query<List<UUID>> {
+    @Override
+    public List<UUID> answer(Reads network) {
+      var port = network.ask(new RouterPortOf(routerPort));
+      var to = attached(routerPort, network);
+      if (to.isEmpty()) {
+        return List.of();
+      }
+      var domain = network.ask(new RouterDomain(port.get().router()));
+      return network.related(Uplinks.CONNECTED_CHASSIS, to.get()).stream()
+          .filter(chassis -> network.ask(new DomainsOf(chassis)).contains(domain))
+          .sorted()
+          .toList();
+    }
+  }
+
+  /** The chassis that have a router's port besides the one with its address, if any may. */
+  public record RoutersAt(UUID routerPort) implements Query<List<UUID>> {
+    @Override
+    public List<UUID> answer(Reads network) {
+      var place = network.ask(new PlaceOf(routerPort));
+      return place.scope() == Scope.CONNECTED
+          ? network.ask(new SendersAt(routerPort)).stream()
+              .filter(chassis -> !place.chassis().contains(chassis))
+              .toList()
+          : List.of();
+    }
+  }
+
+  /** Whether packets between a router's port and the VMs of a chassis pass no other chassis. */
+  public record Here(UUID routerPort, UUID chassis) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      var place = network.ask(new PlaceOf(routerPort));
+      if (place.everywhere() || place.chassis().equals(List.of(chassis))) {
+        return true;
+      }
+      return place.scope() == Scope.CONNECTED
+          && attached(routerPort, network)
+              .flatMap(to -> network.first(Uplinks.UPLINKS, new Site(to, chassis)))
+              .isPresent();
+    }
+  }
+
+  /**
+   * The chassis that send packets for the gateway of a router's port by its physical network
+   * (ovn-nb(5), {@code redirect-type}), because they were given a MAC address for it.
+   */
+  public record RedirectingAt(UUID routerPort) implements Query<List<UUID>> {
+    @Override
+    public List<UUID> answer(Reads network) {
+      var row = network.get(LogicalRouterPort.class, routerPort).orElseThrow();
+      boolean bridged = row.getOptionsOrDefault("redirect-type", "").equalsIgnoreCase("bridged");
+      if (!bridged || !GatewayChoice.of(routerPort, row, network).isOfPort()) {
+        return List.of();
+      }
+      return attached(routerPort, network).stream()
+          .flatMap(
+              to ->
+                  network.ask(new SendersAt(routerPort)).stream()
+                      .filter(at -> network.ask(new GivenMac(new Site(to, at))).isPresent()))
+          .toList();
+    }
+  }
+
+  private static Optional<UUID> attached(UUID routerPort, Reads network) {
+    return network
+        .ask(new RouterPortOf(routerPort))
+        .filter(port -> port.peer().isEmpty())
+        .flatMap(port -> network.ask(new Attachment(port.name())))
+        .flatMap(at -> network.ask(new PortOf(at)))
+        .map(Topology.Port::logicalSwitch);
+  }
+
+  /** Switches into whose physical network a chassis sends what it has routed. */
+  static final Relation<UUID, UUID> SWITCHES_BY_ROUTING =
+      Presence.SWITCHES.part(
+          new Relation<>("SWITCHES_BY_ROUTING", LogicalRouterPort.class, LocalRouting::switches));
+
+  private static Collection<Pair<UUID, UUID>> switches(UUID port, Reads network) {
+    return attached(port, network).stream()
+        .flatMap(
+            to ->
+                Stream.concat(
+                        network.ask(new RoutersAt(port)).stream(),
+                        network.ask(new RedirectingAt(port)).stream())
+                    .map(chassis -> new Pair<>(chassis, to)))
+        .toList();
+  }
+
+  /**
+   * The ports by which chassis route into a switch, by number. Each number has a MAC address of its
+   * own on each chassis, so that receivers know which port a packet comes from.
+   */
+  public record Numbered(UUID logicalSwitch) implements Query<List<RouterPort>> {
+    @Override
+    public List<RouterPort> answer(Reads network) {
+      return network.related(Nodes.ROUTER_PORTS_OF, logicalSwitch).stream()
+          .flatMap(at -> network.ask(new RouterPortBehind(at)).stream())
+          .filter(port -> network.ask(new PlaceOf(port.uuid())).routesIntoNetwork())
+          .sorted(Comparator.comparingInt(RouterPort::datapath).thenComparingInt(RouterPort::key))
+          .toList();
+    }
+  }
+
+  /** The numbers of these ports that are in use, each mapped to itself. */
+  private static final Relation<Domain.Once, Integer> NUMBERS =
+      new Relation<>(
+          "NUMBERS",
+          Domain.keys(Uplinks.CONNECTED_CHASSIS),
+          (to, network) ->
+              IntStream.range(0, Math.min(network.ask(new Numbered(to)).size(), ChassisMacs.MOST))
+                  .mapToObj(number -> new Pair<>(new Domain.Once(), number))
+                  .toList());
+
+  /** A MAC address of a chassis, for the packets of the port with that number. */
+  public record Sender(long mac, int router) {}
+
+  /** The chassis that have such an address, normally one. */
+  public static final Relation<Sender, UUID> SENDERS =
+      new Relation<>(
+          "SENDERS",
+          Chassis.class,
+          (uuid, network) -> {
+            var macs = network.ask(new MacsOf(uuid));
+            return Stream.concat(
+                    macs.given().values().stream().map(mac -> new Sender(mac, 0)),
+                    network.related(NUMBERS, new Domain.Once()).stream()
+                        .map(number -> new Sender(macs.derived(number), number)))
+                .distinct()
+                .map(sender -> new Pair<>(sender, uuid))
+                .toList();
+          });
+
+  static final List<Relation<?, ?>> RELATIONS =
+      List.of(Presence.ATTACHED, SWITCHES_BY_ROUTING, NUMBERS, SENDERS);
+}

@@ -1,0 +1,91 @@
+package io.heddle.feature.l2;
+
+import static io.heddle.flow.Action.load;
+import static io.heddle.flow.Action.resubmit;
+
+import io.heddle.engine.Reads;
+import io.heddle.flow.Action;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flow;
+import io.heddle.flow.Match;
+import io.heddle.flow.ReservedPorts;
+import io.heddle.flow.Stage;
+import io.heddle.flow.Table;
+import io.heddle.pipeline.SwitchNeeds.Need;
+import io.heddle.topology.Segments.CarryingPorts;
+import io.heddle.topology.Topology;
+import io.heddle.topology.Topology.PortOf;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** Flows that copy a frame for several ports of a switch. */
+public final class Copies {
+  private Copies() {}
+
+  /**
+   * The flow that copies frames for a group of ports: once for this chassis, once for all others,
+   * and once into each linked switch.
+   *
+   * @param first actions before these copies
+   */
+  public static Flow everywhere(
+      UUID logicalSwitch, Match match, List<Action> first, Reads network) {
+    return everywhere(logicalSwitch, 100, match, first, network);
+  }
+
+  /** The same for some of these frames, with another priority. */
+  public static Flow everywhere(
+      UUID logicalSwitch, int priority, Match match, List<Action> first, Reads network) {
+    var here = Action.clone(resubmit(Stage.DELIVERY));
+    var others = load(Field.CHASSIS, ReservedPorts.EVERYWHERE);
+    var ports = network.ask(new CarryingPorts(logicalSwitch)).stream().map(Topology.Port::key);
+    var links = each(ports, Floods.PORTS, Field.OUTPORT, Stage.LINKS);
+    if (links.isEmpty()) {
+      var all = Stream.concat(first.stream(), Stream.of(here, others)).toList();
+      return Flow.of(Table.LOCATE, priority, match, all).then(Stage.TRANSMISSION);
+    }
+    // Links come last: if a neighbour solicitation is answered there, Open vSwitch 3.1 does not
+    // restore the whole packet before the next copy.
+    var near = Stream.of(here, Action.clone(others, resubmit(Stage.TRANSMISSION)));
+    var all = Stream.of(first.stream(), near, links.stream()).flatMap(copies -> copies).toList();
+    return Flow.of(Table.LOCATE, priority, match, all);
+  }
+
+  /**
+   * Copies for the ports by which this chassis serves its VMs. Others have interfaces of their own.
+   */
+  public static List<Action> toLocalPorts(UUID logicalSwitch, Reads network) {
+    var ports =
+        network.related(Topology.LOCAL_PORTS, logicalSwitch).stream()
+            .map(port -> network.ask(new PortOf(port)).orElseThrow().key());
+    return each(ports, Floods.PORTS, Field.OUTPORT, Stage.EGRESS);
+  }
+
+  /**
+   * One copy for each port of this chassis, up to {@code most}. None is lost because the limit of
+   * another port is exceeded.
+   */
+  public static List<Action> toPorts(
+      UUID logicalSwitch, Stream<Integer> ports, int most, Reads network) {
+    if (!Need.LIMITED_LEAVING.in(logicalSwitch, network)) {
+      return each(ports, most, Field.OUTPORT, Stage.EGRESS);
+    }
+    return ports
+        .sorted()
+        .limit(most)
+        .map(
+            port ->
+                Action.clone(
+                    load(Field.OUTPORT, port), resubmit(Stage.EGRESS), new Action.Isolate()))
+        .toList();
+  }
+
+  /** One copy for each key, up to {@code most}; sorted, so that equal sets make equal flows. */
+  public static List<Action> each(Stream<Integer> keys, int most, Field field, Stage stage) {
+    return keys.sorted()
+        .limit(most)
+        .map(key -> Action.clone(load(field, key), resubmit(stage)))
+        .toList();
+  }
+}

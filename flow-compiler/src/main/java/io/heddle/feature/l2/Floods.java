@@ -1,0 +1,164 @@
+package io.heddle.feature.l2;
+
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.flow.Bounds;
+import io.heddle.pipeline.SwitchNeeds.Need;
+import io.heddle.topology.Nodes.Node;
+import io.heddle.topology.Segments;
+import io.heddle.topology.Segments.Linked;
+import io.heddle.topology.Topology;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * Limits on the copies of a flooded frame. Each other chassis costs one look-up and the actions of
+ * one tunnel; each local port costs one look-up and one output. Routers get no copies. The rest of
+ * {@link Bounds} is for the path before the flood, through as many routers as allowed.
+ */
+public final class Floods {
+  /** Limit on linked switches that a frame is copied into. */
+  public static final int SWITCHES = 64;
+
+  /** Limit on chassis that a frame is copied to, including the sender's. */
+  public static final int CHASSIS = 512;
+
+  /** Limit on ports of one chassis that a frame is copied to. */
+  public static final int PORTS = 1_024;
+
+  /**
+   * The same for switches with rules for frames that leave by a port. It leaves room for the
+   * longest path before the switch, or for the most linked switches.
+   */
+  public static final int FILTERED_PORTS = 192;
+
+  /** Look-ups of a frame that leaves by one filtered port. */
+  public static final int FILTER_LOOKUPS = 11;
+
+  /** Size of one copy in the flow that makes all copies, which must fit into one message. */
+  public static final int COPY_BYTES = 56;
+
+  /** Size of the actions that send into a Geneve tunnel over IPv6, the largest case. */
+  static final int TUNNEL_BYTES = 84;
+
+  static final int OUTPUT_BYTES = 8;
+
+  /** Look-ups from a port into a switch and from there into groups, including error replies. */
+  public static final int SWITCH_LOOKUPS = 20;
+
+  /** The look-up before tunnels that finds MAC addresses of the form of {@link NextHopMacs}. */
+  private static final int ESCAPE_LOOKUPS = 1;
+
+  /** Look-ups from one router into the next, including error replies. */
+  public static final int ROUTER_LOOKUPS = 20;
+
+  /** Size of the actions with which a router answers oversized packets. */
+  static final int ROUTER_BYTES = 160;
+
+  private Floods() {}
+
+  /** Look-ups of a packet that is flooded to the limits after the given number of routers. */
+  public static int lookUps(int routers) {
+    return lookUps(routers, 1);
+  }
+
+  /** The same for a flood through the given number of linked switches. */
+  public static int lookUps(int routers, int switches) {
+    return switches * SWITCH_LOOKUPS + ESCAPE_LOOKUPS + CHASSIS + PORTS + routers * ROUTER_LOOKUPS;
+  }
+
+  /** Size of the actions of such a packet, in bytes. */
+  public static int bytes(int routers) {
+    return CHASSIS * TUNNEL_BYTES + PORTS * OUTPUT_BYTES + routers * ROUTER_BYTES;
+  }
+
+  /**
+   * Size of the floods of a switch and all switches linked with it.
+   *
+   * @param switches number of switches
+   * @param chassis number of copies to chassis, one per switch and chassis with ports of it
+   * @param ports number of ports on the chassis that has most
+   * @param fullest that chassis; empty if there are no ports
+   * @param most limit on the number of ports
+   */
+  public record Size(int switches, int chassis, int ports, Optional<UUID> fullest, int most) {}
+
+  /**
+   * Size of a switch's floods if it exceeds a limit. Reads only the number of ports per chassis,
+   * not the ports themselves.
+   */
+  public record TooLargeAt(UUID logicalSwitch) implements Query<Optional<Size>> {
+    @Override
+    public Optional<Size> answer(Reads network) {
+      return network.ask(new Linked(logicalSwitch))
+          ? network.ask(new SegmentTooLarge(Segments.first(logicalSwitch, network)))
+          : tooLarge(sum(Set.of(logicalSwitch), network));
+    }
+  }
+
+  private static Optional<Size> tooLarge(Size size) {
+    return Optional.of(size)
+        .filter(s -> s.switches() > SWITCHES || s.chassis() > CHASSIS || s.ports() > s.most());
+  }
+
+  /** A separate query per segment, so that most port changes do not reach its switches. */
+  private record SegmentTooLarge(Node first) implements Query<Optional<Size>> {
+    @Override
+    public Optional<Size> answer(Reads network) {
+      return tooLarge(sum(network.ask(new Segments.Members(first.uuid())), network));
+    }
+  }
+
+  private static Size sum(Set<UUID> switches, Reads network) {
+    int copies = 0;
+    var ports = new HashMap<UUID, Integer>();
+    for (var one : switches) {
+      var counts = network.counts(Topology.CHASSIS_OF, one);
+      copies += counts.size();
+      counts.forEach((chassis, count) -> ports.merge(chassis, count, Integer::sum));
+    }
+    var most =
+        ports.entrySet().stream()
+            .max(Map.Entry.<UUID, Integer>comparingByValue().thenComparing(Map.Entry::getKey));
+    return new Size(
+        switches.size(),
+        copies,
+        most.map(Map.Entry::getValue).orElse(0),
+        most.map(Map.Entry::getKey),
+        switches.stream().mapToInt(one -> ports(one, network)).min().orElse(PORTS));
+  }
+
+  private static int ports(UUID logicalSwitch, Reads network) {
+    return Need.LEAVING.in(logicalSwitch, network) ? FILTERED_PORTS : PORTS;
+  }
+
+  /** Limits on the copies that one switch makes. */
+  public record Share(int chassis, int ports) {
+    static final Share WHOLE = new Share(CHASSIS, PORTS);
+  }
+
+  /**
+   * The share of one switch. Linked switches divide the limits equally if they exceed them
+   * together.
+   */
+  public record ShareOf(UUID logicalSwitch) implements Query<Share> {
+    @Override
+    public Share answer(Reads network) {
+      return network.ask(new Linked(logicalSwitch))
+          ? network
+              .ask(new SegmentTooLarge(Segments.first(logicalSwitch, network)))
+              .map(ShareOf::share)
+              .orElse(Share.WHOLE)
+          : new Share(CHASSIS, Floods.ports(logicalSwitch, network));
+    }
+
+    private static Share share(Size size) {
+      return new Share(
+          size.chassis() > CHASSIS ? Math.max(1, CHASSIS / size.switches()) : CHASSIS,
+          size.ports() > size.most() ? Math.max(1, size.most() / size.switches()) : size.most());
+    }
+  }
+}

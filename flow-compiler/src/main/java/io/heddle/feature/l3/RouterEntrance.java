@@ -1,0 +1,53 @@
+package io.heddle.feature.l3;
+
+import static io.heddle.flow.Action.clear;
+import static io.heddle.flow.Action.ctClear;
+import static io.heddle.flow.Action.load;
+import static io.heddle.flow.Action.resubmit;
+
+import io.heddle.engine.Reads;
+import io.heddle.feature.mirror.Mirroring;
+import io.heddle.flow.Action;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flag;
+import io.heddle.flow.Stage;
+import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing.RouteTable;
+import io.heddle.topology.Routing.RouterPort;
+import io.heddle.topology.Routing.TableNumber;
+import io.heddle.topology.Topology.PortOf;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The way of packets into a router. */
+public final class RouterEntrance {
+  private RouterEntrance() {}
+
+  /**
+   * Actions by which a packet enters a router by one of its ports. Mirrors of the switch's port at
+   * the other end get a copy.
+   */
+  public static List<Action> by(RouterPort port, Reads network) {
+    int table =
+        network
+            .ask(new TableNumber(new RouteTable(port.router(), port.routeTable())))
+            .orElseThrow();
+    var copies =
+        network
+            .ask(new Attachment(port.name()))
+            .flatMap(from -> network.ask(new PortOf(from)))
+            .map(from -> Mirroring.received(from, network))
+            .orElse(List.of());
+    var entering =
+        List.of(
+            ctClear(),
+            load(Field.DATAPATH, port.datapath()),
+            load(Field.INPORT, port.key()),
+            clear(Flag.FROM_TUNNEL),
+            load(Field.ROUTE_TABLE, table),
+            // A packet may leave the router by the port it came from.
+            Action.mayReturn(),
+            resubmit(port.mtu().isPresent() ? Stage.ROUTER_LENGTH : Stage.ROUTER_ADMISSION));
+    return Stream.concat(copies.stream(), entering.stream()).toList();
+  }
+}

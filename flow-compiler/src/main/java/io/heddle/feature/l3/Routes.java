@@ -1,0 +1,192 @@
+package io.heddle.feature.l3;
+
+import inet.ipaddr.IPAddressString;
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
+import io.heddle.flow.IpAddress;
+import io.heddle.model.net.Prefix;
+import io.heddle.topology.Routing;
+import io.heddle.topology.Routing.PortTowards;
+import io.heddle.topology.Routing.RouteTable;
+import io.heddle.topology.Routing.RouterPort;
+import io.heddle.topology.Routing.RouterPortNamed;
+import io.heddle.topology.Routing.RouterPortOf;
+import io.heddle.v1.StaticRoute;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Queries about static routes, shared by several features. */
+public final class Routes {
+  private Routes() {}
+
+  /** The packets that a route applies to. Routes with the same key share these packets. */
+  public record Key(RouteTable table, boolean bySource, IpAddress network, int length) {
+    /** The key of routes that discard packets, but have an invalid prefix. */
+    private static Key unknown(RouteTable table) {
+      return new Key(table, false, IpAddress.of(new byte[Integer.BYTES]), -1);
+    }
+
+    public boolean isUnknown() {
+      return length < 0;
+    }
+  }
+
+  /** What happens to a route's packets. */
+  public sealed interface Hop {
+    /**
+     * They leave through a port.
+     *
+     * @param key the route's key, or that of one of a policy's next hops
+     * @param nexthop address of another router; empty if packets go directly to their destination
+     */
+    record Out(int key, RouterPort port, Optional<IpAddress> nexthop) implements Hop {
+      /** The next hop, if it is an IPv6 address. */
+      public Optional<HopIpv6> ipv6() {
+        return nexthop
+            .filter(ip -> ip.family() == IpAddress.Family.IPV6)
+            .map(ip -> new HopIpv6(port.uuid(), ip));
+      }
+    }
+
+    /** They are dropped. */
+    record Discard() implements Hop {}
+
+    /**
+     * They are dropped unless a policy reroutes them, because the next hop is the router itself.
+     */
+    record Own() implements Hop {}
+
+    /** Other routes apply, because the next hop is down. */
+    record Down() implements Hop {}
+
+    /** The route is invalid. */
+    record Nowhere(String why) implements Hop {}
+  }
+
+  /** All routes for the same packets. */
+  public static final Relation<Key, UUID> ROUTES =
+      new Relation<>(
+          "ROUTES",
+          StaticRoute.class,
+          (uuid, network) ->
+              network.get(StaticRoute.class, uuid).map(row -> new Pair<>(key(row), uuid)).stream()
+                  .toList());
+
+  /** The packets that a row is about. */
+  public static Key key(StaticRoute row) {
+    var table = new RouteTable(UUID.fromString(row.getLogicalRouter()), row.getRouteTable());
+    return Prefix.parse(row.getIpPrefix())
+        .map(prefix -> key(row, table, prefix))
+        .orElseGet(() -> Key.unknown(table));
+  }
+
+  private static Key key(StaticRoute row, RouteTable table, Prefix prefix) {
+    var ip = IpAddress.of(prefix.address().getBytes()).network(prefix.length());
+    return new Key(table, row.getPolicy().equals("src-ip"), ip, prefix.length());
+  }
+
+  public record HopOf(UUID route) implements Query<Hop> {
+    @Override
+    public Hop answer(Reads network) {
+      var row = network.get(StaticRoute.class, route).orElseThrow();
+      if (row.getNexthop().equals("discard")) {
+        return new Hop.Discard();
+      }
+      var nexthop =
+          Optional.of(row.getNexthop())
+              .filter(text -> !text.isEmpty())
+              .map(text -> IpAddress.of(new IPAddressString(text).getAddress().getBytes()));
+      var family = IpAddress.of(Prefix.of(row.getIpPrefix()).address().getBytes()).family();
+      if (nexthop.filter(ip -> ip.family() != family).isPresent()) {
+        return new Hop.Nowhere(
+            "its next hop and its prefix mix IPv4 and IPv6; use the same version in both");
+      }
+      var router = UUID.fromString(row.getLogicalRouter());
+      if (nexthop.filter(ip -> network.ask(new Routing.OwnAddress(router, ip))).isPresent()) {
+        return new Hop.Own();
+      }
+      var hop =
+          row.getOutputPort().isEmpty()
+              ? towards(row, nexthop, network)
+              : by(row, nexthop, network);
+      return hop instanceof Hop.Out && down(row, nexthop, network) ? new Hop.Down() : hop;
+    }
+
+    private static boolean down(StaticRoute row, Optional<IpAddress> nexthop, Reads network) {
+      return Optional.of(row.getBfd())
+          .filter(session -> !session.isEmpty())
+          .map(session -> network.ask(new SessionState(UUID.fromString(session))))
+          .filter(said -> nexthop.equals(Optional.of(said.peer())) && !said.up())
+          .isPresent();
+    }
+
+    private Hop towards(StaticRoute row, Optional<IpAddress> nexthop, Reads network) {
+      if (nexthop.isEmpty()) {
+        return new Hop.Nowhere(
+            "it has neither a next hop nor an output port; set nexthop or output_port");
+      }
+      return network
+          .ask(new PortTowards(UUID.fromString(row.getLogicalRouter()), nexthop.get()))
+          .flatMap(uuid -> network.ask(new RouterPortOf(uuid)))
+          .<Hop>map(port -> new Hop.Out(row.getRouteKey(), port, nexthop))
+          .orElseGet(
+              () ->
+                  new Hop.Nowhere(
+                      nexthop.get().linkLocal()
+                          ? "next hop " + row.getNexthop() + " is link-local; set output_port"
+                          : "next hop "
+                              + row.getNexthop()
+                              + " is in no network of the router; set an address in one of them, or output_port"));
+    }
+
+    private Hop by(StaticRoute row, Optional<IpAddress> nexthop, Reads network) {
+      return network
+          .ask(new RouterPortNamed(row.getOutputPort()))
+          .flatMap(uuid -> network.ask(new RouterPortOf(uuid)))
+          .filter(port -> port.router().toString().equals(row.getLogicalRouter()))
+          .<Hop>map(port -> new Hop.Out(row.getRouteKey(), port, nexthop))
+          .orElseGet(
+              () ->
+                  new Hop.Nowhere(
+                      "the router has no working port "
+                          + row.getOutputPort()
+                          + "; create or enable it"));
+    }
+  }
+
+  /** An IPv6 next hop of a router's port. */
+  public record HopIpv6(UUID routerPort, IpAddress nexthop) {}
+
+  /** Keys of the routes with this next hop. */
+  public static final Relation<HopIpv6, Integer> HOPS_IPV6 =
+      new Relation<>(
+          "HOPS_IPV6",
+          StaticRoute.class,
+          (uuid, network) ->
+              network.ask(new HopOf(uuid)) instanceof Hop.Out out
+                  ? out.ipv6().map(to -> new Pair<>(to, out.key())).stream().toList()
+                  : List.of());
+
+  /** Label of a route for people, such as "r1 10.0.0.0/8 via 10.1.1.1". */
+  public static String label(UUID route, Reads network) {
+    var row = network.get(StaticRoute.class, route).orElseThrow();
+    var text = new StringBuilder();
+    text.append(network.ask(new Routing.RouterName(UUID.fromString(row.getLogicalRouter()))));
+    text.append(row.getPolicy().equals("src-ip") ? " from " : " ").append(row.getIpPrefix());
+    append(" via ", row.getNexthop(), text);
+    append(" by ", row.getOutputPort(), text);
+    append(" in table ", row.getRouteTable(), text);
+    return text.toString();
+  }
+
+  private static void append(String before, String value, StringBuilder text) {
+    if (!value.isEmpty()) {
+      text.append(before).append(value);
+    }
+  }
+
+  static final List<Relation<?, ?>> RELATIONS = List.of(ROUTES, HOPS_IPV6);
+}

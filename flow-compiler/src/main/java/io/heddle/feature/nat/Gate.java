@@ -1,0 +1,229 @@
+package io.heddle.feature.nat;
+
+import static io.heddle.flow.Action.set;
+
+import com.google.common.hash.Hashing;
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.feature.gateway.Gateways;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.l3.RouterZones;
+import io.heddle.flow.Action;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flag;
+import io.heddle.flow.Flow;
+import io.heddle.flow.IcmpErrors;
+import io.heddle.flow.IpAddress;
+import io.heddle.flow.Match;
+import io.heddle.flow.Table;
+import io.heddle.flow.Translation;
+import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.packet.HeaderOffsets;
+import io.heddle.plan.Layer;
+import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing.RouterPort;
+import io.heddle.topology.Routing.RouterPortOf;
+import io.heddle.topology.Topology.Port;
+import io.heddle.topology.Topology.PortOf;
+import io.heddle.topology.UserspaceDatapath;
+import io.heddle.v1.LogicalRouter;
+import io.heddle.v1.LogicalRouterPort;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * A working gateway port on one chassis that translates packets there.
+ *
+ * @param attached the switch's port at the other end
+ * @param userspace whether the chassis has the {@link UserspaceDatapath}
+ */
+public record Gate(RouterPort port, Port attached, Zone zone, UUID chassis, boolean userspace) {
+  /** A gateway port of a router, on a chassis that translates packets there. */
+  public record At(UUID port, UUID chassis) {}
+
+  /** The ports of a router on the chassis where packets pass them. */
+  public record GatesOf(UUID router) implements Query<List<At>> {
+    @Override
+    public List<At> answer(Reads network) {
+      return network.index(LogicalRouterPort.class, "logical_router", router.toString()).stream()
+          .sorted()
+          .flatMap(
+              port ->
+                  Stream.of(network.ask(new PlaceOf(port)))
+                      .filter(Gateways.Place::isGateway)
+                      .flatMap(place -> place.chassis().stream())
+                      .map(chassis -> new At(port, chassis)))
+          .toList();
+    }
+  }
+
+  /** The working gates of a router that is on one chassis; none for other routers. */
+  public record OnOneChassis(UUID router) implements Query<List<At>> {
+    @Override
+    public List<At> answer(Reads network) {
+      return GatewayChoice.ofRouter(router, network).isEmpty()
+          ? List.of()
+          : network.ask(new GatesOf(router)).stream()
+              .filter(at -> of(at, network).isPresent())
+              .toList();
+    }
+  }
+
+  /** Whether a router has no port with a gateway. */
+  public record Nowhere(UUID router) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      return network.index(LogicalRouterPort.class, "logical_router", router.toString()).stream()
+          .noneMatch(port -> network.ask(new PlaceOf(port)).isGateway());
+    }
+  }
+
+  /** The working gates of a router that has a connection tracking zone. */
+  public static List<Gate> all(UUID router, Reads network) {
+    return network.ask(new GatesOf(router)).stream()
+        .flatMap(at -> of(at, network).stream())
+        .toList();
+  }
+
+  /**
+   * The connection tracking zone of a router.
+   *
+   * @param owner empty for a zone that the router shares with others
+   */
+  public record Zone(int number, Optional<Action.ZoneOwner> owner) {}
+
+  /** Empty if the router has no zone. */
+  public record ZoneOf(UUID router) implements Query<Optional<Zone>> {
+    @Override
+    public Optional<Zone> answer(Reads network) {
+      var row = network.get(LogicalRouter.class, router).orElseThrow();
+      if (row.getNatZone() == 0) {
+        return Optional.empty();
+      }
+      var requested = RouterZones.requested(row);
+      if (requested.isPresent()) {
+        return Optional.of(new Zone(requested.getAsInt(), Optional.empty()));
+      }
+      int number = row.getNatZone();
+      // Derived from the name, so that a network has the same flows after it was restored.
+      var name = "router " + row.getTunnelKey() + " " + row.getName();
+      long owner = Hashing.farmHashFingerprint64().hashUnencodedChars(name).asLong();
+      return Optional.of(new Zone(number, Optional.of(new Action.ZoneOwner(number, owner))));
+    }
+  }
+
+  public static Optional<Gate> of(At at, Reads network) {
+    var port = network.ask(new RouterPortOf(at.port()));
+    var attached = port.flatMap(p -> attached(p, network));
+    var zone = port.flatMap(p -> network.ask(new ZoneOf(p.router())));
+    return attached.isEmpty() || zone.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Gate(
+                port.get(),
+                attached.get(),
+                zone.get(),
+                at.chassis(),
+                UserspaceDatapath.isUsedBy(at.chassis(), network)));
+  }
+
+  public static Optional<Port> attached(RouterPort port, Reads network) {
+    return network.ask(new Attachment(port.name())).flatMap(to -> network.ask(new PortOf(to)));
+  }
+
+  public Layer layer() {
+    return new Layer.Host(chassis);
+  }
+
+  /** Packets that leave the router by the port. They are in the switch already. */
+  public Match leaving() {
+    return Match.of(Field.DATAPATH, attached.datapath()).and(Field.ETH_SRC, port.mac());
+  }
+
+  /** Packets that have entered the router by the port. */
+  public Match entered() {
+    return Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
+  }
+
+  /**
+   * Drops packets that belong to no connection and are for an address that the router shares with
+   * translated connections. Their connection may have begun at the gateway that this one replaces.
+   * The host outside would end the connection if the router answered with an error.
+   */
+  public static List<Flow> silent(Match to, int priority) {
+    return Stream.of(HeaderOffsets.TCP, HeaderOffsets.SCTP)
+        .map(protocol -> Flow.of(Table.ROUTER_IN_LOCAL, priority, to.and(Field.IP_PROTO, protocol)))
+        .toList();
+  }
+
+  /** Translates the source of connections that leave here, and drops packets if that fails. */
+  public List<Action> translateSource(IpAddress to) {
+    var actions = new ArrayList<Action>(List.of(set(Flag.TRANSLATES)));
+    actions.addAll(translate(Translation.source(to), Table.TRANSLATED));
+    return actions;
+  }
+
+  /** Returns flows that apply the translation of the packets' connection, also to ICMP errors. */
+  public List<Flow> existing(Table table, int priority, Match packets, Table next) {
+    return IcmpErrors.including(table, priority, packets, existing(next));
+  }
+
+  /**
+   * Applies the translation of the packet's connection, except to {@link IcmpErrors} in the
+   * connection's original direction.
+   */
+  public List<Action> existing(Table next) {
+    return track(false, Optional.of(Translation.EXISTING), next);
+  }
+
+  /** Applies the translation of the connection that an ICMP error is about. */
+  public List<Action> ofError(Table next) {
+    return translate(Translation.EXISTING, next);
+  }
+
+  /**
+   * Applies the translation of the packet's connection, and begins new connections with this
+   * translation.
+   */
+  public List<Action> translate(Translation how, Table next) {
+    return track(true, Optional.of(how), next);
+  }
+
+  /** Applies the translation of the packet's connection, and begins new connections without one. */
+  public List<Action> store(Table next) {
+    if (!userspace) {
+      return translate(Translation.DISTINCT, next);
+    }
+    var actions = existing(next);
+    actions.add(actions.size() - 1, commit());
+    return actions;
+  }
+
+  /** Stores the packet's connection without a translation. */
+  public List<Action> remember(Table next) {
+    return track(true, Optional.empty(), next);
+  }
+
+  /** Stores the packet's connection without a translation, and continues with the next action. */
+  public List<Action> remember() {
+    var actions = new ArrayList<Action>(zone.owner().stream().toList());
+    actions.add(commit());
+    actions.add(Action.ctClear());
+    return actions;
+  }
+
+  private Action commit() {
+    var number = new Action.Zone.Number(zone.number());
+    return new Action.Ct(number, true, Optional.empty(), Optional.empty(), List.of());
+  }
+
+  private List<Action> track(boolean commit, Optional<Translation> how, Table next) {
+    var actions = new ArrayList<Action>(zone.owner().stream().toList());
+    var number = new Action.Zone.Number(zone.number());
+    actions.add(new Action.Ct(number, commit, Optional.of(next), how, List.of()));
+    return actions;
+  }
+}

@@ -1,0 +1,168 @@
+package io.heddle.feature.nat;
+
+import static io.heddle.flow.Action.load;
+import static io.heddle.flow.Action.move;
+
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.feature.l3.RoutePriority;
+import io.heddle.feature.neighbour.NeighbourReply;
+import io.heddle.flow.Action;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flag;
+import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress;
+import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.Match;
+import io.heddle.flow.Stage;
+import io.heddle.flow.Table;
+import io.heddle.pipeline.SwitchNeeds;
+import io.heddle.plan.Emission;
+import io.heddle.plan.Layer;
+import io.heddle.topology.Conflicts;
+import io.heddle.topology.ConnectedDatapaths;
+import io.heddle.topology.ConnectedDatapaths.RouterDomain;
+import io.heddle.topology.Routing;
+import io.heddle.topology.Routing.OwnAddress;
+import io.heddle.topology.Routing.RouterAddress;
+import io.heddle.topology.Routing.RouterNetwork;
+import io.heddle.topology.Routing.RouterOf;
+import io.heddle.topology.Topology.Port;
+import io.heddle.topology.Topology.Site;
+import io.heddle.topology.Uplinks;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * An address that a router has in a switch, besides those of its port. The port takes the frames
+ * for it, and replies to hosts that ask for its MAC address.
+ *
+ * @param at the switch's port that leads to the router
+ */
+public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason reason) {
+  /**
+   * The purpose of an address. If a router has an address for several purposes, the first one
+   * applies.
+   */
+  public enum Reason {
+    /** Rows translate it. */
+    TRANSLATION,
+    /** It is one of the port's own, which connections share with the router. */
+    SHARED,
+    /** Load balancers have services there. */
+    SERVICE,
+    /** It is the source of connections that load balancers have sent to back ends. */
+    SOURCE
+  }
+
+  /** Below the MAC addresses that are known for next hops. */
+  private static final int NEXT_HOP = 43;
+
+  /** Above the addresses of a router's ports. */
+  private static final int SHARED = 105;
+
+  private static final int ICMP = 1;
+  private static final int ICMPV6 = 58;
+  private static final int ECHO = 8;
+  private static final int ECHO_IPV6 = 128;
+
+  /**
+   * Makes the address reachable.
+   *
+   * @param chassis those that reply to hosts of the physical network
+   */
+  public void emit(List<UUID> chassis, Reads network, Emission.Sink out) {
+    emitNextHop(network, out);
+    emitReplies(chassis, network, out);
+  }
+
+  /**
+   * Replies to hosts that ask for the address, unless it is one of the port's own.
+   *
+   * @param chassis those that reply to hosts of the physical network
+   */
+  public void emitReplies(List<UUID> chassis, Reads network, Emission.Sink out) {
+    if (network.ask(new OwnAddress(router, ip))) {
+      return;
+    }
+    var reply = new NeighbourReply(at.datapath(), at.key(), mac, true);
+    out.flow(
+        new Layer.Datapath(at.logicalSwitch()),
+        reply.flow(NeighbourReply.TRANSLATED - reason.ordinal(), ip, ip.family().width()));
+    for (var one : chassis) {
+      network
+          .first(Uplinks.UPLINKS, new Site(at.logicalSwitch(), one))
+          .ifPresent(
+              uplink ->
+                  out.flow(
+                      new Layer.Host(one),
+                      reply.toNetwork(ip, uplink.key(), 1 + reason.ordinal())));
+    }
+  }
+
+  /** Sends packets from one such address to another back into the router. */
+  public void emitNextHop(Reads network, Emission.Sink out) {
+    var here = Match.of(Field.DATAPATH, at.datapath());
+    out.flow(
+        ConnectedDatapaths.layer(network, at),
+        Flow.of(
+                Table.NEIGHBOUR,
+                NEXT_HOP - reason.ordinal(),
+                ip.in(ip.family().nexthop(), here),
+                load(Field.ETH_DST, mac),
+                load(Field.OUTPORT, 0),
+                Action.clear(Flag.FROM_TUNNEL))
+            .then(SwitchNeeds.afterRouters(at.logicalSwitch(), network)));
+  }
+
+  /**
+   * Sends packets from inside to an address that the router shares with translated connections to
+   * the gateway, which tracks the connections. The router itself answers pings.
+   */
+  public static void emitShared(
+      RouterAddress own, Reason reason, Reads network, Emission.Sink out) {
+    int priority = SHARED - 2 * reason.ordinal();
+    var ip = own.ip();
+    var router = Match.of(Field.DATAPATH, network.ask(new RouterOf(own.router())).datapath());
+    var to = ip.in(ip.family().destination(), router);
+    var domain = network.ask(new RouterDomain(own.router()));
+    out.flow(domain, Flow.of(Table.ROUTER_IN_LOCAL, priority, to).proceed());
+    boolean ipv4 = ip.family() == Family.IPV4;
+    var ping =
+        ipv4
+            ? to.and(Field.IP_PROTO, ICMP).and(Field.ICMPV4_TYPE, ECHO)
+            : to.and(Field.IP_PROTO, ICMPV6).and(Field.ICMPV6_TYPE, ECHO_IPV6);
+    out.flow(domain, Flow.of(Table.ROUTER_IN_LOCAL, priority + 1, ping).then(Table.ROUTER_IN_OWN));
+  }
+
+  /**
+   * Other routers send packets for the address directly into the switch where it is.
+   *
+   * @param routes the ports by which other routers reach the addresses
+   */
+  public static void emitRoute(
+      Relation<RouterAddress, UUID> routes,
+      RouterAddress to,
+      Reason reason,
+      Reads network,
+      Emission.Sink out) {
+    var ip = to.ip();
+    var family = ip.family();
+    if (!network
+        .related(Routing.ROUTER_NETWORKS, new RouterNetwork(to.router(), ip, family.width()))
+        .isEmpty()) {
+      return;
+    }
+    var by = Routing.owner(network, routes, to, Conflicts.IGNORED);
+    out.flow(
+        network.ask(new RouterDomain(to.router())),
+        Flow.of(
+                Table.ROUTER_IN_ROUTING,
+                RoutePriority.connected(family.width()) + reason.ordinal(),
+                ip.in(family.destination(), Match.of(Field.DATAPATH, by.datapath())),
+                move(family.destination(), family.nexthop()),
+                load(Field.OUTPORT, by.key()),
+                Action.decTtl())
+            .then(Stage.AFTER_ROUTING));
+  }
+}

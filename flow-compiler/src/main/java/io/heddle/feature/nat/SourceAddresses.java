@@ -1,0 +1,29 @@
+package io.heddle.feature.nat;
+
+import io.heddle.flow.IpAddress;
+import io.heddle.model.net.AddressText;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+
+/**
+ * The source addresses of translated connections, in an option of a router.
+ *
+ * @param all at most one of each IP version; empty if the text is not valid
+ */
+public record SourceAddresses(List<IpAddress> all, boolean valid) {
+  private static final SourceAddresses INVALID = new SourceAddresses(List.of(), false);
+
+  public static SourceAddresses of(String text) {
+    var all = new ArrayList<IpAddress>();
+    var families = new HashSet<IpAddress.Family>();
+    for (var word : text.strip().split("\\s+", -1)) {
+      var ip = AddressText.ip(word).map(address -> IpAddress.of(address.getBytes()));
+      if (ip.isEmpty() || !families.add(ip.get().family())) {
+        return INVALID;
+      }
+      all.add(ip.get());
+    }
+    return new SourceAddresses(List.copyOf(all), true);
+  }
+}

@@ -1,0 +1,233 @@
+package io.heddle.feature.nat;
+
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.gateway.LocalRouting;
+import io.heddle.flow.IpAddress;
+import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.net.PortAddresses;
+import io.heddle.model.net.Prefix;
+import io.heddle.topology.Nodes;
+import io.heddle.topology.Presence;
+import io.heddle.topology.Residence;
+import io.heddle.topology.Routing;
+import io.heddle.topology.Routing.PortTowards;
+import io.heddle.topology.Routing.RouterPort;
+import io.heddle.topology.Routing.RouterPortBehind;
+import io.heddle.topology.Routing.RouterPortOf;
+import io.heddle.topology.Topology.ChassisName;
+import io.heddle.topology.Topology.PortOf;
+import io.heddle.topology.Topology.Site;
+import io.heddle.topology.Uplinks;
+import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Nat;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** The places at which routers translate addresses. */
+public final class Translations {
+  private Translations() {}
+
+  /** The gateway port at which a router applies a row, if it has any. */
+  public record GatewayPortOf(UUID nat, UUID router) implements Query<Optional<UUID>> {
+    @Override
+    public Optional<UUID> answer(Reads network) {
+      var row = network.get(Nat.class, nat).orElseThrow();
+      return row.hasGatewayPort()
+          ? Optional.of(UUID.fromString(row.getGatewayPort()))
+              .filter(port -> belongs(port, router, network) && isGateway(port, network))
+          : towards(row, network).or(() -> network.ask(new MainGateway(router)));
+    }
+
+    private Optional<UUID> towards(Nat row, Reads network) {
+      var external = Prefix.parse(row.getExternalIp().strip());
+      // An address that a row leaves as it is belongs to a VM in that network.
+      boolean stays = external.equals(Prefix.parse(row.getLogicalIp().strip()));
+      return external
+          .filter(prefix -> !stays)
+          .map(prefix -> IpAddress.of(prefix.address().getBytes()))
+          .flatMap(ip -> network.ask(new PortTowards(router, ip)))
+          .filter(port -> isGateway(port, network));
+    }
+  }
+
+  private static boolean belongs(UUID port, UUID router, Reads network) {
+    return network
+        .get(LogicalRouterPort.class, port)
+        .filter(row -> row.getLogicalRouter().equals(router.toString()))
+        .isPresent();
+  }
+
+  private static boolean isGateway(UUID port, Reads network) {
+    var place = network.ask(new PlaceOf(port));
+    return place.isGateway() && !place.chassis().isEmpty();
+  }
+
+  /**
+   * A router's gateway port into a physical network or, if it has none, its first gateway port.
+   * Ports into VLANs of VMs are on one chassis, too, but count only if no port has a gateway of its
+   * own.
+   */
+  private record MainGateway(UUID router) implements Query<Optional<UUID>> {
+    @Override
+    public Optional<UUID> answer(Reads network) {
+      var all = network.index(LogicalRouterPort.class, "logical_router", router.toString());
+      var own = all.stream().filter(port -> hasOwnGateway(port, network)).toList();
+      Collection<UUID> ports = own.isEmpty() ? all : own;
+      return ports.stream()
+          .filter(port -> isGateway(port, network))
+          .min(
+              Comparator.<UUID, Boolean>comparing(port -> !leadsOut(port, network))
+                  .thenComparing(
+                      port ->
+                          network.get(LogicalRouterPort.class, port).orElseThrow().getTunnelKey()));
+    }
+  }
+
+  private static boolean hasOwnGateway(UUID port, Reads network) {
+    var row = network.get(LogicalRouterPort.class, port).orElseThrow();
+    return GatewayChoice.of(port, row, network).isOfPort();
+  }
+
+  /** Whether a router's port leads into a switch with a physical network. */
+  private static boolean leadsOut(UUID port, Reads network) {
+    return Routing.switchBehind(port, network)
+        .filter(to -> !network.related(Uplinks.NETWORK_PORTS, to).isEmpty())
+        .isPresent();
+  }
+
+  /** The chassis that translate the packets of a row. */
+  public sealed interface Scope {
+    /**
+     * The gateways do.
+     *
+     * @param why why not the chassis of the VM, although the row says so
+     */
+    record Gateways(Optional<String> why) implements Scope {}
+
+    /**
+     * The chassis of the row's logical_port does, and is connected to the physical network.
+     *
+     * @param mac the MAC address that the external address has there
+     */
+    record OfPort(UUID chassis, long mac) implements Scope {}
+
+    /**
+     * No chassis does, because the row's logical_port is on none, or no VM has announced the
+     * address that it stands for.
+     */
+    record Nowhere() implements Scope {}
+  }
+
+  /** The chassis that translate the packets of a row at a gateway port. */
+  public record ScopeOf(UUID nat, UUID gatewayPort) implements Query<Scope> {
+    private static final Scope CENTRAL = new Scope.Gateways(Optional.empty());
+
+    @Override
+    public Scope answer(Reads network) {
+      var row = network.get(Nat.class, nat).orElseThrow();
+      var port = network.get(LogicalRouterPort.class, gatewayPort).orElseThrow();
+      boolean distributed =
+          row.getType().equals("dnat_and_snat")
+              && row.hasLogicalPort()
+              && row.hasExternalMac()
+              && leadsOut(gatewayPort, network);
+      if (!distributed
+          || GatewayChoice.ofRouter(UUID.fromString(port.getLogicalRouter()), network)
+              .isPresent()) {
+        return CENTRAL;
+      }
+      var name = row.getLogicalPort();
+      var found = network.index(LogicalSwitchPort.class, "name", name).stream().findFirst();
+      if (found.isEmpty()) {
+        return new Scope.Gateways(
+            Optional.of("there is no port " + name + "; set logical_port to the port of the VM"));
+      }
+      return network
+          .ask(new Residence.HostOf(found.get()))
+          .map(chassis -> at(chassis, found.get(), row, network))
+          .orElseGet(Scope.Nowhere::new);
+    }
+
+    private Scope at(UUID chassis, UUID vm, Nat row, Reads network) {
+      boolean connected =
+          Routing.switchBehind(gatewayPort, network)
+              .flatMap(to -> network.first(Uplinks.UPLINKS, new Site(to, chassis)))
+              .isPresent();
+      if (!connected) {
+        return new Scope.Gateways(
+            Optional.of(
+                "port "
+                    + row.getLogicalPort()
+                    + " is on "
+                    + network.ask(new ChassisName(chassis))
+                    + ", which is not connected to the physical network; see ovn-bridge-mappings"
+                    + " there"));
+      }
+      return elsewhere(chassis, vm, network)
+          .<Scope>map(why -> new Scope.Gateways(Optional.of(why)))
+          .orElseGet(() -> new Scope.OfPort(chassis, PortAddresses.macBits(row.getExternalMac())));
+    }
+
+    /** Why packets between a VM and the router's port in its switch pass another chassis. */
+    private Optional<String> elsewhere(UUID chassis, UUID vm, Reads network) {
+      var router = network.ask(new RouterPortOf(gatewayPort)).map(RouterPort::router);
+      var in = network.ask(new PortOf(vm)).orElseThrow().logicalSwitch();
+      return network.related(Nodes.ROUTER_PORTS_OF, in).stream()
+          .flatMap(end -> network.ask(new RouterPortBehind(end)).stream())
+          .filter(port -> router.equals(Optional.of(port.router())))
+          .filter(port -> !network.ask(new LocalRouting.Here(port.uuid(), chassis)))
+          .min(Comparator.comparing(RouterPort::name))
+          .map(
+              port ->
+                  port.name()
+                      + " is on another host than the VM; "
+                      + remedy(port, chassis, network));
+    }
+  }
+
+  /** What lets the chassis of a VM have a router's port that another chassis has. */
+  private static String remedy(RouterPort port, UUID chassis, Reads network) {
+    var row = network.get(LogicalRouterPort.class, port.uuid()).orElseThrow();
+    return switch (GatewayChoice.of(port.uuid(), row, network).origin()) {
+      case ROUTER, PORT -> "remove the gateway of that port";
+      case OTHER_PORT -> "remove options:reside-on-redirect-chassis of that port";
+      case NONE ->
+          network.ask(new PlaceOf(port.uuid())).isGateway()
+              ? "assign a gateway to the port that leads to external_ip"
+              : "connect " + network.ask(new ChassisName(chassis)) + " to the network of the VM";
+    };
+  }
+
+  /** Switches of gateway ports at which a chassis translates addresses of its VMs. */
+  public static final Relation<UUID, UUID> SWITCHES_BY_ADDRESS =
+      Presence.ATTACHED.part(
+          new Relation<>(
+              "SWITCHES_BY_ADDRESS",
+              Nat.class,
+              (uuid, network) ->
+                  network.get(Nat.class, uuid).orElseThrow().getRoutersList().stream()
+                      .flatMap(
+                          router ->
+                              network
+                                  .ask(new GatewayPortOf(uuid, UUID.fromString(router)))
+                                  .flatMap(port -> place(uuid, port, network))
+                                  .stream())
+                      .distinct()
+                      .toList()));
+
+  private static Optional<Pair<UUID, UUID>> place(UUID nat, UUID port, Reads network) {
+    return network.ask(new ScopeOf(nat, port)) instanceof Scope.OfPort at
+        ? Routing.switchBehind(port, network).map(to -> new Pair<>(at.chassis(), to))
+        : Optional.empty();
+  }
+
+  static final List<Relation<?, ?>> RELATIONS = List.of(SWITCHES_BY_ADDRESS);
+}

@@ -1,0 +1,144 @@
+package io.heddle.feature.neighbour;
+
+import inet.ipaddr.IPAddressString;
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
+import io.heddle.flow.IpAddress;
+import io.heddle.model.net.PortAddresses;
+import io.heddle.plan.Layer;
+import io.heddle.topology.Addressing;
+import io.heddle.topology.Addressing.Address;
+import io.heddle.topology.Addressing.Mac;
+import io.heddle.topology.ConnectedDatapaths.DomainOf;
+import io.heddle.topology.ConnectedDatapaths.Home;
+import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing.RouterPortBehind;
+import io.heddle.topology.Topology;
+import io.heddle.topology.Topology.PortOf;
+import io.heddle.v1.MacBinding;
+import io.heddle.v1.StaticMacBinding;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Queries about the MAC addresses that a router's port has configured or learned. */
+public final class NeighbourMacs {
+  private NeighbourMacs() {}
+
+  /** An address that a router's port may send to. */
+  public record Neighbour(String routerPort, IpAddress ip) {
+    /** Creates a neighbour from a row's fields, which are valid. */
+    public static Neighbour of(String routerPort, String ip) {
+      return new Neighbour(
+          routerPort, IpAddress.of(new IPAddressString(ip).getAddress().getBytes()));
+    }
+  }
+
+  /**
+   * Rows with the MAC address of a neighbour, normally one. There can be several, because an
+   * address has several spellings.
+   */
+  public static final Relation<Neighbour, UUID> STATIC_BINDINGS =
+      new Relation<>(
+          "STATIC_BINDINGS",
+          StaticMacBinding.class,
+          (uuid, network) ->
+              network
+                  .get(StaticMacBinding.class, uuid)
+                  .map(row -> new Pair<>(Neighbour.of(row.getLogicalPort(), row.getIp()), uuid))
+                  .stream()
+                  .toList());
+
+  /** A learned MAC address of a neighbour; the oldest comes first. */
+  public record Learned(long created, UUID row, long mac) implements Comparable<Learned> {
+    @Override
+    public int compareTo(Learned other) {
+      int order = Long.compare(created, other.created);
+      return order != 0 ? order : row.compareTo(other.row);
+    }
+  }
+
+  /**
+   * Learned MAC addresses of an IP address in a switch, one per router port that has learned it.
+   */
+  public static final Relation<Address, Learned> LEARNED_IN =
+      Relation.inOrder(
+          new Relation<Address, Learned>("LEARNED_IN", MacBinding.class, NeighbourMacs::learned));
+
+  private static List<Pair<Address, Learned>> learned(UUID uuid, Reads network) {
+    var row = network.row(MacBinding.class, uuid).orElseThrow();
+    var binding = row.as(MacBinding.class);
+    var learned = new Learned(row.created(), uuid, PortAddresses.macBits(binding.getMac()));
+    return addressIn(Neighbour.of(binding.getLogicalPort(), binding.getIp()), network)
+        .map(address -> new Pair<>(address, learned))
+        .stream()
+        .toList();
+  }
+
+  /** A neighbour's address in the switch that the router port is attached to. */
+  public static Optional<Address> addressIn(Neighbour neighbour, Reads network) {
+    return network
+        .ask(new Attachment(neighbour.routerPort()))
+        .flatMap(port -> network.ask(new PortOf(port)))
+        .map(port -> new Address(port.logicalSwitch(), neighbour.ip()));
+  }
+
+  static final List<Relation<?, ?>> RELATIONS = List.of(STATIC_BINDINGS, LEARNED_IN);
+
+  /**
+   * The switch in which a router's port finds its neighbours.
+   *
+   * @param datapath key of the switch
+   * @param mac MAC address of the router port
+   * @param layer layer of the chassis that resolve addresses in the switch
+   */
+  public record Segment(UUID logicalSwitch, int datapath, long mac, Layer layer) {}
+
+  /**
+   * The switch at the other end of a working router port's link, if the port's MAC address is
+   * unique there.
+   */
+  public record SegmentOf(String routerPort) implements Query<Optional<Segment>> {
+    @Override
+    public Optional<Segment> answer(Reads network) {
+      return network.ask(new Attachment(routerPort)).flatMap(port -> segment(port, network));
+    }
+
+    private static Optional<Segment> segment(UUID switchPort, Reads network) {
+      var port = network.ask(new PortOf(switchPort)).orElseThrow();
+      return network
+          .ask(new RouterPortBehind(switchPort))
+          .filter(behind -> owns(port, behind.mac(), network))
+          .map(
+              behind ->
+                  new Segment(
+                      port.logicalSwitch(),
+                      port.datapath(),
+                      behind.mac(),
+                      network.ask(new ResolvingLayer(port.logicalSwitch()))));
+    }
+
+    /** Two ports with the same MAC address cannot be distinguished. */
+    private static boolean owns(Topology.Port port, long mac, Reads network) {
+      return Addressing.owner(
+              network, Addressing.PORTS_WITH_MAC, new Mac(port.logicalSwitch(), mac))
+          .filter(owner -> owner.uuid().equals(port.uuid()))
+          .isPresent();
+    }
+  }
+
+  /**
+   * Layer of the chassis that resolve addresses. A switch without a designated chassis connects
+   * only routers; then each chassis that sends packets between them resolves addresses itself.
+   */
+  private record ResolvingLayer(UUID logicalSwitch) implements Query<Layer> {
+    @Override
+    public Layer answer(Reads network) {
+      return network.ask(new Home(logicalSwitch)).isPresent()
+          ? new Layer.Datapath(logicalSwitch)
+          : network.ask(new DomainOf(logicalSwitch));
+    }
+  }
+}

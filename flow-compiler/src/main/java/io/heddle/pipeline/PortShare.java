@@ -1,0 +1,39 @@
+package io.heddle.pipeline;
+
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.flow.Meter;
+import io.heddle.pipeline.Zones.ZoneOf;
+import io.heddle.topology.Topology.Port;
+import io.heddle.topology.Topology.PortOf;
+import java.util.UUID;
+
+/**
+ * A port's own share of each {@link Meter}, so that a VM that floods the controller does not affect
+ * other ports. The share follows from the connection tracking zone, which is different for each VM
+ * of a chassis. The containers of a VM may have its zone, but have shares of their own.
+ */
+public record PortShare(UUID port) implements Query<Integer> {
+  @Override
+  public Integer answer(Reads network) {
+    var row = network.ask(new PortOf(port)).orElseThrow();
+    return network
+        .ask(new ZoneOf(port))
+        .filter(zone -> row.tag() == 0)
+        .map(zone -> Meter.share(0, zone.zone()))
+        .orElseGet(() -> withoutZone(row.datapath(), row.key()));
+  }
+
+  /** Returns the share of a port of a container, a machine or a physical network. */
+  public static int withoutZone(Port port) {
+    return withoutZone(port.datapath(), port.key());
+  }
+
+  /**
+   * These shares are counted from the highest number down, so that they rarely equal those of
+   * zones.
+   */
+  public static int withoutZone(int datapath, int port) {
+    return Meter.share(-datapath, -port);
+  }
+}

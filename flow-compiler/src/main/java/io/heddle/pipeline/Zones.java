@@ -1,0 +1,61 @@
+package io.heddle.pipeline;
+
+import com.google.common.hash.Hashing;
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.flow.Action;
+import io.heddle.model.PortClaims;
+import io.heddle.topology.Topology.PortOf;
+import io.heddle.v1.PortBinding;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Conntrack zones of chassis. */
+public final class Zones {
+  private Zones() {}
+
+  /**
+   * Conntrack zone of a port on its chassis, for flows of both directions. Containers without one
+   * share that of their VM. Each flow that uses the zone must include the answer as an action.
+   * Empty if the port is bound nowhere or has no zone. It has none if all are taken, which is
+   * reported as a problem, or until all cluster members are updated.
+   */
+  public record ZoneOf(UUID port) implements Query<Optional<Action.ZoneOwner>> {
+    @Override
+    public Optional<Action.ZoneOwner> answer(Reads network) {
+      var row = network.ask(new PortOf(port)).orElseThrow();
+      return PortClaims.of(row.name(), row.carrier(), row.requested(), network)
+          .holder()
+          .map(
+              claim ->
+                  row.containerZone() == 0
+                      ? owned(claim.as(PortBinding.class).getCtZone(), row.carrier())
+                      : owned(row.containerZone(), row.name()))
+          .filter(owner -> owner.zone() != 0);
+    }
+  }
+
+  /** The same for a port that several chassis have, such as that of a physical network. */
+  public record SharedZoneOf(UUID port, UUID chassis) implements Query<Optional<Action.ZoneOwner>> {
+    @Override
+    public Optional<Action.ZoneOwner> answer(Reads network) {
+      var name = network.ask(new PortOf(port)).orElseThrow().name();
+      return network.index(PortBinding.class, "logical_port", name).stream()
+          .flatMap(claim -> network.get(PortBinding.class, claim).stream())
+          .filter(claim -> claim.getChassis().equals(chassis.toString()))
+          .map(PortBinding::getCtZone)
+          .filter(zone -> zone != 0)
+          .findFirst()
+          .map(zone -> owned(zone, name));
+    }
+  }
+
+  /**
+   * The owner is derived from the port's name, as in OVN, so that a port that is deleted and
+   * created again in one step keeps its connections.
+   */
+  private static Action.ZoneOwner owned(int zone, String port) {
+    long owner = Hashing.farmHashFingerprint64().hashUnencodedChars("port " + port).asLong();
+    return new Action.ZoneOwner(zone, owner);
+  }
+}

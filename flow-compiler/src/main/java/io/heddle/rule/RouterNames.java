@@ -1,0 +1,75 @@
+package io.heddle.rule;
+
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.expression.Member;
+import io.heddle.expression.Names;
+import io.heddle.flow.Field;
+import io.heddle.topology.Routing.RouterPortNamed;
+import io.heddle.v1.LogicalRouterPort;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * The names in an expression about a router's packets; ports are those of the router.
+ *
+ * @param unknown collects the names of ports that the router does not have
+ * @param users what contains the expression, in the plural, for messages
+ * @param chassis the only chassis where the packets are; empty for all
+ */
+public record RouterNames(
+    UUID router, Reads network, Set<String> unknown, String users, Optional<UUID> chassis)
+    implements Names {
+  /** The key of a router's port, whether it works or not. */
+  private record PortKey(UUID router, String name) implements Query<OptionalInt> {
+    @Override
+    public OptionalInt answer(Reads network) {
+      return network
+          .ask(new RouterPortNamed(name))
+          .flatMap(uuid -> network.get(LogicalRouterPort.class, uuid))
+          .filter(row -> row.getLogicalRouter().equals(router.toString()))
+          .map(row -> OptionalInt.of(row.getTunnelKey()))
+          .orElse(OptionalInt.empty());
+    }
+  }
+
+  @Override
+  public OptionalInt port(String name) {
+    var key = network.ask(new PortKey(router, name));
+    if (key.isEmpty()) {
+      unknown.add(name);
+    }
+    return key;
+  }
+
+  @Override
+  public Optional<List<Member>> addressSet(String name) {
+    return AddressSets.members(name, network);
+  }
+
+  @Override
+  public boolean open(String addressSet) {
+    return chassis.isEmpty() && AddressSets.large(addressSet, network);
+  }
+
+  @Override
+  public Optional<List<String>> portGroup(String name) {
+    return Optional.empty();
+  }
+
+  @Override
+  public boolean resident(String port) {
+    return RulePlaces.at(chassis, port, network);
+  }
+
+  @Override
+  public Optional<String> absent(Field field) {
+    return switch (field) {
+      case CT_STATE, CT_MARK, CT_LABEL -> Optional.of(users + " cannot match connections");
+      default -> Optional.empty();
+    };
+  }
+}

@@ -1,0 +1,67 @@
+package io.heddle.topology;
+
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.plan.Layer;
+import io.heddle.v1.Chassis;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * The networks that each chassis takes part in, and so the layers of flows that it needs. A chassis
+ * takes part in the switches of its ports. Topics add further reasons as parts of these unions.
+ */
+public final class Presence {
+  /** Switches in which a chassis has addresses without having ports, such as those of gateways. */
+  public static final Relation<UUID, UUID> ATTACHED = Relation.union("ATTACHED_SWITCHES");
+
+  /** Further switches whose flows a chassis needs. */
+  public static final Relation<UUID, UUID> SWITCHES = Relation.union("NEEDED_SWITCHES");
+
+  /** Further layers that each chassis with the flows of a switch needs. */
+  public static final Relation<UUID, Layer> SWITCH_LAYERS = Relation.union("LAYERS_OF_SWITCHES");
+
+  /** Further layers that a chassis needs. */
+  public static final Relation<UUID, Layer> LAYERS = Relation.union("LAYERS_OF_CHASSIS");
+
+  private Presence() {}
+
+  /** The layers of the networks that a chassis takes part in. */
+  public record NetworksOf(UUID chassis) implements Query<Set<Layer>> {
+    @Override
+    public Set<Layer> answer(Reads network) {
+      var switches = attached(chassis, network);
+      switches.addAll(network.related(Machines.SWITCHES_BY_MACHINE, chassis));
+      switches.addAll(network.related(SWITCHES, chassis));
+      var layers = new HashSet<>(network.related(LAYERS, chassis));
+      for (var logicalSwitch : switches) {
+        for (var member : network.ask(new Segments.Members(logicalSwitch))) {
+          layers.add(new Layer.Datapath(member));
+          layers.addAll(network.related(SWITCH_LAYERS, member));
+        }
+        layers.add(network.ask(new ConnectedDatapaths.DomainOf(logicalSwitch)));
+      }
+      for (long groups : network.related(PortGroups.SETS_AT, chassis)) {
+        layers.add(new Layer.Groups(groups));
+      }
+      return Set.copyOf(layers);
+    }
+  }
+
+  /** Returns a new set of the switches in which a chassis has ports or other addresses. */
+  public static Set<UUID> attached(UUID chassis, Reads network) {
+    var switches = new HashSet<>(network.related(Topology.SWITCHES_OF, chassis));
+    switches.addAll(network.related(ATTACHED, chassis));
+    return switches;
+  }
+
+  /** The chassis that have a layer. */
+  public static Stream<UUID> with(Layer layer, Reads network) {
+    return network.all(Chassis.class).stream()
+        .filter(chassis -> network.ask(new NetworksOf(chassis)).contains(layer))
+        .sorted();
+  }
+}
