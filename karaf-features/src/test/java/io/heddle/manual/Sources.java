@@ -1,0 +1,55 @@
+package io.heddle.manual;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The product's Java files in all modules. */
+public final class Sources {
+  private static final List<String> MODULES =
+      List.of(
+          "logical-model",
+          "flow-compiler",
+          "northbound",
+          "southbound-openflow",
+          "southbound-ovsdb",
+          "karaf-features");
+
+  /** A file, with the qualified name of its class. */
+  record Source(Path file, String className) {
+    String simpleName() {
+      return className.substring(className.lastIndexOf('.') + 1);
+    }
+  }
+
+  /** The classes whose qualified names match, with their nested classes. */
+  public static List<Class<?>> classes(String regex) throws IOException, ClassNotFoundException {
+    var found = new ArrayList<Class<?>>();
+    for (var source : all()) {
+      if (source.className().matches(regex)) {
+        var type = Class.forName(source.className(), false, Sources.class.getClassLoader());
+        found.add(type);
+        found.addAll(List.of(type.getDeclaredClasses()));
+      }
+    }
+    return found;
+  }
+
+  static List<Source> all() throws IOException {
+    var found = new ArrayList<Source>();
+    for (var module : MODULES) {
+      var root = Path.of("..", module, "src/main/java");
+      try (var files = Files.walk(root)) {
+        for (var file : files.filter(f -> f.toString().matches(".*/\\w+\\.java")).toList()) {
+          var name = root.relativize(file).toString().replace(".java", "").replace('/', '.');
+          found.add(new Source(file, name));
+        }
+      }
+    }
+    return found;
+  }
+
+  private Sources() {}
+}
