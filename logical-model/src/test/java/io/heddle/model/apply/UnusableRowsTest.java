@@ -316,7 +316,9 @@ class UnusableRowsTest {
     assertTrue(
         told.get(1)
             .endsWith(
-                " ipsec: not applied: Heddle does not encrypt tunnels yet; protect this traffic by other means"));
+                " ipsec: Heddle does not set up IPsec yet, so hosts keep"
+                    + " their encrypted tunnels and get no others,"
+                    + " and mirrors send clear text; protect this traffic by other means"));
 
     var example = told.get(2).split(" ", -1)[0];
     ovsdb(new Operation.Delete("Logical_Switch", is(new UUID(5, Integer.parseInt(example)))));

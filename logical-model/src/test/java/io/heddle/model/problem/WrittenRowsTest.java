@@ -57,7 +57,9 @@ class WrittenRowsTest {
         List.of(
             "NbGlobal "
                 + written.get(1).getUuid()
-                + ": ipsec: not applied: Heddle does not encrypt tunnels yet; protect this traffic by other means",
+                + ": ipsec: Heddle does not set up IPsec yet, so hosts keep"
+                + " their encrypted tunnels and get no others,"
+                + " and mirrors send clear text; protect this traffic by other means",
             "LogicalSwitch s1: " + UNSHARED),
         told(written));
   }
