@@ -1,6 +1,7 @@
 package io.heddle.model;
 
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.schema.RequestedChassis;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
 import io.heddle.model.state.Change;
@@ -32,7 +33,6 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
   /** The option of a port, and the key in {@code external_ids} of its interface. */
   public static final String VERSION = "iface-id-ver";
 
-  private static final String REQUESTED = "requested-chassis";
   private static final String ACTIVATION = "activation-strategy";
 
   /**
@@ -65,18 +65,11 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
 
   /** Returns where the port may be. */
   public static Requested requested(LogicalSwitchPort port) {
-    var chassis = chassis(port);
+    var chassis = RequestedChassis.of(port);
     var version = port.getOptionsOrDefault(VERSION, "");
     return chassis.isEmpty() && version.isEmpty()
         ? Requested.ANYWHERE
         : new Requested(chassis, chassis.size() > 1 ? words(port, ACTIVATION) : List.of(), version);
-  }
-
-  /** An option that consists of commas permits no chassis, instead of all. */
-  private static List<String> chassis(LogicalSwitchPort port) {
-    var names = words(port, REQUESTED);
-    var text = port.getOptionsOrDefault(REQUESTED, "");
-    return names.isEmpty() && !text.isBlank() ? List.of(text) : names;
   }
 
   /** Returns the elements of an option that is a list, separated by commas. */

@@ -7,14 +7,28 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * One index of a kind of row.
  *
  * @param name the names of its columns, joined by commas
  * @param columns not repeated if there are several
+ * @param derived computes the values of a row in an index that has no columns
  */
-public record Index(Kind kind, String name, List<Column> columns) {
+public record Index(
+    Kind kind,
+    String name,
+    List<Column> columns,
+    Optional<Function<Message, List<String>>> derived) {
+  Index(Kind kind, String name, List<Column> columns) {
+    this(kind, name, columns, Optional.empty());
+  }
+
+  Index(Kind kind, String name, Function<Message, List<String>> derived) {
+    this(kind, name, List.of(), Optional.of(derived));
+  }
+
   /** Returns the key of a row in an index without repeated columns. */
   public IndexKey key(Message row) {
     if (columns.size() == 1) {
@@ -34,16 +48,20 @@ public record Index(Kind kind, String name, List<Column> columns) {
    * empty or an optional column is absent.
    */
   public Set<IndexKey> keys(Message row) {
+    if (derived.isPresent()) {
+      return keys(derived.get().apply(row));
+    }
     var column = columns.get(0);
     if (isNowhere(column, row)) {
       return Set.of();
     }
-    if (column.isRepeated()) {
-      var keys = new LinkedHashSet<IndexKey>();
-      column.texts(row).forEach(text -> keys.add(key(text)));
-      return keys;
-    }
-    return Set.of(key(row));
+    return column.isRepeated() ? keys(column.texts(row)) : Set.of(key(row));
+  }
+
+  private Set<IndexKey> keys(List<String> values) {
+    var keys = new LinkedHashSet<IndexKey>();
+    values.forEach(value -> keys.add(key(value)));
+    return keys;
   }
 
   private boolean isNowhere(Column column, Message row) {
@@ -58,10 +76,9 @@ public record Index(Kind kind, String name, List<Column> columns) {
    * deleted.
    */
   private void each(Message row, Consumer<IndexKey> place) {
-    var column = columns.get(0);
-    if (column.isRepeated()) {
+    if (derived.isPresent() || columns.get(0).isRepeated()) {
       keys(row).forEach(place);
-    } else if (!isNowhere(column, row)) {
+    } else if (!isNowhere(columns.get(0), row)) {
       place.accept(key(row));
     }
   }
@@ -98,6 +115,6 @@ public record Index(Kind kind, String name, List<Column> columns) {
         return false;
       }
     }
-    return true;
+    return derived.isEmpty() || derived.get().apply(one).equals(derived.get().apply(other));
   }
 }

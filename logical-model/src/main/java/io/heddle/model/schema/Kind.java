@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.heddle.v1.KindOptions;
+import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.SchemaProto;
 import java.util.Arrays;
 import java.util.Collections;
@@ -69,6 +70,9 @@ public final class Kind {
             .toList();
     columns.stream().filter(Kind::indexed).forEach(c -> index(c.name(), List.of(c)));
     unique.forEach(group -> index(groupName(group), group));
+    if (prototype instanceof LogicalSwitchPort) {
+      indexes.put(RequestedChassis.INDEX, RequestedChassis.index(this));
+    }
     this.everyIndex = List.copyOf(indexes.values());
     this.uniqueIndexes = unique.stream().map(group -> indexes.get(groupName(group))).toList();
   }
@@ -202,7 +206,10 @@ public final class Kind {
     return unique;
   }
 
-  /** Returns the index names for {@link AllRows#index}: column names, several joined by commas. */
+  /**
+   * Returns the index names for {@link AllRows#index}: column names, several joined by commas, and
+   * {@link RequestedChassis#INDEX}.
+   */
   public Set<String> indexes() {
     return Collections.unmodifiableSet(indexes.keySet());
   }

@@ -1,6 +1,7 @@
 package io.heddle.model.ovn.southbound;
 
 import io.heddle.model.PortClaims;
+import io.heddle.model.schema.RequestedChassis;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
@@ -8,11 +9,9 @@ import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -96,15 +95,11 @@ final class PortLocations {
             .equals(change.after().map(PortLocations::names))) {
       chassis = SouthboundData.sides(change);
     }
-    var names = chassis.flatMap(row -> names(row).stream()).collect(Collectors.toSet());
-    return names.isEmpty()
-        ? Stream.of()
-        : after.rows(LogicalSwitchPort.class).values().stream()
-            .filter(
-                row ->
-                    !Collections.disjoint(
-                        names, PortClaims.requested(row.as(LogicalSwitchPort.class)).chassis()))
-            .map(Row::uuid);
+    return chassis
+        .flatMap(row -> names(row).stream())
+        .distinct()
+        .flatMap(
+            name -> after.index(LogicalSwitchPort.class, RequestedChassis.INDEX, name).stream());
   }
 
   private static List<String> names(Row chassis) {

@@ -7,6 +7,7 @@ import io.heddle.model.Edit;
 import io.heddle.model.ovn.OvnDatabase;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Datum;
+import io.heddle.model.state.Change;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.GatewayChassis;
@@ -20,6 +21,7 @@ import io.heddle.v1.Nat;
 import io.heddle.v1.PortBinding;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -136,6 +138,32 @@ class PortBindingsTest extends SouthboundDatabase {
 
     observe(port("vm").putOptions("requested-chassis", "rack2").build());
     assertEquals("hv2 + , requested hv2 + ", locations("vm"));
+  }
+
+  @Test
+  void aJoiningHostTouchesOnlyThePortsThatRequestItNow() {
+    host();
+    observe(
+        LogicalSwitch.newBuilder().setName("s").build(),
+        port("name").putOptions("requested-chassis", "hv2").build(),
+        port("hostname").putOptions("requested-chassis", "hv1, rack2").build(),
+        port("arrives").putOptions("requested-chassis", "hv1").build(),
+        port("leaves").putOptions("requested-chassis", "hv2").build(),
+        port("anywhere").build());
+    observe(
+        port("arrives").putOptions("requested-chassis", "hv2").build(),
+        port("leaves").putOptions("requested-chassis", "hv1").build());
+    var before = snapshot;
+    observe(Chassis.newBuilder().setName("hv2").setHostname("rack2").build());
+    var uuid = snapshot.index(Chassis.class, "name", "hv2").iterator().next();
+    var row = snapshot.row(Chassis.class, uuid);
+    var joined = new Change(row.orElseThrow().kind(), uuid, Optional.empty(), row);
+    assertEquals(
+        List.of("arrives", "hostname", "name"),
+        PortLocations.touched(joined, before, snapshot)
+            .map(port -> snapshot.row(LogicalSwitchPort.class, port).orElseThrow().name())
+            .sorted()
+            .toList());
   }
 
   private static PortBinding.Builder claim(String chassis) {
