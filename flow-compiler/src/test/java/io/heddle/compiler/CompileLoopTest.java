@@ -261,7 +261,10 @@ class CompileLoopTest {
                   TestNetwork.logicalSwitch("s1"),
                   TestNetwork.port("p1", "s1", TestNetwork.address(1)),
                   TestNetwork.bind("p1", "hv1", 1))));
-      long bound = store.snapshot().revision();
+      // The newest revision may already be the one that marks the port as down.
+      var binding =
+          store.snapshot().rows(io.heddle.v1.PortBinding.class).values().iterator().next();
+      long bound = binding.created();
       await(false);
       progress.installed(uuid("hv1"), bound - 1);
       Thread.sleep(100);
