@@ -1,5 +1,7 @@
 package io.heddle.model.ovn;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.heddle.model.GeneratedPage;
 import io.heddle.model.ovn.northbound.OvnColumn;
 import io.heddle.model.ovn.northbound.OvnSchema;
@@ -14,15 +16,21 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** docs/ovn.md lists the support for all tables and columns of OVN, as annotated in rows.proto. */
+/**
+ * docs/ovn.md lists the support for all tables and columns of OVN, as annotated in rows.proto, with
+ * the links and caveats of {@link OvnNotes}.
+ */
 class OvnPageTest {
   private final GeneratedPage page =
       new GeneratedPage("Heddle compared with OVN", "logical-model, OvnPageTest");
+  private final OvnNotes notes = new OvnNotes();
 
   @Test
   void pageIsUpToDate() throws IOException {
@@ -35,11 +43,18 @@ class OvnPageTest {
     var used = tables.stream().filter(table -> !idle(table)).toList();
     page.paragraph(
         """
-        Heddle stores all %d tables of `%s` %s (OVN 26.03). This page lists what has an effect, what has none yet, and
-        what needs none ("no") because Heddle works in another way. `heddlectl problems` lists the rows that contain
-        something without effect, except for options that need none or are switched off. `external_ids` belong to the clients: any key is stored.
+        Heddle stores all %d tables of `%s` %s (OVN 26.03). This page lists the state of each column and option.
+        `heddlectl problems` lists the rows that contain something without effect, except for options that need none or
+        are switched off. `external_ids` belong to the clients: any key is stored. See also the [limits](limits.md), and
+        how the [database](ovsdb.md) differs.
         """
             .formatted(tables.size(), OvnSchema.NAME, OvnSchema.VERSION));
+    page.columns("state", "meaning");
+    page.row("supported", "has its effect, without a known caveat");
+    page.row("with caveats", "has its effect, but is restricted or differs from OVN as linked");
+    page.row("partly", "only the listed keys or values have their effect without a caveat");
+    page.row("not yet", "is stored without effect");
+    page.row("no", "is stored without effect, because Heddle works in another way");
     page.heading("Tables with an effect");
     page.paragraph(
         used.stream()
@@ -53,7 +68,13 @@ class OvnPageTest {
       }
     }
     used.forEach(this::columns);
+    assertEquals(Set.of(), notes.unused(), "notes about nothing that OVN has");
     page.check("ovn.md");
+  }
+
+  @Test
+  void everySectionWithRestrictionsIsLinked() {
+    assertEquals(Set.of(), notes.unlinkedRestrictions());
   }
 
   private static boolean idle(OvnTable table) {
@@ -68,6 +89,7 @@ class OvnPageTest {
   private void columns(OvnTable table) {
     var supported = new ArrayList<String>();
     var partly = new LinkedHashMap<String, OvnColumn.Own>();
+    var caveats = new LinkedHashMap<String, List<String>>();
     var missing = new LinkedHashMap<String, List<String>>();
     table
         .columns()
@@ -83,10 +105,33 @@ class OvnPageTest {
               }
             });
     page.heading(table.name());
+    page.paragraph(notes.pages(table.name()));
     page.columns("column", "state", "details");
-    page.row(names(supported), "supported", "");
-    partly.forEach(this::parts);
-    missing.forEach((why, names) -> page.row(names(names), state(why), why));
+    var plain = withoutCaveats(table.name() + " ", supported, caveats);
+    if (!plain.isEmpty()) {
+      page.row(names(plain), "supported", "");
+    }
+    caveats.forEach((caveat, names) -> page.row(names(names), "with caveats", caveat));
+    partly.forEach((name, own) -> parts(table.name(), name, own));
+    missing.forEach(
+        (why, names) -> {
+          var details = notes.caveat(table.name() + " " + names.get(0)).orElse(why);
+          page.row(names(names), state(why), details);
+        });
+  }
+
+  /** Returns the names that have no caveat, and adds the others to the map, by caveat. */
+  private List<String> withoutCaveats(
+      String prefix, List<String> names, Map<String, List<String>> caveats) {
+    var plain = new ArrayList<String>();
+    for (var name : names) {
+      notes
+          .caveat(prefix + name)
+          .map(caveat -> caveats.computeIfAbsent(caveat, c -> new ArrayList<>()))
+          .orElse(plain)
+          .add(name);
+    }
+    return plain;
   }
 
   /** The reason why a column has no effect, if it has none. */
@@ -105,7 +150,7 @@ class OvnPageTest {
   }
 
   /** The values or keys of a column that are supported, and the others by reason. */
-  private void parts(String name, OvnColumn.Own own) {
+  private void parts(String table, String name, OvnColumn.Own own) {
     var column = own.column();
     var supported =
         Stream.of(
@@ -114,12 +159,18 @@ class OvnPageTest {
                 column.oneOf().stream().filter(value -> column.missing(value).isEmpty()))
             .flatMap(values -> values)
             .toList();
-    if (!supported.isEmpty()) {
-      page.row("`" + name + "`", "partly", "supported: " + names(supported));
+    var prefix = table + " " + name + ":";
+    var caveats = new LinkedHashMap<String, List<String>>();
+    var plain = withoutCaveats(prefix, supported, caveats);
+    if (!plain.isEmpty()) {
+      page.row("`" + name + "`", "partly", "supported: " + names(plain));
     }
+    caveats.forEach(
+        (caveat, keys) -> page.row("`" + name + "`: " + names(keys), "with caveats", caveat));
     for (var missing : column.options().getMissingList()) {
       var why = "Heddle " + missing.getReason();
-      page.row("`" + name + "`: " + names(missing.getValueList()), state(why), why);
+      var details = notes.caveat(prefix + missing.getValue(0)).orElse(why);
+      page.row("`" + name + "`: " + names(missing.getValueList()), state(why), details);
     }
   }
 
