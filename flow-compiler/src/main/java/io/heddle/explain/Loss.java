@@ -3,6 +3,8 @@ package io.heddle.explain;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.IpAddress;
+import io.heddle.flow.Stage;
+import io.heddle.flow.Table;
 import io.heddle.model.ProviderPort;
 import io.heddle.model.Reachability.StepKind;
 import io.heddle.model.gateway.PhysicalNetworks;
@@ -22,6 +24,7 @@ import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -87,27 +90,32 @@ final class Loss {
           ? circle()
           : refusals.on("dropped", drop.host()) + ": " + drop.why();
     }
-    return switch (drop.table().get()) {
-      case ROUTER_IN_LOCAL ->
-          routers
-              .unserved(drop, Probe.destination(packet))
-              .orElseGet(() -> plainly(drop, registers));
-      case ROUTER_IN_ROUTING -> routers.unrouted(drop.by(), registers, Probe.destination(packet));
-      case ROUTER_IN_POLICY ->
-          routers.refused(drop, registers).orElseGet(() -> plainly(drop, registers));
-      case ROUTER_OUT -> routers.closed(drop, registers).orElseGet(() -> plainly(drop, registers));
-      case PORT_SECURITY, PORT_SECURITY_IP, PORT_SECURITY_ND ->
-          security(drop, registers, Field.INPORT, "sends from");
-      case PHYSICAL_OUT, SWITCH_OUT_SECURITY, PORT_OUT ->
-          security(drop, registers, Field.OUTPORT, "receives for");
-      case TUNNEL_OUT -> noTunnel(drop, registers);
-      case LOCATE_NETWORK ->
-          routers.nowhere(drop, registers).orElseGet(() -> plainly(drop, registers));
-      case DELIVER, SWITCH_IN_UNKNOWN ->
-          unconnected(drop.host(), registers).orElseGet(() -> refused(drop, registers));
-      case LOCATE -> absent(registers).orElseGet(() -> plainly(drop, registers));
-      default -> refused(drop, registers);
-    };
+    var table = drop.table().get();
+    if (table == Table.ROUTER_IN_ROUTING) {
+      return routers.unrouted(drop.by(), registers, Probe.destination(packet));
+    }
+    if (table.stage() == Stage.PORT_SECURITY) {
+      return security(drop, registers, Field.INPORT, "sends from");
+    }
+    if (List.of(Table.PHYSICAL_OUT, Table.SWITCH_OUT_SECURITY, Table.PORT_OUT).contains(table)) {
+      return security(drop, registers, Field.OUTPORT, "receives for");
+    }
+    if (table == Table.TUNNEL_OUT) {
+      return noTunnel(drop, registers);
+    }
+    if (table == Table.DELIVER || table == Table.SWITCH_IN_UNKNOWN) {
+      return unconnected(drop.host(), registers).orElseGet(() -> refused(drop, registers));
+    }
+    Map<Table, Supplier<Optional<String>>> causes =
+        Map.of(
+            Table.ROUTER_IN_LOCAL, () -> routers.unserved(drop, Probe.destination(packet)),
+            Table.ROUTER_IN_POLICY, () -> routers.refused(drop, registers),
+            Table.ROUTER_OUT, () -> routers.closed(drop, registers),
+            Table.LOCATE_NETWORK, () -> routers.nowhere(drop, registers),
+            Table.LOCATE, () -> absent(registers));
+    return causes.containsKey(table)
+        ? causes.get(table).get().orElseGet(() -> plainly(drop, registers))
+        : refused(drop, registers);
   }
 
   private String refused(Drop drop, Map<Field, Bits> registers) {

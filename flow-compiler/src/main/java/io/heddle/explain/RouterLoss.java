@@ -4,6 +4,7 @@ import io.heddle.feature.l3.Routes;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.IpAddress;
+import io.heddle.flow.Register;
 import io.heddle.model.ProviderPort;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.net.Prefix;
@@ -64,7 +65,10 @@ final class RouterLoss {
                 .flatMap(
                     place ->
                         faults.unused(
-                            place.uuid(), registers.containsKey(Field.ROUTE_TABLE), destination))
+                            place.uuid(),
+                            Register.ROUTE_TABLE.overlaps(
+                                registers.getOrDefault(Field.ROUTE_TABLE, Bits.ZERO)),
+                            destination))
                 .or(
                     () ->
                         ServedAddress.find(snapshot, destination)

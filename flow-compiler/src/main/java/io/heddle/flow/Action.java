@@ -667,8 +667,13 @@ public sealed interface Action {
     return SharedActions.shared(new Load(field, offset, width, Bits.of(value)));
   }
 
+  /** Sets a register that is only a part of its field. */
+  static Action load(Register register, long value) {
+    return load(register.field(), register.offset(), register.width(), value);
+  }
+
   static Action set(Flag flag) {
-    return SharedActions.shared(new Load(Field.FLAGS, flag.number(), 1, Bits.of(1)));
+    return SharedActions.shared(new Load(flag.field(), flag.number(), 1, Bits.of(1)));
   }
 
   /** Copies a whole field to another of equal width. */
@@ -696,7 +701,7 @@ public sealed interface Action {
 
   /** Clears a flag. */
   static Action clear(Flag flag) {
-    return SharedActions.shared(new Load(Field.FLAGS, flag.number(), 1, Bits.ZERO));
+    return SharedActions.shared(new Load(flag.field(), flag.number(), 1, Bits.ZERO));
   }
 
   static Action output(int port) {

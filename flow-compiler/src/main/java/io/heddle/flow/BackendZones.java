@@ -21,10 +21,10 @@ public final class BackendZones {
 
   /** Whether a flow can show zones. Flows of services do not, however many there are. */
   public static boolean areShownBy(Flow flow) {
-    return switch (flow.table()) {
-      case ROUTER_IN_SERVICES, SWITCH_IN_SERVICES, SWITCH_IN_CLASSIFY -> true;
-      default -> false;
-    };
+    var table = flow.table();
+    return table == Table.ROUTER_IN_SERVICES
+        || table == Table.SWITCH_IN_SERVICES
+        || table == Table.SWITCH_IN_CLASSIFY;
   }
 
   /** Reads a flow of the host. */
@@ -43,7 +43,7 @@ public final class BackendZones {
       int value = (int) load.value().low();
       if (load.field() == Field.ROUTER_ZONE) {
         zones.computeIfAbsent(datapath, key -> new TreeSet<>()).add(value);
-      } else if (load.field() == Field.NEXTHOP_IPV4 && value != 0) {
+      } else if (load.field() == Field.SERVICE_SOURCE && value != 0) {
         users.computeIfAbsent(value, key -> new HashSet<>()).add(datapath);
       }
     }

@@ -17,11 +17,20 @@ public enum Field {
   DATAPATH("metadata", 0x8000, 2, 64),
   /** The logical port that a packet came in by: its tunnel_key; 0 if it is unknown. */
   INPORT("reg14", 0x0001, 14, 32),
+  /** The gateway that has sent an announcement or a claim: its chassis_key. */
+  ANNOUNCER(INPORT),
   /**
    * The logical port that a packet goes to: its tunnel_key, or the number of a {@link ReservedPorts
    * group}; 0 if it is not known yet.
    */
   OUTPORT("reg15", 0x0001, 15, 32),
+  /** The chosen port of a forwarding group, counted from 0. */
+  FORWARDING_MEMBER(OUTPORT),
+  /**
+   * What a gateway does while another one replaces it: waiting, or claiming its ports. The flow
+   * that looks it up sets the output port again if it needs one.
+   */
+  GATEWAY_STATE(OUTPORT),
   /** The chassis that a packet goes to or, right after a tunnel, came from: its chassis_key. */
   CHASSIS("reg13", 0x0001, 13, 32),
   /** The rule that accepted a frame when it left the switch: a hash of the rule. */
@@ -30,7 +39,7 @@ public enum Field {
   LINK("reg13", 0x0001, 13, 32),
   /** The mirror that gets a copy of the packet: its mirror_key. */
   MIRROR("reg13", 0x0001, 13, 32),
-  /** The bits of {@link Flag}, each with its own lifetime. */
+  /** The first 16 {@link Flag flags}, each with its own lifetime, and {@link Register#ZONE}. */
   FLAGS("reg10", 0x0001, 10, 32),
 
   /**
@@ -38,17 +47,37 @@ public enum Field {
    * packet is answered with an ICMP error, the source address of the error.
    */
   NEXTHOP_IPV4("reg4", 0x0001, 4, 32),
+  /** An IPv4 address while a flow swaps two of them. */
+  SWAP_IPV4(NEXTHOP_IPV4),
+  /** The port that a reply came in by, while access rules judge the reply as a request. */
+  SAVED_INPORT(NEXTHOP_IPV4),
+  /** The key of the switch, router or load balancer group whose services are searched. */
+  SERVICE_SOURCE(NEXTHOP_IPV4),
+  /**
+   * The back end to which a client is bound: a hash of its address; 0 for none. Before that, the
+   * number of the back end that a hash of the packet has chosen.
+   */
+  BACKEND(NEXTHOP_IPV4),
   /**
    * The IPv6 address that a routed packet goes to next, or the source address of an ICMPv6 error.
    */
   NEXTHOP_IPV6("xxreg0", 0x0001, 111, 128),
-  /** The router port whose own route table applies: its tunnel_key; 0 for the main table. */
+  /** A header while a flow swaps two of them. */
+  SWAP(NEXTHOP_IPV6),
+  /**
+   * The source address for a packet that returns to its sender as a back end: that of the service,
+   * or hairpin_snat_ip. For a reply to such a packet, its destination.
+   */
+  HAIRPIN_ADDRESS(NEXTHOP_IPV6),
+  /** {@link Register#ROUTE_TABLE} and the {@link Flag flags} from 16 on. */
   ROUTE_TABLE("reg5", 0x0001, 5, 32),
   /**
    * The group of ECMP routes that a packet takes: the route_key of one of them. After routing, the
-   * policy_key of a policy with several next hops, or of one in the chain that the packet is in.
+   * policy_key of a policy with several next hops.
    */
   ECMP_GROUP("reg6", 0x0001, 6, 32),
+  /** The chain of policies that a packet has jumped to: the least policy_key in it. */
+  POLICY_CHAIN(ECMP_GROUP),
   /** The chosen route or next hop of the group, counted from 0. */
   ECMP_MEMBER("reg7", 0x0001, 7, 32),
   /**
@@ -61,6 +90,8 @@ public enum Field {
   FUNCTION("reg8", 0x0001, 8, 32),
   /** The number of the {@link Punt reason} why the controller gets the packet. */
   PUNT("reg9", 0x0001, 9, 32),
+  /** The kind of a heartbeat from the controller; 0 for a regular one. */
+  HEARTBEAT(PUNT),
   /**
    * The port that has the address that a neighbour solicitation asks for: the lower 32 bits of its
    * MAC address.
@@ -191,12 +222,33 @@ public enum Field {
   private final int oxmClass;
   private final int oxmField;
   private final int width;
+  private final Field storage;
 
   Field(String text, int oxmClass, int oxmField, int width) {
     this.text = text;
     this.oxmClass = oxmClass;
     this.oxmField = oxmField;
     this.width = width;
+    this.storage = this;
+  }
+
+  /** Scratch space: a name for another field's register while that field is not needed. */
+  Field(Field lender) {
+    this.text = lender.text;
+    this.oxmClass = lender.oxmClass;
+    this.oxmField = lender.oxmField;
+    this.width = lender.width;
+    this.storage = lender;
+  }
+
+  /** The field whose register scratch space borrows; for all other fields, the field itself. */
+  public Field storage() {
+    return storage;
+  }
+
+  /** Whether it borrows another field's register; see {@link Register#scratch}. */
+  public boolean scratch() {
+    return storage != this;
   }
 
   public int oxmClass() {

@@ -1,6 +1,12 @@
 package io.heddle.flow;
 
-/** Bits of {@link Field#FLAGS}. Flows contain the numbers, so a flag keeps its number for good. */
+import static com.google.common.base.Preconditions.checkElementIndex;
+
+/**
+ * Single bits that flows leave for later flows. Flags 0 to 15 are these bits of {@link
+ * Field#FLAGS}, and flags 16 to 31 those of {@link Field#ROUTE_TABLE}. Flows contain the numbers,
+ * so a released flag keeps its number.
+ */
 public enum Flag {
   /** The packet came by a tunnel: it may be delivered here but not sent on to another chassis. */
   FROM_TUNNEL(0, Table.PHYSICAL_IN, Table.LOCATE),
@@ -50,6 +56,7 @@ public enum Flag {
 
   /** In all tables of its lifetime a flag is clear unless a flow has set it. */
   Flag(int number, Table first, Table last) {
+    checkElementIndex(number, Integer.SIZE, "flag");
     this.number = number;
     this.lifetime = Lifetime.of(first, last);
   }
@@ -58,7 +65,12 @@ public enum Flag {
     return lifetime;
   }
 
-  /** Its position in the register. */
+  /** The field that contains it. */
+  public Field field() {
+    return number < Short.SIZE ? Field.FLAGS : Field.ROUTE_TABLE;
+  }
+
+  /** Its position in that field. */
   public int number() {
     return number;
   }

@@ -1,5 +1,6 @@
 package io.heddle.flow;
 
+import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import java.util.List;
 import java.util.Optional;
@@ -135,7 +136,26 @@ public final class Flow {
     // Marks the end of the match; no field has the header 0.
     hasher.putInt(0);
     actions.forEach(a -> hasher.putUnencodedChars(a.toString()).putChar(','));
+    hashTables(actions, hasher);
     return hasher.hash().asLong();
+  }
+
+  /** The text of an action has the name of a table, but the switch gets its number. */
+  private static void hashTables(List<Action> actions, Hasher hasher) {
+    for (int i = 0; i < actions.size(); i++) {
+      var action = actions.get(i);
+      if (action instanceof Action.Resubmit resubmit) {
+        hasher.putInt(resubmit.table().number());
+      } else if (action instanceof Action.Ct ct && ct.next().isPresent()) {
+        hasher.putInt(ct.next().get().number());
+      } else if (action instanceof Action.Learn learn) {
+        hasher.putInt(learn.table().number());
+      } else if (action instanceof Action.Select select) {
+        hasher.putInt(select.next().number());
+      } else if (action instanceof Action.Clone clone) {
+        hashTables(clone.actions(), hasher);
+      }
+    }
   }
 
   /** Identifies a flow within a switch. */

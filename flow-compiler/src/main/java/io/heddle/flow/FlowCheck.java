@@ -20,7 +20,6 @@ final class FlowCheck {
     // Loops by index, here and below, because there are very many flows.
     var match = flow.match();
     for (int i = 0; i < match.size(); i++) {
-      require(table.matches().contains(match.field(i)), flow, "matches ", match.field(i));
       checkMatch(flow, match.field(i), match.mask(i));
     }
     checkActions(flow, flow.actions());
@@ -56,7 +55,7 @@ final class FlowCheck {
     require(!translated, flow, "continues with a translated packet");
     boolean clause = !actions.isEmpty() && actions.get(0) instanceof Action.Conjunction;
     require(!clause, flow, "combines a conjunction with something else");
-    require(next.ordinal() > flow.table().ordinal(), flow, "goes back to ", next);
+    require(next.compareTo(flow.table()) > 0, flow, "goes back to ", next);
     checkStage(flow, next);
   }
 
@@ -93,6 +92,9 @@ final class FlowCheck {
   }
 
   private static void checkMatch(Flow flow, Field field, Bits mask) {
+    // A table that declares FLAGS may match all flags, whichever field contains them.
+    var declared = mask.overlaps(Register.besideFlags(field)) ? field : Field.FLAGS;
+    require(flow.table().matches().contains(declared), flow, "matches ", field);
     require(
         mask.equals(field.all()) || field.maskable(), flow, "matches only some bits of ", field);
     checkLifetime(flow, flow.table(), field, mask);
@@ -155,7 +157,7 @@ final class FlowCheck {
     @Override
     public Void resubmit(Action.Resubmit resubmit) {
       var table = resubmit.table();
-      boolean forward = table.ordinal() > flow.table().ordinal();
+      boolean forward = table.compareTo(flow.table()) > 0;
       require(forward || table.entrance(), flow, "goes back to " + table);
       checkStage(flow, table);
       return null;
@@ -207,14 +209,16 @@ final class FlowCheck {
     @Override
     public Void checkLarger(Action.CheckLarger check) {
       require(check.bytes() > 0 && check.bytes() <= 0xffff, flow, "checks for an invalid length");
-      checkLifetime(flow, flow.table(), Field.FLAGS, check.to().bit());
+      checkLifetime(flow, flow.table(), check.to().field(), check.to().bit());
       return null;
     }
 
     @Override
     public Void punt(Action.Punt punt) {
-      punt.reason().registers().forEach(r -> checkLifetime(flow, flow.table(), r, r.all()));
-      punt.reason().flags().forEach(f -> checkLifetime(flow, flow.table(), Field.FLAGS, f.bit()));
+      punt.reason()
+          .registers()
+          .forEach(r -> checkLifetime(flow, flow.table(), r, Register.besideFlags(r)));
+      punt.reason().flags().forEach(f -> checkLifetime(flow, flow.table(), f.field(), f.bit()));
       return null;
     }
 
@@ -232,7 +236,7 @@ final class FlowCheck {
       if (ct.next().isPresent()) {
         var next = ct.next().get();
         require(flow.table().recirculates(), flow, "gets packets back from connection tracking");
-        require(next.ordinal() > flow.table().ordinal(), flow, "goes back to ", next);
+        require(next.compareTo(flow.table()) > 0, flow, "goes back to ", next);
         checkStage(flow, next);
       }
       boolean lasting = ct.translation().filter(t -> t.kind() != Kind.EXISTING).isPresent();
@@ -358,6 +362,11 @@ final class FlowCheck {
     // Open vSwitch accepts this, but leaves the field out of the kernel's cached flow.
     boolean cached = !DISCOVERY.contains(field) || flow.match().requires(Field.ICMPV6_CODE, 0);
     require(cached, flow, "does not match the ICMPv6 code, but uses ", field);
+    if (field.scratch()) {
+      var scratch = Register.scratch(field);
+      require(scratch.lifetime().includes(table), flow, "uses ", scratch, " in ", table);
+      return;
+    }
     var registers = Register.in(field);
     var nameless = bits;
     for (int i = 0; i < registers.size(); i++) {

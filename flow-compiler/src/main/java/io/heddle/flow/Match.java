@@ -82,12 +82,12 @@ public final class Match {
   }
 
   public Match and(Field field, Bits value, Bits mask) {
-    int at = place(field);
-    if (at < size() && field(at) == field) {
-      throw new IllegalArgumentException(field + " is matched twice");
-    }
     if (mask.isZero() || !mask.within(field.all()) || !value.within(mask)) {
       throw new IllegalArgumentException(field + "=" + value + "/" + mask + " cannot be matched");
+    }
+    int at = place(field);
+    if (at < size() && field(at) == field) {
+      return merged(at, value, mask);
     }
     var moreBits = Arrays.copyOf(bits, bits.length + 2);
     System.arraycopy(bits, 2 * at, moreBits, 2 * at + 2, bits.length - 2 * at);
@@ -96,7 +96,18 @@ public final class Match {
     return new Match(shape.with(field, at), moreBits);
   }
 
-  /** Adds all fields of another match, which must have no field in common with this one. */
+  /** Adds other bits of a field that the match has already, such as a second flag. */
+  private Match merged(int at, Bits value, Bits mask) {
+    if (mask.overlaps(mask(at))) {
+      throw new IllegalArgumentException(field(at) + " is matched twice");
+    }
+    var both = bits.clone();
+    both[2 * at] = value.or(bits[2 * at]);
+    both[2 * at + 1] = mask.or(mask(at));
+    return new Match(shape, both);
+  }
+
+  /** Adds all fields of another match, which must have no bit in common with this one. */
   public Match and(Match other) {
     var both = this;
     for (int i = 0; i < other.size(); i++) {
@@ -140,7 +151,12 @@ public final class Match {
   }
 
   public Match and(Flag flag, boolean set) {
-    return and(Field.FLAGS, set ? flag.bit() : Bits.ZERO, flag.bit());
+    return and(flag.field(), set ? flag.bit() : Bits.ZERO, flag.bit());
+  }
+
+  /** Requires a value in a register that is only a part of its field. */
+  public Match and(Register register, long value) {
+    return and(register.field(), Bits.of(value).shiftLeft(register.offset()), register.bits());
   }
 
   /**

@@ -15,7 +15,9 @@ import java.util.stream.Stream;
  * Flag}.
  *
  * <p>Two fields may use the same register of Open vSwitch if their lifetimes do not overlap and the
- * later one is always written before it is read ({@link #conflicts}).
+ * later one is always written before it is read ({@link #conflicts}). Scratch space borrows the
+ * register of one field, also within that field's lifetime. Traces and the checks of the packet
+ * tests treat both as one value, so they show a flow that overwrites what is still needed.
  *
  * @param bits the bits of the field that it consists of
  */
@@ -24,7 +26,7 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
   private static final int NXM_1 = 0x0001;
 
   /** Registers of 32 bits: reg0 to reg15. */
-  private static final int SINGLES = 16;
+  static final int SINGLES = 16;
 
   /** OpenFlow's name for registers of 64 bits, each of which is two of 32 bits: xreg0 to xreg7. */
   private static final int PACKET_REGISTERS = 0x8001;
@@ -40,15 +42,37 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
           Bits.ones(16).shiftLeft(16),
           Lifetime.of(Table.SWITCH_IN_CLASSIFY, Table.SWITCH_OUT_SESSION));
 
+  /** The router port whose own route table applies: its tunnel_key; 0 for the main table. */
+  public static final Register ROUTE_TABLE =
+      new Register(
+          "ROUTE_TABLE",
+          Field.ROUTE_TABLE,
+          // A tunnel_key needs only the lower half. Flows use the whole field until a flag is
+          // there.
+          Bits.ones(flags(Field.ROUTE_TABLE).isEmpty() ? Integer.SIZE : Short.SIZE),
+          Lifetime.of(Table.ROUTER_IN_SERVICES, Table.CONTROL));
+
   private static final Map<Field, List<Register>> ALL = new EnumMap<>(Field.class);
+  private static final Map<Field, Register> SCRATCH = new EnumMap<>(Field.class);
+  private static final Map<Field, Bits> BESIDE_FLAGS = new EnumMap<>(Field.class);
 
   static {
     for (var field : Field.values()) {
-      var whole = lifetime(field).map(life -> of(field, life)).stream();
-      var flags = Arrays.stream(Flag.values()).filter(f -> field == Field.FLAGS).map(Register::of);
-      var zone = Stream.of(ZONE).filter(z -> field == Field.FLAGS);
-      ALL.put(field, Stream.of(whole, flags, zone).flatMap(all -> all).toList());
+      var whole = lifetime(field).map(life -> of(field, life));
+      var flags = flags(field);
+      var parts = Stream.of(ZONE, ROUTE_TABLE).filter(part -> part.field == field);
+      if (field.scratch()) {
+        SCRATCH.put(field, whole.orElseThrow());
+      } else {
+        ALL.put(field, Stream.of(whole.stream(), flags.stream(), parts).flatMap(r -> r).toList());
+      }
+      var taken = flags.stream().map(Register::bits).reduce(Bits.ZERO, Bits::or);
+      BESIDE_FLAGS.put(field, field.all().and(taken.not()));
     }
+  }
+
+  private static List<Register> flags(Field field) {
+    return Arrays.stream(Flag.values()).filter(f -> f.field() == field).map(Register::of).toList();
   }
 
   /** Tables whose flows may use a field; empty for headers, which all flows may use. */
@@ -58,8 +82,12 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
       case INPORT -> life(Table.PHYSICAL_IN, Table.MIRROR_FILTER);
       case OUTPORT -> life(Table.PHYSICAL_IN, Table.MIRROR_FILTER, Table.LOCATE);
       case CHASSIS -> life(Table.PHYSICAL_IN, Table.DIRECT_OUT, Table.UPLINK);
-      case NEXTHOP_IPV4, NEXTHOP_IPV6 -> life(Table.TUNNEL_IN, Table.CONTROL);
-      case ROUTE_TABLE -> life(Table.ROUTER_IN_SERVICES, Table.CONTROL);
+      case NEXTHOP_IPV4, NEXTHOP_IPV6 ->
+          Optional.of(
+              Lifetime.of(Table.TUNNEL_IN, Table.CONTROL)
+                  .without(Table.VLAN_IN, Table.ROUTER_IN_OWN)
+                  .without(Table.SWITCH_IN_ADMISSION, Table.SWITCH_IN_ANSWER)
+                  .without(Table.PHYSICAL_OUT, Table.SWITCH_OUT_FUNCTION));
       case PUNT -> life(Table.PHYSICAL_IN, Table.CONTROL);
       case ECMP_GROUP, ECMP_MEMBER ->
           life(Table.ROUTER_IN_ROUTING, Table.ROUTER_IN_POLICY_ECMP, Table.ROUTER_IN_ECMP);
@@ -72,12 +100,16 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
           Optional.of(
               Lifetime.of(Table.SWITCH_IN_CLASSIFY, Table.SWITCH_OUT_FUNCTION)
                   .without(Table.ANNOUNCE, Table.DELIVER));
-      case OWNER_MAC, OWNER ->
-          life(Table.SWITCH_IN_NEIGHBOURS, Table.CONTROL, Table.SWITCH_IN_ANSWER);
+      case OWNER -> life(Table.SWITCH_IN_NEIGHBOURS, Table.CONTROL, Table.SWITCH_IN_ANSWER);
+      case OWNER_MAC ->
+          life(Table.SWITCH_IN_NEIGHBOURS, Table.SWITCH_IN_ANSWER, Table.SWITCH_IN_ANSWER);
       case ROUTER_ZONE ->
           life(Table.ROUTER_IN_SERVICES, Table.ROUTER_IN_BACKEND, Table.ROUTER_IN_SERVICE_TRACK);
       case SERVICE ->
-          life(Table.ROUTER_IN_SERVICES, Table.SWITCH_IN_HAIRPIN, Table.SWITCH_IN_SERVICE_TRACK);
+          Optional.of(
+              Lifetime.of(Table.ROUTER_IN_SERVICES, Table.SWITCH_IN_HAIRPIN)
+                  .certainFrom(Table.SWITCH_IN_SERVICE_TRACK)
+                  .without(Table.ROUTER_IN_NAT, Table.SWITCH_IN_QOS));
       case CLASS -> life(Table.SWITCH_IN_CLASSIFY, Table.SWITCH_OUT_QOS, Table.SWITCH_IN_STATELESS);
       case RULE -> life(Table.SWITCH_IN_CLASSIFY, Table.SWITCH_IN_SESSION, Table.SWITCH_IN_FILTER);
       case RULE_OUT -> life(Table.PHYSICAL_OUT, Table.SWITCH_OUT_SESSION, Table.SWITCH_OUT_FILTER);
@@ -90,8 +122,36 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
           TUNNEL_DST_IPV6 ->
           life(Table.PHYSICAL_IN, Table.MIRROR_OUT, Table.PHYSICAL_IN);
       case MIRROR -> life(Table.MIRROR_SENT, Table.MIRROR_OUT, Table.MIRROR_FILTER);
-      default -> Optional.empty();
+      default -> field.scratch() ? Optional.of(borrowed(field)) : Optional.empty();
     };
+  }
+
+  /** Tables whose flows may use scratch space, or that packets pass while they need it. */
+  private static Lifetime borrowed(Field scratch) {
+    var life =
+        switch (scratch) {
+          case FORWARDING_MEMBER -> Lifetime.of(Table.SWITCH_IN_LOOKUP, Table.FORWARDING);
+          case GATEWAY_STATE -> Lifetime.of(Table.PHYSICAL_IN, Table.REPLACED);
+          case ANNOUNCER -> Lifetime.of(Table.SWITCH_IN_ADMISSION, Table.RETURN);
+          case SWAP_IPV4 ->
+              Lifetime.of(Table.ROUTER_IN_OWN, Table.SWITCH_IN_NEIGHBOURS)
+                  .without(Table.ROUTER_IN_ROUTING, Table.SWITCH_IN_HAIRPIN);
+          case SWAP ->
+              Lifetime.of(Table.ROUTER_IN_OWN, Table.SWITCH_OUT_FILTER)
+                  .without(Table.ROUTER_IN_ROUTING, Table.SWITCH_IN_FRAGMENTED)
+                  .without(Table.SWITCH_IN_QUESTIONS, Table.SWITCH_OUT_FRAGMENTED);
+          case SAVED_INPORT ->
+              Lifetime.of(Table.SWITCH_IN_ADMISSION, Table.SWITCH_OUT_FILTER)
+                  .without(Table.SWITCH_IN_QUESTIONS, Table.SWITCH_OUT_FRAGMENTED);
+          case SERVICE_SOURCE, BACKEND ->
+              Lifetime.of(Table.ROUTER_IN_SERVICES, Table.AFFINITY)
+                  .without(Table.ROUTER_IN_NAT, Table.SWITCH_IN_QOS);
+          case HAIRPIN_ADDRESS -> Lifetime.of(Table.SWITCH_IN_SERVICES, Table.SWITCH_IN_HAIRPIN);
+          case POLICY_CHAIN -> Lifetime.of(Table.ROUTER_IN_POLICY, Table.ROUTER_IN_CHAIN_4);
+          case HEARTBEAT -> Lifetime.of(Table.PRESENCE, Table.PRESENCE);
+          default -> throw new IllegalArgumentException(scratch.name() + " has no lifetime");
+        };
+    return life.certainFrom(life.first());
   }
 
   private static Optional<Lifetime> life(Table first, Table last) {
@@ -107,16 +167,49 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
   }
 
   public static Register of(Flag flag) {
-    return new Register(flag.name(), Field.FLAGS, flag.bit(), flag.lifetime());
+    return new Register(flag.name(), flag.field(), flag.bit(), flag.lifetime());
   }
 
-  /** The registers that a field consists of; none if it is a header. */
+  /**
+   * The registers that a field consists of; none if it is a header. Those of scratch space are its
+   * lender's, because writing one overwrites the other.
+   */
   public static List<Register> in(Field field) {
-    return ALL.get(field);
+    return ALL.get(field.storage());
   }
 
+  /** All registers except scratch space. */
   public static List<Register> all() {
     return ALL.values().stream().flatMap(List::stream).toList();
+  }
+
+  /** The scratch space, with the tables in which it is used. */
+  static List<Register> scratch() {
+    return List.copyOf(SCRATCH.values());
+  }
+
+  static Register scratch(Field field) {
+    return SCRATCH.get(field);
+  }
+
+  /** The bits of a field that are no flags. */
+  public static Bits besideFlags(Field field) {
+    return BESIDE_FLAGS.get(field);
+  }
+
+  /** Whether it is a {@link Flag}. */
+  public boolean flag() {
+    return !bits.overlaps(besideFlags(field));
+  }
+
+  /** The position of its lowest bit. */
+  int offset() {
+    return Long.numberOfTrailingZeros(bits.low());
+  }
+
+  /** In bits. */
+  int width() {
+    return Long.bitCount(bits.low()) + Long.bitCount(bits.high());
   }
 
   public boolean overlaps(Bits some) {
@@ -146,18 +239,25 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
     return number < SINGLES ? List.of(number) : List.of();
   }
 
-  /** Pairs that share storage although one could be read where the other was written. */
+  /**
+   * Pairs that share storage although one could be read where the other was written. Scratch space
+   * may overlap its lender and the lender's other scratch space.
+   */
   static List<String> conflicts(Collection<Register> registers) {
     var all = List.copyOf(registers);
     var conflicts = new ArrayList<String>();
     for (int i = 0; i < all.size(); i++) {
       for (var other : all.subList(i + 1, all.size())) {
-        if (all.get(i).shares(other) && !all.get(i).apart(other)) {
+        if (all.get(i).shares(other) && !all.get(i).apart(other) && !all.get(i).lends(other)) {
           conflicts.add(all.get(i) + " and " + other);
         }
       }
     }
     return conflicts;
+  }
+
+  private boolean lends(Register other) {
+    return field != other.field && field.storage() == other.field.storage();
   }
 
   private boolean apart(Register other) {
@@ -168,7 +268,7 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
    * All its tables are in gaps of the other's lifetime. Flows there write it before they read it.
    */
   private boolean inGapsOf(Register other) {
-    return Arrays.stream(Table.values())
+    return Table.all().stream()
         .filter(lifetime::includes)
         .allMatch(table -> other.lifetime.gaps().stream().anyMatch(gap -> gap.includes(table)));
   }
@@ -177,7 +277,7 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
   private boolean before(Register later) {
     var begin = later.lifetime.first();
     return lifetime.last().compareTo(begin) < 0
-        && Arrays.stream(Table.values())
+        && Table.all().stream()
             .filter(later.lifetime::includes)
             .filter(table -> !later.lifetime.certainIn(table))
             .noneMatch(table -> table.matches().contains(later.field));

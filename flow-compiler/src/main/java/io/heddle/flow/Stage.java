@@ -1,114 +1,136 @@
 package io.heddle.flow;
 
+import java.util.Arrays;
+
 /**
  * A part of the pipeline: one or more tables that do one job. A flow sends packets to a table of
  * its own stage or to the beginning of another stage ({@link Table#first}), never into the middle
  * of one. So a table can be added to a stage without a change to the flows of other features.
+ *
+ * <p>Each stage has a range of table numbers, which follows that of the stage before. Together they
+ * are all tables of Open vSwitch, 0 to 253. A new stage takes free numbers from one of its two
+ * neighbours, so that no other table moves.
  */
 public enum Stage {
   /** Packets from OpenFlow ports get their datapath and logical port. */
-  ARRIVAL,
+  ARRIVAL(10),
   /** Packets from tunnels are delivered, or looked up if the tunnel did not carry their port. */
-  TUNNEL_ARRIVAL,
+  TUNNEL_ARRIVAL(2),
   /** Frames from ports that have only some VLANs get their tag, or are dropped. */
-  VLAN_ARRIVAL,
+  VLAN_ARRIVAL(2),
   /** Gateways watch each other over their physical network. */
-  HEARTBEATS,
+  HEARTBEATS(2),
   /** Packets that are too long for the port by which they enter a router are refused. */
-  ROUTER_LENGTH,
+  ROUTER_LENGTH(4),
   /** Frames from ports with port security are dropped if the port does not have their addresses. */
-  PORT_SECURITY,
+  PORT_SECURITY(6),
 
   /** Packets to the router itself are answered, expired ones are refused. */
-  ROUTER_ADMISSION,
+  ROUTER_ADMISSION(20),
   /** Packets get a next hop and an output port. */
-  ROUTING,
+  ROUTING(6),
   /** Policies apply to packets that have a route. */
-  AFTER_ROUTING,
+  AFTER_ROUTING(12),
   /** Packets leave the router, into a switch or another router. */
-  ROUTER_EGRESS,
+  ROUTER_EGRESS(4),
   /** Packets get the MAC address of their next hop. */
-  NEXT_HOP,
+  NEXT_HOP(12),
 
   /** Mirrors get copies of the packets that routers send into a switch. */
-  FROM_ROUTERS,
+  FROM_ROUTERS(2),
   /** Frames go to a network function, or return from it. */
-  FUNCTIONS,
+  FUNCTIONS(4),
 
   /** Frames that a port may not send are dropped. */
-  SWITCH_ADMISSION,
+  SWITCH_ADMISSION(2),
   /** The switch learns the ports of unknown senders. */
-  LEARNING,
+  LEARNING(2),
   /** Rules accept or drop frames that enter a switch, by their headers and connections. */
-  FILTER,
+  FILTER(18),
   /** Packets are marked and limited before load balancers change their destination. */
-  QOS,
+  QOS(2),
   /** Load balancers choose the destination of packets to services. */
-  BALANCING,
+  BALANCING(12),
   /** Finds the service that a packet is for. */
-  SERVICE_LOOKUP,
+  SERVICE_LOOKUP(2),
   /** Finds the back ends to which clients stay bound. */
-  AFFINITY,
+  AFFINITY(2),
   /** More rules, for packets whose destination load balancers have chosen. */
-  FILTER_AFTER_LB,
+  FILTER_AFTER_LB(8),
   /** Connections of accepted packets are stored. */
-  SESSIONS,
+  SESSIONS(2),
   /** Packets of a back end to its own service return to it; others may go to a network function. */
-  HAIRPINS,
+  HAIRPINS(2),
   /** ARP requests and neighbour solicitations are answered. */
-  SERVICES,
+  SERVICES(4),
   /** Questions of VMs about the network go to the controller. */
-  QUESTIONS,
+  QUESTIONS(6),
   /** The controller shows that it is there. */
-  PRESENCE,
+  PRESENCE(2),
   /** Frames get an output port or group. */
-  LOOKUP,
+  LOOKUP(8),
   /** Finds the hosts that sent frames to a network function. */
-  ORIGINS,
+  ORIGINS(2),
   /** Routers that forward multicast get a copy. */
-  MULTICAST,
+  MULTICAST(2),
   /** Routers forward multicast into their other switches. */
-  MULTICAST_RELAY,
+  MULTICAST_RELAY(4),
   /** Frames that have an output port go to the chassis that have it. */
-  AFTER_LOOKUP,
+  AFTER_LOOKUP(2),
   /** Gateways show a physical network where routers are. */
-  ANNOUNCEMENTS,
+  ANNOUNCEMENTS(2),
   /** Only one gateway speaks for a router in the physical network. */
-  SPEECH,
+  SPEECH(4),
   /** Gateways know at once that their tunnels work again. */
-  ANSWERED,
+  ANSWERED(2),
   /** Frames enter a linked switch. */
-  LINKS,
+  LINKS(2),
   /** Gateways notice at once that one before them is back. */
-  RETURN,
+  RETURN(2),
   /** Finds the gateway that is back. */
-  RETURNED,
+  RETURNED(2),
   /** Packets to other chassis are measured, and copied for each chassis. */
-  TRANSMISSION,
+  TRANSMISSION(10),
   /** Packets leave by tunnels. */
-  TUNNELS,
+  TUNNELS(8),
   /** Gateways that return wait until the one that replaced them gives way. */
-  REPLACED,
+  REPLACED(2),
   /** Frames to a group are copied for each of its ports on this chassis. */
-  DELIVERY,
+  DELIVERY(2),
   /** Frames leave by one logical port, if the rules for frames to this port accept them. */
-  EGRESS,
+  EGRESS(30),
 
   /** Frames take the link of another gateway into the physical network too. */
-  OTHER_LINKS,
+  OTHER_LINKS(6),
 
   /** Frames to ports that have only some VLANs lose their tag, or are dropped. */
-  VLAN_DEPARTURE,
+  VLAN_DEPARTURE(2),
 
   /** Routers choose the source address of ICMP errors. */
-  ROUTER_ERRORS,
+  ROUTER_ERRORS(2),
   /** Packets go to the controller, limited by meters. */
-  CONTROL,
+  CONTROL(2),
 
   /** Finds the mirrors of a port for a copy of a packet that it sends. */
-  SENT_COPIES,
+  SENT_COPIES(2),
   /** The same for a copy of a packet that a port receives. */
-  RECEIVED_COPIES,
+  RECEIVED_COPIES(2),
   /** Copies go where their mirror sends them. */
-  MIRRORS
+  MIRRORS(4);
+
+  private final int size;
+
+  Stage(int size) {
+    this.size = size;
+  }
+
+  /** The count of its table numbers, used or free. */
+  int size() {
+    return size;
+  }
+
+  /** The lowest of its table numbers. */
+  int start() {
+    return Arrays.stream(values(), 0, ordinal()).mapToInt(Stage::size).sum();
+  }
 }

@@ -59,7 +59,7 @@ public final class ErrorReplies implements Replies {
     var registers = new HashMap<Field, Bits>();
     registers.put(Field.DATAPATH, packet.register(Field.DATAPATH));
     registers.put(Field.INPORT, inSwitch ? Bits.ZERO : packet.register(Field.INPORT));
-    registers.put(Field.ROUTE_TABLE, packet.register(Field.ROUTE_TABLE));
+    registers.put(Field.ROUTE_TABLE, packet.routeTable());
     if (inSwitch && packet.register(Field.FLAGS).overlaps(Flag.EXEMPT.bit())) {
       registers.put(Field.FLAGS, Flag.EXEMPT.bit());
     }

@@ -3,6 +3,7 @@ package io.heddle.punt;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
+import io.heddle.flow.Register;
 import io.heddle.packet.Packet;
 import java.util.Map;
 
@@ -18,6 +19,11 @@ public record PuntedPacket(Action.Punt why, Packet packet, Map<Field, Bits> regi
 
   public Bits register(Field field) {
     return registers.getOrDefault(field, Bits.ZERO);
+  }
+
+  /** The value of {@link Register#ROUTE_TABLE}, without the flags in the same field. */
+  public Bits routeTable() {
+    return register(Field.ROUTE_TABLE).and(Register.ROUTE_TABLE.bits());
   }
 
   /** Whether this is the copy of a flooded frame for the port that sent it, which gets none. */

@@ -45,18 +45,17 @@ final class AssumedConnection {
       int zone) {
     boolean answers =
         states.contains(ConnectionState.REPLY) || states.contains(ConnectionState.RELATED);
-    if (!answers || states.contains(ConnectionState.INVALID)) {
+    boolean ofRules = table == Table.SWITCH_IN_TRACK || table == Table.SWITCH_OUT_TRACK;
+    if (!answers || !ofRules || states.contains(ConnectionState.INVALID)) {
       return Optional.empty();
     }
     var assumed = new AssumedConnection(fabric, host, state);
     return answered(state.packet(), states.contains(ConnectionState.RELATED))
         .flatMap(
             packet ->
-                switch (table) {
-                  case SWITCH_IN_TRACK -> assumed.stored(assumed.received(packet), true, zone);
-                  case SWITCH_OUT_TRACK -> assumed.stored(assumed.sent(packet), false, zone);
-                  default -> Optional.empty();
-                });
+                table == Table.SWITCH_IN_TRACK
+                    ? assumed.stored(assumed.received(packet), true, zone)
+                    : assumed.stored(assumed.sent(packet), false, zone));
   }
 
   /**

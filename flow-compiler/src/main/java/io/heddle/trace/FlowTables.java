@@ -15,11 +15,11 @@ import io.heddle.plan.Unit;
 import io.heddle.plan.UnitKey;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -38,7 +38,7 @@ final class FlowTables {
   record Rule(Flow flow, UnitKey origin, Optional<Decision> decision) {}
 
   private final Collection<Unit> units;
-  private final Map<Table, List<Rule>> unsorted = new EnumMap<>(Table.class);
+  private final Map<Table, List<Rule>> unsorted = new TreeMap<>();
 
   /** The tables that packets have reached. Packets of a large network pass few tables of a host. */
   private final Map<Table, List<Rule>> sorted = new ConcurrentHashMap<>();

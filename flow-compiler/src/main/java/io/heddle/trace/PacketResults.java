@@ -183,10 +183,8 @@ final class PacketResults {
 
   /** Whether the look-up only drops what a rule in an earlier table has refused. */
   private static boolean enforces(Looked looked) {
-    return switch (looked.table()) {
-      case SWITCH_IN_SESSION, SWITCH_OUT_SESSION -> looked.hit().flatMap(Trace.Hit::next).isEmpty();
-      default -> false;
-    };
+    return (looked.table() == Table.SWITCH_IN_SESSION || looked.table() == Table.SWITCH_OUT_SESSION)
+        && looked.hit().flatMap(Trace.Hit::next).isEmpty();
   }
 
   private static boolean ended(Looked last, Optional<Table> resubmitted) {

@@ -86,9 +86,9 @@ final class PacketState {
     } else if (header(field)) {
       packet = packet.with(field, value);
     } else if (value.isZero()) {
-      values.remove(field);
+      values.remove(field.storage());
     } else {
-      values.put(field, value);
+      values.put(field.storage(), value);
     }
   }
 
@@ -138,7 +138,7 @@ final class PacketState {
   }
 
   private Bits value(Field field) {
-    return values.getOrDefault(field, Bits.ZERO);
+    return values.getOrDefault(field.storage(), Bits.ZERO);
   }
 
   private static boolean header(Field field) {

@@ -116,7 +116,7 @@ final class PipelineRun implements Action.Visitor<Boolean> {
     var before = state.copy();
     var by = running;
     for (boolean way : List.of(true, false)) {
-      state.set(Field.FLAGS, check.to().number(), 1, Bits.of(way ? 1 : 0));
+      state.set(check.to().field(), check.to().number(), 1, Bits.of(way ? 1 : 0));
       if (way == larger) {
         steps.add(new Changed(check));
         perform(rest, next);

@@ -25,7 +25,7 @@ public final class Tracer {
   /** Ingress port of packets that the controller sends to a switch (OFPP_CONTROLLER). */
   public static final int CONTROLLER = 0xffff_fffd;
 
-  private static final Table FIRST = Table.values()[0];
+  private static final Table FIRST = Table.all().get(0);
 
   private final TracedNetwork fabric;
   private final ArrayDeque<Tunnelled> travelling = new ArrayDeque<>();

@@ -16,25 +16,29 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
 
-/** The Javadoc comments of a class's constants, as Markdown. */
+/** The Javadoc comments of the constants of some classes, as Markdown. */
 final class Comments {
   private static final Path SOURCES = Path.of("src/main/java");
 
-  private final Class<?> type;
   private final Map<String, String> texts = new HashMap<>();
 
-  Comments(Class<?> type) throws IOException {
-    this.type = type;
+  Comments(Class<?>... types) throws IOException {
+    for (var type : types) {
+      read(type);
+    }
+  }
+
+  private void read(Class<?> type) throws IOException {
     var compiler = ToolProvider.getSystemJavaCompiler();
     try (var files = compiler.getStandardFileManager(null, null, null)) {
-      var source = SOURCES.resolve(type.getName().replace('.', '/') + ".java");
+      var source = SOURCES.resolve(type.getNestHost().getName().replace('.', '/') + ".java");
       var task =
           (JavacTask)
               compiler.getTask(
                   null, files, null, List.of("-proc:none"), null, files.getJavaFileObjects(source));
       var trees = DocTrees.instance(task);
       for (var unit : task.parse()) {
-        new Constants(trees).scan(unit, null);
+        new Constants(trees, type).scan(unit, null);
       }
     }
   }
@@ -42,20 +46,24 @@ final class Comments {
   /** The comment of a constant, which must have one. */
   String of(String constant) {
     return Optional.ofNullable(texts.get(constant))
-        .orElseThrow(() -> new AssertionError(type + "." + constant + " has no comment"));
+        .orElseThrow(() -> new AssertionError(constant + " has no comment"));
   }
 
   private final class Constants extends TreePathScanner<Void, Void> {
     private final DocTrees trees;
+    private final Class<?> type;
 
-    Constants(DocTrees trees) {
+    Constants(DocTrees trees, Class<?> type) {
       this.trees = trees;
+      this.type = type;
     }
 
     @Override
     public Void visitVariable(VariableTree variable, Void nothing) {
       var comment = trees.getDocCommentTree(getCurrentPath());
-      if (comment != null && getCurrentPath().getParentPath().getLeaf() instanceof ClassTree) {
+      if (comment != null
+          && getCurrentPath().getParentPath().getLeaf() instanceof ClassTree owner
+          && owner.getSimpleName().contentEquals(type.getSimpleName())) {
         var text = markdown(comment.getFullBody());
         texts.put(variable.getName().toString(), text.replaceAll("\\s+", " "));
       }

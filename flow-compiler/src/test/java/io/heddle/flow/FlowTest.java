@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.hash.Hashing;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class FlowTest {
@@ -45,9 +47,9 @@ class FlowTest {
 
   @Test
   void registersAreUsedInTheirLifetimesOnly() {
-    for (var table : Table.values()) {
+    for (var table : Table.all()) {
       for (var field : table.matches()) {
-        var registers = Register.in(field);
+        var registers = field.scratch() ? List.of(Register.scratch(field)) : Register.in(field);
         assertTrue(
             registers.isEmpty() || registers.stream().anyMatch(r -> r.lifetime().includes(table)),
             () -> table + " may match " + field + ", which means nothing there");
@@ -65,6 +67,13 @@ class FlowTest {
     refused(() -> learning(new Action.Spec.MatchField(Field.INPORT, Field.CHASSIS)));
   }
 
+  @Test
+  void scratchSpaceIsUsedByItsOwnName() {
+    Flow.of(Table.SWITCH_IN_MEMBER, 1, Match.ALL, load(Field.BACKEND, 1));
+    refused(() -> Flow.of(Table.SWITCH_IN_MEMBER, 1, Match.ALL, load(Field.NEXTHOP_IPV4, 1)));
+    refused(() -> Flow.of(Table.ROUTER_IN_KEEP, 1, Match.ALL, load(Field.BACKEND, 1)));
+  }
+
   private static void learning(Action.Spec spec) {
     var learn = new Action.Learn(Table.LEARNED, 1, 1, 1, List.of(spec));
     Flow.of(Table.SWITCH_IN_LEARN, 1, Match.ALL, learn);
@@ -72,7 +81,8 @@ class FlowTest {
 
   @Test
   void registersWithCommonStorageDoNotOverlap() {
-    assertEquals(List.of(), Register.conflicts(Register.all()));
+    var all = Stream.concat(Register.all().stream(), Register.scratch().stream()).toList();
+    assertEquals(List.of(), Register.conflicts(all));
     var early = register("early", Field.ECMP_GROUP, Lifetime.of(Table.ROUTER_OUT, Table.NEIGHBOUR));
     var late = Lifetime.of(Table.LOCATE, Table.TRANSMIT);
     var written = register("written", Field.ECMP_GROUP, late.certainFrom(Table.LOCATE));
@@ -106,7 +116,7 @@ class FlowTest {
 
   @Test
   void aFlowProceedsAsItsTableDoes() {
-    for (var table : Table.values()) {
+    for (var table : Table.all()) {
       if (table.miss().isPresent()) {
         assertEquals(table.miss(), Flow.of(table, 1, Match.ALL).proceed().next());
       }
@@ -146,7 +156,7 @@ class FlowTest {
   }
 
   private static Action translating(Table table, boolean commit, Optional<Translation> how) {
-    var next = Optional.of(Table.values()[table.ordinal() + 1]);
+    var next = Optional.of(Table.all().get(table.ordinal() + 1));
     return new Action.Ct(new Action.Zone.Number(5), commit, next, how, List.of());
   }
 
@@ -231,7 +241,7 @@ class FlowTest {
       known.addAll(way);
     }
     // A new table belongs to one of the ways.
-    assertTrue(Arrays.stream(Table.values()).filter(Table::recirculates).allMatch(known::contains));
+    assertTrue(Table.all().stream().filter(Table::recirculates).allMatch(known::contains));
   }
 
   @Test
@@ -242,16 +252,6 @@ class FlowTest {
     refused(() -> Flow.of(Table.SWITCH_IN_FILTER, 1, Match.ALL, clause).proceed());
     refused(() -> Flow.of(Table.SWITCH_IN_FILTER, 1, Match.ALL, new Action.Conjunction(7, 0, 1)));
     refused(() -> Flow.of(Table.SWITCH_IN_FILTER, 1, Match.ALL, new Action.Conjunction(7, 2, 2)));
-  }
-
-  @Test
-  void tablesAreInOrder() {
-    var numbers = Arrays.stream(Table.values()).map(Table::number).toList();
-    assertEquals(numbers.stream().distinct().sorted().toList(), numbers);
-    assertTrue(numbers.get(numbers.size() - 1) < 254, "Open vSwitch has tables 0 to 253");
-    var stages = Arrays.stream(Table.values()).map(Table::stage).toList();
-    assertEquals(stages.stream().sorted().toList(), stages);
-    assertEquals(List.of(Stage.values()), stages.stream().distinct().toList());
   }
 
   @Test
@@ -300,6 +300,22 @@ class FlowTest {
     }
   }
 
+  /** Otherwise a flow would keep sending packets to the old number of a table. */
+  @Test
+  void theCookieDependsOnTheNumbersOfTablesInActions() {
+    var flow = Flow.of(Table.PHYSICAL_IN, 5, Match.ALL, Action.clone(resubmit(Stage.LOOKUP)));
+    var text = flow.actions().get(0) + ",";
+    var parts =
+        Hashing.farmHashFingerprint64()
+            .newHasher()
+            .putInt(0)
+            .putInt(5)
+            .putInt(-1)
+            .putInt(0)
+            .putUnencodedChars(text);
+    assertEquals(parts.putInt(Table.SWITCH_IN_LOOKUP.number()).hash().asLong(), flow.cookie());
+  }
+
   /** Otherwise a restart would replace every flow of every switch. */
   @Test
   void theCookieIsTheSameInEveryProcess() {
@@ -320,10 +336,10 @@ class FlowTest {
   @Test
   void aFlowPuntsAtMostOnce() {
     var punt = Action.punt(Punt.ICMPV4_TIME_EXCEEDED);
-    var allowed = Flow.of(Table.SWITCH_IN_NEIGHBOURS, 1, Match.ALL, Action.clone(punt));
+    var allowed = Flow.of(Table.CONTROL, 1, Match.ALL, Action.clone(punt));
     assertTrue(allowed.toString().contains("punt(ICMPV4_TIME_EXCEEDED,meter=1)"));
-    refused(() -> Flow.of(Table.SWITCH_IN_NEIGHBOURS, 1, Match.ALL, punt, Action.clone(punt)));
-    refused(() -> Flow.of(Table.SWITCH_IN_NEIGHBOURS, 1, Match.ALL, punt, punt));
+    refused(() -> Flow.of(Table.CONTROL, 1, Match.ALL, punt, Action.clone(punt)));
+    refused(() -> Flow.of(Table.CONTROL, 1, Match.ALL, punt, punt));
     refused(() -> Flow.of(Table.PHYSICAL_IN, 1, Match.ALL, punt));
   }
 

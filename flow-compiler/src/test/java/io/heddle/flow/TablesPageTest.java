@@ -7,13 +7,20 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.StringJoiner;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** docs/tables.md lists all tables, registers and packet-in reasons that the code defines. */
 class TablesPageTest {
   private final GeneratedPage page =
       new GeneratedPage("Tables and registers", "flow-compiler, TablesPageTest");
+
+  /** The interfaces that declare tables. */
+  private static final Class<?>[] DECLARING =
+      Arrays.stream(Table.class.getInterfaces()).filter(Class::isSealed).toArray(Class<?>[]::new);
 
   @Test
   void pageIsUpToDate() throws Exception {
@@ -25,6 +32,8 @@ class TablesPageTest {
     tables();
     stages();
     registers();
+    scratch();
+    room();
     ports();
     reasons();
     page.check("tables.md");
@@ -35,13 +44,13 @@ class TablesPageTest {
     page.paragraph(
         "In the order of execution. The last column says where packets go that no flow matches.");
     page.columns("table", "name", "stage", "purpose", "fields matched", "other packets");
-    var comments = new Comments(Table.class);
-    for (var table : Table.values()) {
+    var comments = new Comments(DECLARING);
+    for (var table : Table.all()) {
       page.row(
           "" + table.number(),
           "`" + table + "`",
           words(table.stage()),
-          comments.of(table.name()),
+          comments.of(table.toString()),
           fields(table.matches()),
           miss(table));
     }
@@ -68,16 +77,20 @@ class TablesPageTest {
   private void stages() throws IOException {
     page.heading("Stages");
     page.paragraph(
-        "A stage is one or more tables with one job. Flows send packets to the first table of a stage.");
-    page.columns("stage", "tables", "job");
+        """
+        A stage is one or more tables with one job. Flows send packets to the first table of a stage. Each stage has a
+        range of numbers; those without a table are free for later versions.
+        """);
+    page.columns("stage", "numbers", "tables", "job");
     var comments = new Comments(Stage.class);
     for (var stage : Stage.values()) {
       var tables =
-          Arrays.stream(Table.values())
+          Table.all().stream()
               .filter(table -> table.stage() == stage)
               .map(table -> "" + table.number())
               .collect(Collectors.joining(", "));
-      page.row(words(stage), tables, comments.of(stage.name()));
+      var numbers = stage.start() + " to " + (stage.start() + stage.size() - 1);
+      page.row(words(stage), numbers, tables, comments.of(stage.name()));
     }
   }
 
@@ -98,15 +111,71 @@ class TablesPageTest {
     var constants = new Comments(Register.class);
     var all = Register.all().stream().sorted(Comparator.comparing(TablesPageTest::position));
     for (var register : all.toList()) {
-      boolean flag = register.field() == Field.FLAGS;
+      boolean named = List.of(Register.ZONE, Register.ROUTE_TABLE).contains(register);
       var life = register.lifetime();
       page.row(
-          flag ? bits(register) : "`" + register.field() + "`" + parts(register.field()),
+          !register.bits().equals(register.field().all())
+              ? bits(register)
+              : "`" + register.field() + "`" + parts(register.field()),
           "`" + register + "`",
-          (register.equals(Register.ZONE) ? constants : flag ? flags : fields).of(register.name()),
-          life.first().number() + " to " + life.last().number(),
+          (named ? constants : register.flag() ? flags : fields).of(register.name()),
+          ranges(life::includes),
           life.certain().map(table -> "" + table.number()).orElse(""));
     }
+  }
+
+  private void scratch() throws IOException {
+    page.heading("Scratch space");
+    page.paragraph("In these tables, flows may keep another value in the register of a field.");
+    page.columns("register", "name", "borrowed from", "meaning", "tables");
+    var comments = new Comments(Field.class);
+    for (var scratch : Register.scratch()) {
+      page.row(
+          "`" + scratch.field() + "`",
+          "`" + scratch + "`",
+          "`" + scratch.field().storage().name() + "`",
+          comments.of(scratch.name()),
+          ranges(scratch.lifetime()::includes));
+    }
+  }
+
+  private void room() {
+    page.heading("Free registers");
+    page.paragraph(
+        """
+        There are %d flags, and room for 32: flags 16 to 31 are these bits of `%s`. A new value of 32 bits can use a
+        register in the tables in which no other value needs it.
+        """
+            .formatted(Flag.values().length, Field.ROUTE_TABLE));
+    page.columns("register", "free in tables");
+    for (int i = 0; i < Register.SINGLES; i++) {
+      int register = i;
+      var free = ranges(table -> free(register, table));
+      if (!free.isEmpty()) {
+        page.row("`reg" + i + "`", free);
+      }
+    }
+  }
+
+  private static boolean free(int number, Table table) {
+    return Stream.concat(Register.all().stream(), Register.scratch().stream())
+        .filter(register -> Register.storage(register.field()).contains(number))
+        .noneMatch(register -> register.lifetime().includes(table));
+  }
+
+  /** The numbers of some tables, as ranges. */
+  private static String ranges(Predicate<Table> some) {
+    var ranges = new StringJoiner(", ");
+    var all = Table.all();
+    int first = 0;
+    for (int i = 0; i < all.size(); i++) {
+      if (!some.test(all.get(i))) {
+        first = i + 1;
+      } else if (i + 1 == all.size() || !some.test(all.get(i + 1))) {
+        ranges.add(all.get(first).number() + (first == i ? "" : " to " + all.get(i).number()));
+      }
+    }
+    return ranges.toString();
   }
 
   private static String bits(Register register) {

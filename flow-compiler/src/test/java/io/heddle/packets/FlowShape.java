@@ -157,7 +157,7 @@ record FlowShape(
 
   /** Whether {@link Liveness} keeps track of the register's values. */
   static boolean follows(Register register) {
-    return DECIDING.contains(register.field());
+    return register.flag() || DECIDING.contains(register.field());
   }
 
   /**
@@ -180,7 +180,7 @@ record FlowShape(
     return switch (register.field()) {
       case DATAPATH, PUNT, FLAGS -> true;
       case OUTPORT -> value.low() >= ReservedPorts.SOMEWHERE;
-      default -> false;
+      default -> register.flag();
     };
   }
 
@@ -195,7 +195,7 @@ record FlowShape(
 
   private static List<Step> reads(Iterable<Field> fields) {
     var reads = new ArrayList<Step>();
-    fields.forEach(field -> reads.addAll(reads(field, field.all())));
+    fields.forEach(field -> reads.addAll(reads(field, Register.besideFlags(field))));
     return reads;
   }
 
@@ -299,13 +299,13 @@ record FlowShape(
 
     @Override
     public List<Step> checkLarger(Action.CheckLarger check) {
-      return writesAnything(Field.FLAGS, check.to().bit());
+      return writesAnything(check.to().field(), check.to().bit());
     }
 
     @Override
     public List<Step> punt(Action.Punt punt) {
       var steps = new ArrayList<>(reads(punt.reason().registers()));
-      punt.reason().flags().forEach(flag -> steps.addAll(reads(Field.FLAGS, flag.bit())));
+      punt.reason().flags().forEach(flag -> steps.addAll(reads(flag.field(), flag.bit())));
       return steps;
     }
 

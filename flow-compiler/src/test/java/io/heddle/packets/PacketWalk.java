@@ -3,14 +3,13 @@ package io.heddle.packets;
 import io.heddle.flow.Register;
 import io.heddle.flow.Table;
 import io.heddle.packets.FlowShape.Step;
-import java.util.Arrays;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /**
@@ -29,7 +28,7 @@ final class PacketWalk {
 
   /** For each table, a set that contains only this table for each register. */
   private static final List<TableSets> ALONE =
-      Arrays.stream(Table.values()).map(table -> TableSets.of(table.ordinal())).toList();
+      Table.all().stream().map(table -> TableSets.of(table.ordinal())).toList();
 
   /** A flow that may read a register that no flow wrote. */
   static final class UnwrittenRegister extends RuntimeException {
@@ -102,7 +101,7 @@ final class PacketWalk {
   /** For each table, the registers that packets need when they come there. */
   private final Map<Table, Long> needed;
 
-  private final Map<Table, Set<LearnedFlow>> learned = new EnumMap<>(Table.class);
+  private final Map<Table, Set<LearnedFlow>> learned = new TreeMap<>();
   private Map<Arrival, Result> done = new HashMap<>();
 
   /** Results of the previous round, for packets that return to a table in the same state. */
@@ -121,7 +120,7 @@ final class PacketWalk {
     this.pipeline = pipeline;
     this.use = use;
     this.needed = pipeline.reads();
-    for (var table : Table.values()) {
+    for (var table : Table.all()) {
       learned.put(table, new LinkedHashSet<>());
     }
   }
@@ -141,7 +140,7 @@ final class PacketWalk {
       done = new HashMap<>(earlier);
       done.values().removeIf(result -> result.preliminary);
       repeated.clear();
-      lookUp(new Arrival(Table.values()[0], RegisterState.ARRIVING, false));
+      lookUp(new Arrival(Table.all().get(0), RegisterState.ARRIVING, false));
       changed =
           learnedFlows() > before
               || repeated.stream().anyMatch(a -> done.get(a).differs(earlier(a)));

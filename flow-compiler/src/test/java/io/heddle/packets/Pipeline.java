@@ -5,7 +5,6 @@ import io.heddle.flow.Register;
 import io.heddle.flow.Table;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,14 +20,14 @@ import java.util.function.Function;
  */
 record Pipeline(Map<Table, List<Set<FlowShape>>> shapes) {
   static Pipeline of(Collection<Flow> flows, Function<Flow, FlowShape> shape) {
-    var byPriority = new EnumMap<Table, TreeMap<Integer, Set<FlowShape>>>(Table.class);
+    var byPriority = new TreeMap<Table, TreeMap<Integer, Set<FlowShape>>>();
     for (var flow : flows) {
       byPriority
           .computeIfAbsent(flow.table(), t -> new TreeMap<>())
           .computeIfAbsent(-flow.priority(), p -> new LinkedHashSet<>())
           .add(shape.apply(flow));
     }
-    var shapes = new EnumMap<Table, List<Set<FlowShape>>>(Table.class);
+    var shapes = new TreeMap<Table, List<Set<FlowShape>>>();
     byPriority.forEach((table, priorities) -> shapes.put(table, different(priorities.values())));
     return new Pipeline(shapes);
   }
@@ -56,8 +55,8 @@ record Pipeline(Map<Table, List<Set<FlowShape>>> shapes) {
    * table depends on others.
    */
   Map<Table, Long> reads() {
-    var reads = new EnumMap<Table, Long>(Table.class);
-    for (var table : Table.values()) {
+    var reads = new TreeMap<Table, Long>();
+    for (var table : Table.all()) {
       reads.put(
           table,
           table.learned()
@@ -69,8 +68,8 @@ record Pipeline(Map<Table, List<Set<FlowShape>>> shapes) {
     boolean more = true;
     while (more) {
       more = false;
-      for (int i = Table.values().length - 1; i >= 0; i--) {
-        var table = Table.values()[i];
+      for (int i = Table.all().size() - 1; i >= 0; i--) {
+        var table = Table.all().get(i);
         long before = reads.get(table);
         long after = before;
         for (var priority : in(table)) {

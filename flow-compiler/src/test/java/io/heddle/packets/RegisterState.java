@@ -72,7 +72,7 @@ final class RegisterState {
 
   /** Returns whether the switch itself writes the register. */
   static boolean given(Register register) {
-    return register.lifetime().certainIn(Table.values()[0]);
+    return register.lifetime().certainIn(Table.all().get(0));
   }
 
   long value(Register register) {

@@ -52,9 +52,9 @@ final class RegisterUse {
       var in = RegisterState.ALL.get(i) + " in ";
       written
           .without(i, useful)
-          .forEach(t -> faults.add("nobody reads what is written to " + in + Table.values()[t]));
+          .forEach(t -> faults.add("nobody reads what is written to " + in + Table.all().get(t)));
       read.without(i, founded)
-          .forEach(t -> faults.add("nobody writes what is read from " + in + Table.values()[t]));
+          .forEach(t -> faults.add("nobody writes what is read from " + in + Table.all().get(t)));
     }
     return faults;
   }

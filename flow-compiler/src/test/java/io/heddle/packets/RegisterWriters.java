@@ -8,7 +8,7 @@ import io.heddle.flow.Table;
  */
 final class RegisterWriters {
   /** Instead of a table: the register still has the value that it had before the lookup. */
-  private static final int BEFORE = Table.values().length;
+  private static final int BEFORE = Table.all().size();
 
   private static final int REGISTERS = RegisterState.ALL.size();
 

@@ -5,17 +5,12 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * A set of tables for each register. Two words for each of them, because {@link PacketWalk}
- * compares and unites millions of sets.
+ * A set of tables for each register. Bits in one array, because {@link PacketWalk} compares and
+ * unites millions of sets.
  */
 final class TableSets {
-  private static final int WORDS = 2;
-
-  static {
-    if (Table.values().length >= WORDS * Long.SIZE) {
-      throw new AssertionError("there are more tables than bits");
-    }
-  }
+  /** Words for each register. {@link RegisterWriters} needs one more bit than there are tables. */
+  private static final int WORDS = Table.all().size() / Long.SIZE + 1;
 
   private final long[] words;
 
@@ -47,8 +42,9 @@ final class TableSets {
 
   /** Adds what another object has for this register. */
   void addAll(int register, TableSets others) {
-    words[WORDS * register] |= others.words[WORDS * register];
-    words[WORDS * register + 1] |= others.words[WORDS * register + 1];
+    for (int i = WORDS * register; i < WORDS * (register + 1); i++) {
+      words[i] |= others.words[i];
+    }
   }
 
   void addAll(TableSets others) {
@@ -62,8 +58,7 @@ final class TableSets {
   }
 
   void clear(int register) {
-    words[WORDS * register] = 0;
-    words[WORDS * register + 1] = 0;
+    Arrays.fill(words, WORDS * register, WORDS * (register + 1), 0);
   }
 
   boolean has(int register, int table) {
@@ -72,17 +67,24 @@ final class TableSets {
 
   /** Returns whether a register has this table and no other. */
   boolean hasOnly(int register, int table) {
-    return has(register, table)
-        && Long.bitCount(words[WORDS * register]) + Long.bitCount(words[WORDS * register + 1]) == 1;
+    return has(register, table) && size(register) == 1;
   }
 
   boolean isEmpty(int register) {
-    return (words[WORDS * register] | words[WORDS * register + 1]) == 0;
+    return size(register) == 0;
+  }
+
+  private int size(int register) {
+    int size = 0;
+    for (int i = 0; i < WORDS; i++) {
+      size += Long.bitCount(words[WORDS * register + i]);
+    }
+    return size;
   }
 
   /** The tables that a register has here and not there. */
   IntStream without(int register, TableSets others) {
-    return IntStream.range(0, Table.values().length)
+    return IntStream.range(0, Table.all().size())
         .filter(table -> has(register, table) && !others.has(register, table));
   }
 

@@ -2,6 +2,7 @@ package io.heddle.it;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.flow.Table;
 import io.heddle.it.lab.Host.Cable;
 import io.heddle.it.lab.Vm;
 import java.io.PrintWriter;
@@ -80,7 +81,10 @@ class LiveTraceIT extends LabTest {
       hv2.plug(Cable.UNDERLAY);
 
       // The flow that finds the router's port.
-      hv1.ofctl("del-flows", "br-int", "table=155,dl_dst=0e:00:00:00:00:01");
+      hv1.ofctl(
+          "del-flows",
+          "br-int",
+          "table=%d,dl_dst=0e:00:00:00:00:01".formatted(Table.SWITCH_IN_LOOKUP.number()));
       finds(1, "missing: SWITCH_IN_LOOKUP", "--seconds", "0");
       assertTrue(ping.stop().received() > 0);
     }

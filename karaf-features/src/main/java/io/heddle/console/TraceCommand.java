@@ -108,7 +108,7 @@ public final class TraceCommand extends QueryCommand {
     for (var decided : trace.decisions()) {
       var described = new JsonObject();
       described.addProperty("chassis", decided.host().name());
-      described.addProperty("table", decided.table().name());
+      described.addProperty("table", decided.table().toString());
       described.addProperty("answer", decided.decision().answer());
       described.addProperty("text", TraceText.decision(fabric, decided));
       decided

@@ -74,7 +74,7 @@ class EndedConnectionsTest {
     var here = Match.of(Field.DATAPATH, 1);
     return unit(
         "group",
-        Flow.of(Table.SWITCH_IN_SERVICES, 1, here, Action.load(Field.NEXTHOP_IPV4, GROUP)));
+        Flow.of(Table.SWITCH_IN_SERVICES, 1, here, Action.load(Field.SERVICE_SOURCE, GROUP)));
   }
 
   /** Translates packets to the service in both zones, with flows that declare these back ends. */

@@ -311,7 +311,10 @@ class EveryFieldTest {
     ipHeaders();
     transport();
     masked();
-    assertEquals(EnumSet.allOf(Field.class), fields.keySet(), "each field has a sample");
+    var all = EnumSet.allOf(Field.class);
+    // Scratch space is encoded as its lender is.
+    all.removeIf(Field::scratch);
+    assertEquals(all, fields.keySet(), "each field has a sample");
   }
 
   @Test

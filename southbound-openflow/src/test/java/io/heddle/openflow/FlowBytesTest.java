@@ -156,7 +156,7 @@ class FlowBytesTest {
                 new Action.Spec.MatchValue(Bits.of(6), Field.IP_PROTO),
                 new Action.Spec.MatchField(Field.IPV4_SRC, Field.IPV4_SRC),
                 new Action.Spec.MatchValue(Bits.of(80), Field.TCP_DST),
-                new Action.Spec.LoadValue(Bits.of(7), Field.NEXTHOP_IPV4)),
+                new Action.Spec.LoadValue(Bits.of(7), Field.BACKEND)),
             0));
     sample(Flow.of(Table.SWITCH_IN_LEARN, 0, Match.ALL).then(Stage.AFTER_LOOKUP), gotoLocate());
     sample(Table.PHYSICAL_OUT, Match.ALL, "actions=output:1", Action.output(1));
@@ -172,7 +172,7 @@ class FlowBytesTest {
         new Action.FirstLive(List.of(5, 24577), Field.CHASSIS));
     var ip = Match.of(Field.ETH_TYPE, 0x0800);
     sample(
-        Table.SWITCH_IN_NEIGHBOURS,
+        Table.TUNNEL_ERROR,
         ip,
         "ip,actions=dec_ttl,controller(userdata=%s,meter_id=1)"
             .formatted(hex("ICMPV4_TIME_EXCEEDED")),

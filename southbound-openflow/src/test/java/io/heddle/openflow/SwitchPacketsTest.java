@@ -76,12 +76,12 @@ class SwitchPacketsTest {
                 Match.of(Field.IN_PORT, port),
                 Action.load(Field.DATAPATH, ROUTER),
                 Action.load(Field.INPORT, port))
-            .then(Stage.ROUTER_ADMISSION);
+            .then(Stage.ROUTING);
     var actions = new ArrayList<>(List.of(Action.load(Field.NEXTHOP_IPV4, 0x0a0000fe)));
     actions.addAll(Action.loadWide(Field.NEXTHOP_IPV6, ADDRESS6));
     actions.addAll(List.of(then));
     var match = Match.of(Field.DATAPATH, ROUTER).and(Field.INPORT, port);
-    return List.of(enter, Flow.of(Table.ROUTER_IN_SERVICES, 1, match, actions));
+    return List.of(enter, Flow.of(Table.ROUTER_IN_ROUTING, 1, match, actions));
   }
 
   /** Sends injected packets out of port 2 if their datapath and input port were restored. */
@@ -152,7 +152,7 @@ class SwitchPacketsTest {
         (chassis, packet, back) -> {
           keep(chassis, packet);
           if (packet.why().reason() == Punt.ICMPV6_UNREACHABLE_NET) {
-            back.inject(new Injection(packet.packet(), registers, Stage.LEARNING));
+            back.inject(new Injection(packet.packet(), registers, Stage.NEXT_HOP));
           }
         };
     try (var host = OvsSwitch.start(0x2002);
@@ -166,7 +166,7 @@ class SwitchPacketsTest {
           unit(
               "again",
               Flow.of(
-                  Table.SWITCH_IN_LEARN,
+                  Table.ACTIVE_GATEWAY,
                   1,
                   Match.of(Field.DATAPATH, 5),
                   Action.punt(Punt.RESOLVE_IPV6))));

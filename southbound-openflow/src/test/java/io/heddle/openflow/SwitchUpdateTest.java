@@ -126,7 +126,9 @@ class SwitchUpdateTest {
     var ours = flow(3);
     var cookie = "cookie=0x" + Long.toHexString(ours.cookie());
     host.ofctl("add-flow", "table=3,priority=7,actions=drop");
-    host.ofctl("add-flow", "cookie=0x77,table=200,priority=7,actions=output:1");
+    host.ofctl(
+        "add-flow",
+        "cookie=0x77,table=%d,priority=7,actions=output:1".formatted(Table.LEARNED.number()));
     host.ofctl("add-flow", cookie + ",table=9,priority=50,actions=drop");
     host.ofctl("add-flow", cookie + ",table=" + ours.table().number() + ",priority=9,actions=drop");
     host.ofctl(

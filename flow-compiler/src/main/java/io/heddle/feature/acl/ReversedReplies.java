@@ -51,10 +51,10 @@ final class ReversedReplies {
   /** Applies the rules for packets that the reply's receiver sends. */
   private static final List<Action> AS_SENT =
       List.of(
-          move(Field.INPORT, Field.NEXTHOP_IPV4),
+          move(Field.INPORT, Field.SAVED_INPORT),
           move(Field.OUTPORT, Field.INPORT),
           Action.resubmit(Stage.SWITCH_ADMISSION),
-          move(Field.NEXTHOP_IPV4, Field.INPORT));
+          move(Field.SAVED_INPORT, Field.INPORT));
 
   /**
    * Applies the rules for packets that its sender receives. They find the client by its address.
@@ -166,9 +166,9 @@ final class ReversedReplies {
 
   private static List<Action> swapped(Field one, Field other) {
     return List.of(
-        new Action.Move(one, 0, Field.NEXTHOP_IPV6, 0, one.width()),
+        new Action.Move(one, 0, Field.SWAP, 0, one.width()),
         move(other, one),
-        new Action.Move(Field.NEXTHOP_IPV6, 0, other, 0, one.width()));
+        new Action.Move(Field.SWAP, 0, other, 0, one.width()));
   }
 
   /**

@@ -43,19 +43,19 @@ final class Affinity {
       while (!names.add(name)) {
         name = name % Integer.MAX_VALUE + 1;
       }
-      var unbound = service.chosen(i).and(Field.NEXTHOP_IPV4, 0);
+      var unbound = service.chosen(i).and(Field.BACKEND, 0);
       out.flow(
           service.layer(),
           Flow.of(
                   service.balancing().member(),
                   service.priority(),
                   unbound,
-                  load(Field.NEXTHOP_IPV4, name))
+                  load(Field.BACKEND, name))
               .proceed());
       var actions = new ArrayList<Action>();
       actions.add(learn(service, name, options.affinity()));
       actions.addAll(Backends.connect(service, backend, options));
-      var bound = service.chosen().and(Field.NEXTHOP_IPV4, name);
+      var bound = service.chosen().and(Field.BACKEND, name);
       out.flow(
           service.layer(),
           Flow.of(service.balancing().backend(), service.priority(), bound, actions),
@@ -81,7 +81,7 @@ final class Affinity {
       specs.add(constant(service, Field.IP_PROTO));
       specs.add(constant(service, frontend.port(false)));
     }
-    specs.add(new Spec.LoadValue(Bits.of(name), Field.NEXTHOP_IPV4));
+    specs.add(new Spec.LoadValue(Bits.of(name), Field.BACKEND));
     return new Learn(Table.AFFINITY, service.priority(), 0, seconds, CLIENTS, specs, 0);
   }
 

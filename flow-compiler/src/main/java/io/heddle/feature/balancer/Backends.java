@@ -48,7 +48,7 @@ final class Backends {
     found.add(load(Field.SERVICE, service.number(number)));
     offers
         .hairpin(frontend)
-        .ifPresent(ip -> found.addAll(Action.loadWide(Field.NEXTHOP_IPV6, ip.bits())));
+        .ifPresent(ip -> found.addAll(Action.loadWide(Field.HAIRPIN_ADDRESS, ip.bits())));
     for (var sought : service.sought()) {
       out.flow(service.layer(), Flow.of(Table.SERVICE_OF, service.priority(), sought, found));
     }

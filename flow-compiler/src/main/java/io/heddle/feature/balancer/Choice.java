@@ -121,7 +121,7 @@ final class Choice {
    */
   private static void emitFragments(int count, Balancing balancing, Emission.Sink out) {
     var actions = new ArrayList<>(choose(Hash.NW_SRC, count));
-    actions.add(load(Field.NEXTHOP_IPV4, 0));
+    actions.add(load(Field.BACKEND, 0));
     for (var family : Family.values()) {
       var fragments = family.of(begins(count)).and(Field.IP_FRAG, FRAGMENT, FRAGMENT);
       out.flow(
@@ -140,8 +140,8 @@ final class Choice {
     return count == 1
         ? List.of(only())
         : List.of(
-            new Action.Multipath(hash, count, Field.NEXTHOP_IPV4),
-            new Action.Move(Field.NEXTHOP_IPV4, 0, Field.SERVICE, 0, Action.Select.WIDTH));
+            new Action.Multipath(hash, count, Field.BACKEND),
+            new Action.Move(Field.BACKEND, 0, Field.SERVICE, 0, Action.Select.WIDTH));
   }
 
   /** Chooses the only back end. */
@@ -194,7 +194,7 @@ final class Choice {
     }
     if (bound) {
       // A learned flow writes the client's back end there.
-      actions.add(load(Field.NEXTHOP_IPV4, 0));
+      actions.add(load(Field.BACKEND, 0));
       actions.add(resubmit(Stage.AFFINITY));
     }
     boolean selects = hash.isEmpty() && count > 1;

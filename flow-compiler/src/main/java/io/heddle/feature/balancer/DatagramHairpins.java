@@ -75,7 +75,7 @@ final class DatagramHairpins {
       var toItself =
           datagrams
               .and(family.destination(), backend.bits())
-              .and(Field.NEXTHOP_IPV6, client.bits(), Bits.ones(family.width()));
+              .and(Field.HAIRPIN_ADDRESS, client.bits(), Bits.ones(family.width()));
       flows.add(
           Flow.of(Table.SWITCH_IN_HAIRPIN, REQUESTS, toItself, request).then(Stage.AFTER_LOOKUP));
       var toClient = replies(datagrams.and(family.destination(), client.bits()));

@@ -81,7 +81,7 @@ final class DirectConnections {
     var ip = backend.ip();
     var to =
         ip.in(ip.family().destination(), Service.here(backend.source(), network))
-            .and(Field.NEXTHOP_IPV4, network.ask(new KeyOf(backend.source())))
+            .and(Field.SERVICE_SOURCE, network.ask(new KeyOf(backend.source())))
             .and(Field.SERVICE, 0)
             .and(Field.CT_STATE, REQUEST, STATE)
             .and(Field.IP_FRAG, Bits.ZERO, FRAGMENT);

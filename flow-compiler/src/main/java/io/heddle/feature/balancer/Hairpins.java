@@ -41,20 +41,20 @@ final class Hairpins {
 
   /** Keeps the packet's destination for its way back. */
   static Action keep(Family family) {
-    return new Action.Move(family.destination(), 0, Field.NEXTHOP_IPV6, 0, family.width());
+    return new Action.Move(family.destination(), 0, Field.HAIRPIN_ADDRESS, 0, family.width());
   }
 
   /** Restores the destination from before {@link #keep}. */
   static Action restore(Family family) {
-    return new Action.Move(Field.NEXTHOP_IPV6, 0, family.destination(), 0, family.width());
+    return new Action.Move(Field.HAIRPIN_ADDRESS, 0, family.destination(), 0, family.width());
   }
 
   /** Sends packets back by the port that they came by. */
   static List<Action> back() {
     return List.of(
-        new Action.Move(Field.ETH_SRC, 0, Field.NEXTHOP_IPV6, 0, MAC_BITS),
+        new Action.Move(Field.ETH_SRC, 0, Field.SWAP, 0, MAC_BITS),
         move(Field.ETH_DST, Field.ETH_SRC),
-        new Action.Move(Field.NEXTHOP_IPV6, 0, Field.ETH_DST, 0, MAC_BITS),
+        new Action.Move(Field.SWAP, 0, Field.ETH_DST, 0, MAC_BITS),
         move(Field.INPORT, Field.OUTPORT),
         Action.mayReturn());
   }
@@ -95,7 +95,7 @@ final class Hairpins {
             Match.of(Field.DATAPATH, placed.port().datapath())
                 .and(Field.INPORT, placed.port().key()));
     var fromService = new ArrayList<Action>();
-    fromService.add(new Action.Move(Field.NEXTHOP_IPV6, 0, family.source(), 0, family.width()));
+    fromService.add(new Action.Move(Field.HAIRPIN_ADDRESS, 0, family.source(), 0, family.width()));
     fromService.addAll(back());
     out.flow(
         layer,

@@ -53,10 +53,10 @@ final class LaterFragments {
               offers.services().get(offer.frontend()).size(), offers.options(offer.frontend()));
       offers
           .hairpin(offer.frontend())
-          .ifPresent(ip -> found.addAll(Action.loadWide(Field.NEXTHOP_IPV6, ip.bits())));
+          .ifPresent(ip -> found.addAll(Action.loadWide(Field.HAIRPIN_ADDRESS, ip.bits())));
     }
     found.add(load(Field.SERVICE, service.number(number)));
-    var sought = match(address, network).and(Field.NEXTHOP_IPV4, service.key());
+    var sought = match(address, network).and(Field.SERVICE_SOURCE, service.key());
     out.flow(service.layer(), Flow.of(Table.SERVICE_OF, FIRST + service.priority(), sought, found));
     if (!ofRouter) {
       emit(address, Balancing.SWITCH, network, out);

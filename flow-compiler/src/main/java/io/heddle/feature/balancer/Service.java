@@ -83,9 +83,9 @@ record Service(
    */
   List<Match> sought() {
     if (frontend.protocol() != 0) {
-      return List.of(packets.and(Field.NEXTHOP_IPV4, key));
+      return List.of(packets.and(Field.SERVICE_SOURCE, key));
     }
-    var last = packets.and(Field.NEXTHOP_IPV4, withoutPort(key));
+    var last = packets.and(Field.SERVICE_SOURCE, withoutPort(key));
     return List.of(last.and(Field.SERVICE, 0), last.and(Field.SERVICE, Choice.DIRECT));
   }
 

@@ -170,7 +170,7 @@ public final class SwitchServices implements Feature {
             .map(source -> Service.withoutPort(network.ask(new Services.KeyOf(source))))
             .sorted();
     return Stream.concat(withPort, withoutPort)
-        .flatMap(key -> Stream.of(load(Field.NEXTHOP_IPV4, key), resubmit(Stage.SERVICE_LOOKUP)))
+        .flatMap(key -> Stream.of(load(Field.SERVICE_SOURCE, key), resubmit(Stage.SERVICE_LOOKUP)))
         .toList();
   }
 

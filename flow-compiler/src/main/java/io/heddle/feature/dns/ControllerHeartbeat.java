@@ -47,7 +47,7 @@ final class ControllerHeartbeat implements PacketInHandler {
   private static final Packet FRAME = Packet.of(new byte[Packet.SHORTEST]);
 
   static final Injection EARLY =
-      new Injection(FRAME, Map.of(Field.PUNT, Bits.of(FIRST)), Stage.PRESENCE);
+      new Injection(FRAME, Map.of(Field.HEARTBEAT, Bits.of(FIRST)), Stage.PRESENCE);
 
   private static final Injection LATER = new Injection(FRAME, Map.of(), Stage.PRESENCE);
 
@@ -64,7 +64,8 @@ final class ControllerHeartbeat implements PacketInHandler {
 
   /** Makes a switch send the queries of a port directly to the resolver for some time. */
   static Injection busy(Bits datapath, Bits port) {
-    var registers = Map.of(Field.PUNT, Bits.of(BUSY), Field.DATAPATH, datapath, Field.INPORT, port);
+    var registers =
+        Map.of(Field.HEARTBEAT, Bits.of(BUSY), Field.DATAPATH, datapath, Field.INPORT, port);
     return new Injection(FRAME, registers, Stage.PRESENCE);
   }
 

@@ -90,7 +90,7 @@ public final class DnsQueries implements Feature {
     // Open vSwitch keeps its cached flows when it learns from a packet of the controller, but not
     // when a flow expires. So another one, without effect, expires after a second.
     var wake = new Action.Learn(Table.PRESENT, 0, 1, MOST_DIRECT + 2, List.of());
-    var first = Match.of(Field.PUNT, ControllerHeartbeat.FIRST);
+    var first = Match.of(Field.HEARTBEAT, ControllerHeartbeat.FIRST);
     out.flow(layer, Flow.of(Table.PRESENCE, 2, first, learn, wake));
     var port =
         List.<Action.Spec>of(
@@ -98,7 +98,7 @@ public final class DnsQueries implements Feature {
             new Action.Spec.MatchField(Field.INPORT, Field.INPORT));
     int seconds = (int) DnsLimits.DIRECTLY.toSeconds();
     var direct = new Action.Learn(Table.PRESENT, 2, seconds, MOST_DIRECT, port);
-    var busy = Match.of(Field.PUNT, ControllerHeartbeat.BUSY);
+    var busy = Match.of(Field.HEARTBEAT, ControllerHeartbeat.BUSY);
     out.flow(layer, Flow.of(Table.PRESENCE, 2, busy, direct, wake));
   }
 

@@ -53,7 +53,7 @@ public final class ReplacedGateways implements Feature {
 
   private static final int CLAIMING_SECONDS = 1;
 
-  // Bits of the output port in which the table REPLACED says what this gateway does.
+  // Bits of Field.GATEWAY_STATE in which the table REPLACED says what this gateway does.
   private static final int SILENT = 2;
   private static final int SPEAKS = 8;
 
@@ -77,9 +77,9 @@ public final class ReplacedGateways implements Feature {
   /** Sets a bit of a MAC address if this gateway must not answer. Overwrites the output port. */
   static List<Action> markSilence(Field address, int bit) {
     return List.of(
-        load(Field.OUTPORT, 0),
+        load(Field.GATEWAY_STATE, 0),
         resubmit(Stage.REPLACED),
-        new Action.Move(Field.OUTPORT, SILENT, address, bit, 1),
+        new Action.Move(Field.GATEWAY_STATE, SILENT, address, bit, 1),
         load(Field.OUTPORT, 0));
   }
 
@@ -94,18 +94,18 @@ public final class ReplacedGateways implements Feature {
   /** Changes {@link FirstLive#none} to another value if this gateway must not speak. */
   static List<Action> unlessWaiting(Field found, int outport) {
     return List.of(
-        load(Field.OUTPORT, 1 << SPEAKS),
+        load(Field.GATEWAY_STATE, 1 << SPEAKS),
         resubmit(Stage.REPLACED),
-        new Action.Move(Field.OUTPORT, SPEAKS, found, 0, 1),
+        new Action.Move(Field.GATEWAY_STATE, SPEAKS, found, 0, 1),
         load(Field.OUTPORT, outport));
   }
 
   /** Sends an announcement from a router's MAC address, or a claim while another gateway speaks. */
   static List<Action> announce(int uplink) {
     return List.of(
-        new Action.Move(Field.ETH_SRC, FIRST_BYTE, Field.OUTPORT, 0, Byte.SIZE),
+        new Action.Move(Field.ETH_SRC, FIRST_BYTE, Field.GATEWAY_STATE, 0, Byte.SIZE),
         resubmit(Stage.REPLACED),
-        new Action.Move(Field.OUTPORT, 0, Field.ETH_SRC, FIRST_BYTE, Byte.SIZE),
+        new Action.Move(Field.GATEWAY_STATE, 0, Field.ETH_SRC, FIRST_BYTE, Byte.SIZE),
         output(uplink));
   }
 
@@ -174,7 +174,7 @@ public final class ReplacedGateways implements Feature {
   }
 
   private static Action learn(int priority, int seconds, int state) {
-    var specs = List.<Spec>of(new Spec.LoadValue(Bits.of(state), Field.OUTPORT));
+    var specs = List.<Spec>of(new Spec.LoadValue(Bits.of(state), Field.GATEWAY_STATE));
     return new Action.Learn(Table.REPLACED, priority, seconds, 0, specs);
   }
 }

@@ -93,7 +93,7 @@ public final class ReturningGateways implements Feature {
         List.<Spec>of(
             new Spec.MatchField(Field.DATAPATH, Field.DATAPATH),
             new Spec.MatchField(Field.ETH_SRC, Field.ETH_SRC),
-            new Spec.LoadField(Field.INPORT, Field.CHASSIS));
+            new Spec.LoadField(Field.ANNOUNCER, Field.CHASSIS));
     out.flow(
         new Layer.Pipeline(),
         Flow.of(
@@ -167,7 +167,7 @@ public final class ReturningGateways implements Feature {
       var layer = new Layer.Host(chassis);
       out.flow(
           layer,
-          Flow.of(Table.SWITCH_IN_ADMISSION, 170, announced, session, load(Field.INPORT, key))
+          Flow.of(Table.SWITCH_IN_ADMISSION, 170, announced, session, load(Field.ANNOUNCER, key))
               .then(Stage.RETURN));
       // From another address while this gateway speaks in its place (ReplacedGateways).
       out.flow(
@@ -178,7 +178,7 @@ public final class ReturningGateways implements Feature {
                   claimed,
                   load(Field.ETH_SRC, port.mac()),
                   SharedPorts.NOBODY,
-                  load(Field.INPORT, key))
+                  load(Field.ANNOUNCER, key))
               .then(Stage.RETURN));
     }
   }

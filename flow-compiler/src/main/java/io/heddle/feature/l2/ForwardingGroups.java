@@ -138,10 +138,10 @@ public final class ForwardingGroups implements Feature {
       out.flow(layer, ports.isEmpty() ? flow : flow.then(Stage.AFTER_LOOKUP));
       return;
     }
-    var choice = new Action.Multipath(ports.size(), Field.OUTPORT);
+    var choice = new Action.Multipath(ports.size(), Field.FORWARDING_MEMBER);
     out.flow(layer, Flow.of(Table.SWITCH_IN_LOOKUP, 45, frames, choice).then(Table.FORWARDING));
     for (int i = 0; i < ports.size(); i++) {
-      var chosen = frames.and(Field.OUTPORT, i);
+      var chosen = frames.and(Field.FORWARDING_MEMBER, i);
       var to = load(Field.OUTPORT, ports.get(i).key());
       out.flow(layer, Flow.of(Table.FORWARDING, 100, chosen, to).then(Stage.AFTER_LOOKUP));
     }

@@ -15,7 +15,6 @@ import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -34,7 +33,7 @@ public final class SwitchPipeline implements Feature {
 
   private static void emit(Emission.Sink out) {
     var layer = new Layer.Pipeline();
-    Arrays.stream(Table.values())
+    Table.all().stream()
         .forEach(t -> t.miss().ifPresent(n -> out.flow(layer, Flow.of(t, 0, Match.ALL).then(n))));
 
     var fromGroup = Match.ALL.and(Field.ETH_SRC, GROUP_BIT, GROUP_BIT);

@@ -45,7 +45,7 @@ final class Chains {
    */
   record Place(Table table, int number) {
     Match of(Match packets) {
-      return number == 0 ? packets : packets.and(Field.ECMP_GROUP, number);
+      return number == 0 ? packets : packets.and(Field.POLICY_CHAIN, number);
     }
   }
 

@@ -10,6 +10,7 @@ import io.heddle.feature.mirror.Mirroring;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
+import io.heddle.flow.Register;
 import io.heddle.flow.Stage;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouteTable;
@@ -44,7 +45,7 @@ public final class RouterEntrance {
             load(Field.DATAPATH, port.datapath()),
             load(Field.INPORT, port.key()),
             clear(Flag.FROM_TUNNEL),
-            load(Field.ROUTE_TABLE, table),
+            load(Register.ROUTE_TABLE, table),
             // A packet may leave the router by the port it came from.
             Action.mayReturn(),
             resubmit(port.mtu().isPresent() ? Stage.ROUTER_LENGTH : Stage.ROUTER_ADMISSION));

@@ -152,12 +152,13 @@ public final class RouterPipeline implements Feature {
   /** Turns an echo request into the reply, which is routed like any other packet. */
   private static Flow echo(Family family, int protocol, Field type, int request, int reply) {
     var match = family.packets().and(Field.IP_PROTO, protocol).and(type, request);
+    var swap = family == Family.IPV4 ? Field.SWAP_IPV4 : Field.SWAP;
     var actions =
         new ArrayList<>(
             List.of(
-                move(family.destination(), family.nexthop()),
+                move(family.destination(), swap),
                 move(family.source(), family.destination()),
-                move(family.nexthop(), family.source()),
+                move(swap, family.source()),
                 load(type, reply),
                 load(Field.IP_TTL, OWN_TTL)));
     return Flow.of(Table.ROUTER_IN_OWN, 100, match, actions).then(Stage.ROUTING);

@@ -172,7 +172,7 @@ public final class RouterPolicies implements Feature {
     }
     for (var match : here) {
       if (policy.verdict() instanceof Verdict.Jump jump) {
-        var chain = Action.load(Field.ECMP_GROUP, jump.to().number());
+        var chain = Action.load(Field.POLICY_CHAIN, jump.to().number());
         out.flow(layer, Flow.of(table, priority, match, chain).then(jump.to().table()));
       } else if (policy.verdict() instanceof Verdict.Allow) {
         out.flow(layer, Flow.of(table, priority, match, mark).proceed());

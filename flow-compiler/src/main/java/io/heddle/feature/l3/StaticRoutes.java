@@ -10,6 +10,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
+import io.heddle.flow.Register;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
@@ -53,7 +54,7 @@ public final class StaticRoutes implements Feature {
     if (hops.isEmpty()) {
       return;
     }
-    var here = Match.of(Field.DATAPATH, router.datapath()).and(Field.ROUTE_TABLE, table.get());
+    var here = Match.of(Field.DATAPATH, router.datapath()).and(Register.ROUTE_TABLE, table.get());
     var layer = network.ask(new RouterDomain(key.table().router()));
     if (key.isUnknown()) {
       out.flow(layer, Flow.of(Table.ROUTER_IN_ROUTING, RoutePriority.first(), here));

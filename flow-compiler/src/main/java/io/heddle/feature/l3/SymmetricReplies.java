@@ -20,6 +20,7 @@ import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
+import io.heddle.flow.Register;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
@@ -250,7 +251,7 @@ public final class SymmetricReplies implements Feature {
       if (layer.isEmpty() || table.isEmpty()) {
         return;
       }
-      var here = Match.of(Field.DATAPATH, port.datapath()).and(Field.ROUTE_TABLE, table.get());
+      var here = Match.of(Field.DATAPATH, port.datapath()).and(Register.ROUTE_TABLE, table.get());
       emitNextHops(
           key, port, key.network().in(field, key.length(), here), layer.get(), network, out);
       var actions = new ArrayList<Action>(none(family).asNexthop());

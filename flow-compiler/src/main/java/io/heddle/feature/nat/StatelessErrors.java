@@ -29,7 +29,7 @@ final class StatelessErrors implements Replies {
         Map.of(
             Field.DATAPATH, punted.register(Field.DATAPATH),
             Field.INPORT, punted.register(Field.INPORT),
-            Field.ROUTE_TABLE, punted.register(Field.ROUTE_TABLE));
+            Field.ROUTE_TABLE, punted.routeTable());
     var error = punted.packet();
     var sender = new ReceivedPacket(error).destination();
     return QuotedPacket.in(error)
@@ -42,7 +42,7 @@ final class StatelessErrors implements Replies {
     var registers =
         Map.of(
             Field.DATAPATH, Bits.of(punted.why().subject()),
-            Field.ROUTE_TABLE, punted.register(Field.ROUTE_TABLE));
+            Field.ROUTE_TABLE, punted.routeTable());
     var error = punted.packet();
     var receiver = new ReceivedPacket(error).source();
     return QuotedPacket.in(error)

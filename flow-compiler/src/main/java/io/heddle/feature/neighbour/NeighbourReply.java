@@ -80,8 +80,8 @@ public record NeighbourReply(int datapath, int port, long mac, boolean router) {
   private static final Action TO_ASKER_ARP = move(Field.ARP_SHA, Field.ARP_THA);
   private static final Action TO_ASKER_IPV4 = move(Field.ARP_SPA, Field.ARP_TPA);
   // Uses the next hop's register as temporary storage for an address.
-  private static final Action KEEP_TARGET = move(Field.ARP_TPA, Field.NEXTHOP_IPV4);
-  private static final Action FROM_TARGET = move(Field.NEXTHOP_IPV4, Field.ARP_SPA);
+  private static final Action KEEP_TARGET = move(Field.ARP_TPA, Field.SWAP_IPV4);
+  private static final Action FROM_TARGET = move(Field.SWAP_IPV4, Field.ARP_SPA);
 
   /** Priority of replies for a network: the longest prefix wins. */
   public static int network(int length) {

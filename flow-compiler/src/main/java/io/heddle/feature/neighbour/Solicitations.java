@@ -198,11 +198,11 @@ public final class Solicitations implements Feature {
     actions.addAll(sender);
     actions.add(move(Field.ETH_SRC, Field.ND_SLL));
     // The next hop register only keeps the address for a moment.
-    actions.add(move(Field.ND_TARGET, Field.NEXTHOP_IPV6));
+    actions.add(move(Field.ND_TARGET, Field.SWAP));
     actions.add(move(Field.IPV6_SRC, Field.ND_TARGET));
     actions.addAll(Action.loadWide(Field.IPV6_DST, SOLICITED_NODE));
     actions.add(new Move(Field.IPV6_SRC, 0, Field.IPV6_DST, 0, SOLICITED_NODE_BITS));
-    actions.add(move(Field.NEXTHOP_IPV6, Field.IPV6_SRC));
+    actions.add(move(Field.SWAP, Field.IPV6_SRC));
     actions.addAll(back());
     return Flow.of(Table.SWITCH_IN_ANSWER, priority, question, actions).then(Stage.AFTER_LOOKUP);
   }

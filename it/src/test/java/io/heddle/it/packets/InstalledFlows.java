@@ -4,7 +4,6 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Table;
 import io.heddle.trace.LearnedState;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.Objects;
@@ -78,7 +77,7 @@ final class InstalledFlows {
   }
 
   private static boolean learned(String line) {
-    return Arrays.stream(Table.values())
+    return Table.all().stream()
         .filter(Table::learned)
         .anyMatch(table -> line.contains(" table=" + table.number() + ","));
   }

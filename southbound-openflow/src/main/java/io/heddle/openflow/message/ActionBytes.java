@@ -180,7 +180,7 @@ final class ActionBytes implements Action.Visitor<MessageBuffer> {
     return nicira(Protocol.NX_CHECK_PKT_LARGER, 24)
         .u16(check.bytes())
         .u16(check.to().number())
-        .u32(Field.FLAGS.header())
+        .u32(check.to().field().header())
         .zeros(6);
   }
 

@@ -38,7 +38,7 @@ public final class PacketIn {
    */
   private static final Map<Integer, List<Field>> REGISTERS =
       Arrays.stream(Field.values())
-          .filter(f -> f == Field.IN_PORT || !Register.in(f).isEmpty())
+          .filter(f -> f == Field.IN_PORT || !(f.scratch() || Register.in(f).isEmpty()))
           .collect(Collectors.groupingBy(Field::header));
 
   private Optional<byte[]> packet = Optional.empty();

@@ -5,11 +5,13 @@ import io.heddle.flow.Table;
 import io.heddle.openflow.message.Multipart;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
- * The flows that a switch reports, without learned ones: the cookie, table and priority of each,
- * and the conntrack zones that they use. Other parts of a reply are skipped by their length
- * (OpenFlow 1.3 section 7.3.5.2).
+ * The flows that a switch reports: the cookie, table and priority of each, and the conntrack zones
+ * that they use. Flows in learned tables are listed apart, once per cookie. Other parts of a reply
+ * are skipped by their length (OpenFlow 1.3 section 7.3.5.2).
  */
 public final class FlowDump {
   /**
@@ -27,6 +29,14 @@ public final class FlowDump {
   private int[] places = new int[256];
   private int size;
   private final ZoneUses zones = new ZoneUses();
+  private final Set<Learned> learned = new HashSet<>();
+
+  /** The flows of a learned table that have the cookie of one flow, which has learned them. */
+  record Learned(int table, long cookie) {}
+
+  Set<Learned> learned() {
+    return learned;
+  }
 
   /** Conntrack zones that the flows use. */
   ZoneUses zones() {
@@ -66,11 +76,13 @@ public final class FlowDump {
 
   private void read(ByteBuffer flows, int at, int length) {
     int table = flows.get(at + 2) & 0xff;
-    if (Table.of(table).filter(Table::learned).isPresent()) {
-      return;
-    }
-    if (size == MOST_FLOWS) {
+    if (size + learned.size() >= MOST_FLOWS) {
       throw new IllegalArgumentException("the switch has more than " + MOST_FLOWS + " flows");
+    }
+    zones.read(flows, at + FLOW_STATS, at + length);
+    if (Table.of(table).filter(Table::learned).isPresent()) {
+      learned.add(new Learned(table, flows.getLong(at + COOKIE_AT)));
+      return;
     }
     if (size == cookies.length) {
       cookies = Arrays.copyOf(cookies, 2 * size);
@@ -78,6 +90,5 @@ public final class FlowDump {
     }
     cookies[size] = flows.getLong(at + COOKIE_AT);
     places[size++] = place(table, flows.getShort(at + PRIORITY_AT) & 0xffff);
-    zones.read(flows, at + FLOW_STATS, at + length);
   }
 }

@@ -259,6 +259,11 @@ public final class Reconciler {
     for (int i = kept.nextClearBit(0); i < dump.size(); i = kept.nextClearBit(i + 1)) {
       bundle.delete(dump.table(i), dump.cookie(i));
     }
+    // No flow of the plan has learned these. A version with other table numbers may have written
+    // them.
+    dump.learned().stream()
+        .filter(flows -> sent.count(flows.cookie()) == 0)
+        .forEach(flows -> bundle.delete(flows.table(), flows.cookie()));
     return bundle;
   }
 

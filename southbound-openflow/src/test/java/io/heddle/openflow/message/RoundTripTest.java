@@ -136,7 +136,7 @@ class RoundTripTest {
       check(flow(Match.ALL.and(flag, true), Action.set(flag)));
       check(flow(Match.ALL.and(flag, false)));
     }
-    Arrays.stream(Table.values()).forEach(t -> check(flow(Match.ALL, Action.resubmit(t))));
+    Table.all().stream().forEach(t -> check(flow(Match.ALL, Action.resubmit(t))));
   }
 
   private static Action.Learn learn(List<Action.Spec> specs) {
@@ -171,8 +171,8 @@ class RoundTripTest {
           match = match.and(field, bits(field.width()).and(mask), mask);
         }
       }
-      var key = new Flow.Key(any(Table.values()), random.nextInt(0x10000), match);
-      var next = random.nextBoolean() ? Optional.of(any(Table.values())) : Optional.<Table>empty();
+      var key = new Flow.Key(anyTable(), random.nextInt(0x10000), match);
+      var next = random.nextBoolean() ? Optional.of(anyTable()) : Optional.<Table>empty();
       var actions = new ArrayList<>(actions(3));
       if (random.nextInt(8) == 0) {
         int meter = 1 + random.nextInt(0x30000);
@@ -202,10 +202,10 @@ class RoundTripTest {
               yield new Action.Move(field, from, to, random.nextInt(to.width() - width + 1), width);
             }
             case 2 -> Action.output(1 + random.nextInt(0xfeff));
-            case 3 -> Action.resubmit(any(Table.values()));
+            case 3 -> Action.resubmit(anyTable());
             case 4 ->
                 new Action.Learn(
-                    any(Table.values()),
+                    anyTable(),
                     random.nextInt(0x10000),
                     random.nextInt(0x10000),
                     random.nextInt(0x10000),
@@ -228,7 +228,7 @@ class RoundTripTest {
             case 15 -> backendUse();
             case 17 -> new Action.Isolate();
             case 18 -> new Action.Queue(1 + random.nextInt(0xffff));
-            case 16 -> new Action.Select(1 + random.nextInt(0xfff), any(Table.values()));
+            case 16 -> new Action.Select(1 + random.nextInt(0xfff), anyTable());
             case 14 ->
                 new Action.FirstLive(
                     Stream.generate(() -> 1 + random.nextInt(0xfeff))
@@ -246,7 +246,7 @@ class RoundTripTest {
           random.nextBoolean()
               ? new Action.Zone.Number(1 + random.nextInt(0xffff))
               : new Action.Zone.In(any(FIELDS), random.nextInt(17));
-      var next = random.nextBoolean() ? Optional.of(any(Table.values())) : Optional.<Table>empty();
+      var next = random.nextBoolean() ? Optional.of(anyTable()) : Optional.<Table>empty();
       var translation =
           random.nextBoolean() ? Optional.of(translation()) : Optional.<Translation>empty();
       var mark = random.nextBoolean() ? List.of(Action.load(Field.CT_MARK, 7)) : List.<Action>of();
@@ -297,6 +297,10 @@ class RoundTripTest {
 
     private Bits bits(int width) {
       return new Bits(random.nextLong(), random.nextLong()).and(Bits.ones(width));
+    }
+
+    private Table anyTable() {
+      return Table.all().get(random.nextInt(Table.all().size()));
     }
 
     private <T> T any(T[] all) {

@@ -1,0 +1,144 @@
+package io.heddle.flow;
+
+import static io.heddle.flow.Field.BACKEND;
+import static io.heddle.flow.Field.CLASS;
+import static io.heddle.flow.Field.CT_LABEL;
+import static io.heddle.flow.Field.CT_STATE;
+import static io.heddle.flow.Field.DATAPATH;
+import static io.heddle.flow.Field.ETH_DST;
+import static io.heddle.flow.Field.ETH_SRC;
+import static io.heddle.flow.Field.ETH_TYPE;
+import static io.heddle.flow.Field.FLAGS;
+import static io.heddle.flow.Field.HAIRPIN_ADDRESS;
+import static io.heddle.flow.Field.ICMPV6_TYPE;
+import static io.heddle.flow.Field.INPORT;
+import static io.heddle.flow.Field.IP_FRAG;
+import static io.heddle.flow.Field.IP_PROTO;
+import static io.heddle.flow.Field.RULE;
+import static io.heddle.flow.Field.SERVICE;
+import static io.heddle.flow.Field.SERVICE_SOURCE;
+
+/** Tables of the access rules, rate limits and load balancers for frames that enter a switch. */
+public sealed interface FilterTables permits Table {
+  /** Finds the port groups and the conntrack zone of ports whose frames are filtered. */
+  Table SWITCH_IN_CLASSIFY =
+      Table.at(Stage.FILTER, 0).matching(DATAPATH, INPORT, ETH_SRC).otherwise(Stage.SERVICES);
+
+  /** Finds frames that stateless rules accept, which are not tracked. */
+  Table SWITCH_IN_STATELESS =
+      Table.at(Stage.FILTER, 3).matching(FieldSets.FILTERED, INPORT, FLAGS).otherwiseNext();
+
+  /** Finds the connections of packets that stateful rules are about. */
+  Table SWITCH_IN_TRACK =
+      Table.at(Stage.FILTER, 6)
+          .matching(DATAPATH, FLAGS, ETH_DST, ETH_TYPE, IP_PROTO, ICMPV6_TYPE)
+          .otherwiseNext()
+          .recirculating();
+
+  /** Finds the rule that accepted the connection of a reply. */
+  Table SWITCH_IN_REPLIES =
+      Table.at(Stage.FILTER, 8).matching(DATAPATH, CLASS, ETH_TYPE, IP_FRAG, CT_STATE, CT_LABEL);
+
+  /**
+   * Finds it for connections whose last datagram had fragments. Each switch learns these flows by
+   * itself; the controller writes none here.
+   */
+  Table SWITCH_IN_FRAGMENTED =
+      Table.at(Stage.FILTER, 9).matching(FieldSets.CONNECTIONS).filledBySwitch();
+
+  /** Applies the rules of tier 0 to frames that enter the switch. */
+  Table SWITCH_IN_FILTER =
+      Table.at(Stage.FILTER, 12).matching(FieldSets.FILTERED, INPORT, FLAGS, RULE).otherwiseNext();
+
+  /** Applies the rules of tier 1. */
+  Table SWITCH_IN_FILTER_1 =
+      Table.at(Stage.FILTER, 13).matching(FieldSets.FILTERED, INPORT, FLAGS, RULE).otherwiseNext();
+
+  /** Applies the rules of tier 2. */
+  Table SWITCH_IN_FILTER_2 =
+      Table.at(Stage.FILTER, 14).matching(FieldSets.FILTERED, INPORT).otherwiseNext();
+
+  /** Applies the rules of tier 3. */
+  Table SWITCH_IN_FILTER_3 =
+      Table.at(Stage.FILTER, 15).matching(FieldSets.FILTERED, INPORT).otherwise(Stage.QOS);
+
+  /** Marks and limits packets that enter the switch. */
+  Table SWITCH_IN_QOS =
+      Table.at(Stage.QOS, 0).matching(FieldSets.FILTERED, INPORT, FLAGS).otherwise(Stage.BALANCING);
+
+  /** Finds the service that a packet is for, in the load balancers of the switch. */
+  Table SWITCH_IN_SERVICES =
+      Table.at(Stage.BALANCING, 0)
+          .matching(DATAPATH, INPORT, FLAGS, ETH_DST, ETH_TYPE, CT_STATE)
+          .otherwise(Stage.FILTER_AFTER_LB);
+
+  /** Finds the connections of packets to services, and replies of a back end to itself. */
+  Table SWITCH_IN_SERVICE_TRACK =
+      Table.at(Stage.BALANCING, 2)
+          .matching(FieldSets.ENDS, SERVICE, CT_STATE)
+          .otherwise(Stage.FILTER_AFTER_LB)
+          .recirculating();
+
+  /** Returns such replies to the port that they came by. */
+  Table SWITCH_IN_OWN_REPLY =
+      Table.at(Stage.BALANCING, 3).matching(ETH_TYPE, CT_STATE).recirculating();
+
+  /** Chooses a back end for new connections. */
+  Table SWITCH_IN_CHOOSE =
+      Table.at(Stage.BALANCING, 6)
+          .matching(FieldSets.ENDS, SERVICE, CT_STATE, IP_FRAG)
+          .otherwise(Stage.FILTER_AFTER_LB);
+
+  /** Names the back end that was chosen for a client that is bound to none yet. */
+  Table SWITCH_IN_MEMBER =
+      Table.at(Stage.BALANCING, 8).matching(FieldSets.ENDS, SERVICE, BACKEND).otherwiseNext();
+
+  /** Sends new connections to the chosen back end. */
+  Table SWITCH_IN_BACKEND =
+      Table.at(Stage.BALANCING, 10)
+          .matching(FieldSets.ENDS, SERVICE, BACKEND, IP_FRAG)
+          .recirculating();
+
+  /** Finds out whether a packet is for a service of a set of load balancers. */
+  Table SERVICE_OF =
+      Table.at(Stage.SERVICE_LOOKUP, 0)
+          .matching(FieldSets.ENDS, SERVICE, SERVICE_SOURCE, IP_FRAG, CT_STATE);
+
+  /**
+   * Finds the back end to which a client stays bound, for switches and routers. Each host learns
+   * these flows by itself; the controller writes none here.
+   */
+  Table AFFINITY = Table.at(Stage.AFFINITY, 0).matching(FieldSets.ENDS).filledBySwitch();
+
+  /** Applies the rules that are evaluated after load balancers, of tier 0. */
+  Table SWITCH_IN_AFTER_LB =
+      Table.at(Stage.FILTER_AFTER_LB, 3)
+          .matching(FieldSets.FILTERED, INPORT, FLAGS)
+          .otherwiseNext();
+
+  /** Applies those of tier 1. */
+  Table SWITCH_IN_AFTER_LB_1 =
+      Table.at(Stage.FILTER_AFTER_LB, 4).matching(FieldSets.FILTERED, INPORT).otherwiseNext();
+
+  /** Applies those of tier 2. */
+  Table SWITCH_IN_AFTER_LB_2 =
+      Table.at(Stage.FILTER_AFTER_LB, 5).matching(FieldSets.FILTERED, INPORT).otherwiseNext();
+
+  /** Applies those of tier 3. */
+  Table SWITCH_IN_AFTER_LB_3 =
+      Table.at(Stage.FILTER_AFTER_LB, 6)
+          .matching(FieldSets.FILTERED, INPORT)
+          .otherwise(Stage.SESSIONS);
+
+  /**
+   * Drops refused packets, and stores the connections of others with the rule that accepted them.
+   */
+  Table SWITCH_IN_SESSION =
+      Table.at(Stage.SESSIONS, 0).matching(FieldSets.STORED, RULE).otherwise(Stage.HAIRPINS);
+
+  /** Returns packets of a back end to its own service, and sends others to network functions. */
+  Table SWITCH_IN_HAIRPIN =
+      Table.at(Stage.HAIRPINS, 0)
+          .matching(FieldSets.ENDS, SERVICE, FLAGS, Field.FUNCTION, ETH_DST, HAIRPIN_ADDRESS)
+          .otherwise(Stage.SERVICES);
+}

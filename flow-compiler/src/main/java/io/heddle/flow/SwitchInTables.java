@@ -1,0 +1,111 @@
+package io.heddle.flow;
+
+import static io.heddle.flow.Field.ARP_SHA;
+import static io.heddle.flow.Field.ARP_SPA;
+import static io.heddle.flow.Field.CHASSIS;
+import static io.heddle.flow.Field.DATAPATH;
+import static io.heddle.flow.Field.ETH_DST;
+import static io.heddle.flow.Field.ETH_SRC;
+import static io.heddle.flow.Field.ETH_TYPE;
+import static io.heddle.flow.Field.FLAGS;
+import static io.heddle.flow.Field.ICMPV4_TYPE;
+import static io.heddle.flow.Field.ICMPV6_CODE;
+import static io.heddle.flow.Field.ICMPV6_TYPE;
+import static io.heddle.flow.Field.INPORT;
+import static io.heddle.flow.Field.IPV4_DST;
+import static io.heddle.flow.Field.IPV4_SRC;
+import static io.heddle.flow.Field.IPV6_DST;
+import static io.heddle.flow.Field.IPV6_SRC;
+import static io.heddle.flow.Field.IP_PROTO;
+import static io.heddle.flow.Field.ND_SLL;
+import static io.heddle.flow.Field.ND_TARGET;
+import static io.heddle.flow.Field.ND_TLL;
+import static io.heddle.flow.Field.TCP_DST;
+import static io.heddle.flow.Field.UDP_DST;
+import static io.heddle.flow.Field.UDP_SRC;
+import static io.heddle.flow.Field.VLAN_TCI;
+
+/** Tables for frames that enter a switch. */
+public sealed interface SwitchInTables permits Table {
+  /** Accepts frames from the MAC addresses of a port with port security. */
+  Table PORT_SECURITY =
+      Table.at(Stage.PORT_SECURITY, 0).matching(DATAPATH, INPORT, ETH_SRC, ETH_TYPE);
+
+  /** Accepts frames from the IP addresses of the port, and from a VM that has no address yet. */
+  Table PORT_SECURITY_IP =
+      Table.at(Stage.PORT_SECURITY, 2)
+          .matching(
+              DATAPATH,
+              INPORT,
+              ETH_SRC,
+              ETH_TYPE,
+              IPV4_SRC,
+              IPV4_DST,
+              IPV6_SRC,
+              IPV6_DST,
+              IP_PROTO,
+              UDP_SRC,
+              UDP_DST,
+              ICMPV6_TYPE);
+
+  /** Drops ARP and neighbour messages about addresses that the port does not have. */
+  Table PORT_SECURITY_ND =
+      Table.at(Stage.PORT_SECURITY, 4)
+          .matching(
+              DATAPATH,
+              INPORT,
+              ETH_SRC,
+              ETH_TYPE,
+              ARP_SPA,
+              ARP_SHA,
+              IP_PROTO,
+              ICMPV6_TYPE,
+              ICMPV6_CODE,
+              ND_TARGET,
+              ND_SLL,
+              ND_TLL)
+          .otherwise(Stage.SWITCH_ADMISSION);
+
+  /** Copies packets that a router sends into a switch by a port with mirrors. */
+  Table FROM_ROUTER = Table.at(Stage.FROM_ROUTERS, 0).matching(DATAPATH, ETH_SRC);
+
+  /** Sends frames to a port of a network function, and finds the origin of frames from one. */
+  Table FUNCTION = Table.at(Stage.FUNCTIONS, 0).matching(DATAPATH, ETH_SRC);
+
+  /** Returns frames from a network function to the host that sent them there. */
+  Table FUNCTION_RETURN = Table.at(Stage.FUNCTIONS, 3).matching(DATAPATH, CHASSIS);
+
+  /**
+   * Drops frames that no port may send, and reports new neighbours of routers and the answers to
+   * health checks.
+   */
+  Table SWITCH_IN_ADMISSION =
+      Table.at(Stage.SWITCH_ADMISSION, 0)
+          .matching(
+              DATAPATH,
+              INPORT,
+              FLAGS,
+              ETH_SRC,
+              ETH_DST,
+              ETH_TYPE,
+              VLAN_TCI,
+              ARP_SPA,
+              ARP_SHA,
+              IP_PROTO,
+              IPV4_DST,
+              IPV6_SRC,
+              IPV6_DST,
+              TCP_DST,
+              UDP_DST,
+              ICMPV4_TYPE,
+              ICMPV6_TYPE,
+              ICMPV6_CODE,
+              ND_TARGET,
+              ND_SLL,
+              ND_TLL)
+          .otherwise(Stage.LEARNING);
+
+  /** Learns the ports of unknown senders. */
+  Table SWITCH_IN_LEARN =
+      Table.at(Stage.LEARNING, 0).matching(DATAPATH, INPORT).otherwise(Stage.FILTER);
+}
