@@ -1,5 +1,7 @@
 package io.heddle.feature.announcement;
 
+import io.heddle.model.schema.Row;
+import io.heddle.v1.LogicalRouter;
 import io.heddle.flow.Bits;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
@@ -46,6 +48,9 @@ final class AnnouncedPorts {
     static final Entry NONE = new Entry(Set.of(), Set.of());
   }
 
+  /** The option of a router, or of a switch port that leads to it, that ends its announcements. */
+  private static final String DISABLED = "disable_garp_rarp";
+
   private final Map<UUID, Entry> byPort = new HashMap<>();
   private final Map<String, Set<UUID>> byVm = new HashMap<>();
 
@@ -69,7 +74,7 @@ final class AnnouncedPorts {
     snapshot = after;
     var ports =
         changes.stream()
-            .flatMap(change -> Stream.concat(announcing.affected(change), bound(change)))
+            .flatMap(change -> Stream.of(announcing.affected(change), bound(change), announcing.ofGateways(toggled(change))).flatMap(some -> some))
             .collect(Collectors.toSet());
     var before = announcements(ports);
     ports.forEach(this::update);
@@ -84,6 +89,34 @@ final class AnnouncedPorts {
     return ports.stream()
         .flatMap(port -> byPort.getOrDefault(port, Entry.NONE).announcements().stream())
         .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  /** The ports of a router whose announcements were disabled or enabled. */
+  private Set<UUID> toggled(Change change) {
+    return change.kind().type() == LogicalRouter.class && isDisabled(change.before()) != isDisabled(change.after())
+        ? snapshot.index(LogicalRouterPort.class, "logical_router", change.uuid().toString())
+        : Set.of();
+  }
+
+  private static boolean isDisabled(Optional<Row> router) {
+    return router.filter(row -> isDisabled(row.as(LogicalRouter.class).getOptionsMap())).isPresent();
+  }
+
+  private static boolean isDisabled(Map<String, String> options) {
+    return "true".equalsIgnoreCase(options.get(DISABLED));
+  }
+
+  /** The router that a switch port leads to. */
+  private Optional<Row> router(LogicalSwitchPort port) {
+    return routerPort(port)
+        .flatMap(uuid -> snapshot.get(LogicalRouterPort.class, uuid))
+        .flatMap(end -> snapshot.row(LogicalRouter.class, UUID.fromString(end.getLogicalRouter())));
+  }
+
+  private Optional<UUID> routerPort(LogicalSwitchPort port) {
+    return AnnouncedAddresses.end(port).stream()
+        .flatMap(name -> snapshot.named(Schema.rows().kind(LogicalRouterPort.class), name).stream())
+        .findFirst();
   }
 
   /** Ports that depend on the chassis that have another port, or on their own row. */
@@ -125,7 +158,8 @@ final class AnnouncedPorts {
     snapshot
         .get(LogicalSwitchPort.class, switchPort)
         .filter(row -> !row.hasEnabled() || row.getEnabled())
-        .ifPresent(row -> add(switchPort, row));
+        .filter(row -> !isDisabled(row.getOptionsMap()) && !isDisabled(router(row)))
+.ifPresent(row -> add(switchPort, row));
   }
 
   private void add(UUID switchPort, LogicalSwitchPort port) {
@@ -207,10 +241,7 @@ final class AnnouncedPorts {
   }
 
   private Optional<Place> ofGateway(LogicalSwitchPort port) {
-    return AnnouncedAddresses.end(port).stream()
-        .flatMap(name -> snapshot.named(Schema.rows().kind(LogicalRouterPort.class), name).stream())
-        .findFirst()
-        .flatMap(
+    return routerPort(port).flatMap(
             uuid ->
                 snapshot.get(LogicalRouterPort.class, uuid).flatMap(row -> ofGateway(uuid, row)));
   }

@@ -15,7 +15,7 @@ import java.util.UUID;
 /**
  * Announces the addresses of routers in physical networks, so that hosts and switches there learn a
  * new gateway at once. The option {@code nat-addresses} of the switch's port adds those of
- * translations.
+ * translations, and {@code disable_garp_rarp} of that port or of the router ends all announcements.
  */
 public final class GatewayAnnouncements implements Feature {
   @Override

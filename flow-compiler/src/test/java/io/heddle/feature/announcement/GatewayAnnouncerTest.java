@@ -173,6 +173,25 @@ class GatewayAnnouncerTest {
   }
 
   @Test
+  void aRouterOrItsSwitchPortCanDisableAnnouncements() {
+    var router = LogicalRouter.newBuilder().setName("r");
+    put(router.putOptions("disable_garp_rarp", "True").build(), floating().build());
+    gateway("gw1", 20);
+    link("router");
+    assertEquals(Map.of(), sentUntil(0));
+    put(router.putOptions("disable_garp_rarp", "false").build());
+    assertEquals(Map.of("gw1", packets(PORT, PORT6, FLOATING)), sentUntil(1));
+    put(router.putOptions("disable_garp_rarp", "true").build());
+    assertEquals(Map.of(), sentUntil(100));
+    var port = switchPort("pub-r", "router").putOptions("router-port", "r-pub");
+    put(port.putOptions("disable_garp_rarp", "true").build(), router.clearOptions().build());
+    gateway("gw2", 30);
+    assertEquals(Map.of(), sentUntil(200));
+    link("");
+    assertEquals(Map.of("gw2", packets(PORT, PORT6)), sentUntil(201));
+  }
+
+  @Test
   void theOptionAddsTranslatedAddresses() {
     gateway("gw1", 20);
     link("");
