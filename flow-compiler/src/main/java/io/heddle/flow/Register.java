@@ -138,7 +138,7 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
                   .without(Table.ROUTER_IN_ROUTING, Table.SWITCH_IN_HAIRPIN);
           case SWAP ->
               Lifetime.of(Table.ROUTER_IN_OWN, Table.SWITCH_OUT_FILTER)
-                  .without(Table.ROUTER_IN_ROUTING, Table.SWITCH_IN_FRAGMENTED)
+                  .without(Table.ROUTER_IN_ECMP, Table.SWITCH_IN_FRAGMENTED)
                   .without(Table.SWITCH_IN_QUESTIONS, Table.SWITCH_OUT_FRAGMENTED);
           case SAVED_INPORT ->
               Lifetime.of(Table.SWITCH_IN_ADMISSION, Table.SWITCH_OUT_FILTER)

@@ -39,6 +39,11 @@ public sealed interface RoutingTables permits Table {
               IPV6_SRC,
               IPV6_DST);
 
+  /** Chooses one of several routes by their selection_fields. */
+  Table ROUTER_IN_HASH =
+      Table.at(Stage.ROUTING, 1)
+          .matching(DATAPATH, ETH_TYPE, ECMP_GROUP, Field.IP_PROTO, Field.IP_FRAG);
+
   /** Takes one of several routes that share a prefix's traffic. */
   Table ROUTER_IN_ECMP =
       Table.at(Stage.ROUTING, 2).matching(DATAPATH, ETH_TYPE, ECMP_GROUP, ECMP_MEMBER);

@@ -1,7 +1,5 @@
 package io.heddle.feature.announcement;
 
-import io.heddle.model.schema.Row;
-import io.heddle.v1.LogicalRouter;
 import io.heddle.flow.Bits;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
@@ -14,10 +12,12 @@ import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
+import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
@@ -74,7 +74,13 @@ final class AnnouncedPorts {
     snapshot = after;
     var ports =
         changes.stream()
-            .flatMap(change -> Stream.of(announcing.affected(change), bound(change), announcing.ofGateways(toggled(change))).flatMap(some -> some))
+            .flatMap(
+                change ->
+                    Stream.of(
+                            announcing.affected(change),
+                            bound(change),
+                            announcing.ofGateways(toggled(change)))
+                        .flatMap(some -> some))
             .collect(Collectors.toSet());
     var before = announcements(ports);
     ports.forEach(this::update);
@@ -93,13 +99,16 @@ final class AnnouncedPorts {
 
   /** The ports of a router whose announcements were disabled or enabled. */
   private Set<UUID> toggled(Change change) {
-    return change.kind().type() == LogicalRouter.class && isDisabled(change.before()) != isDisabled(change.after())
+    return change.kind().type() == LogicalRouter.class
+            && isDisabled(change.before()) != isDisabled(change.after())
         ? snapshot.index(LogicalRouterPort.class, "logical_router", change.uuid().toString())
         : Set.of();
   }
 
   private static boolean isDisabled(Optional<Row> router) {
-    return router.filter(row -> isDisabled(row.as(LogicalRouter.class).getOptionsMap())).isPresent();
+    return router
+        .filter(row -> isDisabled(row.as(LogicalRouter.class).getOptionsMap()))
+        .isPresent();
   }
 
   private static boolean isDisabled(Map<String, String> options) {
@@ -159,7 +168,7 @@ final class AnnouncedPorts {
         .get(LogicalSwitchPort.class, switchPort)
         .filter(row -> !row.hasEnabled() || row.getEnabled())
         .filter(row -> !isDisabled(row.getOptionsMap()) && !isDisabled(router(row)))
-.ifPresent(row -> add(switchPort, row));
+        .ifPresent(row -> add(switchPort, row));
   }
 
   private void add(UUID switchPort, LogicalSwitchPort port) {
@@ -241,7 +250,8 @@ final class AnnouncedPorts {
   }
 
   private Optional<Place> ofGateway(LogicalSwitchPort port) {
-    return routerPort(port).flatMap(
+    return routerPort(port)
+        .flatMap(
             uuid ->
                 snapshot.get(LogicalRouterPort.class, uuid).flatMap(row -> ofGateway(uuid, row)));
   }

@@ -18,9 +18,11 @@ import io.heddle.plan.Feature;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.topology.Routing.RouterOf;
 import io.heddle.topology.Routing.TableNumber;
+import io.heddle.v1.StaticRoute;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Emits the flows of static routes. A packet goes to the next hop of the route that matches it
@@ -91,8 +93,29 @@ public final class StaticRoutes implements Feature {
       var group = new NextHops.Group(router.datapath(), outs.get(0).key(), family, outs);
       boolean symmetric = !SymmetricReplies.ports(key, network).isEmpty();
       var next = symmetric ? NextHops.OF_SYMMETRIC_ROUTES : NextHops.OF_ROUTES;
-      next.emit(group, priority, List.of(match), layer, out);
+      var hash =
+          outs.size() > 1 ? RouteHash.of(family, used(key, network)) : Optional.<RouteHash>empty();
+      if (hash.isPresent()) {
+        var choose =
+            Flow.of(
+                Table.ROUTER_IN_ROUTING,
+                priority,
+                match,
+                Action.load(Field.ECMP_GROUP, group.group()),
+                Action.decTtl());
+        out.flow(layer, choose.then(Table.ROUTER_IN_HASH));
+        hash.get().emit(group, layer, out);
+      }
+      next.emit(group, priority, hash.isPresent() ? List.of() : List.of(match), layer, out);
     }
+  }
+
+  /** The routes that share the packets of a key. */
+  private static List<StaticRoute> used(Routes.Key key, Reads network) {
+    return network.related(Routes.ROUTES, key).stream()
+        .filter(uuid -> network.ask(new HopOf(uuid)) instanceof Hop.Out)
+        .map(uuid -> network.get(StaticRoute.class, uuid).orElseThrow())
+        .toList();
   }
 
   private static void reportUnused(Routes.Key key, Reads network, Emission.Sink out) {

@@ -84,6 +84,7 @@ class NbctlPacketsIT {
           "qos-marks.packets",
           "qos.packets",
           "router-chains.packets",
+          "router-selection.packets",
           "virtual-addresses.packets");
 
   /** Beginning of the names of the files to run, as in {@code PacketsIT}. */

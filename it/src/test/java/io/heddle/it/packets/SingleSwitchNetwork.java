@@ -52,6 +52,16 @@ final class SingleSwitchNetwork implements AutoCloseable {
    */
   SingleSwitchNetwork(SwitchPool pool, List<Operation> rows, Map<Integer, String> ports)
       throws ListenException {
+    this(pool, List.of(), rows, ports);
+  }
+
+  /**
+   * @param first committed before the rows, such as the format version that they need
+   */
+  SingleSwitchNetwork(
+      SwitchPool pool, List<Operation> first, List<Operation> rows, Map<Integer, String> ports)
+      throws ListenException {
+    first.forEach(operation -> store.commit(Edit.observation(operation)).join());
     this.pool = pool;
     var problems = new Problems();
     this.compiler = new CompileLoop(store, Features.ALL, progress, problems);

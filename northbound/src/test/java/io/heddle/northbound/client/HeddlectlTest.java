@@ -223,7 +223,7 @@ class HeddlectlTest {
             """
             - {kind: LogicalSwitchPort, name: vm1, logical_switch: blue}
             - {kind: LogicalRouter, name: web, options: {ic-zone: z}}
-            - {kind: StaticRoute, logical_router: web, ip_prefix: 10.0.0.0/8, nexthop: discard, selection_fields: [ip_src]}
+            - {kind: ForwardingGroup, switches: [blue], vip: 10.0.0.9, vmac: "02:00:00:00:00:09", liveness: true}
             """);
     served.problems.replace("x", List.of(new Problem("LogicalSwitchPort", "vm1", "is odd")));
     var ran = ok("apply", path);
@@ -237,8 +237,8 @@ class HeddlectlTest {
             "warning: " + why,
             "warning: "
                 + path
-                + " row 3 (StaticRoute): selection_fields: no effect: Heddle always shares traffic"
-                + " by the same headers; remove it if you set it yourself"),
+                + " row 3 (ForwardingGroup): liveness: no effect: Heddle does not watch the hosts"
+                + " of these ports yet; remove it if you set it yourself"),
         ran.err().lines().toList());
     assertTrue(ok("apply", path, "--json").err().contains(why), "each time");
   }
