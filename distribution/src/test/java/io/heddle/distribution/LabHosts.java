@@ -29,18 +29,24 @@ final class LabHosts implements AutoCloseable {
    * @throws IOException if the command fails, with its output as the message
    */
   String call(String... words) throws IOException, InterruptedException {
-    var line = new ArrayList<>(List.of(SCRIPT.toString()));
-    line.addAll(List.of(words));
-    var builder = new ProcessBuilder(line).redirectErrorStream(true);
-    builder.environment().put("LAB_PREFIX", prefix);
-    builder.environment().put("LAB_OWNER", "" + ProcessHandle.current().pid());
+    var builder = command(words).redirectErrorStream(true);
     var process = builder.start();
     process.getOutputStream().close();
     var said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (process.waitFor() != 0) {
-      throw new IOException(line + ": " + said);
+      throw new IOException(builder.command() + ": " + said);
     }
     return said;
+  }
+
+  /** A subcommand of the script that has not started yet. */
+  ProcessBuilder command(String... words) {
+    var line = new ArrayList<>(List.of(SCRIPT.toString()));
+    line.addAll(List.of(words));
+    var builder = new ProcessBuilder(line);
+    builder.environment().put("LAB_PREFIX", prefix);
+    builder.environment().put("LAB_OWNER", "" + ProcessHandle.current().pid());
+    return builder;
   }
 
   @Override

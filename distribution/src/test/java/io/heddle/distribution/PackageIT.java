@@ -1,12 +1,14 @@
 package io.heddle.distribution;
 
+import static io.heddle.distribution.DebianPackage.SCRIPTS;
+import static io.heddle.distribution.DebianPackage.install;
+import static io.heddle.distribution.DebianPackage.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.distribution.Instance.Ports;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -20,8 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The Debian package, installed into an empty root directory. */
 class PackageIT {
-  private static final Path SCRIPTS = Path.of("..", "it").toAbsolutePath().normalize();
-
   /** What {@code it/setup} has unpacked, because installing it would change the machine. */
   private static final Path PACKAGES = Path.of("..", ".run", "packages").toAbsolutePath();
 
@@ -34,10 +34,8 @@ class PackageIT {
 
   @BeforeAll
   static void build() throws Exception {
-    var path = run(Map.of(), SCRIPTS.resolve("package"), Instance.HOME, folder);
-    built = Path.of(path.strip());
-    machine = Files.createDirectory(folder.resolve("machine"));
-    install(machine, built);
+    built = DebianPackage.get().file();
+    machine = DebianPackage.get().installed();
   }
 
   @Test
@@ -152,22 +150,5 @@ class PackageIT {
       throws IOException, InterruptedException {
     var words = Stream.concat(Stream.of(SCRIPTS.resolve("installed"), machine), Stream.of(command));
     return run(environment, words.toArray());
-  }
-
-  private static void install(Path root, Object what) throws Exception {
-    run(Map.of(), SCRIPTS.resolve("install-into"), root, what);
-  }
-
-  /** Runs a command that must succeed, and returns its output. */
-  private static String run(Map<String, String> environment, Object... words)
-      throws IOException, InterruptedException {
-    List<String> line = Stream.of(words).map(Object::toString).toList();
-    var builder = new ProcessBuilder(line).redirectErrorStream(true);
-    builder.environment().putAll(environment);
-    var process = builder.start();
-    process.getOutputStream().close();
-    var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertEquals(0, process.waitFor(), () -> line + ": " + output);
-    return output;
   }
 }
