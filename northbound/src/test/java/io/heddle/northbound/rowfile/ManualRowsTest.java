@@ -25,6 +25,7 @@ class ManualRowsTest {
   private static final Path README = Path.of("..", "README.md");
   private static final Path PAGES = Path.of("..", "docs");
   private static final Pattern BLOCK = Pattern.compile("(?ms)^( *)```\\w*\\n(.*?)^\\1```");
+  private static final Pattern HERE_DOCUMENT = Pattern.compile("(?s).*?<<END\\n(.*)END\\n");
   private static final Pattern ROWS = Pattern.compile("(?m)^(- (\\{)?kind: | *\\{\"kind\": )");
 
   @TestFactory
@@ -42,6 +43,7 @@ class ManualRowsTest {
           .matcher(Files.readString(page))
           .results()
           .map(block -> block.group(2).stripIndent())
+          .map(text -> HERE_DOCUMENT.matcher(text).replaceFirst("$1"))
           .filter(text -> ROWS.matcher(text).find())
           .toList();
     } catch (IOException e) {
