@@ -31,6 +31,8 @@ public sealed interface Action {
 
     R decTtl(DecTtl decTtl);
 
+    R vlan(Vlan vlan);
+
     R checkLarger(CheckLarger check);
 
     R punt(Punt punt);
@@ -356,6 +358,27 @@ public sealed interface Action {
     @Override
     public String toString() {
       return "dec_ttl";
+    }
+  }
+
+  /** Changes the number of VLAN tags. Writing {@link Field#VLAN_TCI} replaces or removes them. */
+  enum Vlan implements Action {
+    /**
+     * Adds an outer tag, which a write to {@link Field#VLAN_TCI} must fill. Open vSwitch knows of
+     * two tags at most, so a frame that has two loses the inner one.
+     */
+    PUSH,
+    /** Removes only the outer tag. The flow must match frames that have one. */
+    POP;
+
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.vlan(this);
+    }
+
+    @Override
+    public String toString() {
+      return this == PUSH ? "push_vlan" : "pop_vlan";
     }
   }
 

@@ -207,6 +207,14 @@ final class FlowCheck {
     }
 
     @Override
+    public Void vlan(Action.Vlan vlan) {
+      var tag = flow.match().get(Field.VLAN_TCI);
+      boolean tagged = tag.filter(tci -> (tci.value().low() & 0x1000) != 0).isPresent();
+      require(tagged || vlan == Action.Vlan.PUSH, flow, "removes a tag that it does not match");
+      return null;
+    }
+
+    @Override
     public Void checkLarger(Action.CheckLarger check) {
       require(check.bytes() > 0 && check.bytes() <= 0xffff, flow, "checks for an invalid length");
       checkLifetime(flow, flow.table(), check.to().field(), check.to().bit());

@@ -110,6 +110,27 @@ public final class Packet {
     return changed;
   }
 
+  /** See {@link io.heddle.flow.Action.Vlan#PUSH}. The new tag has VLAN ID 0. */
+  public Packet withOuterTag() {
+    int tags = HeaderOffsets.ETHERNET - 2;
+    var changed = new ByteArrayOutputStream();
+    changed.write(frame, 0, tags);
+    changed.writeBytes(TAG_TYPE);
+    changed.writeBytes(new byte[2]);
+    changed.write(frame, tags, places().tagged() ? 4 : 0);
+    changed.write(frame, headers.l3() - 2, frame.length - headers.l3() + 2);
+    return new Packet(changed.toByteArray());
+  }
+
+  /** Returns the packet without its first VLAN tag, if it has one. */
+  public Packet withoutOuterTag() {
+    int rest = HeaderOffsets.ETHERNET + (places().tagged() ? 2 : -2);
+    var changed = new ByteArrayOutputStream();
+    changed.write(frame, 0, HeaderOffsets.ETHERNET - 2);
+    changed.write(frame, rest, frame.length - rest);
+    return new Packet(changed.toByteArray());
+  }
+
   private Packet written(FieldOffsets.Place.Bytes at, int width, Bits value) {
     var changed = places().written(at, width, value);
     if (at.at() >= headers.l3()) {

@@ -100,6 +100,10 @@ final class PacketState {
     }
   }
 
+  void change(Action.Vlan vlan) {
+    packet = vlan == Action.Vlan.PUSH ? packet.withOuterTag() : packet.withoutOuterTag();
+  }
+
   void move(Action.Move move) {
     get(move.from())
         .map(v -> v.shiftRight(move.fromOffset()).and(Bits.ones(move.width())))

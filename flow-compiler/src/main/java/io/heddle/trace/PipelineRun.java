@@ -246,6 +246,13 @@ final class PipelineRun implements Action.Visitor<Boolean> {
   }
 
   @Override
+  public Boolean vlan(Action.Vlan vlan) {
+    state.change(vlan);
+    steps.add(new Changed(vlan));
+    return true;
+  }
+
+  @Override
   public Boolean checkLarger(Action.CheckLarger check) {
     throw new IllegalStateException("the caller evaluates both results of a length check");
   }

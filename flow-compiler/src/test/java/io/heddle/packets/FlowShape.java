@@ -298,6 +298,11 @@ record FlowShape(
     }
 
     @Override
+    public List<Step> vlan(Action.Vlan vlan) {
+      return List.of();
+    }
+
+    @Override
     public List<Step> checkLarger(Action.CheckLarger check) {
       return writesAnything(check.to().field(), check.to().bit());
     }

@@ -143,6 +143,7 @@ public final class Ports implements Feature {
     var leave = new ArrayList<>(Mirroring.received(placed.port(), network));
     int tag = placed.port().tag();
     if (tag != 0) {
+      leave.add(Action.Vlan.PUSH);
       leave.add(load(Field.VLAN_TCI, TAGGED | tag));
     }
     if (shares(placed.port(), network)) {
@@ -191,7 +192,7 @@ public final class Ports implements Feature {
     var tagged =
         Match.of(Field.IN_PORT, placed.binding().ofport())
             .and(Field.VLAN_TCI, Bits.of(TAGGED | port.tag()), Bits.of(0x1fff));
-    var actions = new ArrayList<Action>(List.of(load(Field.VLAN_TCI, 0)));
+    var actions = new ArrayList<Action>(List.of(Action.Vlan.POP));
     actions.addAll(entering(port, network));
     out.flow(
         layer,

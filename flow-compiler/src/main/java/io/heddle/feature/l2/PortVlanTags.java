@@ -1,12 +1,11 @@
 package io.heddle.feature.l2;
 
-import static io.heddle.flow.Action.load;
-
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.feature.mirror.Mirroring;
 import io.heddle.feature.security.SecuredPorts;
+import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
@@ -93,7 +92,7 @@ public final class PortVlanTags implements Feature {
     var output = Mirroring.output(port, placed.binding().ofport(), network);
     if (vlans.strips()) {
       var own = VlanFrames.ofOwn(vlans, delivered);
-      out.flow(layer, Flow.of(Table.VLAN_OUT, OWN, own, load(Field.VLAN_TCI, 0), output));
+      out.flow(layer, Flow.of(Table.VLAN_OUT, OWN, own, Action.Vlan.POP, output));
     } else if (vlans.untagged()) {
       out.flow(layer, Flow.of(Table.VLAN_OUT, OWN, VlanFrames.withoutTag(delivered), output));
     }

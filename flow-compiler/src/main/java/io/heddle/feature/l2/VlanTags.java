@@ -57,7 +57,7 @@ public final class VlanTags implements Feature {
   private static void emitDrops(Emission.Sink out) {
     var layer = new Layer.Pipeline();
     out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, DROPPED, tagged(Match.ALL)));
-    // The port of a container has removed the tags that Open vSwitch knows of.
+    // A host that looks behind only one tag finds none after a container's port has removed it.
     dropOpaque(layer, Match.ALL, DROPPED, out);
     out.flow(layer, Flow.of(Table.ROUTER_IN_LOCAL, FIRST, tagged(Match.ALL)));
   }

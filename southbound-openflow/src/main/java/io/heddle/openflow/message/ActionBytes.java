@@ -176,6 +176,13 @@ final class ActionBytes implements Action.Visitor<MessageBuffer> {
   }
 
   @Override
+  public MessageBuffer vlan(Action.Vlan vlan) {
+    return vlan == Action.Vlan.PUSH
+        ? out.u16(Protocol.ACTION_PUSH_VLAN).u16(8).u16(0x8100).zeros(2)
+        : out.u16(Protocol.ACTION_POP_VLAN).u16(8).zeros(4);
+  }
+
+  @Override
   public MessageBuffer checkLarger(Action.CheckLarger check) {
     return nicira(Protocol.NX_CHECK_PKT_LARGER, 24)
         .u16(check.bytes())

@@ -46,6 +46,8 @@ public final class Protocol {
   public static final int INSTRUCTION_APPLY_ACTIONS = 4;
   public static final int INSTRUCTION_METER = 6;
   public static final int ACTION_OUTPUT = 0;
+  public static final int ACTION_PUSH_VLAN = 17;
+  public static final int ACTION_POP_VLAN = 18;
   public static final int ACTION_SET_QUEUE = 21;
   public static final int ACTION_GROUP = 22;
   public static final int ACTION_DEC_NW_TTL = 24;

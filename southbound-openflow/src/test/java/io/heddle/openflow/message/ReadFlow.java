@@ -159,6 +159,8 @@ record ReadFlow(Flow.Key key, long cookie, List<Action> actions, Optional<Table>
           switch (type) {
             case Protocol.ACTION_OUTPUT -> output(action);
             case Protocol.ACTION_DEC_NW_TTL -> decTtl(action);
+            case Protocol.ACTION_PUSH_VLAN -> vlan(Action.Vlan.PUSH, 0x8100, action);
+            case Protocol.ACTION_POP_VLAN -> vlan(Action.Vlan.POP, 0, action);
             case Protocol.ACTION_SET_QUEUE -> new Action.Queue(action.getInt());
             case Protocol.ACTION_GROUP -> select(action.getInt());
             default -> nicira(type, action, cookie);
@@ -177,6 +179,11 @@ record ReadFlow(Flow.Key key, long cookie, List<Action> actions, Optional<Table>
   private static Action select(int group) {
     int members = group & (1 << Action.Select.WIDTH) - 1;
     return new Action.Select(members, table((byte) (group >>> Action.Select.WIDTH)));
+  }
+
+  private static Action vlan(Action.Vlan vlan, int type, ByteBuffer in) {
+    expect("the type of a new tag, and padding", in, 1, type >> 8, 1, type & 0xff, 2, 0);
+    return vlan;
   }
 
   private static Action decTtl(ByteBuffer in) {
