@@ -1,6 +1,7 @@
 package io.heddle.manual;
 
 import com.sun.source.tree.BinaryTree;
+import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.ExpressionTree;
 import com.sun.source.tree.IdentifierTree;
@@ -53,17 +54,29 @@ final class Constants {
    */
   Constants(Map<String, Object> further) throws IOException {
     this.further = further;
+    var sources = new ArrayList<JavaFileObject>();
     for (var source : Sources.all()) {
       var text = Files.readString(source.file());
       if (DECLARATION.matcher(text).find()) {
-        constants.addAll(parse(source.simpleName(), text));
+        sources.add(source(source.simpleName(), text));
       }
+    }
+    var task = task(sources);
+    var trees = Trees.instance(task);
+    for (var unit : task.parse()) {
+      collect(unit, trees);
     }
   }
 
   /** The value of an expression: a {@code Long} or a {@code Duration}. */
   Object evaluate(String expression) {
-    return value(parse("Page", "class Page { long VALUE = " + expression + "; }").get(0));
+    var source = source("Page", "class Page { long value = " + expression + "; }");
+    try {
+      var type = (ClassTree) task(List.of(source)).parse().iterator().next().getTypeDecls().get(0);
+      return value(((VariableTree) type.getMembers().get(0)).getInitializer(), "Page");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /**
@@ -88,42 +101,33 @@ final class Constants {
     }
   }
 
-  private List<Constant> parse(String file, String text) {
-    var source =
-        new SimpleJavaFileObject(URI.create(file + ".java"), JavaFileObject.Kind.SOURCE) {
-          @Override
-          public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-            return text;
-          }
-        };
-    var task = (JavacTask) compiler.getTask(null, files, null, null, null, List.of(source));
-    var trees = Trees.instance(task);
-    var found = new ArrayList<Constant>();
-    var scanner =
-        new TreePathScanner<Void, Void>() {
-          @Override
-          public Void visitVariable(VariableTree variable, Void unused) {
-            var name = variable.getName().toString();
-            if (variable.getInitializer() != null
-                && DECLARATION.matcher(variable.getType() + " " + name + " =").matches()) {
-              var comment = Objects.toString(trees.getDocComment(getCurrentPath()), "");
-              found.add(new Constant(file, name, comment, variable.getInitializer()));
-            }
-            return null;
-          }
-        };
-    try {
-      for (CompilationUnitTree unit : task.parse()) {
-        scanner.scan(unit, null);
+  private static JavaFileObject source(String name, String text) {
+    return new SimpleJavaFileObject(URI.create(name), JavaFileObject.Kind.SOURCE) {
+      @Override
+      public CharSequence getCharContent(boolean ignoreEncodingErrors) {
+        return text;
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return found;
+    };
   }
 
-  private Object value(Constant constant) {
-    return value(constant.value(), constant.file());
+  private JavacTask task(List<JavaFileObject> sources) {
+    return (JavacTask) compiler.getTask(null, files, null, List.of("-proc:none"), null, sources);
+  }
+
+  private void collect(CompilationUnitTree unit, Trees trees) {
+    var file = unit.getSourceFile().getName();
+    new TreePathScanner<Void, Void>() {
+      @Override
+      public Void visitVariable(VariableTree variable, Void unused) {
+        var name = variable.getName().toString();
+        if (variable.getInitializer() != null
+            && DECLARATION.matcher(variable.getType() + " " + name + " =").matches()) {
+          var comment = Objects.toString(trees.getDocComment(getCurrentPath()), "");
+          constants.add(new Constant(file, name, comment, variable.getInitializer()));
+        }
+        return null;
+      }
+    }.scan(unit, null);
   }
 
   private Object value(ExpressionTree tree, String file) {
@@ -173,6 +177,6 @@ final class Constants {
     if (found.size() != 1) {
       throw new IllegalArgumentException(found.size() + " constants have the name " + name);
     }
-    return value(found.get(0));
+    return value(found.get(0).value(), found.get(0).file());
   }
 }

@@ -20,6 +20,7 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +33,7 @@ class LimitsPageTest {
   private static final Pattern VALUE = Pattern.compile("\\{(?:(bytes) )?([^}]+)}");
   private static final Pattern NAME = Pattern.compile("\\w+(\\.\\w+)+");
   private static final List<String> COLUMNS = List.of("limit", "value", "beyond it", "setting");
+  private static final Set<String> FOR_DEVELOPERS = Set.of("decisions.md", "tables.md");
 
   /** Limits that are not constants: defaults of settings, meters, and the sizes of key pools. */
   private static final Map<String, Object> OTHER_LIMITS = new HashMap<>();
@@ -100,6 +102,34 @@ class LimitsPageTest {
     var text = Files.readString(WORDING).replaceAll("(?m)^//.*\n", "");
     NAME.matcher(text).results().map(MatchResult::group).forEach(missing::remove);
     assertEquals(Set.of(), missing, "limits that are not in " + WORDING);
+  }
+
+  /** Users cannot set a Java constant, so its name does not help them. */
+  @Test
+  void noPageForUsersNamesAJavaConstant() throws IOException {
+    var names = new TreeSet<>(constants.limits());
+    names.addAll(OTHER_LIMITS.keySet());
+    // Single words, such as "connections", also have other meanings.
+    var compounds =
+        names.stream()
+            .map(name -> name.substring(name.lastIndexOf('.') + 1))
+            .filter(name -> name.matches("[A-Z]+_[A-Z_]+|[a-z]+[A-Z]\\w+"))
+            .collect(Collectors.joining("|"));
+    var javaName =
+        Pattern.compile("`([A-Z][a-z]\\w*\\.[A-Z][A-Z_]+|" + compounds + ")`|\\w+\\.java\\)");
+    var pages = new ArrayList<>(List.of(Path.of("../README.md")));
+    try (var files = Files.list(Path.of("../docs"))) {
+      files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
+    }
+    pages.removeIf(page -> FOR_DEVELOPERS.contains(page.getFileName().toString()));
+    var found = new TreeSet<String>();
+    for (var page : pages) {
+      javaName
+          .matcher(Files.readString(page))
+          .results()
+          .forEach(name -> found.add(page.getFileName() + ": " + name.group()));
+    }
+    assertEquals(Set.of(), found, "link to limits.md instead");
   }
 
   /** The last column is left out if no row has a setting. */
