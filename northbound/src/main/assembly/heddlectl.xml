@@ -19,6 +19,7 @@
       <outputDirectory/>
       <includes>
         <include>io/heddle/northbound/client/**</include>
+        <include>io/heddle/northbound/view/**</include>
         <include>io/heddle/northbound/authority/**</include>
         <include>io/heddle/northbound/rowfile/**</include>
         <include>io/heddle/northbound/access/BearerToken*.class</include>

@@ -44,7 +44,7 @@ public final class Apply extends HeddleCommand {
     for (var problem :
         WrittenRows.problems(snapshot, receipt.getRowsList(), service(Problems.class))) {
       var line = problem.kind() + " " + problem.name() + ": " + problem.message();
-      console.println("Warning: " + ConsoleTable.lines(line));
+      console.println("Warning: " + lines(line));
     }
   }
 

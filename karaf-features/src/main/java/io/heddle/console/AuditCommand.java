@@ -1,11 +1,12 @@
 package io.heddle.console;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.heddle.model.AuditQuery;
 import io.heddle.model.Store;
-import java.io.PrintStream;
+import io.heddle.northbound.view.AuditView;
+import io.heddle.northbound.view.Terminal;
+import io.heddle.v1.AuditRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +21,7 @@ import org.apache.karaf.shell.api.action.lifecycle.Service;
     name = "audit",
     description = "Lists who changed the network, newest commits first")
 public final class AuditCommand extends QueryCommand {
-  private static final List<String> COLUMNS =
+  private static final List<String> FIELDS =
       List.of("revision", "time", "who", "door", "from", "member", "changes");
 
   @Option(name = "--who", description = "Only commits by this certificate, token or user")
@@ -44,7 +45,7 @@ public final class AuditCommand extends QueryCommand {
   private int limit = 50;
 
   @Override
-  JsonElement answer() {
+  Answer answer() {
     if (limit < 1) {
       throw new IllegalArgumentException("--limit must be at least 1");
     }
@@ -56,12 +57,17 @@ public final class AuditCommand extends QueryCommand {
             moment(until),
             Optional.of(who).filter(name -> !name.isEmpty()),
             limit);
+    var commits = query.of(service(Store.class).audit());
+    return new Answer(() -> new AuditView(commits).text(Terminal.CONSOLE), () -> json(commits));
+  }
+
+  private static JsonArray json(List<AuditRecord> commits) {
     var answer = new JsonArray();
-    for (var record : query.of(service(Store.class).audit())) {
+    for (var record : commits) {
       var words = AuditQuery.words(record);
       var described = new JsonObject();
       for (int i = 0; i < words.size(); i++) {
-        described.addProperty(COLUMNS.get(i), words.get(i));
+        described.addProperty(FIELDS.get(i), words.get(i));
       }
       answer.add(described);
     }
@@ -72,18 +78,5 @@ public final class AuditCommand extends QueryCommand {
     return Optional.of(text)
         .filter(t -> !t.isEmpty())
         .map(t -> AuditQuery.moment(t, Instant.now()));
-  }
-
-  @Override
-  void print(JsonElement answer, PrintStream out) {
-    var table = new ConsoleTable("REVISION", "TIME", "WHO", "DOOR", "FROM", "MEMBER", "CHANGES");
-    for (var each : answer.getAsJsonArray()) {
-      table.row(COLUMNS.stream().map(name -> RowJson.text(each, name)).toArray(String[]::new));
-    }
-    if (table.empty()) {
-      out.println("The audit log has no such commits.");
-    } else {
-      table.print(out);
-    }
   }
 }

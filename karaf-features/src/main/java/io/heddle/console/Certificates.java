@@ -1,10 +1,7 @@
 package io.heddle.console;
 
-import io.heddle.northbound.authority.CertificateAuthority;
-import io.heddle.northbound.authority.CertificateAuthority.Use;
-import java.nio.file.FileAlreadyExistsException;
+import io.heddle.northbound.authority.TestCertificates;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.apache.karaf.shell.api.action.Argument;
 import org.apache.karaf.shell.api.action.Command;
@@ -67,32 +64,9 @@ public final class Certificates extends HeddleCommand {
 
   @Override
   void run(Session session) throws Exception {
-    if (days < 1) {
-      throw new IllegalArgumentException("--days must be at least 1");
-    }
     // A relative path refers to the folder in which the controller was started.
     var place = Path.of(folder).toAbsolutePath().normalize();
-    try {
-      var authority = CertificateAuthority.in(place);
-      issue(session, authority, controllers, addresses, Use.CONTROLLER);
-      issue(session, authority, chassis, List.of(), Use.CALLER);
-      issue(session, authority, clients, List.of(), Use.CALLER);
-    } catch (FileAlreadyExistsException e) {
-      throw new IllegalArgumentException(e.getFile() + " exists already", e);
-    }
-    session.getConsole().printf("The authority's certificate is %s.%n", place.resolve("ca.pem"));
-  }
-
-  private void issue(
-      Session session,
-      CertificateAuthority authority,
-      List<String> names,
-      List<String> others,
-      Use use)
-      throws Exception {
-    for (var name : names) {
-      var file = authority.issue(name, others, use, Duration.ofDays(days));
-      session.getConsole().printf("%s%n", file);
-    }
+    new TestCertificates(controllers, addresses, chassis, clients, days)
+        .create(place, session.getConsole()::println);
   }
 }

@@ -1,21 +1,20 @@
 package io.heddle.console;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.heddle.model.Mtu;
 import io.heddle.model.Progress;
 import io.heddle.model.Store;
-import io.heddle.model.schema.Row;
-import io.heddle.model.state.Snapshot;
+import io.heddle.northbound.view.ChassisView;
+import io.heddle.northbound.view.SortedRows;
+import io.heddle.northbound.view.Terminal;
 import io.heddle.openflow.OpenflowSessions;
 import io.heddle.openflow.SwitchState;
 import io.heddle.ovsdb.OvsdbHost;
 import io.heddle.ovsdb.OvsdbHosts;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.Encap;
-import io.heddle.v1.SharedTunnel;
-import java.io.PrintStream;
+import io.heddle.v1.HostActivity;
+import java.util.ArrayList;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -30,39 +29,36 @@ import org.apache.karaf.shell.api.action.lifecycle.Service;
     description = "Hosts: their connections, the revision they run, their flows and tunnels")
 public final class ChassisCommand extends QueryCommand {
   @Override
-  JsonElement answer() {
+  Answer answer() {
     var snapshot = service(Store.class).snapshot();
-    var rows = new JsonArray();
-    for (var row : RowSearch.sorted(snapshot, Chassis.class)) {
-      var described = RowJson.of(row);
-      described.add("encaps", encaps(snapshot, row));
-      Mtu.carried(snapshot, row.uuid()).ifPresent(mtu -> described.addProperty("mtu", mtu));
-      service(OvsdbHosts.class)
-          .connected(row.name())
-          .ifPresent(host -> described.add("ovsdb", describe(host)));
-      openflow(row.uuid()).ifPresent(state -> described.add("openflow", describe(state)));
-      service(Progress.class)
-          .installed(row.uuid())
-          .ifPresent(revision -> described.addProperty("installed_revision", revision));
-      rows.add(described);
+    var hosts = new ArrayList<ChassisView.Host>();
+    var described = new JsonArray();
+    for (var row : SortedRows.of(snapshot, Chassis.class)) {
+      var mtu = Mtu.carried(snapshot, row.uuid());
+      var ovsdb = service(OvsdbHosts.class).connected(row.name());
+      var openflow = openflow(row.uuid());
+      var installed = service(Progress.class).installed(row.uuid());
+      var state = HostActivity.newBuilder().setMtu(mtu.orElse(0));
+      ovsdb.ifPresent(host -> state.setOvsdb(host.peer()).setTunnels(host.tunnels()));
+      openflow
+          .filter(SwitchState::connected)
+          .ifPresent(s -> state.setOpenflow(s.remote()).setFlows(s.flows()));
+      var host =
+          new ChassisView.Host(row, ChassisView.encaps(row, snapshot), state.build(), installed);
+      hosts.add(host);
+
+      var object = host.json();
+      mtu.ifPresent(size -> object.addProperty("mtu", size));
+      ovsdb.ifPresent(connected -> object.add("ovsdb", describe(connected)));
+      openflow.ifPresent(session -> object.add("openflow", describe(session)));
+      installed.ifPresent(revision -> object.addProperty("installed_revision", revision));
+      described.add(object);
     }
     var answer = new JsonObject();
     answer.addProperty("revision", snapshot.revision());
-    answer.add("chassis", rows);
-    return answer;
-  }
-
-  private static JsonArray encaps(Snapshot snapshot, Row chassis) {
-    var encaps = new JsonArray();
-    var uuid = chassis.uuid().toString();
-    for (var row : RowSearch.referring(snapshot, Encap.class, "chassis", uuid)) {
-      encaps.add(row.as(Encap.class).getType() + ":" + row.as(Encap.class).getIp());
-    }
-    for (var row : RowSearch.referring(snapshot, SharedTunnel.class, "chassis", uuid)) {
-      var tunnel = row.as(SharedTunnel.class);
-      encaps.add(tunnel.getEncapsulation() + " (" + tunnel.getUse() + ")");
-    }
-    return encaps;
+    answer.add("chassis", described);
+    return new Answer(
+        () -> new ChassisView(snapshot.revision(), hosts).text(Terminal.CONSOLE), () -> answer);
   }
 
   private Optional<SwitchState> openflow(UUID chassis) {
@@ -97,41 +93,5 @@ public final class ChassisCommand extends QueryCommand {
     state.lastResync().ifPresent(when -> described.addProperty("compared", when.toString()));
     state.lastError().ifPresent(error -> described.addProperty("last_error", error));
     return described;
-  }
-
-  @Override
-  void print(JsonElement answer, PrintStream out) {
-    var table =
-        new ConsoleTable(
-            "CHASSIS",
-            "HOST",
-            "ENCAPS",
-            "MTU",
-            "OVSDB",
-            "OPENFLOW",
-            "INSTALLED",
-            "FLOWS",
-            "TUNNELS");
-    for (var each : RowJson.array(answer, "chassis")) {
-      var ovsdb = RowJson.object(each, "ovsdb");
-      var openflow = RowJson.object(each, "openflow");
-      boolean connected = "true".equals(RowJson.text(openflow, "connected"));
-      table.row(
-          RowJson.text(each, "name"),
-          RowJson.text(each, "hostname"),
-          RowJson.joined(RowJson.array(each, "encaps")),
-          RowJson.text(each, "mtu"),
-          ovsdb.size() == 0 ? "-" : RowJson.text(ovsdb, "peer"),
-          connected ? RowJson.text(openflow, "peer") : "-",
-          RowJson.text(each, "installed_revision"),
-          RowJson.text(openflow, "flows"),
-          RowJson.text(ovsdb, "tunnels"));
-    }
-    if (table.empty()) {
-      out.println("No host has joined.");
-    } else {
-      table.print(out);
-      out.println("The newest revision is " + RowJson.text(answer, "revision") + ".");
-    }
   }
 }

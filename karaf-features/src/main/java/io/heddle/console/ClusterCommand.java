@@ -1,12 +1,12 @@
 package io.heddle.console;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.heddle.model.Cluster;
 import io.heddle.model.Store;
 import io.heddle.model.schema.FormatVersion;
-import java.io.PrintStream;
+import io.heddle.northbound.view.ClusterView;
+import io.heddle.northbound.view.Terminal;
 import org.apache.karaf.shell.api.action.Command;
 import org.apache.karaf.shell.api.action.lifecycle.Service;
 
@@ -18,8 +18,16 @@ import org.apache.karaf.shell.api.action.lifecycle.Service;
     description = "Shows the members and the newest revision of each")
 public final class ClusterCommand extends QueryCommand {
   @Override
-  JsonElement answer() {
+  Answer answer() {
     var cluster = service(Cluster.class);
+    int version = FormatVersion.of(service(Store.class).snapshot());
+    var view =
+        new ClusterView(
+            cluster.id().toString(), cluster.self(), cluster.term(), version, cluster.members());
+    return new Answer(() -> view.text(Terminal.CONSOLE), () -> json(view));
+  }
+
+  private static JsonObject json(ClusterView cluster) {
     var members = new JsonArray();
     for (var member : cluster.members()) {
       var described = new JsonObject();
@@ -39,45 +47,11 @@ public final class ClusterCommand extends QueryCommand {
       members.add(described);
     }
     var answer = new JsonObject();
-    answer.addProperty("cluster", cluster.id().toString());
+    answer.addProperty("cluster", cluster.cluster());
     answer.addProperty("self", cluster.self());
     answer.addProperty("term", cluster.term());
-    answer.addProperty("version", FormatVersion.of(service(Store.class).snapshot()));
+    answer.addProperty("version", cluster.version());
     answer.add("members", members);
     return answer;
-  }
-
-  @Override
-  void print(JsonElement answer, PrintStream out) {
-    var table =
-        new ConsoleTable("MEMBER", "ADDRESS", "LIVE", "ROLE", "REVISION", "ENTRY", "VERSION");
-    for (var each : RowJson.array(answer, "members")) {
-      table.row(
-          RowJson.text(each, "name"),
-          RowJson.text(each, "address"),
-          flag(each, "live") ? "yes" : "no",
-          role(each),
-          RowJson.text(each, "revision"),
-          RowJson.text(each, "entry"),
-          RowJson.text(each, "version"));
-    }
-    table.print(out);
-    out.printf(
-        "This is member %s of cluster %s in term %s, with format version %s.%n",
-        RowJson.text(answer, "self"),
-        RowJson.text(answer, "cluster"),
-        RowJson.text(answer, "term"),
-        RowJson.text(answer, "version"));
-  }
-
-  private static String role(JsonElement member) {
-    if (flag(member, "leads")) {
-      return "leader";
-    }
-    return flag(member, "votes") ? "follower" : "joining";
-  }
-
-  private static boolean flag(JsonElement object, String member) {
-    return object.getAsJsonObject().get(member).getAsBoolean();
   }
 }

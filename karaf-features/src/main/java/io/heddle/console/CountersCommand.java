@@ -1,21 +1,17 @@
 package io.heddle.console;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import com.google.protobuf.Message;
 import io.heddle.model.Store;
-import io.heddle.model.counter.CountedRule;
 import io.heddle.model.counter.CounterReader;
-import io.heddle.model.counter.CounterReport;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.northbound.view.CountersView;
+import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.PortGroup;
-import java.io.PrintStream;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.karaf.shell.api.action.Command;
@@ -43,17 +39,18 @@ public final class CountersCommand extends QueryCommand {
   private String rule = "";
 
   @Override
-  JsonElement answer() throws Exception {
+  Answer answer() throws Exception {
     var snapshot = service(Store.class).snapshot();
     var rows =
         snapshot.rows(Acl.class).values().stream().filter(row -> matches(row, snapshot)).toList();
     var uuids = rows.stream().map(Row::uuid).collect(Collectors.toUnmodifiableSet());
     var report = service(CounterReader.class).read(uuids).get(SECONDS, TimeUnit.SECONDS);
-    var answer = new JsonObject();
-    answer.addProperty("revision", snapshot.revision());
-    answer.add("rules", rules(rows, snapshot, report));
-    answer.add("silent_chassis", strings(report.silent(snapshot)));
-    return answer;
+    var rules =
+        rows.stream()
+            .map(row -> CountersView.Rule.of(row, report.of(row.uuid()), snapshot))
+            .toList();
+    var view = new CountersView(snapshot.revision(), rules, report.silent(snapshot));
+    return new Answer(() -> view.text(Terminal.CONSOLE), view::json);
   }
 
   private boolean matches(Row row, Snapshot snapshot) {
@@ -67,82 +64,7 @@ public final class CountersCommand extends QueryCommand {
       List<String> owners, String name, Class<? extends Message> type, Snapshot snapshot) {
     return name.isEmpty()
         || owners.stream()
-            .flatMap(uuid -> RowSearch.find(snapshot, type, uuid).stream())
+            .flatMap(uuid -> snapshot.row(type, UUID.fromString(uuid)).stream())
             .anyMatch(owner -> owner.name().equals(name));
-  }
-
-  /** The name of a switch or port group. */
-  private static String name(String uuid, Snapshot snapshot) {
-    return RowSearch.find(snapshot, LogicalSwitch.class, uuid)
-        .or(() -> RowSearch.find(snapshot, PortGroup.class, uuid))
-        .map(Row::name)
-        .orElse(uuid);
-  }
-
-  private static JsonArray rules(List<Row> rows, Snapshot snapshot, CounterReport report) {
-    var rules = new JsonArray();
-    rows.stream()
-        .map(
-            row ->
-                CountedRule.of(
-                    row.uuid(),
-                    row.as(Acl.class),
-                    uuid -> name(uuid, snapshot),
-                    report.of(row.uuid())))
-        .sorted(CountedRule.ORDER)
-        .forEach(counted -> rules.add(describe(counted, snapshot)));
-    return rules;
-  }
-
-  private static JsonObject describe(CountedRule counted, Snapshot snapshot) {
-    var described = RowJson.of(snapshot.row(Acl.class, counted.uuid()).orElseThrow());
-    described.add("owners", strings(counted.owners()));
-    described.addProperty("packets", counted.count().packets());
-    described.addProperty("bytes", counted.count().bytes());
-    described.addProperty("reply_packets", counted.count().replyPackets());
-    described.addProperty("reply_bytes", counted.count().replyBytes());
-    return described;
-  }
-
-  private static JsonArray strings(List<String> texts) {
-    var array = new JsonArray();
-    texts.forEach(array::add);
-    return array;
-  }
-
-  @Override
-  void print(JsonElement answer, PrintStream out) {
-    var table = new ConsoleTable(CountedRule.COLUMNS.toArray(String[]::new));
-    for (var rule : RowJson.array(answer, "rules")) {
-      var name = RowJson.text(rule, "name");
-      table.row(
-          RowJson.joined(RowJson.array(rule, "owners")),
-          RowJson.text(rule, "direction"),
-          number(rule, "tier"),
-          number(rule, "priority"),
-          RowJson.text(rule, "action"),
-          number(rule, "packets"),
-          number(rule, "bytes"),
-          number(rule, "reply_packets"),
-          number(rule, "reply_bytes"),
-          name.isEmpty() ? RowJson.text(rule, "uuid") : name,
-          RowJson.text(rule, "match"));
-    }
-    if (table.empty()) {
-      out.println("There are no such rules.");
-    } else {
-      table.print(out);
-    }
-    var silent = new ArrayList<String>();
-    RowJson.array(answer, "silent_chassis").forEach(name -> silent.add(name.getAsString()));
-    if (!silent.isEmpty()) {
-      out.println(ConsoleTable.printable(CountedRule.incomplete(silent)));
-    }
-  }
-
-  /** A number; the JSON form of rows omits 0. */
-  private static String number(JsonElement rule, String member) {
-    var text = RowJson.text(rule, member);
-    return text.isEmpty() ? "0" : text;
   }
 }

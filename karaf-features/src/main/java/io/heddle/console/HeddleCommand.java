@@ -1,5 +1,6 @@
 package io.heddle.console;
 
+import io.heddle.northbound.view.Terminal;
 import java.util.List;
 import org.apache.karaf.shell.api.action.Action;
 import org.apache.karaf.shell.api.action.lifecycle.Reference;
@@ -26,6 +27,11 @@ abstract class HeddleCommand implements Action {
                         .formatted(type.getSimpleName())));
   }
 
+  /** Makes text with several lines safe to print, and removes its last line break. */
+  static String lines(String text) {
+    return Terminal.CONSOLE.safe(String.join("\n", text.lines().toList()));
+  }
+
   final BundleContext context() {
     return context;
   }
@@ -49,7 +55,7 @@ abstract class HeddleCommand implements Action {
       TrailingOptions.apply(this, trailing());
       run(session);
     } catch (IllegalArgumentException e) {
-      var message = ConsoleTable.lines(String.valueOf(e.getMessage()));
+      var message = lines(String.valueOf(e.getMessage()));
       throw new CommandException(message, message, e);
     }
     session.getConsole().flush();

@@ -1,9 +1,10 @@
 package io.heddle.console;
 
+import com.google.protobuf.Message;
 import io.heddle.model.Store;
-import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
+import io.heddle.northbound.view.SortedRows;
 import java.util.List;
 import org.apache.karaf.shell.api.action.lifecycle.Reference;
 import org.apache.karaf.shell.api.action.lifecycle.Service;
@@ -26,12 +27,20 @@ public final class NameCompleter implements Completer {
     }
     return Schema.rows()
         .kind(line.getArguments()[place - 1])
-        .flatMap(kind -> ServiceLookup.find(context, Store.class).map(store -> names(kind, store)))
-        .map(names -> new StringsCompleter(names).complete(session, line, candidates))
+        .map(kind -> complete(context, kind.type(), session, line, candidates))
         .orElse(-1);
   }
 
-  private static List<String> names(Kind kind, Store store) {
-    return RowSearch.sorted(store.snapshot(), kind.type()).stream().map(Row::name).toList();
+  /** Completes the name of a row of this kind, like {@link Completer#complete}. */
+  static int complete(
+      BundleContext context,
+      Class<? extends Message> kind,
+      Session session,
+      CommandLine line,
+      List<String> candidates) {
+    return ServiceLookup.find(context, Store.class)
+        .map(store -> SortedRows.of(store.snapshot(), kind).stream().map(Row::name).toList())
+        .map(names -> new StringsCompleter(names).complete(session, line, candidates))
+        .orElse(-1);
   }
 }

@@ -1,7 +1,5 @@
 package io.heddle.console;
 
-import io.heddle.model.Store;
-import io.heddle.model.schema.Row;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
 import org.apache.karaf.shell.api.action.lifecycle.Reference;
@@ -9,7 +7,6 @@ import org.apache.karaf.shell.api.action.lifecycle.Service;
 import org.apache.karaf.shell.api.console.CommandLine;
 import org.apache.karaf.shell.api.console.Completer;
 import org.apache.karaf.shell.api.console.Session;
-import org.apache.karaf.shell.support.completers.StringsCompleter;
 import org.osgi.framework.BundleContext;
 
 /** Completes names of logical switch ports. */
@@ -19,11 +16,6 @@ public final class PortCompleter implements Completer {
 
   @Override
   public int complete(Session session, CommandLine line, List<String> candidates) {
-    return ServiceLookup.find(context, Store.class)
-        .map(
-            store ->
-                RowSearch.sorted(store.snapshot(), LogicalSwitchPort.class).stream().map(Row::name))
-        .map(names -> new StringsCompleter(names.toList()).complete(session, line, candidates))
-        .orElse(-1);
+    return NameCompleter.complete(context, LogicalSwitchPort.class, session, line, candidates);
   }
 }

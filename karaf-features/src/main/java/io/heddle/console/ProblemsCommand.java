@@ -1,10 +1,11 @@
 package io.heddle.console;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.heddle.model.problem.Problems;
-import java.io.PrintStream;
+import io.heddle.northbound.view.ProblemsView;
+import io.heddle.northbound.view.Terminal;
+import java.util.List;
 import org.apache.karaf.shell.api.action.Command;
 import org.apache.karaf.shell.api.action.lifecycle.Service;
 
@@ -17,33 +18,24 @@ import org.apache.karaf.shell.api.action.lifecycle.Service;
         "Lists problems that keep the network from working as configured, the most severe first")
 public final class ProblemsCommand extends QueryCommand {
   @Override
-  JsonElement answer() {
+  Answer answer() {
+    var lines =
+        service(Problems.class).list().stream()
+            .map(p -> new ProblemsView.Line(p.kind(), p.name(), p.message(), p.impact().text()))
+            .toList();
+    return new Answer(() -> new ProblemsView(lines).text(Terminal.CONSOLE), () -> json(lines));
+  }
+
+  private static JsonArray json(List<ProblemsView.Line> problems) {
     var answer = new JsonArray();
-    for (var problem : service(Problems.class).list()) {
+    for (var problem : problems) {
       var described = new JsonObject();
       described.addProperty("kind", problem.kind());
       described.addProperty("name", problem.name());
       described.addProperty("message", problem.message());
-      described.addProperty("impact", problem.impact().text());
+      described.addProperty("impact", problem.impact());
       answer.add(described);
     }
     return answer;
-  }
-
-  @Override
-  void print(JsonElement answer, PrintStream out) {
-    var table = new ConsoleTable("KIND", "NAME", "PROBLEM", "IMPACT");
-    for (var each : answer.getAsJsonArray()) {
-      table.row(
-          RowJson.text(each, "kind"),
-          RowJson.text(each, "name"),
-          RowJson.text(each, "message"),
-          RowJson.text(each, "impact"));
-    }
-    if (table.empty()) {
-      out.println("There are no problems.");
-    } else {
-      table.print(out);
-    }
   }
 }

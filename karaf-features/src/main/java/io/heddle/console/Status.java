@@ -1,7 +1,5 @@
 package io.heddle.console;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.heddle.model.Cluster;
 import io.heddle.model.PlanHashes;
@@ -9,16 +7,15 @@ import io.heddle.model.Progress;
 import io.heddle.model.Readiness;
 import io.heddle.model.Store;
 import io.heddle.model.problem.Problems;
-import java.io.PrintStream;
+import io.heddle.northbound.view.RowJson;
+import io.heddle.northbound.view.StatusText;
+import io.heddle.northbound.view.Terminal;
 import java.lang.management.ManagementFactory;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.karaf.shell.api.action.Command;
 import org.apache.karaf.shell.api.action.lifecycle.Service;
-import org.apache.karaf.shell.support.CommandException;
 
 /**
  * {@code heddle:status}. It also works while services are missing. Its exit status tells scripts
@@ -34,14 +31,12 @@ public final class Status extends QueryCommand {
   private static final List<String> UNWATCHED = List.of("the readiness check is not running");
 
   @Override
-  JsonElement answer() {
+  Answer answer() {
     var lacking =
         ServiceLookup.find(context(), Readiness.class).map(Readiness::lacking).orElse(UNWATCHED);
-    var sentences = new JsonArray();
-    lacking.forEach(sentences::add);
     var answer = new JsonObject();
     answer.addProperty("ready", lacking.isEmpty());
-    answer.add("lacking", sentences);
+    answer.add("lacking", RowJson.strings(lacking));
     answer.addProperty("version", context().getBundle().getVersion().toString());
     answer.addProperty("uptime_seconds", ManagementFactory.getRuntimeMXBean().getUptime() / 1000);
     ServiceLookup.find(context(), Store.class)
@@ -52,18 +47,19 @@ public final class Status extends QueryCommand {
               answer.addProperty("compiled_revision", progress.compiled());
               answer.add("plans", plans(progress));
             });
-    ServiceLookup.find(context(), Cluster.class)
-        .ifPresent(
-            cluster -> {
-              var silent = new JsonArray();
-              var members = cluster.members();
-              members.stream().filter(m -> !m.live()).forEach(m -> silent.add(m.name()));
-              answer.addProperty("members", members.size());
-              answer.add("silent_members", silent);
-            });
+    var members =
+        ServiceLookup.find(context(), Cluster.class).map(Cluster::members).orElse(List.of());
+    var silent = members.stream().filter(m -> !m.live()).map(Cluster.Member::name).toList();
+    if (!members.isEmpty()) {
+      answer.addProperty("members", members.size());
+      answer.add("silent_members", RowJson.strings(silent));
+    }
     ServiceLookup.find(context(), Problems.class)
         .ifPresent(problems -> answer.addProperty("problems", problems.list().size()));
-    return answer;
+    return new Answer(
+        () -> text(answer, lacking, StatusText.members(members.size(), silent, Terminal.CONSOLE)),
+        () -> answer,
+        lacking.isEmpty() ? Optional.empty() : Optional.of("Heddle is not ready."));
   }
 
   /** Hashes for comparing the plans of members; empty if the compiler is busy or missing. */
@@ -87,57 +83,25 @@ public final class Status extends QueryCommand {
     return plans;
   }
 
-  /** The state of the members if there are several. */
-  private static Optional<String> members(JsonElement answer) {
-    var all = answer.getAsJsonObject().get("members");
-    if (all == null || all.getAsInt() < 2) {
-      return Optional.empty();
+  private static String text(JsonObject answer, List<String> lacking, String members) {
+    var text = new StringBuilder(lacking.isEmpty() ? "Heddle works.\n" : "Heddle does not work:\n");
+    lacking.forEach(lack -> text.append("  " + Terminal.CONSOLE.oneLine(lack) + "\n"));
+    text.append("version   %s\n".formatted(value(answer, "version")));
+    text.append(
+        "up for    %s\n".formatted(StatusText.uptime(answer.get("uptime_seconds").getAsLong())));
+    text.append(
+        "revision  %s, compiled %s\n"
+            .formatted(value(answer, "revision"), value(answer, "compiled_revision")));
+    if (answer.get("plans") instanceof JsonObject plans && plans.has("hash")) {
+      text.append(
+          "plan      %s of revision %s\n"
+              .formatted(value(plans, "hash"), value(plans, "revision")));
     }
-    var silent = new ArrayList<String>();
-    RowJson.array(answer, "silent_members").forEach(name -> silent.add(name.getAsString()));
-    return Optional.of(
-        "%d of %d answer%s"
-            .formatted(
-                all.getAsInt() - silent.size(),
-                all.getAsInt(),
-                silent.isEmpty()
-                    ? ""
-                    : "; silent: " + ConsoleTable.printable(String.join(", ", silent))));
+    return text + members + "problems  %s\n".formatted(value(answer, "problems"));
   }
 
-  private static boolean ready(JsonElement answer) {
-    return answer.getAsJsonObject().get("ready").getAsBoolean();
-  }
-
-  @Override
-  void conclude(JsonElement answer) throws CommandException {
-    if (!ready(answer)) {
-      var message = "Heddle is not ready.";
-      throw new CommandException(message, message, new IllegalStateException(message));
-    }
-  }
-
-  @Override
-  void print(JsonElement answer, PrintStream out) {
-    out.println(ready(answer) ? "Heddle works." : "Heddle does not work:");
-    for (var each : RowJson.array(answer, "lacking")) {
-      out.println("  " + ConsoleTable.printable(each.getAsString()));
-    }
-    var uptime = Duration.ofSeconds(answer.getAsJsonObject().get("uptime_seconds").getAsLong());
-    out.printf("version   %s%n", RowJson.text(answer, "version"));
-    out.printf(
-        "up for    %d h %02d min %02d s%n",
-        uptime.toHours(), uptime.toMinutesPart(), uptime.toSecondsPart());
-    out.printf(
-        "revision  %s, compiled %s%n",
-        RowJson.text(answer, "revision"), RowJson.text(answer, "compiled_revision"));
-    var plans = RowJson.object(answer, "plans");
-    if (plans.has("hash")) {
-      out.printf(
-          "plan      %s of revision %s%n",
-          RowJson.text(plans, "hash"), RowJson.text(plans, "revision"));
-    }
-    members(answer).ifPresent(members -> out.printf("members   %s%n", members));
-    out.printf("problems  %s%n", RowJson.text(answer, "problems"));
+  /** Empty if the service that has the value is missing. */
+  private static String value(JsonObject object, String member) {
+    return object.has(member) ? object.get(member).getAsString() : "";
   }
 }

@@ -1,9 +1,6 @@
 package io.heddle.console;
 
-import io.heddle.northbound.access.BearerToken;
-import io.heddle.northbound.access.Role;
-import java.util.Arrays;
-import java.util.stream.Collectors;
+import io.heddle.northbound.view.TokenView;
 import org.apache.karaf.shell.api.action.Argument;
 import org.apache.karaf.shell.api.action.Command;
 import org.apache.karaf.shell.api.action.lifecycle.Service;
@@ -28,22 +25,6 @@ public final class TokenCommand extends HeddleCommand {
 
   @Override
   void run(Session session) {
-    var given =
-        Role.of(role)
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "\"%s\" is not a role; the roles are %s"
-                            .formatted(
-                                role,
-                                Arrays.stream(Role.values())
-                                    .map(Role::toString)
-                                    .collect(Collectors.joining(", ")))));
-    var token = BearerToken.generate(name);
-    var out = session.getConsole();
-    out.printf("The token for the client, which is not shown again:%n");
-    out.printf("%s%n", token.text());
-    out.printf("The line for access.file, on every member:%n");
-    out.printf("%s%n", token.line(given));
+    session.getConsole().print(TokenView.generate(role, name).text());
   }
 }

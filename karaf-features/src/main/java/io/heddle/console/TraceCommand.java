@@ -1,15 +1,14 @@
 package io.heddle.console;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.heddle.compiler.CompileLoop;
 import io.heddle.compiler.PacketTrace;
+import io.heddle.northbound.view.RowJson;
 import io.heddle.packet.Packet;
 import io.heddle.trace.Trace;
 import io.heddle.trace.TraceText;
 import io.heddle.trace.TracedNetwork;
-import java.io.PrintStream;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -65,7 +64,7 @@ public final class TraceCommand extends QueryCommand {
   }
 
   @Override
-  JsonElement answer() throws Exception {
+  Answer answer() throws Exception {
     var parsed = Packet.parse(packet);
     try {
       return service(CompileLoop.class)
@@ -79,7 +78,7 @@ public final class TraceCommand extends QueryCommand {
     }
   }
 
-  private static JsonElement describe(PacketTrace traced) {
+  private static Answer describe(PacketTrace traced) {
     var fabric = traced.fabric();
     var trace = traced.trace();
     var delivered = new JsonArray();
@@ -98,8 +97,9 @@ public final class TraceCommand extends QueryCommand {
     answer.add("decisions", decisions(fabric, trace));
     answer.add("delivered", delivered);
     answer.add("dropped", dropped);
-    answer.addProperty("steps", TraceText.of(fabric, trace));
-    return answer;
+    var steps = TraceText.of(fabric, trace);
+    answer.addProperty("steps", steps);
+    return new Answer(() -> lines(steps) + "\n", () -> answer);
   }
 
   /** What access rules decided, with the row of each rule. */
@@ -123,10 +123,5 @@ public final class TraceCommand extends QueryCommand {
       decisions.add(described);
     }
     return decisions;
-  }
-
-  @Override
-  void print(JsonElement answer, PrintStream out) {
-    out.println(ConsoleTable.lines(RowJson.text(answer, "steps")));
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
+import io.heddle.northbound.view.RowJson;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -79,9 +80,9 @@ class ContainerTest {
     var answer = new JsonObject();
     answer.addProperty("ready", true);
     var expected = found("grep -q '(.*)'", check).first();
-    assertTrue(QueryCommand.json(answer).contains(expected), expected);
+    assertTrue(RowJson.pretty(answer).contains(expected), expected);
     answer.addProperty("ready", false);
-    assertFalse(QueryCommand.json(answer).contains(expected), expected);
+    assertFalse(RowJson.pretty(answer).contains(expected), expected);
   }
 
   @Test

@@ -3,7 +3,8 @@ package io.heddle.northbound.client;
 import com.google.protobuf.Timestamp;
 import io.heddle.model.AuditQuery;
 import io.heddle.northbound.client.text.RowText;
-import io.heddle.northbound.client.text.TextTable;
+import io.heddle.northbound.view.AuditView;
+import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.api.ListCommitsRequest;
 import java.time.Instant;
 import java.util.concurrent.Callable;
@@ -79,10 +80,8 @@ final class AuditCommand implements Callable<Integer> {
       var commits = client.commits(request.build()).getCommitsList();
       if (json) {
         commits.forEach(commit -> out.println(RowText.json(commit)));
-      } else if (!commits.isEmpty()) {
-        var table = new TextTable("REVISION", "TIME", "WHO", "DOOR", "FROM", "MEMBER", "CHANGES");
-        commits.forEach(c -> table.add(AuditQuery.words(c).toArray(String[]::new)));
-        out.print(table.text());
+      } else {
+        out.print(new AuditView(commits).text(Terminal.HEDDLECTL));
       }
       out.flush();
     }

@@ -1,18 +1,16 @@
 package io.heddle.northbound.client;
 
-import io.heddle.northbound.authority.CertificateAuthority;
-import io.heddle.northbound.authority.CertificateAuthority.Use;
+import io.heddle.northbound.authority.TestCertificates;
 import io.heddle.northbound.client.Heddlectl.FailedException;
 import io.heddle.northbound.client.text.RowText;
-import io.heddle.northbound.client.text.TextTable;
 import io.heddle.northbound.rowfile.UnusableFile;
+import io.heddle.northbound.view.Terminal;
+import io.heddle.northbound.view.TextTable;
 import io.heddle.v1.MemberActivity;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -95,7 +93,7 @@ final class CertificatesCommand implements Callable<Integer> {
   private void show(PrintWriter out) {
     try (var client = heddlectl.connect(spec.commandLine())) {
       var activity = client.activity();
-      var table = new TextTable("MEMBER", "CERTIFICATE", "VALID UNTIL");
+      var table = new TextTable(Terminal.HEDDLECTL, "MEMBER", "CERTIFICATE", "VALID UNTIL");
       for (var member : activity.getMembersList()) {
         if (json) {
           out.println(RowText.json(certificate(member)));
@@ -125,35 +123,15 @@ final class CertificatesCommand implements Callable<Integer> {
   }
 
   private void create(PrintWriter out) throws GeneralSecurityException {
-    if (days < 1) {
-      throw new ParameterException(spec.commandLine(), "--days must be at least 1");
-    }
     var place = folder.toAbsolutePath().normalize();
     try {
-      var authority = CertificateAuthority.in(place);
-      issue(out, authority, controllers, addresses, Use.CONTROLLER);
-      issue(out, authority, chassis, List.of(), Use.CALLER);
-      issue(out, authority, clients, List.of(), Use.CALLER);
-    } catch (FileAlreadyExistsException e) {
-      throw new ParameterException(spec.commandLine(), e.getFile() + " exists already", e);
+      new TestCertificates(controllers, addresses, chassis, clients, days)
+          .create(place, out::println);
     } catch (IOException e) {
       throw new FailedException(
           ErrorMessages.USAGE, List.of(place + " cannot be used: " + UnusableFile.why(e)));
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
-    }
-    out.println("The authority's certificate is " + place.resolve("ca.pem") + ".");
-  }
-
-  private void issue(
-      PrintWriter out,
-      CertificateAuthority authority,
-      List<String> names,
-      List<String> others,
-      Use use)
-      throws IOException, GeneralSecurityException {
-    for (var name : names) {
-      out.println(authority.issue(name, others, use, Duration.ofDays(days)));
     }
   }
 }

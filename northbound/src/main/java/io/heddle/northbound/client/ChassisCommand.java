@@ -1,25 +1,22 @@
 package io.heddle.northbound.client;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.model.schema.Row;
+import io.heddle.model.schema.RowSource;
 import io.heddle.northbound.client.text.RowText;
-import io.heddle.northbound.client.text.TextTable;
+import io.heddle.northbound.view.ChassisView;
+import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.HostActivity;
 import io.heddle.v1.SharedTunnel;
 import io.heddle.v1.api.Activity;
-import io.heddle.v1.api.RowMessage;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -43,103 +40,51 @@ final class ChassisCommand implements Callable<Integer> {
   public Integer call() {
     var out = spec.commandLine().getOut();
     try (var client = heddlectl.connect(spec.commandLine())) {
-      var encaps = encaps(client);
+      var tunnels = ListedRows.of(client, List.of(Encap.class, SharedTunnel.class));
       var activity = client.activity();
-      var hosts = new HashMap<String, HostActivity>();
-      activity
-          .getMembersList()
-          .forEach(
-              member -> member.getHostsList().forEach(host -> hosts.put(host.getUuid(), host)));
-      var table =
-          new TextTable(
-              "CHASSIS",
-              "HOST",
-              "ENCAPS",
-              "MTU",
-              "OVSDB",
-              "OPENFLOW",
-              "INSTALLED",
-              "FLOWS",
-              "TUNNELS");
-      for (var row : client.list("Chassis", List.of())) {
-        var host = hosts.getOrDefault(row.getUuid(), HostActivity.getDefaultInstance());
-        var its = encaps.getOrDefault(row.getUuid(), List.of());
-        if (json) {
-          out.println(json(row, host, its));
-        }
-        add(table, (Chassis) RowText.value(row), host, its);
-      }
-      if (!json) {
-        out.print(table.text());
-        out.print(errors(hosts.values()));
-        out.print(end(activity));
+      var hosts = hosts(ListedRows.list(client, Chassis.class), tunnels, activity);
+      if (json) {
+        hosts.forEach(host -> out.println(json(host)));
+      } else {
+        long newest =
+            activity.getMembersList().stream().mapToLong(m -> m.getRevision()).max().orElse(0);
+        out.print(new ChassisView(newest, hosts).text(Terminal.HEDDLECTL));
+        out.print(incomplete(activity.getSilentMembersList()));
       }
       out.flush();
     }
     return 0;
   }
 
-  private static void add(TextTable table, Chassis row, HostActivity host, List<String> encaps) {
-    boolean connected = !host.getOpenflow().isEmpty();
-    table.add(
-        row.getName(),
-        row.getHostname(),
-        String.join(", ", encaps),
-        host.getMtu() == 0 ? "" : Integer.toUnsignedString(host.getMtu()),
-        host.getOvsdb().isEmpty() ? "-" : host.getOvsdb(),
-        connected ? host.getOpenflow() : "-",
-        connected ? Long.toUnsignedString(host.getInstalled()) : "",
-        connected ? Integer.toUnsignedString(host.getFlows()) : "",
-        host.getOvsdb().isEmpty() ? "" : Integer.toUnsignedString(host.getTunnels()));
-  }
-
-  private static String errors(Collection<HostActivity> hosts) {
-    return hosts.stream()
-        .filter(host -> !host.getLastError().isEmpty())
-        .sorted(Comparator.comparing(HostActivity::getName))
-        .map(host -> "Last error of " + host.getName() + ": " + host.getLastError())
-        .map(line -> RowText.safe(line) + "\n")
-        .collect(Collectors.joining());
-  }
-
-  private static String end(Activity activity) {
-    long newest =
-        activity.getMembersList().stream().mapToLong(m -> m.getRevision()).max().orElse(0);
-    var silent = activity.getSilentMembersList();
-    return "The newest revision is "
-        + newest
-        + ".\n"
-        + (silent.isEmpty()
-            ? ""
-            : RowText.safe(
-                "Incomplete: no answer from member %s, so the state of its hosts is missing.%n"
-                    .formatted(String.join(", ", silent))));
-  }
-
-  /** The tunnel endpoints of each chassis, by its UUID. */
-  private static Map<String, List<String>> encaps(HeddleClient client) {
-    var encaps = new HashMap<String, List<String>>();
-    for (var row : client.list("Encap", List.of())) {
-      var encap = (Encap) RowText.value(row);
-      encaps
-          .computeIfAbsent(encap.getChassis(), chassis -> new ArrayList<>())
-          .add(encap.getType() + ":" + encap.getIp());
+  private static List<ChassisView.Host> hosts(
+      List<Row> rows, RowSource tunnels, Activity activity) {
+    var states = new HashMap<String, HostActivity>();
+    for (var member : activity.getMembersList()) {
+      member.getHostsList().forEach(host -> states.put(host.getUuid(), host));
     }
-    for (var row : client.list("SharedTunnel", List.of())) {
-      var tunnel = (SharedTunnel) RowText.value(row);
-      encaps
-          .computeIfAbsent(tunnel.getChassis(), chassis -> new ArrayList<>())
-          .add(tunnel.getEncapsulation() + " (" + tunnel.getUse() + ")");
+    var hosts = new ArrayList<ChassisView.Host>();
+    for (var row : rows) {
+      var state = states.getOrDefault(row.uuid().toString(), HostActivity.getDefaultInstance());
+      var installed =
+          state.getOpenflow().isEmpty()
+              ? OptionalLong.empty()
+              : OptionalLong.of(state.getInstalled());
+      hosts.add(new ChassisView.Host(row, ChassisView.encaps(row, tunnels), state, installed));
     }
-    return encaps;
+    return hosts;
   }
 
-  private static JsonObject json(RowMessage row, HostActivity host, List<String> encaps) {
-    var object = RowText.row(row);
-    var array = new JsonArray();
-    encaps.forEach(array::add);
-    object.add("encaps", array);
-    object.add("activity", JsonParser.parseString(RowText.json(host)));
+  private static String incomplete(List<String> silent) {
+    return silent.isEmpty()
+        ? ""
+        : RowText.safe(
+            "Incomplete: no answer from member %s, so the state of its hosts is missing.%n"
+                .formatted(String.join(", ", silent)));
+  }
+
+  private static JsonObject json(ChassisView.Host host) {
+    var object = host.json();
+    object.add("activity", JsonParser.parseString(RowText.json(host.activity())));
     return object;
   }
 }

@@ -1,9 +1,12 @@
 package io.heddle.northbound.client;
 
+import io.heddle.model.Cluster;
 import io.heddle.northbound.client.text.RowText;
-import io.heddle.northbound.client.text.TextTable;
+import io.heddle.northbound.view.ClusterView;
+import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.api.GetMembersResponse;
 import io.heddle.v1.api.MemberStatus;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -37,42 +40,26 @@ final class ClusterCommand implements Callable<Integer> {
         client.removeMember(removed);
       }
       var members = client.members();
-      out.print(json ? RowText.json(members) + "\n" : text(members));
+      out.print(json ? RowText.json(members) + "\n" : view(members).text(Terminal.HEDDLECTL));
       out.flush();
     }
     return 0;
   }
 
-  private static String text(GetMembersResponse cluster) {
-    var table = new TextTable("MEMBER", "ADDRESS", "LIVE", "ROLE", "REVISION", "ENTRY", "VERSION");
-    for (var member : cluster.getMembersList()) {
-      table.add(
-          member.getName(),
-          member.getAddress(),
-          member.getLive() ? "yes" : "no",
-          role(member),
-          number(member, member.getRevision()),
-          number(member, member.getEntry()),
-          number(member, member.getVersion()));
-    }
-    return table.text()
-        + RowText.safe(
-            "This is member %s of cluster %s in term %d, with format version %d.%n"
-                .formatted(
-                    cluster.getSelf(),
-                    cluster.getCluster(),
-                    cluster.getTerm(),
-                    cluster.getVersion()));
+  private static ClusterView view(GetMembersResponse cluster) {
+    var members = cluster.getMembersList().stream().map(ClusterCommand::member).toList();
+    return new ClusterView(
+        cluster.getCluster(), cluster.getSelf(), cluster.getTerm(), cluster.getVersion(), members);
   }
 
-  private static String number(MemberStatus member, long number) {
-    return member.getLive() ? Long.toUnsignedString(number) : "";
-  }
-
-  private static String role(MemberStatus member) {
-    if (member.getLeads()) {
-      return "leader";
-    }
-    return member.getVotes() ? "follower" : "joining";
+  private static Cluster.Member member(MemberStatus member) {
+    var reached = new Cluster.Reached(member.getRevision(), member.getEntry(), member.getVersion());
+    return new Cluster.Member(
+        member.getName(),
+        Optional.of(member.getAddress()).filter(address -> !address.isEmpty()),
+        member.getVotes(),
+        member.getLive(),
+        member.getLeads(),
+        member.getLive() ? Optional.of(reached) : Optional.empty());
   }
 }

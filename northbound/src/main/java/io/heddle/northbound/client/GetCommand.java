@@ -6,7 +6,9 @@ import io.heddle.model.schema.Kind;
 import io.heddle.northbound.client.Heddlectl.FailedException;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.RowText;
-import io.heddle.northbound.client.text.TextTable;
+import io.heddle.northbound.view.RowJson;
+import io.heddle.northbound.view.Terminal;
+import io.heddle.northbound.view.TextTable;
 import io.heddle.v1.api.RowMessage;
 import java.util.List;
 import java.util.Map;
@@ -44,11 +46,11 @@ final class GetCommand implements Callable<Integer> {
     try (var client = heddlectl.connect(spec.commandLine())) {
       var row = row(client);
       if (json) {
-        out.println(RowText.pretty(RowText.row(row)));
+        out.println(RowJson.pretty(RowJson.of(RowText.row(row))));
         return 0;
       }
       var value = RowText.value(row);
-      var table = new TextTable("", "");
+      var table = new TextTable(Terminal.HEDDLECTL, "", "");
       table.add("uuid", row.getUuid());
       for (var column : kind.columns()) {
         var text = RowText.field(column, value, Map.of());

@@ -4,7 +4,9 @@ import com.google.gson.JsonArray;
 import io.heddle.model.schema.Kind;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.RowText;
-import io.heddle.northbound.client.text.TextTable;
+import io.heddle.northbound.view.RowJson;
+import io.heddle.northbound.view.Terminal;
+import io.heddle.northbound.view.TextTable;
 import io.heddle.v1.api.Filter;
 import io.heddle.v1.api.RowMessage;
 import java.util.ArrayList;
@@ -55,8 +57,8 @@ final class ListCommand implements Callable<Integer> {
       var rows = client.list(kind.name(), filters);
       if (json) {
         var array = new JsonArray();
-        rows.forEach(row -> array.add(RowText.row(row)));
-        out.println(RowText.pretty(array));
+        rows.forEach(row -> array.add(RowJson.of(RowText.row(row))));
+        out.println(RowJson.pretty(array));
       } else {
         out.print(table(client, rows));
         out.flush();
@@ -85,7 +87,7 @@ final class ListCommand implements Callable<Integer> {
     var heads = new ArrayList<String>();
     kind.columns().forEach(column -> heads.add(column.name().toUpperCase(java.util.Locale.ROOT)));
     heads.add("UUID");
-    var table = new TextTable(heads.toArray(String[]::new));
+    var table = new TextTable(Terminal.HEDDLECTL, heads.toArray(String[]::new));
     for (var row : rows) {
       var value = RowText.value(row);
       var cells = new ArrayList<String>();

@@ -1,7 +1,8 @@
 package io.heddle.northbound.client;
 
 import io.heddle.northbound.client.text.RowText;
-import io.heddle.northbound.client.text.TextTable;
+import io.heddle.northbound.view.ProblemsView;
+import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.api.ProblemMessage;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -34,18 +35,19 @@ final class ProblemsCommand implements Callable<Integer> {
       var problems = client.problems();
       if (json) {
         problems.forEach(problem -> out.println(RowText.json(problem)));
-      } else if (!problems.isEmpty()) {
-        var table = new TextTable("KIND", "NAME", "PROBLEM", "IMPACT");
-        problems.forEach(p -> table.add(p.getKind(), p.getName(), p.getMessage(), impact(p)));
-        out.print(table.text());
+      } else {
+        var lines = problems.stream().map(ProblemsCommand::line).toList();
+        out.print(new ProblemsView(lines).text(Terminal.HEDDLECTL));
       }
       out.flush();
     }
     return 0;
   }
 
-  /** Empty if the server is too old to send the impact. */
-  private static String impact(ProblemMessage problem) {
-    return problem.getImpactValue() == 0 ? "" : problem.getImpact().name().toLowerCase(Locale.ROOT);
+  private static ProblemsView.Line line(ProblemMessage problem) {
+    var impact =
+        problem.getImpactValue() == 0 ? "" : problem.getImpact().name().toLowerCase(Locale.ROOT);
+    return new ProblemsView.Line(
+        problem.getKind(), problem.getName(), problem.getMessage(), impact);
   }
 }

@@ -4,7 +4,9 @@ import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.RowText;
-import io.heddle.northbound.client.text.TextTable;
+import io.heddle.northbound.view.StatusText;
+import io.heddle.northbound.view.Terminal;
+import io.heddle.northbound.view.TextTable;
 import io.heddle.v1.api.ChassisStatus;
 import io.heddle.v1.api.SystemStatus;
 import java.time.Duration;
@@ -78,33 +80,23 @@ final class StatusCommand implements Callable<Integer> {
       text.append("plan      ").append(RowText.safe(status.getPlan()));
       text.append(" of revision ").append(Long.toUnsignedString(status.getPlanned())).append('\n');
     }
-    if (status.getMembers() > 1) {
-      int silent = status.getSilentMembersCount();
-      text.append("members   ").append(status.getMembers() - silent);
-      text.append(" of ").append(status.getMembers()).append(" answer");
-      text.append(silent == 0 ? "" : "; silent: ");
-      text.append(RowText.safe(String.join(", ", status.getSilentMembersList()))).append('\n');
-    }
+    text.append(
+        StatusText.members(status.getMembers(), status.getSilentMembersList(), Terminal.HEDDLECTL));
     if (!status.getVersion().isEmpty()) {
       text.append("version   ").append(RowText.safe(status.getVersion()));
-      text.append(", up for ").append(time(status.getUptimeSeconds())).append('\n');
+      text.append(", up for ").append(StatusText.uptime(status.getUptimeSeconds())).append('\n');
     }
     if (status.getProblems() > 0) {
       text.append("problems  ").append(status.getProblems());
       text.append("; heddlectl problems lists them\n");
     }
     if (status.getChassisCount() > 0) {
-      var table = new TextTable("CHASSIS", "CONNECTED", "INSTALLED", "PLAN", "UUID");
+      var table =
+          new TextTable(Terminal.HEDDLECTL, "CHASSIS", "CONNECTED", "INSTALLED", "PLAN", "UUID");
       status.getChassisList().forEach(chassis -> add(table, chassis));
       text.append('\n').append(table.text());
     }
     return text.toString();
-  }
-
-  private static String time(long seconds) {
-    var time = Duration.ofSeconds(seconds);
-    return "%d h %02d min %02d s"
-        .formatted(time.toHours(), time.toMinutesPart(), time.toSecondsPart());
   }
 
   private static void add(TextTable table, ChassisStatus chassis) {

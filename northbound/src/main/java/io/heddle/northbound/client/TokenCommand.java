@@ -1,10 +1,7 @@
 package io.heddle.northbound.client;
 
-import io.heddle.northbound.access.BearerToken;
-import io.heddle.northbound.access.Role;
-import java.util.Arrays;
+import io.heddle.northbound.view.TokenView;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -32,29 +29,12 @@ final class TokenCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var given =
-        Role.of(role)
-            .orElseThrow(
-                () ->
-                    new ParameterException(
-                        spec.commandLine(),
-                        "\"%s\" is not a role; the roles are %s"
-                            .formatted(
-                                role,
-                                Arrays.stream(Role.values())
-                                    .map(Role::toString)
-                                    .collect(Collectors.joining(", ")))));
-    BearerToken token;
+    var out = spec.commandLine().getOut();
     try {
-      token = BearerToken.generate(name);
+      out.print(TokenView.generate(role, name).text());
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     }
-    var out = spec.commandLine().getOut();
-    out.println("The token for the client, which is not shown again:");
-    out.println(token.text());
-    out.println("The line for access.file, on every member:");
-    out.println(token.line(given));
     out.flush();
     return 0;
   }

@@ -1,6 +1,8 @@
 package io.heddle.northbound.client.text;
 
 import io.heddle.model.activity.ActivityLimits;
+import io.heddle.northbound.view.Terminal;
+import io.heddle.northbound.view.TextTable;
 import io.heddle.v1.HostActivity;
 import io.heddle.v1.MemberActivity;
 import io.heddle.v1.PortActivity;
@@ -68,7 +70,8 @@ public record ActivityText(Activity activity, Optional<Before> before, int most)
   }
 
   private String members() {
-    var table = new TextTable("MEMBER", "REVISION", "COMPILED", "COMPILING TAKES");
+    var table =
+        new TextTable(Terminal.HEDDLECTL, "MEMBER", "REVISION", "COMPILED", "COMPILING TAKES");
     for (var member : activity.getMembersList()) {
       table.add(
           member.getMember(),
@@ -110,7 +113,15 @@ public record ActivityText(Activity activity, Optional<Before> before, int most)
     }
     var table =
         new TextTable(
-            "HOST", "MEMBER", "BEHIND", "FLOWS", "PACKETS", "PER SECOND", "DROPPED", "LAST ERROR");
+            Terminal.HEDDLECTL,
+            "HOST",
+            "MEMBER",
+            "BEHIND",
+            "FLOWS",
+            "PACKETS",
+            "PER SECOND",
+            "DROPPED",
+            "LAST ERROR");
     senders.stream()
         .limit(most)
         .forEach(
@@ -166,7 +177,9 @@ public record ActivityText(Activity activity, Optional<Before> before, int most)
     if (senders.isEmpty()) {
       return "";
     }
-    var table = new TextTable("PORT", "HOST", "REASON", "PACKETS", "PER SECOND", "DROPPED");
+    var table =
+        new TextTable(
+            Terminal.HEDDLECTL, "PORT", "HOST", "REASON", "PACKETS", "PER SECOND", "DROPPED");
     senders.stream()
         .limit(most)
         .forEach(

@@ -1,9 +1,5 @@
 package io.heddle.northbound.client.text;
 
-import com.google.gson.GsonBuilder;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -11,17 +7,17 @@ import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import io.heddle.model.schema.Column;
 import io.heddle.model.schema.Kind;
+import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.northbound.rowfile.KindNames;
+import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.api.RowMessage;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
-/**
- * Converts rows to readable text, and to JSON that {@link io.heddle.northbound.rowfile.RowFile} can
- * read.
- */
+/** Converts the rows and messages of the API to readable text and to JSON. */
 public final class RowText {
   /** A separate class, so that only commands that print JSON load the whole schema. */
   private static final class Json {
@@ -65,18 +61,8 @@ public final class RowText {
     }
   }
 
-  public static JsonObject row(RowMessage row) {
-    var object = new JsonObject();
-    object.addProperty("kind", kind(row).name());
-    object.addProperty("uuid", row.getUuid());
-    JsonParser.parseString(json(value(row))).getAsJsonObject().asMap().forEach(object::add);
-    object.addProperty("created", row.getCreated());
-    object.addProperty("version", row.getVersion());
-    return object;
-  }
-
-  public static String pretty(JsonElement json) {
-    return new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create().toJson(json);
+  public static Row row(RowMessage row) {
+    return new Row(UUID.fromString(row.getUuid()), value(row), row.getCreated(), row.getVersion());
   }
 
   /**
@@ -122,9 +108,6 @@ public final class RowText {
 
   /** Replaces control characters, so that names cannot send escape sequences to the terminal. */
   public static String safe(String text) {
-    return text.codePoints()
-        .map(c -> Character.isISOControl(c) && c != '\n' ? '\uFFFD' : c)
-        .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
-        .toString();
+    return Terminal.HEDDLECTL.safe(text);
   }
 }

@@ -2,6 +2,7 @@ package io.heddle.northbound.client.text;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.heddle.northbound.view.RowJson;
 import io.heddle.v1.api.LiveHost;
 import io.heddle.v1.api.LiveTrace;
 import io.heddle.v1.api.TraceResponse;
@@ -112,7 +113,7 @@ public final class TraceOutput {
     if (answer.hasLive()) {
       object.add("live", live(answer.getLive()));
     }
-    return RowText.pretty(object);
+    return RowJson.pretty(object);
   }
 
   /** The hosts on the way, in order. */

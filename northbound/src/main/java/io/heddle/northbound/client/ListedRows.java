@@ -1,0 +1,60 @@
+package io.heddle.northbound.client;
+
+import com.google.protobuf.Message;
+import io.heddle.model.schema.Row;
+import io.heddle.model.schema.RowSource;
+import io.heddle.model.schema.Schema;
+import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.text.RowText;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/** Rows as listed by the server, which views read like a snapshot. */
+final class ListedRows implements RowSource {
+  private record Index(Class<? extends Message> type, String field) {}
+
+  private final Map<UUID, Row> rows = new HashMap<>();
+  private final Map<Index, Map<Object, Set<UUID>>> indexes = new HashMap<>();
+
+  private ListedRows() {}
+
+  /** Reads all rows of these kinds. */
+  static ListedRows of(HeddleClient client, List<Class<? extends Message>> kinds) {
+    var listed = new ListedRows();
+    kinds.forEach(kind -> list(client, kind).forEach(row -> listed.rows.put(row.uuid(), row)));
+    return listed;
+  }
+
+  /** Reads all rows of a kind, in the server's order. */
+  static List<Row> list(HeddleClient client, Class<? extends Message> kind) {
+    return client.list(kind.getSimpleName(), List.of()).stream().map(RowText::row).toList();
+  }
+
+  @Override
+  public Optional<Row> row(Class<? extends Message> type, UUID uuid) {
+    return Optional.ofNullable(rows.get(uuid)).filter(row -> type.isInstance(row.value()));
+  }
+
+  /** Supports indexes of one column with a single text. */
+  @Override
+  public Set<UUID> index(Class<? extends Message> type, String index, String value) {
+    return indexes
+        .computeIfAbsent(new Index(type, index), this::build)
+        .getOrDefault(value, Set.of());
+  }
+
+  private Map<Object, Set<UUID>> build(Index index) {
+    var field = Schema.rows().kind(index.type()).descriptor().findFieldByName(index.field());
+    return rows.values().stream()
+        .filter(row -> index.type().isInstance(row.value()))
+        .collect(
+            Collectors.groupingBy(
+                row -> row.value().getField(field),
+                Collectors.mapping(Row::uuid, Collectors.toSet())));
+  }
+}

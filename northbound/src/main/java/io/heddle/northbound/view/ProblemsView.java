@@ -1,0 +1,19 @@
+package io.heddle.northbound.view;
+
+import java.util.List;
+
+/** The command {@code problems}. */
+public record ProblemsView(List<Line> problems) {
+  /**
+   * A problem.
+   *
+   * @param impact empty if the server is too old to send it
+   */
+  public record Line(String kind, String name, String message, String impact) {}
+
+  public String text(Terminal terminal) {
+    var table = new TextTable(terminal, "KIND", "NAME", "PROBLEM", "IMPACT");
+    problems.forEach(line -> table.add(line.kind(), line.name(), line.message(), line.impact()));
+    return table.textOr("There are no problems.");
+  }
+}

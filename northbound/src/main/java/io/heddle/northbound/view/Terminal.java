@@ -1,0 +1,37 @@
+package io.heddle.northbound.view;
+
+/** The programs that print views. Their formats differ in details that scripts may depend on. */
+public enum Terminal {
+  /** Karaf's console. Its tables have all columns, and it prints a sentence for an empty one. */
+  CONSOLE,
+  /** Its tables have no empty columns, and it prints nothing for an empty list. */
+  HEDDLECTL;
+
+  /**
+   * Replaces control characters other than line breaks. Names come from hosts and tenants, and must
+   * not send escape sequences to the terminal.
+   */
+  public String safe(String text) {
+    return text.codePoints()
+        .map(c -> c == '\n' ? c : printable(c))
+        .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+        .toString();
+  }
+
+  /** Like {@link #safe}, but replaces line breaks too. */
+  public String oneLine(String text) {
+    return safe(this == CONSOLE ? text.replace('\n', '?') : text.replaceAll("\\R", " "));
+  }
+
+  /** The output for an empty list. */
+  String empty(String sentence) {
+    return this == CONSOLE ? sentence + "\n" : "";
+  }
+
+  private int printable(int c) {
+    if (this == CONSOLE) {
+      return Character.isISOControl(c) || Character.getType(c) == Character.FORMAT ? '?' : c;
+    }
+    return Character.isISOControl(c) ? '\uFFFD' : c;
+  }
+}
