@@ -9,7 +9,6 @@ import io.heddle.ovsdb.host.HostState.Bridge;
 import io.heddle.ovsdb.host.HostState.Interface;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.v1.Chassis;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -26,15 +25,18 @@ final class GatewayWatch {
 
   private GatewayWatch() {}
 
-  private record End(String name, int ofport, String peer, Map<String, String> bfd) {
-    boolean is(Interface row) {
+  private record End(int ofport, String peer, Map<String, String> bfd)
+      implements MarkedPorts.Wanted {
+    @Override
+    public boolean is(Interface row) {
       return row.type().equals("patch")
           && row.options().equals(Map.of("peer", peer))
           && row.ofportRequest().equals(OptionalInt.of(ofport))
           && row.bfd().equals(bfd);
     }
 
-    RowValues columns() {
+    @Override
+    public RowValues columns() {
       return RowValues.of()
           .with("type", "patch")
           .with("options", Map.of("peer", peer))
@@ -44,38 +46,20 @@ final class GatewayWatch {
   }
 
   static List<HostEdit> edits(Row chassis, HostState host, Bridge bridge, Snapshot snapshot) {
-    var missing = new TreeMap<String, End>();
+    var wanted = new TreeMap<String, End>();
     var watched = WatchedHosts.of(chassis, snapshot);
     var timers = WatchTimers.of(snapshot);
     for (var row : watched.byTunnel()) {
       int key = row.as(Chassis.class).getChassisKey();
       var pace = row.uuid().equals(chassis.uuid()) ? WatchTimers.DEFAULT : timers;
-      patch(BY_TUNNEL + key, WatchPort.session(key), WatchPort.packets(key), pace, missing);
+      patch(BY_TUNNEL + key, WatchPort.session(key), WatchPort.packets(key), pace, wanted);
     }
     for (var row : watched.overLinks()) {
       int key = row.as(Chassis.class).getChassisKey();
       patch(
-          OVER_LINK + key, WatchPort.linkSession(key), WatchPort.linkPackets(key), timers, missing);
+          OVER_LINK + key, WatchPort.linkSession(key), WatchPort.linkPackets(key), timers, wanted);
     }
-    var edits = new ArrayList<HostEdit>();
-    for (var port : host.portsOf(bridge)) {
-      if (MARK_VALUE.equals(port.externalIds().get(HostConfiguration.MARK))) {
-        var end = missing.remove(port.name());
-        var rows = host.interfacesOf(port);
-        if (end == null || rows.size() != 1) {
-          edits.add(new HostEdit.RemovePort(bridge.uuid(), port.uuid()));
-        } else if (!end.is(rows.get(0))) {
-          edits.add(new HostEdit.SetInterface(rows.get(0).uuid(), end.columns()));
-        }
-      }
-    }
-    var marks = RowValues.of().with("external_ids", Map.of(HostConfiguration.MARK, MARK_VALUE));
-    missing
-        .values()
-        .forEach(
-            end ->
-                edits.add(new HostEdit.AddPort(bridge.uuid(), end.name(), marks, end.columns())));
-    return edits;
+    return MarkedPorts.edits(MARK_VALUE, wanted, host, bridge, (end, row) -> {});
   }
 
   private static void patch(
@@ -91,7 +75,7 @@ final class GatewayWatch {
             "mult",
             String.valueOf(timers.multiplier()));
     var other = name + "-p";
-    ends.put(name, new End(name, session, other, bfd));
-    ends.put(other, new End(other, packets, name, Map.of()));
+    ends.put(name, new End(session, other, bfd));
+    ends.put(other, new End(packets, name, Map.of()));
   }
 }

@@ -31,14 +31,16 @@ public record MirrorTunnels(List<HostEdit> edits, List<String> unsettled) {
   private static final String MARK_VALUE = "mirror";
   private static final Set<String> LINKS = Set.of("router", "switch");
 
-  private record End(String name, MirrorTunnel tunnel) {
-    boolean is(Interface row) {
+  private record End(String name, MirrorTunnel tunnel) implements MarkedPorts.Wanted {
+    @Override
+    public boolean is(Interface row) {
       return row.type().equals(tunnel.type())
           && row.options().equals(tunnel.options())
           && row.externalIds().equals(ids());
     }
 
-    RowValues columns() {
+    @Override
+    public RowValues columns() {
       return RowValues.of()
           .with("type", tunnel.type())
           .with("options", tunnel.options())
@@ -67,29 +69,19 @@ public record MirrorTunnels(List<HostEdit> edits, List<String> unsettled) {
   }
 
   static MirrorTunnels of(Row chassis, HostState host, Bridge bridge, Snapshot snapshot) {
-    var missing = wanted(chassis, snapshot);
-    var edits = new ArrayList<HostEdit>();
     var unsettled = new ArrayList<String>();
-    for (var port : host.portsOf(bridge)) {
-      if (MARK_VALUE.equals(port.externalIds().get(HostConfiguration.MARK))) {
-        var end = missing.remove(port.name());
-        var rows = host.interfacesOf(port);
-        if (end == null || rows.size() != 1) {
-          edits.add(new HostEdit.RemovePort(bridge.uuid(), port.uuid()));
-        } else if (!end.is(rows.get(0))) {
-          edits.add(new HostEdit.SetInterface(rows.get(0).uuid(), end.columns()));
-        } else if (rows.get(0).ofport().isEmpty()) {
-          unsettled.add(unsettled(end, rows.get(0)));
-        }
-      }
-    }
-    var marks = RowValues.of().with("external_ids", Map.of(HostConfiguration.MARK, MARK_VALUE));
-    missing
-        .values()
-        .forEach(
-            end ->
-                edits.add(new HostEdit.AddPort(bridge.uuid(), end.name(), marks, end.columns())));
-    return new MirrorTunnels(List.copyOf(edits), List.copyOf(unsettled));
+    var edits =
+        MarkedPorts.edits(
+            MARK_VALUE,
+            wanted(chassis, snapshot),
+            host,
+            bridge,
+            (end, row) -> {
+              if (row.ofport().isEmpty()) {
+                unsettled.add(unsettled(end, row));
+              }
+            });
+    return new MirrorTunnels(edits, List.copyOf(unsettled));
   }
 
   private static String unsettled(End end, Interface row) {
