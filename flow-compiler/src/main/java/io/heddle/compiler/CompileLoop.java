@@ -13,6 +13,7 @@ import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Plans;
+import io.heddle.plan.Plans.PlanChange;
 import io.heddle.plan.Unit;
 import io.heddle.plan.UnitKey;
 import io.heddle.punt.PuntedPacket;
@@ -44,13 +45,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
   private final Progress progress;
   private final Problems problems;
   private final ScheduledThreadPoolExecutor thread =
-      new ScheduledThreadPoolExecutor(
-          1,
-          task -> {
-            var made = new Thread(task, "heddle-compiler");
-            made.setDaemon(true);
-            return made;
-          });
+      new ScheduledThreadPoolExecutor(1, BackgroundTasks.daemon("heddle-compiler"));
   private final Map<UUID, Set<Follower>> followers = new HashMap<>();
   private final Store.Subscription subscription;
   private final Object arrivals = new Object();

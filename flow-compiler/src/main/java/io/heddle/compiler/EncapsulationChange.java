@@ -1,8 +1,8 @@
 package io.heddle.compiler;
 
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Edit;
 import io.heddle.model.Ownership;
+import io.heddle.model.PeriodicWriter;
 import io.heddle.model.Progress;
 import io.heddle.model.Store;
 import io.heddle.model.TunnelPlan;
@@ -26,9 +26,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,18 +56,12 @@ public final class EncapsulationChange implements AutoCloseable {
   private final Function<Snapshot, Ownership> ownership;
   private final Function<Trial, CompletableFuture<Void>> start;
   private final Duration grace;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            var made = new Thread(task, "heddle-encapsulation");
-            made.setDaemon(true);
-            return made;
-          });
+  private final PeriodicWriter writer;
 
-  /** When all switches were first seen to have the flows for a use. Used only by the thread. */
+  /** When all switches were first seen to have the flows for a use. Used only by the writer. */
   private final Map<Begun, Long> installed = new HashMap<>();
 
-  /** The trials that the present uses wait for. Used only by the thread. */
+  /** The trials that the present uses wait for. Used only by the writer. */
   private final Map<Trial, CompletableFuture<Void>> trials = new HashMap<>();
 
   private final Set<Trial> needed = new HashSet<>();
@@ -79,7 +70,6 @@ public final class EncapsulationChange implements AutoCloseable {
   private long idle;
 
   private boolean waits;
-  private boolean failing;
 
   /**
    * @param start starts a trial; see {@link TunnelTrials#start}
@@ -104,22 +94,12 @@ public final class EncapsulationChange implements AutoCloseable {
     this.progress = progress;
     this.ownership = ownership;
     this.grace = grace;
-    BackgroundTasks.repeat(thread, this::update, 0, turn.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  /** Writes the uses that are due. After a failure, the next run tries again. */
-  private void update() {
-    try {
-      write(store.snapshot());
-      failing = false;
-    } catch (InterruptedException closed) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException | RuntimeException fault) {
-      if (!failing) {
-        LOG.warn("Cannot write the use of tunnels yet", fault);
-      }
-      failing = true;
-    }
+    this.writer =
+        new PeriodicWriter(
+            "heddle-encapsulation",
+            turn,
+            () -> write(store.snapshot()),
+            fault -> LOG.warn("Cannot write the use of tunnels yet", fault));
   }
 
   private void write(Snapshot snapshot) throws InterruptedException, ExecutionException {
@@ -213,6 +193,6 @@ public final class EncapsulationChange implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    writer.close();
   }
 }

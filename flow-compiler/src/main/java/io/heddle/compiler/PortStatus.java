@@ -75,13 +75,7 @@ public final class PortStatus implements AutoCloseable {
   private final Function<UUID, CompletableFuture<Void>> probed;
   private final Function<Snapshot, Ownership> ownership;
   private final ScheduledThreadPoolExecutor thread =
-      new ScheduledThreadPoolExecutor(
-          1,
-          task -> {
-            var made = new Thread(task, "heddle-port-status");
-            made.setDaemon(true);
-            return made;
-          });
+      new ScheduledThreadPoolExecutor(1, BackgroundTasks.daemon("heddle-port-status"));
   private final Store.Subscription subscription;
   private final long startedAt;
 

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import io.heddle.model.BackgroundTasks;
 import io.heddle.northbound.access.Credentials;
 import io.heddle.northbound.access.Endpoint;
 import io.heddle.northbound.access.Role;
@@ -56,12 +57,7 @@ public final class MetricsServer implements AutoCloseable {
     this.server = tls.isPresent() ? encrypted(listen, tls.get()) : HttpServer.create(listen, 0);
     this.threads =
         Executors.newFixedThreadPool(
-            MetricsLimits.REQUESTS,
-            task -> {
-              var thread = new Thread(task, "heddle-metrics");
-              thread.setDaemon(true);
-              return thread;
-            });
+            MetricsLimits.REQUESTS, BackgroundTasks.daemon("heddle-metrics"));
     server.setExecutor(threads);
     server.createContext("/", this::answer);
     server.start();

@@ -2,8 +2,10 @@ package io.heddle.model;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
@@ -17,6 +19,20 @@ public final class BackgroundTasks {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundTasks.class);
 
   private BackgroundTasks() {}
+
+  /** Creates an executor with one daemon thread of this name. */
+  public static ScheduledExecutorService thread(String name) {
+    return Executors.newSingleThreadScheduledExecutor(daemon(name));
+  }
+
+  /** Creates daemon threads of this name. */
+  public static ThreadFactory daemon(String name) {
+    return task -> {
+      var thread = new Thread(task, name);
+      thread.setDaemon(true);
+      return thread;
+    };
+  }
 
   /** Runs the task once after the delay. */
   public static void schedule(

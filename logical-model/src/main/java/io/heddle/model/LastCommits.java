@@ -41,13 +41,9 @@ public record LastCommits(long oldest, long newest, long bytes, Queue<Commit> co
     private long bytes() {
       long bytes = 0;
       for (var change : changes) {
-        bytes += CHANGE_BYTES + bytes(change.before()) + bytes(change.after());
+        bytes += CHANGE_BYTES + change.bytes();
       }
       return bytes;
-    }
-
-    private static long bytes(Optional<Row> row) {
-      return row.isPresent() ? row.get().value().getSerializedSize() : 0;
     }
   }
 

@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -58,13 +57,7 @@ public final class ChassisDivider implements AutoCloseable {
   private final Store store;
   private final Membership membership;
   private final ChassisShares shares;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            var made = new Thread(task, "heddle-division");
-            made.setDaemon(true);
-            return made;
-          });
+  private final ScheduledExecutorService thread = BackgroundTasks.thread("heddle-division");
   private final Membership.Subscription subscription;
 
   /** Used only by the thread. */

@@ -1,8 +1,8 @@
 package io.heddle.northbound;
 
 import com.google.common.collect.Lists;
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Edit;
+import io.heddle.model.PeriodicWriter;
 import io.heddle.model.Progress;
 import io.heddle.model.Store;
 import io.heddle.model.schema.FormatVersion;
@@ -19,9 +19,6 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,17 +52,10 @@ public final class ChassisNumbers implements AutoCloseable {
   private final Store store;
   private final Progress progress;
   private final Clock clock;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            var made = new Thread(task, "heddle-chassis-numbers");
-            made.setDaemon(true);
-            return made;
-          });
+  private final PeriodicWriter writer;
 
-  // Used only by the thread. The newest value comes first.
+  // Used only by the writer. The newest value comes first.
   private final Deque<Raised> raised = new ArrayDeque<>();
-  private boolean failing;
 
   public ChassisNumbers(Store store, Progress progress, Clock clock) {
     this(store, progress, clock, TURN);
@@ -75,22 +65,12 @@ public final class ChassisNumbers implements AutoCloseable {
     this.store = store;
     this.progress = progress;
     this.clock = clock;
-    BackgroundTasks.repeat(thread, this::update, 0, turn.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  /** Writes the numbers that have changed. After a failure, the next run tries again. */
-  private void update() {
-    try {
-      write(store.snapshot());
-      failing = false;
-    } catch (InterruptedException closed) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException | RuntimeException fault) {
-      if (!failing) {
-        LOG.warn("Cannot write the nb_cfg of the chassis yet", fault);
-      }
-      failing = true;
-    }
+    this.writer =
+        new PeriodicWriter(
+            "heddle-chassis-numbers",
+            turn,
+            () -> write(store.snapshot()),
+            fault -> LOG.warn("Cannot write the nb_cfg of the chassis yet", fault));
   }
 
   private void write(Snapshot snapshot) throws InterruptedException, ExecutionException {
@@ -148,6 +128,6 @@ public final class ChassisNumbers implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    writer.close();
   }
 }

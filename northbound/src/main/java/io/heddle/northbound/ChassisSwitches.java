@@ -1,6 +1,5 @@
 package io.heddle.northbound;
 
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Edit;
 import io.heddle.model.Membership;
 import io.heddle.model.Store;
@@ -10,7 +9,6 @@ import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
-import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
@@ -19,6 +17,7 @@ import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
+import io.heddle.v1.Transaction;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -27,49 +26,32 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Gives each chassis a switch of its own at routers with {@code options:subnet_pool}, as flannel
  * gives each host a subnet. The switch has the name "ROUTER-CHASSIS" and gets its subnet from the
- * pool. It is deleted when the chassis or the option is gone and no other port uses it. One
- * transaction is pending at a time. Only the leader writes.
+ * pool. It is deleted when the chassis or the option is gone and no other port uses it.
  */
-public final class ChassisSwitches implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ChassisSwitches.class);
+public final class ChassisSwitches extends LeaderWriter {
   private static final String SOURCE = "switches of chassis";
 
   /** Limit on edits per transaction. */
   private static final int AT_ONCE = 1_000;
 
-  /** Delay before a failed write is repeated. */
-  private static final long RETRY_MILLIS = 500;
-
   private final Store store;
-  private final Membership membership;
   private final Problems problems;
-  private final Store.Subscription subscription;
-  private final Membership.Subscription elections;
 
   // Guarded by this.
-  private boolean leading;
   private boolean unchecked;
-  private boolean writing;
-  private boolean closed;
 
   /** Whether a switch without a chassis still has ports. */
   private boolean retired;
 
   public ChassisSwitches(Store store, Membership membership, Problems problems) {
+    super(store.valid(), membership, "the switches of chassis");
     this.store = store.valid();
-    this.membership = membership;
     this.problems = problems;
-    this.subscription = this.store.subscribe((after, changes) -> committed(changes));
-    this.elections = membership.subscribe(view -> write());
-    write();
+    start(this.store.subscribe((after, changes) -> committed(changes)));
   }
 
   private void committed(List<Change> changes) {
@@ -107,32 +89,26 @@ public final class ChassisSwitches implements AutoCloseable {
         .orElse(Map.of());
   }
 
-  /** Holds no lock during the commit, because the store calls back. */
-  private void write() {
-    var edits = next();
-    if (!edits.isEmpty()) {
-      BackgroundTasks.whenComplete(store.commit(Edit.transaction(edits)), this::written);
+  @Override
+  void leadershipChanged(boolean leads) {
+    unchecked = true;
+    if (!leads) {
+      problems.replace(SOURCE, List.of());
     }
   }
 
-  private synchronized List<Operation> next() {
-    boolean led = leading;
-    leading = membership.view().leads();
-    unchecked |= leading && !led;
-    if (!leading && led) {
-      problems.replace(SOURCE, List.of());
-    }
-    if (!leading || !unchecked || writing || closed) {
-      return List.of();
-    }
+  @Override
+  Optional<Transaction> next() {
     var snapshot = store.snapshot();
-    if (FormatVersion.of(snapshot) < FormatVersion.SUBNET_POOLS) {
-      return List.of();
+    if (!unchecked || FormatVersion.of(snapshot) < FormatVersion.SUBNET_POOLS) {
+      return Optional.empty();
     }
-    unchecked = false;
     var edits = edits(snapshot);
-    writing = !edits.isEmpty();
-    return edits.subList(0, Math.min(edits.size(), AT_ONCE));
+    // Edits may be left over or fail, so everything is checked again after a write.
+    unchecked = !edits.isEmpty();
+    return unchecked
+        ? Optional.of(Edit.transaction(edits.subList(0, Math.min(edits.size(), AT_ONCE))))
+        : Optional.empty();
   }
 
   private List<Operation> edits(Snapshot snapshot) {
@@ -205,32 +181,9 @@ public final class ChassisSwitches implements AutoCloseable {
         .ifPresent(end -> edits.add(Edit.delete(LogicalRouterPort.class, end.uuid())));
   }
 
-  private void written(Outcome outcome, Throwable failure) {
-    synchronized (this) {
-      unchecked = true;
-    }
-    if (failure == null && !(outcome instanceof Outcome.Refused)) {
-      again();
-      return;
-    }
-    LOG.debug("could not write the switches of chassis yet: {}", outcome, failure);
-    CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS).execute(this::again);
-  }
-
-  private void again() {
-    synchronized (this) {
-      writing = false;
-    }
-    write();
-  }
-
   @Override
   public void close() {
-    synchronized (this) {
-      closed = true;
-    }
-    subscription.close();
-    elections.close();
+    super.close();
     problems.replace(SOURCE, List.of());
   }
 }

@@ -11,7 +11,6 @@ import io.heddle.v1.api.ListProblemsResponse;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -32,13 +31,7 @@ public final class ClusterProblems implements AutoCloseable {
   private final Membership membership;
   private final MemberMessenger messenger;
   private final MemberMessenger.Listening listening;
-  private final ScheduledExecutorService clock =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            var made = new Thread(task, "heddle-cluster-problems");
-            made.setDaemon(true);
-            return made;
-          });
+  private final ScheduledExecutorService clock = BackgroundTasks.thread("heddle-cluster-problems");
 
   // The last message. Used only by the thread.
   private Set<String> receivers = Set.of();

@@ -2,7 +2,6 @@ package io.heddle.northbound;
 
 import io.heddle.model.LastCommits;
 import io.heddle.model.Store;
-import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import java.util.Arrays;
 import java.util.List;
@@ -29,13 +28,9 @@ public final class CommitHistory implements AutoCloseable {
     private long bytes() {
       long bytes = 0;
       for (var change : changes) {
-        bytes += CHANGE_BYTES + bytes(change.before()) + bytes(change.after());
+        bytes += CHANGE_BYTES + change.bytes();
       }
       return bytes;
-    }
-
-    private static long bytes(Optional<Row> row) {
-      return row.isPresent() ? row.get().value().getSerializedSize() : 0;
     }
   }
 

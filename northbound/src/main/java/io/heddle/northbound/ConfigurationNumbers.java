@@ -11,31 +11,23 @@ import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.NbGlobal;
-import io.heddle.v1.Operation;
+import io.heddle.v1.Transaction;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Answers NB_Global.nb_cfg, which clients raise with their changes. It sets sb_cfg when these are
  * compiled, and hv_cfg when all connected chassis have confirmed them, each with the time in
  * milliseconds since 1970. It creates the NB_Global row at the start, because some clients expect
- * the row but never create it. A row that a client deletes is not created again. One transaction is
- * pending at a time, and later changes are in the next one. Only the leader writes; the other
- * members stay ready to take over.
+ * the row but never create it. A row that a client deletes is not created again. Members other than
+ * the leader follow the numbers too, so that they can take over.
  */
-public final class ConfigurationNumbers implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ConfigurationNumbers.class);
-
-  /** Delay before a failed write is repeated. */
-  private static final long RETRY_MILLIS = 500;
+public final class ConfigurationNumbers extends LeaderWriter {
 
   private static final Descriptor ROW = NbGlobal.getDescriptor();
   private static final FieldDescriptor RAISED = ROW.findFieldByName("nb_cfg_timestamp");
@@ -70,30 +62,25 @@ public final class ConfigurationNumbers implements AutoCloseable {
   }
 
   private final Store store;
-  private final Membership membership;
   private final Clock clock;
   private final List<Follower> followers;
-  private final Store.Subscription subscription;
-  private final Membership.Subscription elections;
   private Optional<Raised> newest = Optional.empty();
   private boolean founded;
-  private boolean writing;
-  private boolean closed;
 
   public ConfigurationNumbers(Store store, Membership membership, Progress progress, Clock clock) {
+    super(store, membership, "sb_cfg and hv_cfg of NB_Global");
     this.store = store;
-    this.membership = membership;
     this.clock = clock;
     this.followers =
         List.of(
             new Follower(progress::whenCompiled, "sb_cfg"),
             new Follower(progress::whenInstalled, "hv_cfg"));
+    Store.Subscription commits;
     synchronized (this) {
-      this.subscription = store.subscribe(this::committed);
-      look(subscription.from());
+      commits = store.subscribe(this::committed);
+      look(commits.from());
     }
-    this.elections = membership.subscribe(view -> write());
-    write();
+    start(commits);
   }
 
   private void committed(Snapshot after, List<Change> changes) {
@@ -139,24 +126,10 @@ public final class ConfigurationNumbers implements AutoCloseable {
     write();
   }
 
-  /**
-   * Writes the numbers that are due. Holds no lock during the commit, because the store calls back.
-   */
-  private void write() {
-    next()
-        .ifPresent(
-            edit ->
-                BackgroundTasks.whenComplete(
-                    store.commit(Edit.observation(edit)), (outcome, failure) -> written(failure)));
-  }
-
-  private synchronized Optional<Operation> next() {
-    if (writing || closed || !membership.view().leads()) {
-      return Optional.empty();
-    }
+  @Override
+  Optional<Transaction> next() {
     if (!founded && store.snapshot().rows(NbGlobal.class).isEmpty()) {
-      writing = true;
-      return Optional.of(Edit.put(NbGlobal.getDefaultInstance()));
+      return Optional.of(Edit.observation(Edit.put(NbGlobal.getDefaultInstance())));
     }
     var uuid = newest.map(Raised::row);
     var current = uuid.flatMap(u -> store.snapshot().get(NbGlobal.class, u));
@@ -172,40 +145,15 @@ public final class ConfigurationNumbers implements AutoCloseable {
         set(row, fields, RAISED, newest.get().millis());
       }
     }
-    writing = !fields.isEmpty();
-    return writing
-        ? Optional.of(Edit.update(uuid.get(), row.build(), fields.toArray(String[]::new)))
-        : Optional.empty();
+    var names = fields.toArray(String[]::new);
+    return fields.isEmpty()
+        ? Optional.empty()
+        : Optional.of(Edit.observation(Edit.update(uuid.get(), row.build(), names)));
   }
 
   private static void set(
       NbGlobal.Builder row, List<String> fields, FieldDescriptor field, long value) {
     row.setField(field, value);
     fields.add(field.getName());
-  }
-
-  private void written(Throwable failure) {
-    if (failure != null) {
-      LOG.warn("Cannot write sb_cfg and hv_cfg of NB_Global yet", failure);
-      CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS).execute(this::again);
-    } else {
-      again();
-    }
-  }
-
-  private void again() {
-    synchronized (this) {
-      writing = false;
-    }
-    write();
-  }
-
-  @Override
-  public void close() {
-    synchronized (this) {
-      closed = true;
-    }
-    subscription.close();
-    elections.close();
   }
 }

@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -36,13 +35,7 @@ public final class ProgressReports implements AutoCloseable {
   private final Progress progress;
   private final MemberMessenger memberMessenger;
   private final List<MemberMessenger.Listening> listening;
-  private final ScheduledExecutorService clock =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            var made = new Thread(task, "heddle-progress");
-            made.setDaemon(true);
-            return made;
-          });
+  private final ScheduledExecutorService clock = BackgroundTasks.thread("heddle-progress");
   private final Runnable observer = this::sendSoon;
   private final AtomicBoolean due = new AtomicBoolean();
   private volatile long updatedAt = System.nanoTime();

@@ -12,7 +12,6 @@ import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Transaction;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -34,13 +33,7 @@ public final class RollingUpgrade implements AutoCloseable {
   private final Store store;
   private final Membership membership;
   private final Cluster cluster;
-  private final ScheduledExecutorService clock =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            var made = new Thread(task, "heddle-upgrade");
-            made.setDaemon(true);
-            return made;
-          });
+  private final ScheduledExecutorService clock = BackgroundTasks.thread("heddle-upgrade");
 
   /** Checks at once, so that the first client of a new cluster can use everything. */
   public RollingUpgrade(Store store, Membership membership, Cluster cluster) {

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -27,13 +26,7 @@ public final class SilentMembers implements AutoCloseable {
   private final Cluster cluster;
   private final Problems problems;
   private final long grace;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            var made = new Thread(task, "heddle-silent-members");
-            made.setDaemon(true);
-            return made;
-          });
+  private final ScheduledExecutorService thread = BackgroundTasks.thread("heddle-silent-members");
 
   /** When each member fell silent, as {@link System#nanoTime}. Used only by the thread. */
   private final Map<String, Long> silent = new TreeMap<>();

@@ -7,7 +7,6 @@ import io.heddle.model.problem.Problems;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -23,13 +22,7 @@ public final class StoreWatch implements AutoCloseable {
   private final String member;
   private final Supplier<Optional<String>> fault;
   private final Problems problems;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            var made = new Thread(task, "heddle-store-watch");
-            made.setDaemon(true);
-            return made;
-          });
+  private final ScheduledExecutorService thread = BackgroundTasks.thread("heddle-store-watch");
 
   /** Whether the last check found a fault. */
   private boolean faulty;

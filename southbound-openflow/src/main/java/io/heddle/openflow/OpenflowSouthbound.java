@@ -19,10 +19,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -108,7 +106,7 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
     board.begin(subscription.from());
     try {
       var listening = OpenflowListener.open(settings.listen(), settings.tls(), pool, board::opened);
-      var clock = Executors.newSingleThreadScheduledExecutor(named("heddle-openflow-clock"));
+      var clock = BackgroundTasks.thread("heddle-openflow-clock");
       long period = TimeUnit.SECONDS.toNanos(1) / TICKS_PER_SECOND;
       BackgroundTasks.repeat(clock, board::tick, period, period, TimeUnit.NANOSECONDS);
       service = Optional.of(new Service(pool, puntPool, clock, board, listening, subscription));
@@ -128,16 +126,8 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
         0,
         TimeUnit.SECONDS,
         new LinkedBlockingQueue<>(),
-        named(name),
+        BackgroundTasks.daemon(name),
         new ThreadPoolExecutor.DiscardPolicy());
-  }
-
-  private static ThreadFactory named(String name) {
-    return task -> {
-      var thread = new Thread(task, name);
-      thread.setDaemon(true);
-      return thread;
-    };
   }
 
   /** Returns the open port, for settings that take any free port. */

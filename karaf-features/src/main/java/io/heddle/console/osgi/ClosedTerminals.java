@@ -6,7 +6,6 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.felix.service.command.CommandSession;
@@ -40,13 +39,7 @@ public final class ClosedTerminals {
 
   @Activate
   public ClosedTerminals() {
-    this.clock =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              var thread = new Thread(task, "heddle-terminals");
-              thread.setDaemon(true);
-              return thread;
-            });
+    this.clock = BackgroundTasks.thread("heddle-terminals");
     BackgroundTasks.repeat(
         clock, this::check, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }

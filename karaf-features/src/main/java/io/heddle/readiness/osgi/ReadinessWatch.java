@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.osgi.framework.Bundle;
@@ -132,13 +131,7 @@ public final class ReadinessWatch {
             Duration.ofSeconds(config.start_timeout()),
             System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(running));
     System.setProperty(StartDeadline.CHECKED, "true");
-    this.clock =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              var thread = new Thread(task, "heddle-readiness");
-              thread.setDaemon(true);
-              return thread;
-            });
+    this.clock = BackgroundTasks.thread("heddle-readiness");
     clock.execute(this::check);
   }
 

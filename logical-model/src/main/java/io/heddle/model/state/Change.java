@@ -23,6 +23,15 @@ public record Change(Kind kind, UUID uuid, Optional<Row> before, Optional<Row> a
     }
   }
 
+  /** The encoded size of the row before and after the change, in bytes. */
+  public long bytes() {
+    return bytes(before) + bytes(after);
+  }
+
+  private static long bytes(Optional<Row> row) {
+    return row.isPresent() ? row.get().value().getSerializedSize() : 0;
+  }
+
   /** Merges this change with a later one of the same row. */
   public Change then(Change other) {
     return new Change(kind, uuid, before, other.after);

@@ -9,7 +9,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -71,13 +70,7 @@ public final class AccessControl implements AutoCloseable {
     if (file.isEmpty()) {
       return;
     }
-    var thread =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              var made = new Thread(task, "heddle-access-watch");
-              made.setDaemon(true);
-              return made;
-            });
+    var thread = BackgroundTasks.thread("heddle-access-watch");
     watch = Optional.of(thread);
     BackgroundTasks.repeat(
         thread, () -> check(file.get(), onProblem), 0, every.toMillis(), TimeUnit.MILLISECONDS);

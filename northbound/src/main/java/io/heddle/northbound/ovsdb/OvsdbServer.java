@@ -66,7 +66,7 @@ public final class OvsdbServer implements AutoCloseable {
 
   /** One thread, so that expensive queries cannot starve writers. */
   private final ExecutorService queryThread =
-      Executors.newSingleThreadExecutor(task -> daemon(task, "ovsdb-look"));
+      Executors.newSingleThreadExecutor(BackgroundTasks.daemon("ovsdb-look"));
 
   private final Channel listener;
 
@@ -137,13 +137,7 @@ public final class OvsdbServer implements AutoCloseable {
   }
 
   private static Thread thread(Runnable task) {
-    return daemon(task, "ovsdb-io");
-  }
-
-  private static Thread daemon(Runnable task, String name) {
-    var thread = new Thread(task, name);
-    thread.setDaemon(true);
-    return thread;
+    return BackgroundTasks.daemon("ovsdb-io").newThread(task);
   }
 
   private Channel listen(InetSocketAddress address) throws CannotListenException {

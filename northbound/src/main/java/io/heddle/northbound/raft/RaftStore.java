@@ -1,11 +1,15 @@
 package io.heddle.northbound.raft;
 
 import io.heddle.model.AuditLog;
+import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Cluster;
 import io.heddle.model.LastCommits;
 import io.heddle.model.MemberMessenger;
 import io.heddle.model.Membership;
 import io.heddle.model.Store;
+import io.heddle.model.Store.Listener;
+import io.heddle.model.Store.Subscription;
+import io.heddle.model.Store.UnavailableException;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
@@ -79,9 +83,9 @@ public final class RaftStore implements Store {
     this.admission = admission;
     this.clusterIdentity = clusterIdentity;
     this.answering =
-        Executors.newSingleThreadExecutor(work -> daemon("heddle-store-answers", work));
+        Executors.newSingleThreadExecutor(BackgroundTasks.daemon("heddle-store-answers"));
     this.speculating =
-        Executors.newSingleThreadExecutor(work -> daemon("heddle-store-speculation", work));
+        Executors.newSingleThreadExecutor(BackgroundTasks.daemon("heddle-store-speculation"));
     var source = UUID.randomUUID();
     var speculativeExecution = new SpeculativeExecution(source, this::snapshot, this::speculates);
     this.groupCommit =
@@ -162,12 +166,6 @@ public final class RaftStore implements Store {
     }
     var view = node.members().view();
     return view.leads() && view.members().size() > 1;
-  }
-
-  private static Thread daemon(String name, Runnable work) {
-    var thread = new Thread(work, name);
-    thread.setDaemon(true);
-    return thread;
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.heddle.northbound.raft.cluster;
 
 import io.atomix.cluster.AtomixCluster;
+import io.heddle.model.BackgroundTasks;
 import io.heddle.model.MemberMessenger;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.northbound.raft.message.MemberReport;
@@ -28,7 +29,9 @@ public final class MemberLinks implements AutoCloseable {
   private final FormatVersion formatVersion;
   private final ScheduledExecutorService thread =
       new ScheduledThreadPoolExecutor(
-          1, MemberLinks::thread, new ThreadPoolExecutor.DiscardPolicy());
+          1,
+          BackgroundTasks.daemon("heddle-store-members"),
+          new ThreadPoolExecutor.DiscardPolicy());
   private final MembershipEvents membershipEvents;
   private final FailureDetector failureDetector;
   private final MemberMessenger memberMessenger;
@@ -60,12 +63,6 @@ public final class MemberLinks implements AutoCloseable {
       stop(cluster.stop());
       throw e;
     }
-  }
-
-  private static Thread thread(Runnable work) {
-    var made = new Thread(work, "heddle-store-members");
-    made.setDaemon(true);
-    return made;
   }
 
   public AtomixCluster cluster() {

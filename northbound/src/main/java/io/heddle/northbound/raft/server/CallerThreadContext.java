@@ -4,11 +4,11 @@ import io.atomix.utils.concurrent.AbstractThreadContext;
 import io.atomix.utils.concurrent.Scheduled;
 import io.atomix.utils.concurrent.ThreadContext;
 import io.atomix.utils.concurrent.ThreadContextFactory;
+import io.heddle.model.BackgroundTasks;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -23,13 +23,7 @@ import org.slf4j.LoggerFactory;
 final class CallerThreadContext implements ThreadContextFactory, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CallerThreadContext.class);
 
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          work -> {
-            var made = new Thread(work, "heddle-raft-client");
-            made.setDaemon(true);
-            return made;
-          });
+  private final ScheduledExecutorService timer = BackgroundTasks.thread("heddle-raft-client");
 
   /** Runs delayed tasks, none of which may take long. */
   ScheduledExecutorService timer() {

@@ -1,5 +1,6 @@
 package io.heddle.northbound.raft.state;
 
+import io.heddle.model.BackgroundTasks;
 import io.heddle.northbound.raft.settings.RaftLimits;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,12 +22,7 @@ public final class Checkpoints implements AutoCloseable {
 
   private final Path folder;
   private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(
-          work -> {
-            var made = new Thread(work, "heddle-store-checkpoints");
-            made.setDaemon(true);
-            return made;
-          });
+      Executors.newSingleThreadExecutor(BackgroundTasks.daemon("heddle-store-checkpoints"));
 
   /** The newest state, which the next checkpoint would hold. */
   private Checkpoint newest;

@@ -1,0 +1,120 @@
+package io.heddle.northbound;
+
+import io.heddle.model.BackgroundTasks;
+import io.heddle.model.Membership;
+import io.heddle.model.Store;
+import io.heddle.model.state.Outcome;
+import io.heddle.v1.Transaction;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps rows up to date that only the leader writes. One transaction is pending at a time, and
+ * later changes are in the next one. The object's monitor guards the state of subclasses too.
+ */
+abstract class LeaderWriter implements AutoCloseable {
+  /** Delay before a failed write is repeated. */
+  private static final long RETRY_MILLIS = 500;
+
+  private final Logger log = LoggerFactory.getLogger(getClass());
+  private final Store store;
+  private final Membership membership;
+  private final String subject;
+  private final List<Runnable> subscriptions = new CopyOnWriteArrayList<>();
+  private boolean leading;
+  private boolean writing;
+  private boolean failing;
+  private boolean closed;
+
+  /**
+   * @param subject names the rows in the log
+   */
+  LeaderWriter(Store store, Membership membership, String subject) {
+    this.store = store;
+    this.membership = membership;
+    this.subject = subject;
+  }
+
+  /**
+   * Starts to write; the last statement of a subclass's constructor.
+   *
+   * @param commits the subclass's subscription, which is closed with this object
+   */
+  final void start(Store.Subscription commits) {
+    subscriptions.add(commits::close);
+    subscriptions.add(membership.subscribe(view -> write())::close);
+    write();
+  }
+
+  /** The transaction that is due. Called on the leader with the monitor, while none is pending. */
+  abstract Optional<Transaction> next();
+
+  /** Called with the monitor when this member becomes the leader or ceases to be it. */
+  void leadershipChanged(boolean leads) {}
+
+  /** Called with the monitor when a transaction has failed or was refused. */
+  void failed() {}
+
+  final synchronized boolean leading() {
+    return leading;
+  }
+
+  /** Writes what is due. Takes no lock for the commit, because the store calls back. */
+  final void write() {
+    due().ifPresent(next -> BackgroundTasks.whenComplete(store.commit(next), this::written));
+  }
+
+  private synchronized Optional<Transaction> due() {
+    boolean leads = membership.view().leads();
+    if (leads != leading) {
+      leading = leads;
+      leadershipChanged(leads);
+    }
+    if (!leading || writing || closed) {
+      return Optional.empty();
+    }
+    var next = next();
+    writing = next.isPresent();
+    return next;
+  }
+
+  private void written(Outcome outcome, Throwable failure) {
+    boolean done = failure == null && !(outcome instanceof Outcome.Refused);
+    synchronized (this) {
+      if (failure != null && !failing) {
+        log.warn("Cannot write {} yet: {}", subject, failure.toString());
+      } else if (!done) {
+        log.debug("could not write {} yet: {}", subject, outcome, failure);
+      }
+      failing = failure != null;
+      if (!done) {
+        failed();
+      }
+    }
+    if (done) {
+      again();
+    } else {
+      CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS).execute(this::again);
+    }
+  }
+
+  private void again() {
+    synchronized (this) {
+      writing = false;
+    }
+    write();
+  }
+
+  @Override
+  public void close() {
+    synchronized (this) {
+      closed = true;
+    }
+    subscriptions.forEach(Runnable::run);
+  }
+}
