@@ -33,7 +33,38 @@ public sealed interface ArrivalTables permits Table {
               VLAN_TCI,
               IP_PROTO,
               ICMPV6_TYPE,
-              CONJUNCTION);
+              CONJUNCTION)
+          .banded(PhysicalInBands.class);
+
+  /** The priorities of {@link Table#PHYSICAL_IN}, from the highest. */
+  interface PhysicalInBands {
+    /**
+     * Packets that another chassis has routed and sent without a tunnel; above all other frames
+     * from physical networks.
+     */
+    Band DIRECT = Band.at(145);
+
+    /**
+     * Frames from the MAC address that another host uses for its routers; above the other frames
+     * from physical networks.
+     */
+    Band ROUTED_BY_HOSTS = Band.at(140);
+
+    /**
+     * Tagged frames of containers, and heartbeats of gateways over physical networks; above the
+     * other frames of their interface.
+     */
+    Band TAGS_AND_LINKS = Band.at(130);
+
+    /** Heartbeats at which a gateway also announces its ports; above its other heartbeats. */
+    Band TICKS = Band.at(120);
+
+    /** Frames from a port's own MAC addresses; above its other frames, which are reported. */
+    Band KNOWN_SENDERS = Band.at(110);
+
+    /** All other packets of an interface or tunnel. Each flow names its OpenFlow port. */
+    Band INTERFACES = Band.at(100);
+  }
 
   /** Finds the network of packets that another chassis has routed and sent without a tunnel. */
   Table DIRECT_IN = Table.at(Stage.ARRIVAL, 2).matching(DATAPATH, ETH_TYPE, IPV4_DST, IPV6_DST);
@@ -44,7 +75,20 @@ public sealed interface ArrivalTables permits Table {
   Table TUNNEL_SENDER = Table.at(Stage.ARRIVAL, 4).matching(DATAPATH).otherwiseNext();
 
   /** Finds packets from tunnels that access rules must let pass. */
-  Table TUNNEL_EXEMPT = Table.at(Stage.ARRIVAL, 6).matching(ETH_SRC, VLAN_TCI).otherwiseNext();
+  Table TUNNEL_EXEMPT =
+      Table.at(Stage.ARRIVAL, 6)
+          .matching(ETH_SRC, VLAN_TCI)
+          .otherwiseNext()
+          .banded(TunnelExemptBands.class);
+
+  /** The priorities of {@link Table#TUNNEL_EXEMPT}, from the highest. */
+  interface TunnelExemptBands {
+    /** The controller's rejections, which a tag marks; first, because no rule applies to them. */
+    Band REJECTIONS = Band.at(100);
+
+    /** Replies, which a bit of their source address marks. */
+    Band ANSWERS = Band.at(90);
+  }
 
   /** Separates MAC addresses that stand for next hops from real ones of the same form. */
   Table TUNNEL_UNESCAPE =
@@ -54,7 +98,56 @@ public sealed interface ArrivalTables permits Table {
   Table TUNNEL_IN =
       Table.at(Stage.TUNNEL_ARRIVAL, 0)
           .matching(DATAPATH, INPORT, OUTPORT, CHASSIS, FLAGS, ETH_SRC, ETH_DST, ETH_TYPE)
-          .otherwise(Stage.DELIVERY);
+          .otherwise(Stage.DELIVERY)
+          .banded(TunnelInBands.class);
+
+  /** The priorities of {@link Table#TUNNEL_IN}, from the highest. */
+  interface TunnelInBands {
+    /**
+     * Frames to and from network functions, and copies for mirrors; first, because their addresses
+     * are those of other ports.
+     */
+    Band FUNCTIONS_AND_MIRRORS = Band.of(300, 301);
+
+    /**
+     * Packets whose MAC address names an IPv6 next hop; above those whose next hop is their
+     * destination.
+     */
+    Band NAMED_NEXT_HOPS = Band.at(250);
+
+    /** Heartbeats that show a gateway that its tunnels work again; above the other heartbeats. */
+    Band RETURNING_GATEWAYS = Band.at(210);
+
+    /**
+     * Heartbeats, probes and packets that search their next hop; above learning, because no port
+     * sent them.
+     */
+    Band FOR_CHASSIS = Band.at(200);
+
+    /**
+     * Frames that a gateway passes to a router or its physical network; above those for the ports
+     * of routers.
+     */
+    Band FOR_GATEWAYS = Band.at(170);
+
+    /** Frames for a router's port on this chassis; above the flows that would only deliver them. */
+    Band FOR_ROUTERS = Band.at(160);
+
+    /**
+     * Frames whose sender is learned and whose destination is looked up again; above those that are
+     * only learned from.
+     */
+    Band LEARNING_AND_LOOKUP = Band.at(150);
+
+    /** Frames whose sender is learned; above the flows for all switches. */
+    Band LEARNING = Band.at(100);
+
+    /**
+     * Frames whose output port the tunnel did not carry; last, because these flows are for all
+     * switches.
+     */
+    Band LOOKUP = Band.of(10, 20);
+  }
 
   /** Finds the VLAN of frames from a port that has only some of its switch's VLANs. */
   Table VLAN_IN = Table.at(Stage.VLAN_ARRIVAL, 0).matching(DATAPATH, INPORT, VLAN_TCI);

@@ -14,12 +14,62 @@ import static io.heddle.flow.Field.VLAN_TCI;
 /** Tables for packets to the controller and copies for mirrors. */
 public sealed interface ControlTables permits Table {
   /** Chooses the source address of a router's ICMP error. */
-  Table ROUTER_ERROR = Table.at(Stage.ROUTER_ERRORS, 0).matching(FieldSets.ENDS, PUNT);
+  Table ROUTER_ERROR =
+      Table.at(Stage.ROUTER_ERRORS, 0).matching(FieldSets.ENDS, PUNT).banded(ErrorBands.class);
+
+  /** The priorities of {@link Table#ROUTER_ERROR}, from the highest. */
+  interface ErrorBands {
+    /**
+     * Errors about requests to a back end, from its service; above translated sources. Back ends
+     * with a port come first.
+     */
+    Band SERVICES = Band.of(400, 401);
+
+    /**
+     * Errors about packets to a translated address; above the addresses of ports. Longer prefixes
+     * come first.
+     */
+    Band TRANSLATED = Band.of(200, 328);
+
+    /** All other errors, from an address of the router's port. */
+    Band PORTS = Band.at(100);
+  }
 
   /** Sends packets to the controller. */
   Table CONTROL =
       Table.at(Stage.CONTROL, 0)
-          .matching(DATAPATH, INPORT, FLAGS, PUNT, ETH_SRC, ETH_DST, VLAN_TCI);
+          .matching(DATAPATH, INPORT, FLAGS, PUNT, ETH_SRC, ETH_DST, VLAN_TCI)
+          .banded(ControlBands.class);
+
+  /** The priorities of {@link Table#CONTROL}, from the highest. */
+  interface ControlBands {
+    /** Rejections of reversed replies; first, because the client has not sent that packet. */
+    Band REVERSED = SwitchInTables.AdmissionBands.REVERSED;
+
+    /** Rejected frames that get no answer; above all meters, so that they use up none. */
+    Band UNANSWERED = Band.of(200, 210);
+
+    /** The meters of rows; above the built-in ones, and below the flows that drop packets. */
+    Band PROTOCOL_METERS = Band.at(150);
+
+    /** The built-in meter of a port; above that of its switch. */
+    Band PORT_METERS = Band.at(130);
+
+    /**
+     * The built-in meter of a switch, and tagged frames that are not reported; above the shared
+     * meters.
+     */
+    Band SWITCH_METERS = Band.at(120);
+
+    /**
+     * Senders that are not reported, and rejections for a physical network; above the shared
+     * meters.
+     */
+    Band EXCEPTIONS = Band.at(110);
+
+    /** All other packets. */
+    Band SHARED_METERS = Band.at(100);
+  }
 
   /** Finds the mirrors of the port that sends a packet. */
   Table MIRROR_SENT = Table.at(Stage.SENT_COPIES, 0).matching(FieldSets.COPIED, INPORT);

@@ -22,11 +22,29 @@ import static io.heddle.flow.Field.SERVICE_SOURCE;
 public sealed interface FilterTables permits Table {
   /** Finds the port groups and the conntrack zone of ports whose frames are filtered. */
   Table SWITCH_IN_CLASSIFY =
-      Table.at(Stage.FILTER, 0).matching(DATAPATH, INPORT, ETH_SRC).otherwise(Stage.SERVICES);
+      Table.at(Stage.FILTER, 0)
+          .matching(DATAPATH, INPORT, ETH_SRC)
+          .otherwise(Stage.SERVICES)
+          .banded(ClassifyBands.class);
+
+  /** The priorities of {@link Table#SWITCH_IN_CLASSIFY}, from the highest. */
+  interface ClassifyBands {
+    /**
+     * Frames of a port with groups or a zone. Ports of physical networks that have a zone come
+     * first.
+     */
+    Band PORTS = EgressTables.ExitBands.PORTS;
+
+    /** All other frames of a switch with rules. */
+    Band FILTERED_SWITCHES = EgressTables.ExitBands.FILTERED_SWITCHES;
+  }
 
   /** Finds frames that stateless rules accept, which are not tracked. */
   Table SWITCH_IN_STATELESS =
-      Table.at(Stage.FILTER, 3).matching(FieldSets.FILTERED, INPORT, FLAGS).otherwiseNext();
+      Table.at(Stage.FILTER, 3)
+          .matching(FieldSets.FILTERED, INPORT, FLAGS)
+          .otherwiseNext()
+          .banded(EgressTables.StatelessBands.class);
 
   /** Finds the connections of packets that stateful rules are about. */
   Table SWITCH_IN_TRACK =
@@ -64,13 +82,52 @@ public sealed interface FilterTables permits Table {
 
   /** Marks and limits packets that enter the switch. */
   Table SWITCH_IN_QOS =
-      Table.at(Stage.QOS, 0).matching(FieldSets.FILTERED, INPORT, FLAGS).otherwise(Stage.BALANCING);
+      Table.at(Stage.QOS, 0)
+          .matching(FieldSets.FILTERED, INPORT, FLAGS)
+          .otherwise(Stage.BALANCING)
+          .banded(QosBands.class);
+
+  /**
+   * The priorities of {@link Table#SWITCH_IN_QOS} and {@link Table#SWITCH_OUT_QOS}, from the
+   * highest.
+   */
+  interface QosBands {
+    /**
+     * Replies that access rules judge as requests, which no limit counts. Rules with a priority
+     * from 32650 come first.
+     */
+    Band REVERSED = SwitchInTables.AdmissionBands.REVERSED;
+
+    /**
+     * Rules by their priority, which stands for two priorities of flows. That takes all numbers.
+     */
+    Band RULES = Band.of(1, 65_535);
+  }
 
   /** Finds the service that a packet is for, in the load balancers of the switch. */
   Table SWITCH_IN_SERVICES =
       Table.at(Stage.BALANCING, 0)
           .matching(DATAPATH, INPORT, FLAGS, ETH_DST, ETH_TYPE, CT_STATE)
-          .otherwise(Stage.FILTER_AFTER_LB);
+          .otherwise(Stage.FILTER_AFTER_LB)
+          .banded(SwitchServicesBands.class);
+
+  /** The priorities of {@link Table#SWITCH_IN_SERVICES}, from the highest. */
+  interface SwitchServicesBands {
+    /**
+     * Frames that return from a network function; first, because load balancers have seen them
+     * before.
+     */
+    Band FROM_FUNCTIONS = Band.at(201);
+
+    /**
+     * Frames from routers, links and physical networks, which are not balanced; above the search
+     * for services.
+     */
+    Band WITHOUT_ZONE = Band.at(200);
+
+    /** All other packets of a switch with services. */
+    Band SEARCH = Band.at(100);
+  }
 
   /** Finds the connections of packets to services, and replies of a back end to itself. */
   Table SWITCH_IN_SERVICE_TRACK =
@@ -134,11 +191,38 @@ public sealed interface FilterTables permits Table {
    * Drops refused packets, and stores the connections of others with the rule that accepted them.
    */
   Table SWITCH_IN_SESSION =
-      Table.at(Stage.SESSIONS, 0).matching(FieldSets.STORED, RULE).otherwise(Stage.HAIRPINS);
+      Table.at(Stage.SESSIONS, 0)
+          .matching(FieldSets.STORED, RULE)
+          .otherwise(Stage.HAIRPINS)
+          .banded(EgressTables.SessionBands.class);
 
   /** Returns packets of a back end to its own service, and sends others to network functions. */
   Table SWITCH_IN_HAIRPIN =
       Table.at(Stage.HAIRPINS, 0)
           .matching(FieldSets.ENDS, SERVICE, FLAGS, Field.FUNCTION, ETH_DST, HAIRPIN_ADDRESS)
-          .otherwise(Stage.SERVICES);
+          .otherwise(Stage.SERVICES)
+          .banded(HairpinBands.class);
+
+  /** The priorities of {@link Table#SWITCH_IN_HAIRPIN}, from the highest. */
+  interface HairpinBands {
+    /**
+     * Replies that access rules judge as requests; first, because they must not leave the rules.
+     */
+    Band REVERSED = SwitchInTables.AdmissionBands.REVERSED;
+
+    /**
+     * Frames that return from a network function; above all other accepted frames, so that they go
+     * to none again.
+     */
+    Band FROM_FUNCTIONS = Band.of(200, 201);
+
+    /**
+     * Packets of a back end to its own service; above network functions, because they do not leave
+     * the VM.
+     */
+    Band TO_ITSELF = Band.of(100, 101);
+
+    /** Frames that a rule sends to a network function. */
+    Band REDIRECTED = EgressTables.FunctionBands.REDIRECTED;
+  }
 }

@@ -1,5 +1,7 @@
 package io.heddle.flow;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import java.util.List;
@@ -14,7 +16,13 @@ public final class Flow {
   private static final int TYPICAL_LENGTH = 256;
 
   private final Table table;
-  private final int priority;
+
+  /** 16 bits, so that the next field takes no memory of its own. */
+  private final char priority;
+
+  /** Whether the priority came from a band of the table, or is that of the miss flow. */
+  private final boolean placed;
+
   private final Match match;
   private final List<Action> actions;
 
@@ -24,32 +32,68 @@ public final class Flow {
   /** Computed on first use; 0 before. */
   private volatile long cookie;
 
-  private Flow(Table table, int priority, Match match, List<Action> actions, Table next) {
+  private Flow(
+      Table table, int priority, boolean placed, Match match, List<Action> actions, Table next) {
+    checkArgument(priority >= 0 && priority <= 0xffff, "%s has no priority %s", table, priority);
     this.table = table;
-    this.priority = priority;
+    this.priority = (char) priority;
+    this.placed = placed;
     this.match = match;
     this.actions = actions;
     this.next = next;
   }
 
-  private static Flow checked(Table table, int priority, Match match, List<Action> actions) {
-    var flow = new Flow(table, priority, match, actions, null);
+  private static Flow checked(
+      Table table, int priority, boolean placed, Match match, List<Action> actions) {
+    var flow = new Flow(table, priority, placed, match, actions, null);
     FlowCheck.check(flow);
     return flow;
   }
 
   /** Creates a flow that ends after its actions. Without actions it drops the packet. */
+  public static Flow of(Table table, Priority priority, Match match, Action... actions) {
+    return of(table, priority, match, List.of(actions));
+  }
+
+  public static Flow of(Table table, Priority priority, Match match, List<Action> actions) {
+    var flow =
+        checked(table, priority.value(), priority.band().isPresent(), match, List.copyOf(actions));
+    priority.band().ifPresent(band -> FlowCheck.checkBand(flow, band));
+    return flow;
+  }
+
+  /** The same for a table without bands. */
   public static Flow of(Table table, int priority, Match match, Action... actions) {
-    return checked(table, priority, match, List.of(actions));
+    return checked(table, priority, false, match, List.of(actions));
   }
 
   public static Flow of(Table table, int priority, Match match, List<Action> actions) {
-    return checked(table, priority, match, List.copyOf(actions));
+    return checked(table, priority, false, match, List.copyOf(actions));
+  }
+
+  /** The flow that sends all other packets to {@link Table#miss}. */
+  public static Flow onMiss(Table table) {
+    return checked(table, 0, true, Match.ALL, List.of()).proceed();
+  }
+
+  /** Returns a flow with the same priority and next table. */
+  public Flow with(Match otherMatch, List<Action> otherActions) {
+    var flow = checked(table, priority, placed, otherMatch, List.copyOf(otherActions));
+    return next == null ? flow : flow.then(next);
+  }
+
+  /**
+   * Checks that the flow may stand beside those of other features.
+   *
+   * @throws IllegalArgumentException if its table has bands and it names none
+   */
+  public void checkShared() {
+    FlowCheck.checkPlaced(this, placed);
   }
 
   /** Returns the same flow, continued in a later table of the same stage. */
   public Flow then(Table later) {
-    var flow = new Flow(table, priority, match, actions, later);
+    var flow = new Flow(table, priority, placed, match, actions, later);
     FlowCheck.checkNext(flow, later);
     return flow;
   }
@@ -179,7 +223,7 @@ public final class Flow {
   public String toString() {
     var text = new StringBuilder();
     text.append("table=").append(table.number()).append(' ').append(table);
-    text.append(" priority=").append(priority).append(' ').append(match).append(" actions=");
+    text.append(" priority=").append(priority()).append(' ').append(match).append(" actions=");
     actions.forEach(a -> text.append(a).append(','));
     text.append(next().map(t -> "goto " + t).orElse(actions.isEmpty() ? "drop" : "end"));
     return text.toString();

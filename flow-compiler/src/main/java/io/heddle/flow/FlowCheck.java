@@ -15,7 +15,6 @@ final class FlowCheck {
 
   static void check(Flow flow) {
     var table = flow.table();
-    require(flow.priority() >= 0 && flow.priority() <= 0xffff, flow, "has an invalid priority");
     require(!table.learned(), flow, "is in a table that only the switch fills");
     // Loops by index, here and below, because there are very many flows.
     var match = flow.match();
@@ -27,6 +26,16 @@ final class FlowCheck {
     boolean first = polices(flow.actions()) == (flow.police().isPresent() ? 1 : 0);
     require(first, flow, "limits packets after another action");
     checkConjunctions(flow);
+  }
+
+  static void checkBand(Flow flow, Band band) {
+    boolean own = flow.table().bands().filter(all -> all.names().containsKey(band)).isPresent();
+    require(own, flow, "names a band of another table");
+    require(band.contains(flow.priority()), flow, "is outside its band, ", band);
+  }
+
+  static void checkPlaced(Flow flow, boolean placed) {
+    require(placed || !flow.table().hasBands(), flow, "names none of its table's bands");
   }
 
   /** Open vSwitch accepts only notes beside conjunction actions. */

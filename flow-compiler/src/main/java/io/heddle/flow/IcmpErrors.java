@@ -49,7 +49,8 @@ public final class IcmpErrors {
    *
    * @param actions if the last one commits, there is only one flow
    */
-  public static List<Flow> including(Table table, int priority, Match match, List<Action> actions) {
+  public static List<Flow> including(
+      Table table, Priority priority, Match match, List<Action> actions) {
     int last = actions.size() - 1;
     if (!(actions.get(last) instanceof Action.Ct ct) || ct.commit()) {
       return List.of(Flow.of(table, priority, match, actions));
@@ -60,7 +61,7 @@ public final class IcmpErrors {
       return List.of(Flow.of(table, priority, match, committing));
     }
     var flows = new ArrayList<>(List.of(Flow.of(table, priority, match, actions)));
-    among(match).forEach(error -> flows.add(Flow.of(table, priority + 1, error, committing)));
+    among(match).forEach(error -> flows.add(Flow.of(table, priority.plus(1), error, committing)));
     return flows;
   }
 

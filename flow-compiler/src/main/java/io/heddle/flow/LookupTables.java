@@ -49,7 +49,58 @@ public sealed interface LookupTables permits Table {
               ICMPV6_TYPE,
               ICMPV6_CODE,
               ND_TARGET)
-          .otherwise(Stage.QUESTIONS);
+          .otherwise(Stage.QUESTIONS)
+          .banded(ReplyBands.class);
+
+  /** The priorities of {@link Table#SWITCH_IN_NEIGHBOURS}, from the highest. */
+  interface ReplyBands {
+    /**
+     * Replies that access rules judge as requests; first, because they must not leave the rules.
+     */
+    Band REVERSED = SwitchInTables.AdmissionBands.REVERSED;
+
+    /** Tagged frames, which belong to a network within the VM; above all replies. */
+    Band TAGGED = Band.at(250);
+
+    /**
+     * Requests from a physical network that this chassis replies to; above the others from there.
+     */
+    Band FROM_PHYSICAL_NETWORK = Band.of(236, 240);
+
+    /** Other requests from a physical network; above the replies that all chassis would give. */
+    Band UNANSWERED = Band.at(230);
+
+    /** Announcements of an address that VMs share; above replies, so that each is reported. */
+    Band SHARED_ADDRESSES = Band.at(220);
+
+    /** Answers from a linked switch, which still look like solicitations; above replies. */
+    Band LINKED_ANSWERS = Band.at(210);
+
+    /**
+     * Requests of a port for its own address, which get no reply; above the reply for that address.
+     */
+    Band OWN_ADDRESSES = Band.at(200);
+
+    /**
+     * Requests to one MAC address, which the port answers itself; above the reply for that address.
+     */
+    Band PROBES = Band.at(160);
+
+    /** Single addresses of ports; above all other holders of an address. */
+    Band PORT_ADDRESSES = Band.at(150);
+
+    /**
+     * Addresses that no port has; above networks. Translated addresses come first, then sources of
+     * health checks, then forwarding groups.
+     */
+    Band HELD_ADDRESSES = Band.of(146, 149);
+
+    /**
+     * Networks of an ARP proxy, where the longest prefix wins. Router solicitations are here too;
+     * they match none of these.
+     */
+    Band NETWORKS_AND_ROUTERS = Band.of(10, 138);
+  }
 
   /**
    * Turns a solicitation for a known address into an advertisement, as far as the chassis' datapath
@@ -85,7 +136,26 @@ public sealed interface LookupTables permits Table {
               UDP_DST,
               ICMPV6_TYPE,
               ICMPV6_CODE)
-          .otherwise(Stage.LOOKUP);
+          .otherwise(Stage.LOOKUP)
+          .banded(QuestionBands.class);
+
+  /** The priorities of {@link Table#SWITCH_IN_QUESTIONS}, from the highest. */
+  interface QuestionBands {
+    /**
+     * DHCP messages. The kinds of question differ in protocol or port, so their order decides
+     * nothing.
+     */
+    Band DHCP = Band.at(100);
+
+    /** IGMP and MLD messages. */
+    Band MULTICAST = Band.at(95);
+
+    /** DNS queries. */
+    Band DNS = Band.at(90);
+
+    /** Router solicitations of machines in a physical network. */
+    Band ROUTER_SOLICITATIONS = Band.at(80);
+  }
 
   /**
    * Has a flow while the controller is there, and one for each port whose queries it does not want.
@@ -97,7 +167,14 @@ public sealed interface LookupTables permits Table {
   Table SWITCH_IN_ASK =
       Table.at(Stage.QUESTIONS, 5)
           .matching(DATAPATH, INPORT, ETH_SRC, PUNT)
-          .otherwise(Stage.LOOKUP);
+          .otherwise(Stage.LOOKUP)
+          .banded(AskBands.class);
+
+  /** The priorities of {@link Table#SWITCH_IN_ASK}, from the highest. */
+  interface AskBands {
+    /** All questions. Each kind has its own reason, so they need no order. */
+    Band QUESTIONS = Band.at(100);
+  }
 
   /** Learns that the controller is there. */
   Table PRESENCE = Table.at(Stage.PRESENCE, 0).matching(HEARTBEAT);
@@ -122,7 +199,49 @@ public sealed interface LookupTables permits Table {
               ARP_TPA,
               ND_TARGET,
               ICMPV6_TYPE,
-              ICMPV6_CODE);
+              ICMPV6_CODE)
+          .banded(LookupBands.class);
+
+  /** The priorities of {@link Table#SWITCH_IN_LOOKUP}, from the highest. */
+  interface LookupBands {
+    /** Frames that return through a network function; above all addresses. */
+    Band TO_FUNCTIONS = Band.at(200);
+
+    /**
+     * Multicast in switches that snoop, and neighbour advertisements that lack headers; above the
+     * flood to all group addresses.
+     */
+    Band SPECIAL_GROUPS = Band.of(80, 92);
+
+    /**
+     * ARP and neighbour requests that not all ports get; above the flood to all group addresses.
+     */
+    Band REQUESTS = Band.of(71, 72);
+
+    /** All other frames to group addresses. */
+    Band FLOOD = Band.at(70);
+
+    /** MAC addresses of floating addresses; above the port that leads to their router. */
+    Band FLOATING_ADDRESSES = Band.of(54, 55);
+
+    /** MAC addresses of the switch's ports. */
+    Band PORTS = Band.at(50);
+
+    /**
+     * Addresses of ports that each host has, reached through the physical network; below those of
+     * ports.
+     */
+    Band LOCAL_PORTS = Band.at(48);
+
+    /** MAC addresses of forwarding groups; below those of ports. */
+    Band FORWARDING_GROUPS = Band.at(45);
+
+    /** MAC addresses behind a link or an ARP proxy; below all that the switch has itself. */
+    Band BEYOND_PORTS = Band.of(39, 40);
+
+    /** All other frames, which are looked up among the learned addresses. */
+    Band UNKNOWN = Band.at(0);
+  }
 
   /**
    * Delivers to one of the ports that share the frames for an address: the one with this number.
@@ -134,7 +253,25 @@ public sealed interface LookupTables permits Table {
 
   /** Handles frames to an unknown address. */
   Table SWITCH_IN_UNKNOWN =
-      Table.at(Stage.LOOKUP, 6).matching(DATAPATH, INPORT, OUTPORT).otherwise(Stage.AFTER_LOOKUP);
+      Table.at(Stage.LOOKUP, 6)
+          .matching(DATAPATH, INPORT, OUTPORT)
+          .otherwise(Stage.AFTER_LOOKUP)
+          .banded(UnknownBands.class);
+
+  /** The priorities of {@link Table#SWITCH_IN_UNKNOWN}, from the highest. */
+  interface UnknownBands {
+    /**
+     * Frames that return from a network function; above the flood, because other ports' rules have
+     * not judged them.
+     */
+    Band FROM_FUNCTIONS = Band.at(60);
+
+    /** Frames of switches with ports for unknown addresses. */
+    Band FLOOD = Band.at(50);
+
+    /** Frames of all other switches. */
+    Band DROPPED = Band.at(10);
+  }
 
   /**
    * Finds the host that sent a frame to a network function, and there the port that it was for.

@@ -29,11 +29,32 @@ public sealed interface RouterInTables permits Table {
   Table ROUTER_IN_LENGTH =
       Table.at(Stage.ROUTER_LENGTH, 0)
           .matching(Field.HEADERS, DATAPATH, INPORT)
-          .otherwise(Stage.ROUTER_ADMISSION);
+          .otherwise(Stage.ROUTER_ADMISSION)
+          .banded(RouterPortBands.class);
+
+  /**
+   * The priorities of {@link Table#ROUTER_IN_LENGTH}, {@link Table#ROUTER_IN_FIT}, {@link
+   * Table#ROUTER_OUT} and {@link Table#ROUTER_OUT_FIT}, from the highest.
+   */
+  interface RouterPortBands {
+    /**
+     * Packets that exceed the MTU of the port; above the flow that lets the port's packets pass.
+     */
+    Band TOO_LARGE = Band.at(200);
+
+    /** Packets to which the MTU does not apply; above the flow that measures. */
+    Band UNMEASURED = Band.at(150);
+
+    /** All other packets of a port. */
+    Band PORTS = Band.at(100);
+  }
 
   /** Separates those that exceed the MTU. */
   Table ROUTER_IN_FIT =
-      Table.at(Stage.ROUTER_LENGTH, 2).matching(FLAGS, ETH_TYPE).otherwise(Stage.ROUTER_ADMISSION);
+      Table.at(Stage.ROUTER_LENGTH, 2)
+          .matching(FLAGS, ETH_TYPE)
+          .otherwise(Stage.ROUTER_ADMISSION)
+          .banded(RouterPortBands.class);
 
   /** Finds the service that a packet is for, in the load balancers of the router. */
   Table ROUTER_IN_SERVICES =
@@ -66,7 +87,37 @@ public sealed interface RouterInTables permits Table {
       Table.at(Stage.ROUTER_ADMISSION, 10)
           .matching(Field.HEADERS, DATAPATH, INPORT)
           .otherwiseNext()
-          .recirculating();
+          .recirculating()
+          .banded(RouterNatBands.class);
+
+  /** The priorities of {@link Table#ROUTER_IN_NAT}, from the highest. */
+  interface RouterNatBands {
+    /** ICMP errors that may belong to a connection; above rows, which would begin a new one. */
+    Band QUOTING_ERRORS = Band.at(40_000);
+
+    /** Rows with a match, by their priority; above rows without one. */
+    Band MATCHED_ROWS = RoutingTables.GatewayBands.MATCHED_ROWS;
+
+    /** Rows without a match. */
+    Band ROWS = RoutingTables.GatewayBands.ROWS;
+
+    /** Other packets to external addresses, which only their connection translates; below rows. */
+    Band EXTERNAL_ADDRESSES = Band.of(150, 151);
+
+    /** Replies to a source that the router forces; below external addresses at a port. */
+    Band FORCED_SOURCES = Band.at(140);
+
+    /** Replies of back ends to a translated source; below all other addresses. */
+    Band SERVICE_SOURCES = Band.at(139);
+
+    /**
+     * Packets for logical addresses, whose connections are remembered; below external addresses.
+     */
+    Band INSIDE = Band.at(10);
+
+    /** All other packets, which skip the next table. */
+    Band UNTRANSLATED = Band.at(1);
+  }
 
   /**
    * Finds packets whose source has to be translated because their destination was, and replies that
@@ -76,7 +127,29 @@ public sealed interface RouterInTables permits Table {
       Table.at(Stage.ROUTER_ADMISSION, 12)
           .matching(DATAPATH, INPORT, ETH_TYPE, IPV4_DST, IPV6_DST, CT_STATE, CT_MARK)
           .otherwiseNext()
-          .recirculating();
+          .recirculating()
+          .banded(RouterTranslatedBands.class);
+
+  /** The priorities of {@link Table#ROUTER_IN_TRANSLATED}, from the highest. */
+  interface RouterTranslatedBands {
+    /**
+     * Replies of back ends, which are translated back a second time; above the requests of their
+     * connections.
+     */
+    Band BACKEND_REPLIES = Band.at(300);
+
+    /**
+     * Packets of connections to services; above other translated packets, because the load balancer
+     * decides about their source.
+     */
+    Band SERVICES = Band.at(200);
+
+    /** Packets whose source must be translated because their destination was. */
+    Band FORCED_SOURCES = Band.at(100);
+
+    /** Replies, which keep their source; below the packets that were translated. */
+    Band REPLIES = Band.at(90);
+  }
 
   /** Separates packets to the router itself, and drops those that no router may forward. */
   Table ROUTER_IN_LOCAL =
@@ -96,7 +169,58 @@ public sealed interface RouterInTables permits Table {
               ICMPV6_CODE,
               ARP_SPA,
               ND_TARGET)
-          .otherwiseNext();
+          .otherwiseNext()
+          .banded(RouterLocalBands.class);
+
+  /** The priorities of {@link Table#ROUTER_IN_LOCAL}, from the highest. */
+  interface RouterLocalBands {
+    /** Frames that still have a VLAN tag; first, because no router forwards them. */
+    Band TAGGED = Band.at(250);
+
+    /** Addresses that no router may forward or learn from; above the flows that learn. */
+    Band MARTIANS = Band.at(200);
+
+    /**
+     * ARP and neighbour advertisements that the router learns from; above its own addresses, to
+     * which they are sent.
+     */
+    Band NEIGHBOURS = Band.at(150);
+
+    /**
+     * ICMP errors that quote an address translated without state; above the router's own addresses.
+     */
+    Band QUOTING_ERRORS = Band.at(115);
+
+    /**
+     * Transport protocols at a translated source address, which get no answer; above the flows that
+     * answer there.
+     */
+    Band CLOSED_PORTS = Band.of(111, 112);
+
+    /**
+     * Packets to a translated source address, which the router answers; above addresses that it
+     * only holds.
+     */
+    Band SOURCE_ADDRESSES = Band.of(109, 110);
+
+    /**
+     * Addresses that the router holds for translations; above those of its ports, which they may
+     * equal.
+     */
+    Band HELD_ADDRESSES = Band.of(103, 106);
+
+    /** The addresses of the router's ports. */
+    Band OWN_ADDRESSES = Band.at(100);
+
+    /**
+     * Packets to external and service addresses that no row has taken, which would be routed back;
+     * below the router's own addresses.
+     */
+    Band UNCLAIMED = Band.of(93, 95);
+
+    /** The remaining ARP packets, which are dropped. */
+    Band OTHER_ARP = Band.at(90);
+  }
 
   /**
    * Refuses packets whose TTL has expired, and finds the connections of packets whose replies have
@@ -122,5 +246,24 @@ public sealed interface RouterInTables permits Table {
               IP_TTL,
               ICMPV4_TYPE,
               ICMPV6_TYPE,
-              UDP_DST);
+              UDP_DST)
+          .banded(RouterOwnBands.class);
+
+  /** The priorities of {@link Table#ROUTER_IN_OWN}, from the highest. */
+  interface RouterOwnBands {
+    /** DHCP messages for a relay; above the refusal of UDP. */
+    Band DHCP_RELAY = Band.of(110, 111);
+
+    /** Pings, and BFD packets of a watched neighbour. */
+    Band ANSWERED = Band.at(100);
+
+    /** Other BFD packets, which are dropped without an error; below those of neighbours. */
+    Band DISTANT_BFD = Band.at(90);
+
+    /** Other TCP, UDP and ICMP packets; below all services. */
+    Band CLOSED_PORTS = Band.at(50);
+
+    /** All other packets, which get an ICMP error. */
+    Band OTHER_PROTOCOLS = Band.at(0);
+  }
 }

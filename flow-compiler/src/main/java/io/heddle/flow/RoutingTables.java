@@ -37,7 +37,40 @@ public sealed interface RoutingTables permits Table {
               IPV4_SRC,
               IPV4_DST,
               IPV6_SRC,
-              IPV6_DST);
+              IPV6_DST)
+          .banded(RouteBands.class);
+
+  /** The priorities of {@link Table#ROUTER_IN_ROUTING}, from the highest. */
+  interface RouteBands {
+    /** Replies that return the way their connection came, by prefix length; above all routes. */
+    Band SYMMETRIC_REPLIES = Band.of(1000, 1128);
+
+    /**
+     * The longest prefix wins. Of equal ones the network of a router port wins, then a route by
+     * destination, then one by source. Addresses that the router holds are networks of one address.
+     */
+    Band ROUTES = Band.of(10, 397);
+
+    /** All other packets, which get an ICMP error. */
+    Band NO_ROUTE = Band.at(0);
+
+    static Priority bySource(int prefixLength) {
+      // One priority for each of the three kinds of route.
+      return ROUTES.plus(3 * prefixLength);
+    }
+
+    static Priority byDestination(int prefixLength) {
+      return bySource(prefixLength).plus(1);
+    }
+
+    static Priority connected(int prefixLength) {
+      return bySource(prefixLength).plus(2);
+    }
+
+    static Priority aboveAllRoutes() {
+      return connected(IpAddress.Family.IPV6.width()).plus(1);
+    }
+  }
 
   /** Chooses one of several routes by their selection_fields. */
   Table ROUTER_IN_HASH =
@@ -82,27 +115,161 @@ public sealed interface RoutingTables permits Table {
 
   /** Sends packets out of a router port, into a switch or the next router. */
   Table ROUTER_OUT =
-      Table.at(Stage.ROUTER_EGRESS, 0).matching(Field.HEADERS, DATAPATH, INPORT, OUTPORT);
+      Table.at(Stage.ROUTER_EGRESS, 0)
+          .matching(Field.HEADERS, DATAPATH, INPORT, OUTPORT)
+          .banded(RouterInTables.RouterPortBands.class);
 
   /** Separates packets that exceed the MTU of their output port. */
   Table ROUTER_OUT_FIT =
-      Table.at(Stage.ROUTER_EGRESS, 2).matching(DATAPATH, OUTPORT, FLAGS, ETH_TYPE);
+      Table.at(Stage.ROUTER_EGRESS, 2)
+          .matching(DATAPATH, OUTPORT, FLAGS, ETH_TYPE)
+          .banded(RouterInTables.RouterPortBands.class);
 
   /** Finds the active gateway of packets that leave a router by a gateway port. */
-  Table ACTIVE_GATEWAY = Table.at(Stage.NEXT_HOP, 0).matching(DATAPATH, ETH_SRC).otherwiseNext();
+  Table ACTIVE_GATEWAY =
+      Table.at(Stage.NEXT_HOP, 0)
+          .matching(DATAPATH, ETH_SRC)
+          .otherwiseNext()
+          .banded(ActiveGatewayBands.class);
+
+  /** The priorities of {@link Table#ACTIVE_GATEWAY}, from the highest. */
+  interface ActiveGatewayBands {
+    /**
+     * Packets that this host sends into the physical network itself; above those that need a
+     * gateway.
+     */
+    Band ROUTING_HOSTS = Band.at(30);
+
+    /** The choice on a gateway of the port; above that of other hosts, which it has too. */
+    Band GATEWAYS = Band.at(20);
+
+    /** The choice on all other hosts. */
+    Band OTHER_HOSTS = Band.at(10);
+
+    /** Packets that leave by other ports, which skip the tables for gateways. */
+    Band NO_GATEWAY = Band.at(1);
+  }
 
   /** Sends these packets to the gateway. */
   Table TO_GATEWAY =
       Table.at(Stage.NEXT_HOP, 2)
           .matching(Field.HEADERS, DATAPATH, FLAGS, CHASSIS, NEXTHOP_IPV6)
-          .otherwiseNext();
+          .otherwiseNext()
+          .banded(ToGatewayBands.class);
+
+  /** The priorities of {@link Table#TO_GATEWAY}, from the highest. */
+  interface ToGatewayBands {
+    /**
+     * Packets that a row with a match translates on this chassis; above the flows that send them to
+     * a gateway.
+     */
+    Band MATCHED_ROWS = GatewayBands.MATCHED_ROWS;
+
+    /** The same for rows without a match. */
+    Band ROWS = GatewayBands.ROWS;
+
+    /**
+     * Packets from a source address that several rows share; below packets that this chassis
+     * translates, and above those for gateways.
+     */
+    Band SHARED_SOURCES = Band.at(190);
+
+    /** Packets of rows that cannot be realised; below all valid rows. */
+    Band FAULTY_ROWS = GatewayBands.FAULTY_ROWS;
+
+    /**
+     * ICMP errors about the connections of a floating address; above the other flows of gateways
+     * and below rows.
+     */
+    Band ERRORS = GatewayBands.ERRORS;
+
+    /** Packets whose gateway is this chassis. */
+    Band GATEWAY_HERE = Band.at(100);
+
+    /**
+     * Packets of services that this chassis balances itself; below those that a gateway sends on.
+     */
+    Band LOCAL_SERVICES = Band.at(80);
+
+    /** Packets that reach their gateway by the physical network; above the ways by tunnel. */
+    Band BY_PHYSICAL_NETWORK = Band.at(60);
+
+    /** Packets whose IPv6 next hop is not their destination; above the flow for all next hops. */
+    Band NAMED_NEXT_HOPS = Band.at(50);
+
+    /** All other packets, which go to the gateway by tunnel. */
+    Band GATEWAY_ELSEWHERE = Band.at(40);
+  }
 
   /** Translates the addresses of packets that the gateway sends on. */
   Table GATEWAY =
       Table.at(Stage.NEXT_HOP, 4)
           .matching(Field.HEADERS, DATAPATH, FLAGS)
           .otherwiseNext()
-          .recirculating();
+          .recirculating()
+          .banded(GatewayBands.class);
+
+  /** The priorities of {@link Table#GATEWAY}, from the highest. */
+  interface GatewayBands {
+    /** ICMP errors that the controller has translated; above rows and the router's own packets. */
+    Band RETURNED_ERRORS = Band.at(40_002);
+
+    /** The router's own packets; above rows, which must not give them another source. */
+    Band OWN_PACKETS = Band.of(40_000, 40_001);
+
+    /** Rows with a match, by their priority; above all other translations, as in OVN. */
+    Band MATCHED_ROWS = Band.of(1000, 39_999);
+
+    /** Replies of services without connections; above all other sources of load balancers. */
+    Band STATELESS_REPLIES = Band.at(920);
+
+    /**
+     * The source that the router gives to all connections to back ends; above that for one network.
+     */
+    Band FORCED_BY_SERVICES = Band.of(910, 912);
+
+    /**
+     * The source for clients in the network of their back end; above the sources that translated
+     * destinations require.
+     */
+    Band SAME_NETWORK = Band.of(905, 906);
+
+    /**
+     * The source for packets whose destination was translated; above rows without a match, as in
+     * OVN.
+     */
+    Band FORCED_SOURCES = Band.of(900, 901);
+
+    /** Rows without a match; longer prefixes of logical addresses come first. */
+    Band ROWS = Band.of(200, 899);
+
+    /**
+     * Packets of rows that cannot be realised; below all valid rows, so that one of them can still
+     * translate the packets.
+     */
+    Band FAULTY_ROWS = Band.of(170, 171);
+
+    /**
+     * ICMP errors about the connections of a floating address; above the other flows of gateways
+     * and below rows.
+     */
+    Band ERRORS = Band.of(160, 161);
+
+    /**
+     * Connections that are stored although no row translates them; above the flows that only apply
+     * existing translations.
+     */
+    Band NEW_CONNECTIONS = Band.of(155, 156);
+
+    /** Other packets, which keep the translation of their connection; below rows. */
+    Band TRANSLATED_CONNECTIONS = Band.of(150, 151);
+
+    /**
+     * The same for routers with services; below the flows of translations at the same gateway,
+     * which do the same.
+     */
+    Band SERVICE_CONNECTIONS = Band.of(145, 146);
+  }
 
   /** Drops packets that a gateway should have translated but could not. */
   Table TRANSLATED = Table.at(Stage.NEXT_HOP, 6).matching(FLAGS, CT_STATE).otherwiseNext();
@@ -110,9 +277,70 @@ public sealed interface RoutingTables permits Table {
   /** Finds the MAC address of the next hop, if this chassis knows it. */
   Table NEIGHBOUR =
       Table.at(Stage.NEXT_HOP, 8)
-          .matching(DATAPATH, INPORT, ETH_SRC, ETH_TYPE, NEXTHOP_IPV4, NEXTHOP_IPV6);
+          .matching(DATAPATH, INPORT, ETH_SRC, ETH_TYPE, NEXTHOP_IPV4, NEXTHOP_IPV6)
+          .banded(NeighbourBands.class);
+
+  /** The priorities of {@link Table#NEIGHBOUR}, from the highest. */
+  interface NeighbourBands {
+    /** Replies whose connection has the MAC address; above all addresses of next hops. */
+    Band SYMMETRIC_REPLIES = Band.at(500);
+
+    /** Addresses of the switch's ports. */
+    Band PORTS = Band.at(50);
+
+    /** Addresses of ports in linked switches; above static and learned bindings. */
+    Band LINKED_PORTS = Band.at(49);
+
+    /** Static bindings that override learned ones. */
+    Band OVERRIDING_BINDINGS = Band.at(48);
+
+    /** Addresses that the router has learned. */
+    Band LEARNED_BINDINGS = Band.at(46);
+
+    /**
+     * Addresses of forwarding groups; like learned ones above static bindings that only fill gaps.
+     */
+    Band FORWARDING_GROUPS = Band.at(45);
+
+    /** Static bindings that apply until an address is learned. */
+    Band FALLBACK_BINDINGS = Band.at(44);
+
+    /**
+     * Addresses that other routers hold in the switch; below all MAC addresses that are known for
+     * next hops.
+     */
+    Band HELD_ADDRESSES = Band.of(40, 43);
+
+    /** Unknown IPv6 next hops of routes; below all known addresses. */
+    Band NAMED_NEXT_HOPS = Band.at(39);
+
+    /** All other next hops, which another chassis or the controller finds. */
+    Band UNKNOWN = Band.at(0);
+  }
 
   /** Sends packets to the chassis that knows the addresses of a switch. */
   Table LOCATE_NETWORK =
-      Table.at(Stage.NEXT_HOP, 10).matching(DATAPATH, FLAGS, ETH_TYPE, NEXTHOP_IPV4, NEXTHOP_IPV6);
+      Table.at(Stage.NEXT_HOP, 10)
+          .matching(DATAPATH, FLAGS, ETH_TYPE, NEXTHOP_IPV4, NEXTHOP_IPV6)
+          .banded(LocateNetworkBands.class);
+
+  /** The priorities of {@link Table#LOCATE_NETWORK}, from the highest. */
+  interface LocateNetworkBands {
+    /**
+     * Packets that came here to find their next hop; first, so that they go to no third chassis.
+     */
+    Band FROM_TUNNELS = Band.at(200);
+
+    /**
+     * Next hops in a physical network, which each gateway finds by itself; above the ways to other
+     * chassis.
+     */
+    Band PHYSICAL_NETWORKS = Band.at(150);
+
+    /** Addresses of ports outside the designated chassis. */
+    Band PORTS_ELSEWHERE = Band.at(100);
+
+    /** All other addresses of a switch. */
+    Band DESIGNATED_CHASSIS = Band.at(50);
+  }
 }

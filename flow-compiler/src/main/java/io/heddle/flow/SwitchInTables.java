@@ -103,7 +103,69 @@ public sealed interface SwitchInTables permits Table {
               ND_TARGET,
               ND_SLL,
               ND_TLL)
-          .otherwise(Stage.LEARNING);
+          .otherwise(Stage.LEARNING)
+          .banded(AdmissionBands.class);
+
+  /** The priorities of {@link Table#SWITCH_IN_ADMISSION}, from the highest. */
+  interface AdmissionBands {
+    /**
+     * Replies that access rules judge as requests; above all other flows, because only the rules
+     * may see them.
+     */
+    Band REVERSED = Band.at(65_300);
+
+    /**
+     * Frames of a port whose rate limit cannot be realised; above all flows that admit the frames
+     * of a VM.
+     */
+    Band UNLIMITED = Band.at(300);
+
+    /**
+     * Frames with the tag that marks rejections in tunnels; above the flows that let tagged frames
+     * pass.
+     */
+    Band FORGED_REJECTIONS = Band.at(200);
+
+    /**
+     * Announcements of other gateways; above their claims, and above the flow that drops such
+     * frames.
+     */
+    Band ANNOUNCEMENTS = Band.at(170);
+
+    /** Claims of other gateways, from any address. */
+    Band CLAIMS = Band.at(160);
+
+    /**
+     * Answers to health checks, and frames from a physical network for a router whose gateway is
+     * elsewhere; above the flows that drop other frames.
+     */
+    Band FOR_CHASSIS = Band.of(150, 151);
+
+    /** Frames from group addresses, which are dropped with or without a tag. */
+    Band GROUP_SOURCES = Band.at(100);
+
+    /**
+     * Frames with addresses that gateways and tunnels use, which are dropped with or without a tag.
+     */
+    Band RESERVED_ADDRESSES = Band.at(90);
+
+    /**
+     * Tagged frames whose headers rules cannot see; above the flow that lets tagged frames pass.
+     */
+    Band HIDDEN_HEADERS = Band.at(87);
+
+    /** Tagged frames in switches that let them pass. */
+    Band PASSING_TAGS = Band.at(85);
+
+    /** All other tagged frames, which are dropped. */
+    Band TAGGED = Band.at(80);
+
+    /** Announcements of addresses that routers know already; below the flows that drop frames. */
+    Band KNOWN_NEIGHBOURS = Band.at(60);
+
+    /** All other announcements, which are reported. */
+    Band NEW_NEIGHBOURS = Band.at(50);
+  }
 
   /** Learns the ports of unknown senders. */
   Table SWITCH_IN_LEARN =

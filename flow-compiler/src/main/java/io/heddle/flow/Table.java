@@ -3,6 +3,7 @@ package io.heddle.flow;
 import com.google.common.collect.Sets;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -42,13 +43,24 @@ public final class Table
 
   private final Set<Trait> traits;
 
+  /** The interface that declares its bands, and their names. */
+  record Bands(Class<?> declaration, Map<Band, String> names) {}
+
+  private final Optional<Bands> bands;
+
   private Table(
-      int number, Stage stage, Set<Field> matches, Optional<Stage> miss, Set<Trait> traits) {
+      int number,
+      Stage stage,
+      Set<Field> matches,
+      Optional<Stage> miss,
+      Set<Trait> traits,
+      Optional<Bands> bands) {
     this.number = number;
     this.stage = stage;
     this.matches = Sets.immutableEnumSet(matches);
     this.miss = miss;
     this.traits = Sets.immutableEnumSet(traits);
+    this.bands = bands;
   }
 
   /** All tables in the order of execution. */
@@ -115,6 +127,15 @@ public final class Table
     return traits.contains(Trait.LEARNED);
   }
 
+  /** Whether its flows must name a {@link Band}. */
+  public boolean hasBands() {
+    return bands.isPresent();
+  }
+
+  Optional<Bands> bands() {
+    return bands;
+  }
+
   @Override
   public int compareTo(Table other) {
     return Integer.compare(number, other.number);
@@ -135,7 +156,8 @@ public final class Table
     if (place < 0 || place >= stage.size()) {
       throw new IllegalArgumentException(stage + " has no place " + place);
     }
-    return new Table(stage.start() + place, stage, Set.of(), Optional.empty(), Set.of());
+    return new Table(
+        stage.start() + place, stage, Set.of(), Optional.empty(), Set.of(), Optional.empty());
   }
 
   Table matching(Field... fields) {
@@ -143,17 +165,23 @@ public final class Table
   }
 
   Table matching(Set<Field> fields, Field... more) {
-    return new Table(number, stage, Sets.union(fields, Set.of(more)), miss, traits);
+    return new Table(number, stage, Sets.union(fields, Set.of(more)), miss, traits, bands);
   }
 
   /** Sends packets that no flow matches to a later stage. */
   Table otherwise(Stage later) {
-    return new Table(number, stage, matches, Optional.of(later), traits);
+    return new Table(number, stage, matches, Optional.of(later), traits, bands);
   }
 
   /** Sends packets that no flow matches to the next table. */
   Table otherwiseNext() {
     return otherwise(stage);
+  }
+
+  /** Gives it the bands that are the constants of an interface. These must not refer to a table. */
+  Table banded(Class<?> declaration) {
+    var declared = new Bands(declaration, Constants.of(declaration, Band.class));
+    return new Table(number, stage, matches, miss, traits, Optional.of(declared));
   }
 
   /** See {@link #recirculates}. */
@@ -167,6 +195,6 @@ public final class Table
   }
 
   private Table with(Trait trait) {
-    return new Table(number, stage, matches, miss, Sets.union(traits, EnumSet.of(trait)));
+    return new Table(number, stage, matches, miss, Sets.union(traits, EnumSet.of(trait)), bands);
   }
 }

@@ -1,6 +1,5 @@
 package io.heddle.flow;
 
-import com.google.common.collect.ImmutableMap;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +10,7 @@ import java.util.Optional;
  * not use this class, because its initialisation needs them all.
  */
 final class TableIndex {
-  private static final Map<Table, String> NAMES = constants(Table.class, Table.class);
+  private static final Map<Table, String> NAMES = Constants.of(Table.class, Table.class);
 
   static final List<Table> ALL = NAMES.keySet().stream().sorted().toList();
 
@@ -49,18 +48,5 @@ final class TableIndex {
 
   static String name(Table table) {
     return NAMES.get(table);
-  }
-
-  /** The public constants of one type that a class declares or inherits, with their names. */
-  private static <T> Map<T, String> constants(Class<?> owner, Class<T> type) {
-    var names = ImmutableMap.<T, String>builder();
-    for (var field : owner.getFields()) {
-      try {
-        names.put(type.cast(field.get(null)), field.getName());
-      } catch (IllegalAccessException e) {
-        throw new LinkageError(field.toString(), e);
-      }
-    }
-    return names.buildOrThrow();
   }
 }

@@ -19,7 +19,53 @@ public sealed interface TransmissionTables permits Table {
   /** Finds the chassis that have the output port or group. */
   Table LOCATE =
       Table.at(Stage.AFTER_LOOKUP, 0)
-          .matching(FieldSets.LEAVING, INPORT, FLAGS, Field.FUNCTION, ETH_DST, IPV4_DST, IPV6_DST);
+          .matching(FieldSets.LEAVING, INPORT, FLAGS, Field.FUNCTION, ETH_DST, IPV4_DST, IPV6_DST)
+          .banded(LocateBands.class);
+
+  /** The priorities of {@link Table#LOCATE}, from the highest. */
+  interface LocateBands {
+    /** Frames that go to a network function first; above all ports that a frame can be for. */
+    Band TO_FUNCTIONS = Band.of(330, 331);
+
+    /** Frames of a floating address on this chassis; above the choice of a gateway that speaks. */
+    Band FLOATING_ADDRESSES = Band.at(320);
+
+    /**
+     * Replies to the whole physical network, which only one gateway may send; above the port of
+     * that network.
+     */
+    Band GATEWAY_REPLIES = Band.at(310);
+
+    /**
+     * Frames for a router whose services this chassis balances; above the flow that sends them to
+     * the gateway.
+     */
+    Band LOCAL_SERVICES = Band.at(305);
+
+    /**
+     * Frames for routers, links and physical networks; above frames from tunnels, because those
+     * cross too.
+     */
+    Band CROSSING = Band.at(300);
+
+    /** Frames from tunnels; above all ways to other chassis, so that no frame circles. */
+    Band FROM_TUNNELS = Band.at(200);
+
+    /** Multicast that a router has forwarded; above the copies for a switch's own groups. */
+    Band RELAYED = Band.at(110);
+
+    /**
+     * Frames for several ports, or for a port on a known chassis. A multicast group comes before
+     * the flow for all groups.
+     */
+    Band GROUPS = Band.of(100, 101);
+
+    /** Frames for the ports of network functions; above the flow that locates each port. */
+    Band FUNCTION_PORTS = Band.of(60, 61);
+
+    /** Frames for one port. */
+    Band PORTS = Band.at(50);
+  }
 
   /** Makes frames that show a physical network where the addresses of its routers are. */
   Table ANNOUNCE = Table.at(Stage.ANNOUNCEMENTS, 0).matching(DATAPATH, CHASSIS);
@@ -53,7 +99,52 @@ public sealed interface TransmissionTables permits Table {
   Table UPLINK =
       Table.at(Stage.TRANSMISSION, 0)
           .matching(DATAPATH, INPORT, OUTPORT, CHASSIS, FLAGS, ETH_SRC)
-          .otherwiseNext();
+          .otherwiseNext()
+          .banded(UplinkBands.class);
+
+  /** The priorities of {@link Table#UPLINK}, from the highest. */
+  interface UplinkBands {
+    /**
+     * Frames for a gateway on a host that cannot watch several yet; first, because they have no
+     * chassis so far.
+     */
+    Band FIRST_GATEWAY = Band.at(130);
+
+    /**
+     * Frames for routers and next hops on another chassis; above the physical network, which they
+     * may have come from.
+     */
+    Band ROUTED = Band.at(120);
+
+    /** Frames for this chassis; above the flows into the physical network. */
+    Band THIS_CHASSIS = Band.at(110);
+
+    /** Frames for several chassis; above the exceptions for single frames. */
+    Band FLOODS = Band.at(105);
+
+    /**
+     * Frames for a network function, which take a tunnel; between floods and other frames to the
+     * physical network.
+     */
+    Band TO_FUNCTIONS = Band.at(104);
+
+    /**
+     * The controller's rejections, which take a tunnel; above other frames to the physical network.
+     */
+    Band REJECTIONS = Band.at(102);
+
+    /** All other frames of a switch with a physical network. */
+    Band PHYSICAL_NETWORK = Band.at(100);
+
+    /**
+     * Frames whose mark as a reply the receiver needs; below the physical network, which cannot
+     * carry it.
+     */
+    Band MARKED_REPLIES = Band.at(50);
+
+    /** All other frames, which lose that mark. */
+    Band OTHERS = Band.at(1);
+  }
 
   /**
    * Chooses the number that VXLAN and GRE carry: that of the network, or that of the port if rules
@@ -66,26 +157,93 @@ public sealed interface TransmissionTables permits Table {
       Table.at(Stage.TRANSMISSION, 4).matching(OUTPORT, CHASSIS, ETH_DST).otherwiseNext();
 
   /** Measures the length of packets for other chassis; packets for this chassis go on. */
-  Table TRANSMIT = Table.at(Stage.TRANSMISSION, 6).matching(CHASSIS, FLAGS);
+  Table TRANSMIT =
+      Table.at(Stage.TRANSMISSION, 6).matching(CHASSIS, FLAGS).banded(TransmitBands.class);
+
+  /** The priorities of {@link Table#TRANSMIT}, from the highest. */
+  interface TransmitBands {
+    /** Packets for this chassis; first, because they need no tunnel. */
+    Band THIS_CHASSIS = Band.at(120);
+
+    /**
+     * The controller's rejections, which get their tag; between packets for this chassis and all
+     * others.
+     */
+    Band REJECTIONS = Band.of(105, 110);
+
+    /** Frames for several chassis, which are measured once. */
+    Band SEVERAL_CHASSIS = Band.at(100);
+
+    /** Packets for a chassis with a smaller MTU; above the MTU of this chassis. */
+    Band NARROWER_CHASSIS = Band.at(50);
+
+    /** All other packets. */
+    Band OTHERS = Band.at(0);
+  }
 
   /** Copies packets for several chassis. */
   Table REPLICATE =
       Table.at(Stage.TRANSMISSION, 8)
-          .matching(DATAPATH, OUTPORT, FLAGS, ETH_TYPE, IPV4_DST, IPV6_DST);
+          .matching(DATAPATH, OUTPORT, FLAGS, ETH_TYPE, IPV4_DST, IPV6_DST)
+          .banded(ReplicateBands.class);
+
+  /** The priorities of {@link Table#REPLICATE}, from the highest. */
+  interface ReplicateBands {
+    /** Frames that fit through no tunnel; first, so that they are not copied. */
+    Band TOO_LARGE = Band.at(200);
+
+    /** Floods, and packets for one multicast group. */
+    Band GROUPS = EgressTables.DeliverBands.GROUPS;
+
+    /** Packets for the chassis that want all multicast groups; below single groups. */
+    Band ALL_GROUPS = EgressTables.DeliverBands.ALL_GROUPS;
+  }
 
   /** Sends packets to other chassis, by the tunnel that leads there. */
   Table TUNNEL_OUT =
       Table.at(Stage.TUNNELS, 0)
           .matching(
-              DATAPATH,
-              CHASSIS,
-              FLAGS,
-              CONJUNCTION,
-              ETH_DST,
-              ETH_SRC,
-              ETH_TYPE,
-              IPV4_DST,
-              IPV6_DST);
+              DATAPATH, CHASSIS, FLAGS, CONJUNCTION, ETH_DST, ETH_SRC, ETH_TYPE, IPV4_DST, IPV6_DST)
+          .banded(TunnelOutBands.class);
+
+  /** The priorities of {@link Table#TUNNEL_OUT}, from the highest. */
+  interface TunnelOutBands {
+    /** Long packets to an escaped address, which only looks like a group address. */
+    Band TOO_LARGE_ESCAPED = Band.at(310);
+
+    /** Long frames to group addresses; above the errors, because each chassis would cause one. */
+    Band TOO_LARGE_GROUPS = Band.at(300);
+
+    /** Long IP packets, which get an error. */
+    Band TOO_LARGE_IP = Band.at(200);
+
+    /** Other long frames; above all ways to a chassis. */
+    Band TOO_LARGE = Band.at(150);
+
+    /** Probes that name their tunnel; above the tunnel that is in use. */
+    Band TRIALS = Band.of(131, 133);
+
+    /** Such probes if their tunnel is missing; above all ways to a chassis. */
+    Band NO_SUCH_TUNNEL = Band.at(130);
+
+    /** The copy for this chassis, which has its frame already. */
+    Band THIS_CHASSIS = Band.at(120);
+
+    /** Routed packets that take a physical network; above all tunnels. */
+    Band DIRECT = Band.at(110);
+
+    /** Shared tunnel ports that the receiver prefers; above the tunnels to only one chassis. */
+    Band PREFERRED_TUNNELS = Band.of(101, 109);
+
+    /** The Geneve tunnel to one chassis; above VXLAN, because it carries the ports. */
+    Band GENEVE = Band.at(100);
+
+    /** The VXLAN tunnel to one chassis. */
+    Band VXLAN = Band.at(80);
+
+    /** Shared tunnel ports that are used while there is no other tunnel. */
+    Band SPARE_TUNNELS = Band.of(70, 79);
+  }
 
   /** Addresses packets to another chassis in the physical network that carries them. */
   Table DIRECT_OUT = Table.at(Stage.TUNNELS, 2).matching(DATAPATH, CHASSIS);
@@ -95,7 +253,21 @@ public sealed interface TransmissionTables permits Table {
 
   /** Finds the router that answers for packets that fit through no tunnel. */
   Table TUNNEL_ERROR =
-      Table.at(Stage.TUNNELS, 6).matching(DATAPATH, INPORT, ETH_TYPE, IPV4_SRC, IPV6_SRC);
+      Table.at(Stage.TUNNELS, 6)
+          .matching(DATAPATH, INPORT, ETH_TYPE, IPV4_SRC, IPV6_SRC)
+          .banded(TunnelErrorBands.class);
+
+  /** The priorities of {@link Table#TUNNEL_ERROR}, from the highest. */
+  interface TunnelErrorBands {
+    /** Packets from an address of the router itself; above the flow that lets the router answer. */
+    Band OWN_SOURCES = Band.at(110);
+
+    /** Packets of a router's port or of a network function. */
+    Band PORTS = Band.at(100);
+
+    /** All other packets, whose error comes from their destination. */
+    Band SWITCH = Band.at(0);
+  }
 
   /**
    * Has a flow while another gateway speaks in the place of this one. The switch learns it by

@@ -10,6 +10,7 @@ import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.flow.Table;
 import io.heddle.plan.Feature.Rule;
 import java.util.Comparator;
@@ -51,7 +52,7 @@ public final class Conjunctions {
   }
 
   /** Where the flows of a rule are. */
-  public record Place(Layer layer, Table table, int priority, Match here) {}
+  public record Place(Layer layer, Table table, Priority priority, Match here) {}
 
   /**
    * One clause of one or more conjunctions.
@@ -64,7 +65,7 @@ public final class Conjunctions {
   private record Share(Clause clause, int bucket) {}
 
   /** A flow that is part of one or more clauses. */
-  private record Part(Layer layer, Table table, int priority, Match match) {}
+  private record Part(Layer layer, Table table, Priority priority, Match match) {}
 
   private static final Comparator<Action.Conjunction> ORDER =
       Comparator.comparingInt(Action.Conjunction::id).thenComparingInt(Action.Conjunction::clause);

@@ -51,6 +51,7 @@ public record Emission(
     }
 
     public void flow(Layer layer, Flow flow) {
+      flow.checkShared();
       if (flows.isEmpty()) {
         flows = new ArrayList<>(FEW);
         layers = new ArrayList<>(FEW);

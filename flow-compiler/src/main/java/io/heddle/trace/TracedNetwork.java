@@ -1,6 +1,7 @@
 package io.heddle.trace;
 
 import io.heddle.flow.IpAddress;
+import io.heddle.flow.Priority;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.WatchPort;
@@ -200,6 +201,9 @@ public final class TracedNetwork {
     }
     if (subject instanceof Long number) {
       return "0x" + Long.toHexString(number);
+    }
+    if (subject instanceof Priority priority) {
+      return Integer.toString(priority.value());
     }
     if (subject instanceof Optional<?> some) {
       return some.map(this::describe).orElse("");

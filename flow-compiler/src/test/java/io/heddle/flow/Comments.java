@@ -9,7 +9,7 @@ import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreePathScanner;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import javax.tools.ToolProvider;
 final class Comments {
   private static final Path SOURCES = Path.of("src/main/java");
 
-  private final Map<String, String> texts = new HashMap<>();
+  private final Map<String, String> texts = new LinkedHashMap<>();
 
   Comments(Class<?>... types) throws IOException {
     for (var type : types) {
@@ -41,6 +41,11 @@ final class Comments {
         new Constants(trees, type).scan(unit, null);
       }
     }
+  }
+
+  /** The constants that have a comment, in the order of the source. */
+  List<String> constants() {
+    return List.copyOf(texts.keySet());
   }
 
   /** The comment of a constant, which must have one. */

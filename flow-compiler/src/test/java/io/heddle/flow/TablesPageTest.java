@@ -1,9 +1,12 @@
 package io.heddle.flow;
 
+import com.google.common.collect.ImmutableBiMap;
 import io.heddle.model.GeneratedPage;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -31,6 +34,7 @@ class TablesPageTest {
         """);
     tables();
     stages();
+    bands();
     registers();
     scratch();
     room();
@@ -91,6 +95,35 @@ class TablesPageTest {
               .collect(Collectors.joining(", "));
       var numbers = stage.start() + " to " + (stage.start() + stage.size() - 1);
       page.row(words(stage), numbers, tables, comments.of(stage.name()));
+    }
+  }
+
+  private void bands() throws IOException {
+    page.heading("Priorities");
+    page.paragraph(
+        """
+        In tables that several topics write, each flow belongs to a band of priorities. The highest band comes first. The
+        flow for packets that match no other has priority 0.
+        """);
+    page.columns("tables", "priority", "band", "packets, and why they stand there");
+    var users = new LinkedHashMap<Table.Bands, List<String>>();
+    for (var table : Table.all()) {
+      table
+          .bands()
+          .ifPresent(
+              bands ->
+                  users
+                      .computeIfAbsent(bands, b -> new ArrayList<>())
+                      .add(table.number() + " `" + table + "`"));
+    }
+    for (var shared : users.entrySet()) {
+      var comments = new Comments(shared.getKey().declaration());
+      var bands = ImmutableBiMap.copyOf(shared.getKey().names()).inverse();
+      var tables = String.join(", ", shared.getValue());
+      for (var name : comments.constants()) {
+        page.row(tables, "" + bands.get(name), "`" + name + "`", comments.of(name));
+        tables = "";
+      }
     }
   }
 

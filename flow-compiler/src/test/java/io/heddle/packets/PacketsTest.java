@@ -42,6 +42,8 @@ class PacketsTest {
   private final BlockingQueue<Liveness> free =
       new LinkedBlockingQueue<>(registers.stream().map(Liveness::new).toList());
 
+  private final TableWriters writers = new TableWriters();
+
   @TestFactory
   Stream<DynamicTest> files() throws IOException {
     var workers = Executors.newFixedThreadPool(WORKERS);
@@ -53,6 +55,7 @@ class PacketsTest {
       }
     }
     workers.shutdown();
+    tests.add(DynamicTest.dynamicTest("bands", this::sharedTablesHaveBands));
     if (FILES.isEmpty()) {
       tests.add(DynamicTest.dynamicTest("registers", this::noRegisterIsInVain));
     }
@@ -80,6 +83,10 @@ class PacketsTest {
     assertEquals(List.of(), all.faults());
   }
 
+  private void sharedTablesHaveBands() {
+    assertEquals(List.of(), writers.sharedWithoutBands(), "declare bands beside these tables");
+  }
+
   private Void play(Path file) throws IOException, InterruptedException {
     var liveness = free.take();
     try {
@@ -90,10 +97,15 @@ class PacketsTest {
     return null;
   }
 
-  private static void play(Script script, Path file, Liveness liveness) throws IOException {
+  private void play(Script script, Path file, Liveness liveness) throws IOException {
     var scene = new TestScene(new MemoryStore(), new Checks(liveness));
     var answered = new ArrayList<Entry>();
+    boolean changed = false;
     for (var entry : script.entries()) {
+      if (changed && entry.asks()) {
+        writers.add(scene.network());
+      }
+      changed = entry.command().isEmpty() ? changed : !entry.asks();
       answered.add(script.play(entry, scene));
     }
     var actual = script.with(answered);

@@ -137,7 +137,8 @@ public final class AccessRules implements Feature {
     int priority = meaning.flowPriority();
     var set = meaning.set();
     if (table == Tables.stateless(meaning.leaving())) {
-      return Tables.untracked(Flow.of(table, priority, match), meaning.leaving());
+      return Tables.untracked(
+          Flow.of(table, meaning.flowPriority(table), match), meaning.leaving());
     }
     return switch (network.ask(new PacketsOf(applied)).drops() ? Verdict.DROP : meaning.verdict()) {
       case ALLOW, ALLOW_STATELESS ->

@@ -8,8 +8,10 @@ import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.expression.Product;
 import io.heddle.flow.Bits;
+import io.heddle.flow.EgressTables.StatelessBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Conjunctions;
@@ -39,7 +41,7 @@ import java.util.stream.Stream;
 /** Queries about access rules: what they mean, for which ports, and which packets they match. */
 public final class Acls {
   /** Priority of a rule with priority 0. */
-  static final int LEAST = 1_000;
+  static final int LEAST = StatelessBands.RULES.value();
 
   /** Bits of a conjunction's number for the products of a rule; the rest is for its key. */
   private static final int PRODUCT_BITS = 12;
@@ -110,6 +112,11 @@ public final class Acls {
 
     int flowPriority() {
       return LEAST + priority;
+    }
+
+    /** The same in one of its {@link #tables}. Only that of stateless rules has bands. */
+    Priority flowPriority(Table in) {
+      return in == table() ? Priority.of(flowPriority()) : StatelessBands.RULES.plus(priority);
     }
   }
 

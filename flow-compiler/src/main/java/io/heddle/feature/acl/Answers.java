@@ -9,6 +9,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Register;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.UplinkBands;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
@@ -24,10 +25,6 @@ final class Answers {
   /** Priority above those of all rules and of flows for connections. */
   private static final int ACCEPTED = 64_950;
 
-  // Priorities of packets that no physical network of their switch carries.
-  private static final int TO_LINK = 50;
-  private static final int TO_OTHERS = 1;
-
   private static final String CHECKED =
       "accepted, because it belongs to a connection of the port that sent it";
 
@@ -40,12 +37,13 @@ final class Answers {
     // All other ports on other chassis have a zone.
     out.flow(
         new Layer.Pipeline(),
-        Flow.of(Table.UPLINK, TO_OTHERS, Match.ALL, Action.clear(Flag.ANSWER)).proceed());
+        Flow.of(Table.UPLINK, UplinkBands.OTHERS, Match.ALL, Action.clear(Flag.ANSWER)).proceed());
   }
 
   /** Lets tunnels carry the flag of packets to a port. */
   static Flow sent(Match here, int outport) {
-    return Flow.of(Table.UPLINK, TO_LINK, here.and(Field.OUTPORT, outport)).proceed();
+    return Flow.of(Table.UPLINK, UplinkBands.MARKED_REPLIES, here.and(Field.OUTPORT, outport))
+        .proceed();
   }
 
   /** Accepts the same at a port to a physical network, with frames for ports on other chassis. */

@@ -7,10 +7,13 @@ import io.heddle.feature.acl.Filters.Filter;
 import io.heddle.feature.acl.Filters.FilterOf;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.flow.Action;
+import io.heddle.flow.EgressTables.ExitBands;
+import io.heddle.flow.EgressTables.SenderBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.pipeline.Zones.SharedZoneOf;
@@ -36,11 +39,6 @@ import java.util.UUID;
  * connection tracking zone.
  */
 final class FilteredPorts {
-  /** Priority of the flows for frames of a port. */
-  private static final int PORT = 100;
-
-  /** The same for ports of physical networks that have a zone. */
-  private static final int UPLINK = 101;
 
   private static final int ZONE_OFFSET = Action.Zone.In.REGISTER.offset();
 
@@ -48,7 +46,8 @@ final class FilteredPorts {
 
   /** Returns the flow for frames of ports that are in no group and have no zone. */
   static Flow others(Filter filter, boolean leaving, Match here) {
-    return classified(filter, leaving, 1, here, List.of(load(Field.CLASS, 0)));
+    return classified(
+        filter, leaving, ExitBands.FILTERED_SWITCHES, here, List.of(load(Field.CLASS, 0)));
   }
 
   private static Action zone(int zone) {
@@ -61,7 +60,7 @@ final class FilteredPorts {
    * @param port loads its groups, and its zone if it has one
    */
   private static Flow classified(
-      Filter filter, boolean leaving, int priority, Match match, List<Action> port) {
+      Filter filter, boolean leaving, Priority priority, Match match, List<Action> port) {
     var actions = new ArrayList<Action>();
     if (leaving && filter.has(Need.TRACKING)) {
       // Its connection belongs to the port that it came in by.
@@ -98,7 +97,7 @@ final class FilteredPorts {
           filter.has(Need.TRACKING)
               ? network.ask(new ZoneOf(uuid))
               : Optional.<Action.ZoneOwner>empty();
-      emitOwn(port, filter, PORT, zone, site.chassis(), out);
+      emitOwn(port, filter, ExitBands.PORTS, zone, site.chassis(), out);
       if (port.ofFunction() && zone.isPresent()) {
         Functions.emitReplies(port, new Layer.Host(site.chassis()), out);
       }
@@ -118,7 +117,7 @@ final class FilteredPorts {
           .flatMap(claim -> network.get(PortBinding.class, claim).stream())
           .map(claim -> UUID.fromString(claim.getChassis()))
           .distinct()
-          .forEach(chassis -> emitShared(port, chassis, filter, PORT, network, out));
+          .forEach(chassis -> emitShared(port, chassis, filter, ExitBands.PORTS, network, out));
     }
   }
 
@@ -131,7 +130,7 @@ final class FilteredPorts {
     var uplink = network.first(Uplinks.UPLINKS, site).orElseThrow().port();
     var port = network.ask(new PortOf(uplink)).orElseThrow();
     if (filter.has(Need.SERVICES)) {
-      emitShared(port, site.chassis(), filter, UPLINK, network, out);
+      emitShared(port, site.chassis(), filter, ExitBands.PORTS.top(), network, out);
     } else if (filter.has(Need.LEAVING)) {
       var leaving = Match.of(Field.DATAPATH, port.datapath()).and(Field.OUTPORT, port.key());
       Answers.emitUplink(leaving, new Layer.Host(site.chassis()), out);
@@ -140,7 +139,7 @@ final class FilteredPorts {
 
   /** Emits the groups and the zone of a port that several chassis have, for one of them. */
   private static void emitShared(
-      Port port, UUID chassis, Filter filter, int priority, Reads network, Emission.Sink out) {
+      Port port, UUID chassis, Filter filter, Priority priority, Reads network, Emission.Sink out) {
     var zone =
         filter.has(Need.TRACKING)
             ? network.ask(new SharedZoneOf(port.uuid(), chassis))
@@ -152,7 +151,7 @@ final class FilteredPorts {
   private static void emitOwn(
       Port port,
       Filter filter,
-      int priority,
+      Priority priority,
       Optional<Action.ZoneOwner> zone,
       UUID chassis,
       Emission.Sink out) {
@@ -167,7 +166,7 @@ final class FilteredPorts {
   private static void emitPort(
       Port port,
       Filter filter,
-      int priority,
+      Priority priority,
       List<Action> actions,
       Layer layer,
       Emission.Sink out) {
@@ -191,7 +190,13 @@ final class FilteredPorts {
     // Frames of a function skip rules, so no other frame may be taken for one of them.
     if (filter.has(Need.SENDERS) && !port.ofFunction()) {
       Addressing.macs(port, network)
-          .map(mac -> Flow.of(Table.SWITCH_OUT_SENDER, 100, unknown(port, mac), inport(port)))
+          .map(
+              mac ->
+                  Flow.of(
+                      Table.SWITCH_OUT_SENDER,
+                      SenderBands.BY_ADDRESS,
+                      unknown(port, mac),
+                      inport(port)))
           .forEach(flow -> out.flow(layer, flow.proceed()));
     }
   }
@@ -223,7 +228,7 @@ final class FilteredPorts {
       var known = new ArrayList<Action>(ofLink(port));
       known.add(inport(port));
       Addressing.macs(port, network)
-          .map(mac -> classified(filter, false, 100, unknown(port, mac), known))
+          .map(mac -> classified(filter, false, ExitBands.PORTS, unknown(port, mac), known))
           .forEach(flow -> out.flow(layer, flow));
     }
   }
@@ -238,7 +243,7 @@ final class FilteredPorts {
     if (!port.groups().isEmpty()) {
       var filter = network.ask(new FilterOf(port.logicalSwitch()));
       var layer = ConnectedDatapaths.ofFrames(port.logicalSwitch(), network);
-      emitPort(port, filter, PORT, ofLink(port), layer, out);
+      emitPort(port, filter, ExitBands.PORTS, ofLink(port), layer, out);
     }
   }
 

@@ -10,6 +10,7 @@ import io.heddle.feature.acl.Filters.DropsInvalid;
 import io.heddle.feature.acl.Filters.Filter;
 import io.heddle.feature.acl.Filters.FilterOf;
 import io.heddle.flow.Action;
+import io.heddle.flow.EgressTables.StatelessBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
@@ -45,9 +46,6 @@ import java.util.UUID;
 public final class FilteredSwitches implements Feature {
   /** Priority above all rules. */
   private static final int PASSED = 65_200;
-
-  /** Priority above all stateless rules. */
-  private static final int TRACKED = 65_000;
 
   private static final String ALWAYS = "accepted, as all neighbour discovery and MLD";
 
@@ -157,7 +155,7 @@ public final class FilteredSwitches implements Feature {
       boolean dropsInvalid = !filter.tracksAll() && network.ask(new DropsInvalid());
       Sessions.emitSwitch(here, leaving, dropsInvalid, layer, out);
       if (filter.tracksAll()) {
-        out.flow(layer, Flow.of(Tables.stateless(leaving), TRACKED, here).proceed());
+        out.flow(layer, Flow.of(Tables.stateless(leaving), StatelessBands.TRACKED, here).proceed());
       }
       boolean passes = filter.has(Need.SERVICES) || filter.has(Need.MARKED_ENTERING);
       Fragments.emit(here, leaving, passes, layer, out);

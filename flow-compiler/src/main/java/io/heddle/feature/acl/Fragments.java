@@ -7,10 +7,12 @@ import io.heddle.flow.Action.Learn;
 import io.heddle.flow.Action.Spec;
 import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
+import io.heddle.flow.EgressTables.SessionBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.plan.Decision;
@@ -49,10 +51,10 @@ final class Fragments {
   // Priority among the flows for sessions, above those of all rules.
   private static final int LATER = 64_400;
 
-  private static final int ENDED = 80;
-  private static final int REFUSED = 75;
-  private static final int FIRST = 72;
-  private static final int ACCEPTED = 70;
+  private static final Priority ENDED = SessionBands.FRAGMENTS.plus(10);
+  private static final Priority REFUSED = SessionBands.FRAGMENTS.plus(5);
+  private static final Priority FIRST = SessionBands.FRAGMENTS.plus(2);
+  private static final Priority ACCEPTED = SessionBands.FRAGMENTS;
 
   private static final Bits FRAGMENT = Bits.of(1);
   private static final Bits NOT_FIRST = Bits.of(2);
@@ -109,11 +111,11 @@ final class Fragments {
       var learn = learn(leaving, family, tcp ? IDLE_TCP : IDLE);
       int more = tcp ? 1 : 0;
       var accepted = state(first, ConnectionState.TRACKED);
-      out.flow(layer, Flow.of(table, FIRST + more, accepted, learn, store).proceed());
+      out.flow(layer, Flow.of(table, FIRST.plus(more), accepted, learn, store).proceed());
       // A refused packet ends its connection.
       var begun = state(first, ConnectionState.TRACKED, ConnectionState.ESTABLISHED);
       var refused = begun.and(Tables.rule(leaving), Tables.REFUSED);
-      out.flow(layer, Flow.of(table, ENDED + more, refused, learn));
+      out.flow(layer, Flow.of(table, ENDED.plus(more), refused, learn));
     }
   }
 

@@ -5,7 +5,10 @@ import static io.heddle.flow.Action.load;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.flow.Action;
+import io.heddle.flow.ArrivalTables.TunnelExemptBands;
 import io.heddle.flow.Bits;
+import io.heddle.flow.ControlTables.ControlBands;
+import io.heddle.flow.EgressTables.ExitBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
@@ -14,7 +17,10 @@ import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
+import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.TransmitBands;
+import io.heddle.flow.TransmissionTables.UplinkBands;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.pipeline.SwitchNeeds.Need;
@@ -53,13 +59,6 @@ public final class Rejections implements Feature {
   /** Priority above all rules and the flows for connections. */
   private static final int FIRST = 65_100;
 
-  /** Priority above those of the flows that let tagged frames pass. */
-  private static final int ADMISSION = 200;
-
-  // Priorities between that of packets for the chassis itself and those of all others.
-  private static final int TO_SEVERAL = 110;
-  private static final int TO_ONE = 105;
-
   @Override
   public List<Rule<?>> rules() {
     return List.of(
@@ -84,19 +83,36 @@ public final class Rejections implements Feature {
     }
     var tag = load(Field.VLAN_TCI, TAG);
     var several = exempt.and(Field.CHASSIS, ReservedPorts.EVERYWHERE);
-    out.flow(layer, Flow.of(Table.TRANSMIT, TO_SEVERAL, several, tag).then(Table.REPLICATE));
-    out.flow(layer, Flow.of(Table.TRANSMIT, TO_ONE, exempt, tag).then(Stage.TUNNELS));
+    out.flow(
+        layer,
+        Flow.of(Table.TRANSMIT, TransmitBands.REJECTIONS.plus(5), several, tag)
+            .then(Table.REPLICATE));
+    out.flow(
+        layer, Flow.of(Table.TRANSMIT, TransmitBands.REJECTIONS, exempt, tag).then(Stage.TUNNELS));
     var tagged = Match.ALL.and(Field.VLAN_TCI, TAG, TAG);
     out.flow(
         layer,
-        Flow.of(Table.TUNNEL_EXEMPT, 100, tagged, load(Field.VLAN_TCI, 0), Action.set(Flag.EXEMPT))
+        Flow.of(
+                Table.TUNNEL_EXEMPT,
+                TunnelExemptBands.REJECTIONS,
+                tagged,
+                load(Field.VLAN_TCI, 0),
+                Action.set(Flag.EXEMPT))
             .proceed());
-    out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, ADMISSION, tagged));
+    out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.FORGED_REJECTIONS, tagged));
 
     // These get no answer, so they must not use up the port's meter.
     var rejected = Match.of(Field.PUNT, Punt.REJECTED.number());
-    out.flow(layer, Flow.of(Table.CONTROL, 210, rejected.and(Field.ETH_DST, GROUP, GROUP)));
-    out.flow(layer, Flow.of(Table.CONTROL, 200, rejected.and(Field.VLAN_TCI, TAGGED, TAGGED)));
+    out.flow(
+        layer,
+        Flow.of(
+            Table.CONTROL,
+            ControlBands.UNANSWERED.plus(10),
+            rejected.and(Field.ETH_DST, GROUP, GROUP)));
+    out.flow(
+        layer,
+        Flow.of(
+            Table.CONTROL, ControlBands.UNANSWERED, rejected.and(Field.VLAN_TCI, TAGGED, TAGGED)));
   }
 
   /**
@@ -116,14 +132,16 @@ public final class Rejections implements Feature {
         layer,
         Flow.of(
             Table.CONTROL,
-            110,
+            ControlBands.EXCEPTIONS,
             rejected,
             load(Field.INPORT, 0),
             Action.punt(Punt.REJECTED, share(datapath, uplink.key() & SHARED_BY.low()))));
     // Physical switches may flood a frame of a connection that only another chassis knows.
     var returning = here.and(Field.OUTPORT, uplink.key()).and(Field.IN_PORT, uplink.ofport());
-    out.flow(layer, Flow.of(Table.PHYSICAL_OUT, 200, returning));
-    out.flow(layer, Flow.of(Table.UPLINK, 102, here.and(Flag.EXEMPT, true)).proceed());
+    out.flow(layer, Flow.of(Table.PHYSICAL_OUT, ExitBands.RETURNING_REJECTIONS, returning));
+    out.flow(
+        layer,
+        Flow.of(Table.UPLINK, UplinkBands.REJECTIONS, here.and(Flag.EXEMPT, true)).proceed());
   }
 
   private static void emitMeters(UUID logicalSwitch, Reads network, Emission.Sink out) {
@@ -136,7 +154,11 @@ public final class Rejections implements Feature {
       var some = here.and(Field.INPORT, Bits.of(part), SHARED_BY);
       out.flow(
           ConnectedDatapaths.ofFrames(logicalSwitch, network),
-          Flow.of(Table.CONTROL, 100, some, Action.punt(Punt.REJECTED, share(datapath, part))));
+          Flow.of(
+              Table.CONTROL,
+              ControlBands.SHARED_METERS,
+              some,
+              Action.punt(Punt.REJECTED, share(datapath, part))));
     }
   }
 

@@ -8,13 +8,19 @@ import io.heddle.feature.acl.Filters.Trait;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
+import io.heddle.flow.ControlTables.ControlBands;
+import io.heddle.flow.EgressTables.ExitBands;
+import io.heddle.flow.EgressTables.SessionBands;
+import io.heddle.flow.EgressTables.StatelessBands;
 import io.heddle.flow.Field;
+import io.heddle.flow.FilterTables.QosBands;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
+import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.packet.HeaderOffsets;
 import io.heddle.pipeline.SwitchNeeds.Need;
@@ -32,7 +38,7 @@ import java.util.List;
  * because it may have been translated.
  */
 final class ReversedReplies {
-  /** Priority above those of all other flows in the tables that reversed replies pass. */
+  /** Priority above those of all other flows in the tables of rules. */
   private static final int FIRST = 65_300;
 
   private static final String ACCEPTED =
@@ -77,17 +83,27 @@ final class ReversedReplies {
       emitVerdict(leaving, out);
     }
     var layer = new Layer.Pipeline();
-    out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, FIRST, REVERSED).then(Stage.FILTER));
-    out.flow(layer, Flow.of(Table.PHYSICAL_OUT, FIRST, REVERSED).then(Table.SWITCH_OUT_SENDER));
-    out.flow(layer, Flow.of(Table.SWITCH_IN_QOS, FIRST, REVERSED).then(Stage.FILTER_AFTER_LB));
+    out.flow(
+        layer,
+        Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.REVERSED, REVERSED).then(Stage.FILTER));
+    out.flow(
+        layer,
+        Flow.of(Table.PHYSICAL_OUT, ExitBands.REVERSED, REVERSED).then(Table.SWITCH_OUT_SENDER));
+    out.flow(
+        layer,
+        Flow.of(Table.SWITCH_IN_QOS, QosBands.REVERSED, REVERSED).then(Stage.FILTER_AFTER_LB));
     // No reversed reply leaves the rules in another way.
     for (var table :
         List.of(Table.SWITCH_IN_HAIRPIN, Table.SWITCH_IN_NEIGHBOURS, Table.SWITCH_OUT_FUNCTION)) {
-      out.flow(layer, Flow.of(table, FIRST, REVERSED));
+      out.flow(layer, Flow.of(table, AdmissionBands.REVERSED, REVERSED));
     }
     // The client has not sent this packet, so it needs no answer.
     out.flow(
-        layer, Flow.of(Table.CONTROL, FIRST, REVERSED.and(Field.PUNT, Punt.REJECTED.number())));
+        layer,
+        Flow.of(
+            Table.CONTROL,
+            ControlBands.REVERSED,
+            REVERSED.and(Field.PUNT, Punt.REJECTED.number())));
   }
 
   /**
@@ -102,15 +118,18 @@ final class ReversedReplies {
     boolean oneSided = traits.contains(Trait.ONE_SIDED);
     boolean inport = traits.contains(Trait.INPORT);
     if (oneSided) {
-      out.flow(layer, Flow.of(Table.SWITCH_IN_STATELESS, FIRST + 1, reversed));
+      out.flow(
+          layer, Flow.of(Table.SWITCH_IN_STATELESS, StatelessBands.REFUSED_REVERSED, reversed));
     }
     if (oneSided || (inport && (physical || traits.contains(Trait.FUNCTIONS)))) {
       // With inport: requests may come by another port than that of their sender.
-      out.flow(layer, Flow.of(Table.SWITCH_OUT_STATELESS, FIRST + 1, reversed));
+      out.flow(
+          layer, Flow.of(Table.SWITCH_OUT_STATELESS, StatelessBands.REFUSED_REVERSED, reversed));
     } else if (inport) {
       // No VM or router of the switch has the client's address.
       var unknown = reversed.and(Field.INPORT, 0);
-      out.flow(layer, Flow.of(Table.SWITCH_OUT_STATELESS, FIRST + 1, unknown));
+      out.flow(
+          layer, Flow.of(Table.SWITCH_OUT_STATELESS, StatelessBands.REFUSED_REVERSED, unknown));
     }
     if (filter.has(Need.SERVICES) && filter.tiers(RuleSet.BALANCED) > 0) {
       // The address of a service has replaced that of its back end.
@@ -179,10 +198,18 @@ final class ReversedReplies {
    */
   private static void emitRequest(boolean leaving, Emission.Sink out) {
     var layer = new Layer.Pipeline();
-    out.flow(layer, Tables.untracked(Flow.of(Tables.stateless(leaving), FIRST, REVERSED), leaving));
+    out.flow(
+        layer,
+        Tables.untracked(
+            Flow.of(Tables.stateless(leaving), StatelessBands.REVERSED, REVERSED), leaving));
     var table = Tables.session(leaving);
-    out.flow(layer, Flow.of(table, FIRST + 1, REVERSED.and(Tables.rule(leaving), Tables.REFUSED)));
-    out.flow(layer, Flow.of(table, FIRST, REVERSED, Action.set(Flag.PASSED)));
+    out.flow(
+        layer,
+        Flow.of(
+            table,
+            SessionBands.REFUSED_REVERSED,
+            REVERSED.and(Tables.rule(leaving), Tables.REFUSED)));
+    out.flow(layer, Flow.of(table, SessionBands.REVERSED, REVERSED, Action.set(Flag.PASSED)));
   }
 
   /**

@@ -55,7 +55,7 @@ final class RuleClauses {
     var layer = Acls.layer(applied, network);
     var here = Acls.ofClauses(applied, network);
     return meaning.tables().stream()
-        .map(table -> new Conjunctions.Place(layer, table, meaning.flowPriority(), here))
+        .map(table -> new Conjunctions.Place(layer, table, meaning.flowPriority(table), here))
         .toList();
   }
 

@@ -6,6 +6,7 @@ import io.heddle.feature.acl.Acls.Stored;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
+import io.heddle.flow.EgressTables.SessionBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
@@ -162,7 +163,7 @@ final class Sessions {
             here.and(Tables.rule(leaving), rule),
             stored,
             RULE.shiftLeft(position).or(RULE.shiftLeft(LABEL)));
-    out.flow(layer, Flow.of(Tables.session(leaving), 30, kept).proceed());
+    out.flow(layer, Flow.of(Tables.session(leaving), SessionBands.UNCHANGED, kept).proceed());
   }
 
   /**
@@ -190,7 +191,9 @@ final class Sessions {
     if (label != 0) {
       for (var family : IpAddress.Family.values()) {
         var tracked = state(family.of(decided), Set.of(ConnectionState.TRACKED), Set.of());
-        out.flow(layer, Flow.of(table, 20, tracked, storeRule(leaving, label)).proceed());
+        out.flow(
+            layer,
+            Flow.of(table, SessionBands.LABELLED, tracked, storeRule(leaving, label)).proceed());
       }
     }
   }
@@ -198,7 +201,7 @@ final class Sessions {
   /** Drops refused packets. */
   static void emitDrops(Match here, boolean leaving, Layer layer, Emission.Sink out) {
     var refused = here.and(Tables.rule(leaving), Tables.REFUSED);
-    out.flow(layer, Flow.of(Tables.session(leaving), 40, refused));
+    out.flow(layer, Flow.of(Tables.session(leaving), SessionBands.REFUSED, refused));
   }
 
   /** Emits what all connections of a switch need, in one direction. */
@@ -262,14 +265,19 @@ final class Sessions {
   private static void emitStoring(Match here, boolean leaving, Layer layer, Emission.Sink out) {
     var table = Tables.session(leaving);
     var refused = here.and(Tables.rule(leaving), Tables.REFUSED);
-    out.flow(layer, Flow.of(table, 60, storedWith(Tables.REFUSED, leaving, refused)));
+    out.flow(
+        layer,
+        Flow.of(table, SessionBands.ENDING.top(), storedWith(Tables.REFUSED, leaving, refused)));
     var begun = Set.of(ConnectionState.TRACKED, ConnectionState.ESTABLISHED);
     var valid = Set.of(ConnectionState.TRACKED);
     for (var family : IpAddress.Family.values()) {
       var end = store(leaving, Tables.REFUSED);
-      out.flow(layer, Flow.of(table, 50, state(family.of(refused), begun, Set.of()), end));
+      out.flow(
+          layer,
+          Flow.of(table, SessionBands.ENDING, state(family.of(refused), begun, Set.of()), end));
       var accepted = state(family.of(here), valid, Set.of(ConnectionState.INVALID));
-      out.flow(layer, Flow.of(table, 10, accepted, storeRule(leaving, 0)).proceed());
+      out.flow(
+          layer, Flow.of(table, SessionBands.ACCEPTED, accepted, storeRule(leaving, 0)).proceed());
     }
   }
 }

@@ -54,7 +54,6 @@ final class StateSplit {
 
   /** Returns the same flow with another match. */
   static Flow matching(Flow flow, Match match) {
-    var other = Flow.of(flow.table(), flow.priority(), match, flow.actions());
-    return flow.next().map(other::then).orElse(other);
+    return flow.with(match, flow.actions());
   }
 }

@@ -112,8 +112,7 @@ final class Tables {
       return flow;
     }
     var actions = Stream.concat(copies.stream(), flow.actions().stream()).toList();
-    var copying = Flow.of(flow.table(), flow.priority(), flow.match(), actions);
-    return flow.next().map(copying::then).orElse(copying);
+    return flow.with(flow.match(), actions);
   }
 
   /** Sends packets that are not tracked to the rules. */

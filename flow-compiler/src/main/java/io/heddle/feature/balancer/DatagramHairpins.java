@@ -5,6 +5,7 @@ import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
 import io.heddle.flow.Field;
+import io.heddle.flow.FilterTables.HairpinBands;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
@@ -24,8 +25,6 @@ import java.util.Optional;
  * when it leaves the switch.
  */
 final class DatagramHairpins {
-  /** Above the flows of {@link Hairpins}. */
-  private static final int REQUESTS = 101;
 
   private static final int REPLIES = 151;
 
@@ -77,7 +76,8 @@ final class DatagramHairpins {
               .and(family.destination(), backend.bits())
               .and(Field.HAIRPIN_ADDRESS, client.bits(), Bits.ones(family.width()));
       flows.add(
-          Flow.of(Table.SWITCH_IN_HAIRPIN, REQUESTS, toItself, request).then(Stage.AFTER_LOOKUP));
+          Flow.of(Table.SWITCH_IN_HAIRPIN, HairpinBands.TO_ITSELF.plus(1), toItself, request)
+              .then(Stage.AFTER_LOOKUP));
       var toClient = replies(datagrams.and(family.destination(), client.bits()));
       flows.add(Flow.of(Table.SWITCH_IN_SERVICE_TRACK, REPLIES, toClient, reply));
     }

@@ -8,6 +8,7 @@ import io.heddle.feature.balancer.Services.Backend;
 import io.heddle.feature.balancer.Services.Use;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
+import io.heddle.flow.FilterTables.HairpinBands;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
@@ -101,7 +102,7 @@ final class Hairpins {
         layer,
         Flow.of(
                 Table.SWITCH_IN_HAIRPIN,
-                100,
+                HairpinBands.TO_ITSELF,
                 here.and(family.destination(), ip.bits()),
                 fromService)
             .then(Stage.AFTER_LOOKUP));

@@ -13,13 +13,17 @@ import io.heddle.feature.l3.RouterEntrance;
 import io.heddle.feature.nat.Gate;
 import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.neighbour.NeighbourReply;
+import io.heddle.flow.EgressTables.ExitBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
+import io.heddle.flow.RouterInTables.RouterLocalBands;
+import io.heddle.flow.RoutingTables.ToGatewayBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
@@ -40,14 +44,6 @@ import java.util.stream.Stream;
  * packets pass the gateway.
  */
 final class LocalServices {
-  /** Above the flow that sends frames for the router's port to the gateway. */
-  private static final int ENTERS = 305;
-
-  /** Below the flow for packets that a gateway sends on. */
-  private static final int STAYS = 80;
-
-  /** Below the address of a service for which hosts ask. */
-  private static final int UNKNOWN = 93;
 
   private LocalServices() {}
 
@@ -118,11 +114,14 @@ final class LocalServices {
               out.flow(
                   gate.layer(),
                   filtered(gate, network)
-                      ? Flow.of(Table.LOCATE, ENTERS, to, clear(Flag.FROM_TUNNEL))
+                      ? Flow.of(
+                              Table.LOCATE, LocateBands.LOCAL_SERVICES, to, clear(Flag.FROM_TUNNEL))
                           .then(Stage.EGRESS)
-                      : Flow.of(Table.LOCATE, ENTERS, to, entering));
+                      : Flow.of(Table.LOCATE, LocateBands.LOCAL_SERVICES, to, entering));
               var entered = ip.in(ip.family().destination(), gate.entered());
-              out.flow(gate.layer(), Flow.of(Table.ROUTER_IN_LOCAL, UNKNOWN, entered));
+              out.flow(
+                  gate.layer(),
+                  Flow.of(Table.ROUTER_IN_LOCAL, RouterLocalBands.UNCLAIMED, entered));
             });
   }
 
@@ -141,7 +140,9 @@ final class LocalServices {
         .ifPresent(
             gate -> {
               var packets = Services.from(reply.from(), reply.protocol(), gate.leaving());
-              out.flow(gate.layer(), Flow.of(Table.TO_GATEWAY, STAYS, packets).proceed());
+              out.flow(
+                  gate.layer(),
+                  Flow.of(Table.TO_GATEWAY, ToGatewayBands.LOCAL_SERVICES, packets).proceed());
             });
   }
 
@@ -166,7 +167,7 @@ final class LocalServices {
           RouterEntrance.by(gate.port(), network).stream()
               .filter(action -> !action.equals(clear(Flag.FROM_TUNNEL)))
               .toList();
-      out.flow(gate.layer(), Flow.of(Table.PORT_OUT, 100, arriving(gate), entering));
+      out.flow(gate.layer(), Flow.of(Table.PORT_OUT, ExitBands.PORTS, arriving(gate), entering));
     }
     // The host's physical network reaches the services by the port's own addresses.
     var at = gate.attached();

@@ -9,6 +9,7 @@ import io.heddle.feature.balancer.Services.Offer;
 import io.heddle.feature.balancer.Services.Source;
 import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.Gate.GatesOf;
+import io.heddle.flow.ControlTables.ErrorBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
@@ -33,8 +34,6 @@ import java.util.stream.Stream;
  * of the service to begin with. If a back end belongs to several services, that is the first one.
  */
 final class LongRequests {
-  /** Above the sources for rows that translate addresses; back ends with a port come first. */
-  private static final int PRIORITY = 400;
 
   /** A back end of a router's service, on one of the router's gateways. */
   private record Receiver(UUID router, UUID chassis, Frontend backend) {}
@@ -80,7 +79,7 @@ final class LongRequests {
     var tooLong =
         Match.of(Field.DATAPATH, network.ask(new RouterOf(receiver.router())).datapath())
             .and(Field.PUNT, Punt.ICMPV6_PACKET_TOO_BIG.number());
-    int priority = receiver.backend().protocol() == 0 ? PRIORITY : PRIORITY + 1;
+    var priority = ErrorBands.SERVICES.plus(receiver.backend().protocol() == 0 ? 0 : 1);
     out.flow(
         new Layer.Host(receiver.chassis()),
         Flow.of(Table.ROUTER_ERROR, priority, receiver.backend().in(tooLong), service.asNexthop())

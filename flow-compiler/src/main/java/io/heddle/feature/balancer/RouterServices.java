@@ -19,6 +19,8 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.IcmpErrors;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
+import io.heddle.flow.RouterInTables.RouterTranslatedBands;
+import io.heddle.flow.RoutingTables.GatewayBands;
 import io.heddle.flow.Table;
 import io.heddle.flow.Translation;
 import io.heddle.model.gateway.GatewayChoice;
@@ -42,8 +44,6 @@ import java.util.stream.Stream;
  * both directions, are translated back by their connection.
  */
 public final class RouterServices implements Feature {
-  /** Below the flows of translations at the same gateway, which do the same. */
-  private static final int OTHERS = 145;
 
   private static final Bits TRACKED = bits(ConnectionState.TRACKED);
   private static final Bits REPLY = bits(ConnectionState.REPLY);
@@ -122,7 +122,7 @@ public final class RouterServices implements Feature {
         layer,
         Flow.of(
                 Table.ROUTER_IN_TRANSLATED,
-                200,
+                RouterTranslatedBands.SERVICES,
                 mark.and(Field.CT_MARK, Bits.of(Balancing.BALANCED), Balancing.MARK),
                 set(Flag.BALANCED),
                 set(Flag.STORED))
@@ -131,7 +131,7 @@ public final class RouterServices implements Feature {
         layer,
         Flow.of(
                 Table.ROUTER_IN_TRANSLATED,
-                200,
+                RouterTranslatedBands.SERVICES,
                 mark.and(Field.CT_MARK, Bits.of(Balancing.KEEPS_SOURCE), Balancing.MARK),
                 set(Flag.KEEPS_SOURCE))
             .proceed());
@@ -202,7 +202,11 @@ public final class RouterServices implements Feature {
         emitLookUps(gate, here, lookUps, out);
       }
       for (var family : Family.values()) {
-        gate.existing(Table.GATEWAY, OTHERS, family.of(gate.leaving()), Table.TRANSLATED)
+        gate.existing(
+                Table.GATEWAY,
+                GatewayBands.SERVICE_CONNECTIONS,
+                family.of(gate.leaving()),
+                Table.TRANSLATED)
             .forEach(flow -> out.flow(gate.layer(), flow));
       }
     }

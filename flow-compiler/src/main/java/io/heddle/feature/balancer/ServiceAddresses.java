@@ -18,6 +18,8 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
+import io.heddle.flow.RouterInTables.RouterLocalBands;
+import io.heddle.flow.RoutingTables.GatewayBands;
 import io.heddle.flow.Table;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.plan.Emission;
@@ -51,8 +53,6 @@ import java.util.stream.Stream;
  * neighbor_responder}).
  */
 final class ServiceAddresses {
-  /** Above replies in connections, below rows that translate sources. */
-  private static final int FROM_INSIDE = 155;
 
   private ServiceAddresses() {}
 
@@ -294,7 +294,9 @@ final class ServiceAddresses {
               gate -> {
                 // No service has the packet's port. Routed further, it would return.
                 var entered = ip.in(ip.family().destination(), gate.entered());
-                out.flow(gate.layer(), Flow.of(Table.ROUTER_IN_LOCAL, 94, entered));
+                out.flow(
+                    gate.layer(),
+                    Flow.of(Table.ROUTER_IN_LOCAL, RouterLocalBands.UNCLAIMED.plus(1), entered));
                 if (GatewayChoice.ofRouter(gate.port().router(), network).isEmpty()) {
                   emitFromInside(ip, gate, out);
                 }
@@ -319,7 +321,10 @@ final class ServiceAddresses {
           Match.of(Field.DATAPATH, port.get().datapath()).and(Field.INPORT, port.get().key());
       out.flow(
           network.ask(new RouterDomain(port.get().router())),
-          Flow.of(Table.ROUTER_IN_LOCAL, 94, ip.in(ip.family().destination(), entered)));
+          Flow.of(
+              Table.ROUTER_IN_LOCAL,
+              RouterLocalBands.UNCLAIMED.plus(1),
+              ip.in(ip.family().destination(), entered)));
     }
   }
 
@@ -334,6 +339,10 @@ final class ServiceAddresses {
             source ->
                 out.flow(
                     gate.layer(),
-                    Flow.of(Table.GATEWAY, FROM_INSIDE, leaving, gate.translateSource(source))));
+                    Flow.of(
+                        Table.GATEWAY,
+                        GatewayBands.NEW_CONNECTIONS,
+                        leaving,
+                        gate.translateSource(source))));
   }
 }

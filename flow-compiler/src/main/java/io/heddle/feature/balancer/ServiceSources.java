@@ -18,6 +18,11 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
+import io.heddle.flow.RouterInTables.RouterLocalBands;
+import io.heddle.flow.RouterInTables.RouterNatBands;
+import io.heddle.flow.RouterInTables.RouterTranslatedBands;
+import io.heddle.flow.RoutingTables.GatewayBands;
 import io.heddle.flow.Table;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.problem.Impact;
@@ -55,16 +60,8 @@ final class ServiceSources {
   private static final String OPTION = "lb_force_snat_ip";
   private static final String ROUTER_IP = "router_ip";
 
-  /** Above the sources that translated destinations require. */
-  private static final int SAME_NETWORK = 905;
-
-  private static final int FORCED = 910;
-
   private static final Bits REPLY =
       Bits.of(ConnectionState.TRACKED.bit() | ConnectionState.REPLY.bit());
-
-  /** Below external addresses and the sources of translated connections. */
-  private static final int REPLIES = 139;
 
   private ServiceSources() {}
 
@@ -96,7 +93,14 @@ final class ServiceSources {
         emitUnchanged(gate, addresses.all().stream(), out);
         addresses
             .all()
-            .forEach(ip -> emitForced(gate, FORCED, ip.family().of(gate.leaving()), ip, out));
+            .forEach(
+                ip ->
+                    emitForced(
+                        gate,
+                        GatewayBands.FORCED_BY_SERVICES,
+                        ip.family().of(gate.leaving()),
+                        ip,
+                        out));
       }
     }
     if (central) {
@@ -146,12 +150,13 @@ final class ServiceSources {
     for (var own : Own.of(gate.port())) {
       var from = own.ip().in(own.ip().family().source(), own.length(), gate.leaving());
       if (networks.add(from)) {
-        emitForced(gate, SAME_NETWORK, from, own.ip(), out);
+        emitForced(gate, GatewayBands.SAME_NETWORK, from, own.ip(), out);
       }
       var itself = own.ip().in(own.ip().family().source(), gate.leaving());
       out.flow(
           gate.layer(),
-          Flow.of(Table.GATEWAY, SAME_NETWORK + 1, itself.and(Flag.BALANCED, true)).proceed());
+          Flow.of(Table.GATEWAY, GatewayBands.SAME_NETWORK.plus(1), itself.and(Flag.BALANCED, true))
+              .proceed());
     }
   }
 
@@ -167,7 +172,8 @@ final class ServiceSources {
                   ? family.of(gate.leaving())
                   : own.ip().in(family.destination(), own.length(), gate.leaving());
           if (networks.add(to)) {
-            emitForced(gate, first ? FORCED : FORCED + 1, to, own.ip(), out);
+            emitForced(
+                gate, GatewayBands.FORCED_BY_SERVICES.plus(first ? 0 : 1), to, own.ip(), out);
           }
         }
       }
@@ -175,7 +181,7 @@ final class ServiceSources {
   }
 
   private static void emitForced(
-      Gate gate, int priority, Match packets, IpAddress source, Emission.Sink out) {
+      Gate gate, Priority priority, Match packets, IpAddress source, Emission.Sink out) {
     out.flow(
         gate.layer(),
         Flow.of(
@@ -192,7 +198,11 @@ final class ServiceSources {
         .distinct()
         .map(ip -> ip.in(ip.family().source(), gate.leaving()).and(Flag.BALANCED, true))
         .forEach(
-            from -> out.flow(gate.layer(), Flow.of(Table.GATEWAY, FORCED + 2, from).proceed()));
+            from ->
+                out.flow(
+                    gate.layer(),
+                    Flow.of(Table.GATEWAY, GatewayBands.FORCED_BY_SERVICES.plus(2), from)
+                        .proceed()));
   }
 
   /** Replies to a router that is on one chassis may enter by any port. */
@@ -206,7 +216,11 @@ final class ServiceSources {
         if (done.add(to)) {
           out.flow(
               gate.layer(),
-              Flow.of(Table.ROUTER_IN_NAT, REPLIES, to, gate.existing(Table.ROUTER_IN_LOCAL)));
+              Flow.of(
+                  Table.ROUTER_IN_NAT,
+                  RouterNatBands.SERVICE_SOURCES,
+                  to,
+                  gate.existing(Table.ROUTER_IN_LOCAL)));
         }
       }
     }
@@ -254,10 +268,18 @@ final class ServiceSources {
         var to = ip.in(ip.family().destination(), gate.entered());
         out.flow(
             gate.layer(),
-            Flow.of(Table.ROUTER_IN_NAT, REPLIES, to, gate.existing(Table.ROUTER_IN_TRANSLATED)));
+            Flow.of(
+                Table.ROUTER_IN_NAT,
+                RouterNatBands.SERVICE_SOURCES,
+                to,
+                gate.existing(Table.ROUTER_IN_TRANSLATED)));
         emitClients(gate, to, out);
-        out.flow(gate.layer(), Flow.of(Table.ROUTER_IN_LOCAL, 109, to).then(Table.ROUTER_IN_OWN));
-        Gate.silent(to, 111).forEach(flow -> out.flow(gate.layer(), flow));
+        out.flow(
+            gate.layer(),
+            Flow.of(Table.ROUTER_IN_LOCAL, RouterLocalBands.SOURCE_ADDRESSES, to)
+                .then(Table.ROUTER_IN_OWN));
+        Gate.silent(to, RouterLocalBands.CLOSED_PORTS)
+            .forEach(flow -> out.flow(gate.layer(), flow));
         var address = new RouterAddress(port.router(), ip);
         if (shared.add(address)) {
           HeldAddress.emitShared(address, Reason.SHARED, network, out);
@@ -281,6 +303,9 @@ final class ServiceSources {
     var actions = new ArrayList<Action>(List.of(Action.ctClear()));
     actions.addAll(gate.existing(Table.ROUTER_IN_LOCAL));
     var replies = to.and(Field.CT_STATE, REPLY, REPLY);
-    out.flow(gate.layer(), Flow.of(Table.ROUTER_IN_TRANSLATED, 300, replies, actions));
+    out.flow(
+        gate.layer(),
+        Flow.of(
+            Table.ROUTER_IN_TRANSLATED, RouterTranslatedBands.BACKEND_REPLIES, replies, actions));
   }
 }

@@ -18,6 +18,7 @@ import io.heddle.flow.Action.Multipath.Hash;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
+import io.heddle.flow.RoutingTables.GatewayBands;
 import io.heddle.flow.Table;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.plan.Decision;
@@ -44,9 +45,6 @@ final class StatelessServices {
 
   /** Raises the priority of back ends above those of connections. */
   private static final int FIRST = 50;
-
-  /** Above all other translations of sources. */
-  private static final int REPLIES = 920;
 
   private StatelessServices() {}
 
@@ -169,7 +167,7 @@ final class StatelessServices {
                     gate.layer(),
                     Flow.of(
                             Table.GATEWAY,
-                            REPLIES,
+                            GatewayBands.STATELESS_REPLIES,
                             Services.from(reply.from(), reply.protocol(), gate.leaving()),
                             rewrite(service, service.endpoint(), true))
                         .then(Table.TRANSLATED)));

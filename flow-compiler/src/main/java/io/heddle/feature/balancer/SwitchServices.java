@@ -13,6 +13,7 @@ import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
 import io.heddle.flow.Field;
+import io.heddle.flow.FilterTables.SwitchServicesBands;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IcmpErrors;
@@ -104,7 +105,9 @@ public final class SwitchServices implements Feature {
     var layer = new Layer.Pipeline();
     // Frames from routers, links and physical networks.
     var foreign = Match.ALL.and(Field.FLAGS, Bits.ZERO, Register.ZONE.bits());
-    out.flow(layer, Flow.of(Table.SWITCH_IN_SERVICES, 200, foreign).proceed());
+    out.flow(
+        layer,
+        Flow.of(Table.SWITCH_IN_SERVICES, SwitchServicesBands.WITHOUT_ZONE, foreign).proceed());
 
     var others = Match.of(Field.SERVICE, 0);
     out.flow(layer, Flow.of(Table.SWITCH_IN_SERVICE_TRACK, 100, others).proceed());
@@ -186,7 +189,7 @@ public final class SwitchServices implements Feature {
       actions.addAll(lookUps);
       out.flow(
           new Layer.Datapath(logicalSwitch),
-          Flow.of(Table.SWITCH_IN_SERVICES, 100, family.of(here), actions)
+          Flow.of(Table.SWITCH_IN_SERVICES, SwitchServicesBands.SEARCH, family.of(here), actions)
               .then(Table.SWITCH_IN_SERVICE_TRACK));
     }
   }

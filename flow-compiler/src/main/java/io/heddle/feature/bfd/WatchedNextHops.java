@@ -12,6 +12,7 @@ import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
 import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
+import io.heddle.flow.RouterInTables.RouterOwnBands;
 import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.ProtocolLimit;
@@ -83,10 +84,10 @@ public final class WatchedNextHops implements Feature {
         layer,
         Flow.of(
             Table.ROUTER_IN_OWN,
-            100,
+            RouterOwnBands.ANSWERED,
             said.and(Field.IP_TTL, NEIGHBOURS_TTL),
             new ProtocolLimit(port.router(), Protocol.BFD).punt(Punt.BFD, share, network)));
-    out.flow(layer, Flow.of(Table.ROUTER_IN_OWN, 90, said));
+    out.flow(layer, Flow.of(Table.ROUTER_IN_OWN, RouterOwnBands.DISTANT_BFD, said));
   }
 
   private static void report(UUID uuid, Reads network, Emission.Sink out) {

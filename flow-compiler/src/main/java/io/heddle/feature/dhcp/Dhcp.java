@@ -7,6 +7,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.LookupTables.QuestionBands;
 import io.heddle.flow.Match;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Table;
@@ -70,7 +71,7 @@ public final class Dhcp implements Feature {
     void emit(Match questions, ProtocolLimit limit, Reads network, Emission.Sink out) {
       var actions = new ArrayList<>(writes);
       actions.add(limit.punt(Punt.DHCP, share, network));
-      out.flow(layer, Flow.of(Table.SWITCH_IN_QUESTIONS, 100, questions, actions));
+      out.flow(layer, Flow.of(Table.SWITCH_IN_QUESTIONS, QuestionBands.DHCP, questions, actions));
     }
 
     /** Only the client with this MAC address. */

@@ -5,6 +5,7 @@ import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.flow.ArrivalTables.TunnelInBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
@@ -13,6 +14,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
 import io.heddle.flow.ReservedPorts;
+import io.heddle.flow.RouterInTables.RouterOwnBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.ProtocolLimit;
@@ -94,20 +96,40 @@ public final class Relays implements Feature {
     var punt = limit.punt(Punt.DHCP, share, network);
     var enter = load(Field.DATAPATH, relay.switchKey());
     var here = new Layer.Datapath(logicalSwitch);
-    out.flow(here, Flow.of(Table.ROUTER_IN_OWN, 111, arrived, ctClear(), enter, from, to, punt));
+    out.flow(
+        here,
+        Flow.of(
+            Table.ROUTER_IN_OWN,
+            RouterOwnBands.DHCP_RELAY.plus(1),
+            arrived,
+            ctClear(),
+            enter,
+            from,
+            to,
+            punt));
     var home = network.ask(new Home(logicalSwitch));
     if (home.isPresent()) {
       var chassis = load(Field.CHASSIS, network.ask(new ChassisKey(home.get())));
       var answer = load(Field.ETH_DST, ANSWER);
       out.flow(
           network.ask(new RouterDomain(relay.router())),
-          Flow.of(Table.ROUTER_IN_OWN, 110, arrived, ctClear(), enter, from, to, answer, chassis)
+          Flow.of(
+                  Table.ROUTER_IN_OWN,
+                  RouterOwnBands.DHCP_RELAY,
+                  arrived,
+                  ctClear(),
+                  enter,
+                  from,
+                  to,
+                  answer,
+                  chassis)
               .then(Stage.TRANSMISSION));
       var sent = Match.of(Field.DATAPATH, relay.switchKey()).and(Field.ETH_DST, ANSWER);
       // Frames to a port with this MAC address have its key, or none yet after VXLAN.
       var byGeneve = sent.and(Field.OUTPORT, 0).and(Flag.LOOK_UP_AGAIN, false);
       for (var match : List.of(byGeneve, sent.and(Field.OUTPORT, ReservedPorts.NEXTHOP))) {
-        out.flow(here, Flow.of(Table.TUNNEL_IN, 250, match, from, to, punt));
+        out.flow(
+            here, Flow.of(Table.TUNNEL_IN, TunnelInBands.NAMED_NEXT_HOPS, match, from, to, punt));
       }
     }
   }

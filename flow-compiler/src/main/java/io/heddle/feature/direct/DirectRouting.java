@@ -14,16 +14,18 @@ import io.heddle.feature.direct.DirectLinks.DetoursOf;
 import io.heddle.feature.fabric.NextHopMacs;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.LocalRouting.OwnMac;
-import io.heddle.feature.l3.RoutePriority;
 import io.heddle.flow.Action;
+import io.heddle.flow.ArrivalTables.PhysicalInBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.ReservedPorts;
+import io.heddle.flow.RoutingTables.RouteBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.TunnelOutBands;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -66,12 +68,6 @@ public final class DirectRouting implements Feature {
   /** Values that mean the same: chassis without a common network always use tunnels. */
   private static final Set<String> DIRECT = Set.of("direct", "auto");
 
-  /** Comes before tunnels, and after the delivery on this chassis and packets that are too long. */
-  private static final int INSTEAD_OF_TUNNEL = 110;
-
-  /** Priority above those of all other frames from physical networks. */
-  private static final int FROM_CHASSIS = 145;
-
   @Override
   public List<Rule<?>> rules() {
     return List.of(
@@ -101,7 +97,7 @@ public final class DirectRouting implements Feature {
     }
     out.flow(
         new Layer.Pipeline(),
-        Flow.of(Table.TUNNEL_OUT, INSTEAD_OF_TUNNEL, there.and(Field.CONJUNCTION, 0), clauses));
+        Flow.of(Table.TUNNEL_OUT, TunnelOutBands.DIRECT, there.and(Field.CONJUNCTION, 0), clauses));
   }
 
   private static long mac(Carrier carrier, UUID chassis, Reads network) {
@@ -119,7 +115,7 @@ public final class DirectRouting implements Feature {
         layer,
         Flow.of(
                 Table.TUNNEL_OUT,
-                INSTEAD_OF_TUNNEL,
+                TunnelOutBands.DIRECT,
                 Match.of(Field.CONJUNCTION, by),
                 ctClear(),
                 load(Field.ETH_SRC, mac),
@@ -136,7 +132,7 @@ public final class DirectRouting implements Feature {
           layer,
           Flow.of(
                   Table.PHYSICAL_IN,
-                  FROM_CHASSIS,
+                  PhysicalInBands.DIRECT,
                   family.of(arriving),
                   Action.ctClear(),
                   load(Field.DATAPATH, router))
@@ -188,7 +184,7 @@ public final class DirectRouting implements Feature {
         network.ask(new RouterDomain(to.router())),
         Flow.of(
             Table.TUNNEL_OUT,
-            INSTEAD_OF_TUNNEL,
+            TunnelOutBands.DIRECT,
             to.ip().in(destination, to.length(), leaving),
             clauses));
   }
@@ -208,7 +204,7 @@ public final class DirectRouting implements Feature {
         new Layer.Datapath(at.logicalSwitch()),
         Flow.of(
                 Table.DIRECT_IN,
-                RoutePriority.connected(to.length()),
+                RouteBands.connected(to.length()).value(),
                 to.ip().in(family.destination(), to.length(), arriving),
                 actions)
             .then(Stage.TUNNEL_ARRIVAL));

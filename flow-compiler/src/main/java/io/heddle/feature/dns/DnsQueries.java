@@ -12,6 +12,8 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.LookupTables.AskBands;
+import io.heddle.flow.LookupTables.QuestionBands;
 import io.heddle.flow.Match;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Table;
@@ -124,7 +126,7 @@ public final class DnsQueries implements Feature {
     emitQueries(from, List.of(), layer, out);
     var present = from.and(Field.PUNT, Punt.DNS.number());
     var punt = new ProtocolLimit(port.logicalSwitch(), Protocol.DNS).punt(Punt.DNS, share, network);
-    out.flow(layer, Flow.of(Table.SWITCH_IN_ASK, 100, present, punt));
+    out.flow(layer, Flow.of(Table.SWITCH_IN_ASK, AskBands.QUESTIONS, present, punt));
   }
 
   /**
@@ -140,7 +142,8 @@ public final class DnsQueries implements Feature {
       var queries = family.of(from).and(Field.IP_PROTO, UDP).and(Field.UDP_DST, PORT);
       out.flow(
           layer,
-          Flow.of(Table.SWITCH_IN_QUESTIONS, 90, queries, actions).then(Table.SWITCH_IN_ASK));
+          Flow.of(Table.SWITCH_IN_QUESTIONS, QuestionBands.DNS, queries, actions)
+              .then(Table.SWITCH_IN_ASK));
     }
   }
 

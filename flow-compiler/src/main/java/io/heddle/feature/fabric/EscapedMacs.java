@@ -10,6 +10,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.ReservedPorts;
+import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -35,7 +36,7 @@ public final class EscapedMacs implements Feature {
 
   private static void emit(Emission.Sink out) {
     var layer = new Layer.Pipeline();
-    out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, 90, ESCAPED));
+    out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.RESERVED_ADDRESSES, ESCAPED));
     // Answers that a router relays to the DHCP clients of another chassis have no output port.
     for (int none : List.of(ReservedPorts.NEXTHOP, 0)) {
       out.flow(layer, Flow.of(Table.TUNNEL_ESCAPE, 20, FRAMES.and(Field.OUTPORT, none)).proceed());

@@ -7,12 +7,16 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.mirror.Mirroring;
 import io.heddle.flow.Action;
+import io.heddle.flow.ArrivalTables.PhysicalInBands;
+import io.heddle.flow.EgressTables.ExitBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
+import io.heddle.flow.LookupTables.LookupBands;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.model.gateway.ServedMachines;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
@@ -71,12 +75,19 @@ public final class LocalPorts implements Feature {
     entering.add(load(Field.INPORT, port.key()));
     entering.addAll(Mirroring.sent(port, network));
     entering.add(set(Flag.FROM_TUNNEL));
-    out.flow(layer, Flow.of(Table.PHYSICAL_IN, 100, from, entering).then(Stage.SWITCH_ADMISSION));
+    out.flow(
+        layer,
+        Flow.of(Table.PHYSICAL_IN, PhysicalInBands.INTERFACES, from, entering)
+            .then(Stage.SWITCH_ADMISSION));
     var to = Match.of(Field.DATAPATH, port.datapath()).and(Field.OUTPORT, port.key());
     int key = network.ask(new ChassisKey(chassis));
     out.flow(
-        layer, Flow.of(Table.LOCATE, 50, to, load(Field.CHASSIS, key)).then(Stage.TRANSMISSION));
-    out.flow(layer, Flow.of(exit, 100, to, Mirroring.output(port, binding.getOfport(), network)));
+        layer,
+        Flow.of(Table.LOCATE, LocateBands.PORTS, to, load(Field.CHASSIS, key))
+            .then(Stage.TRANSMISSION));
+    out.flow(
+        layer,
+        Flow.of(exit, ExitBands.PORTS, to, Mirroring.output(port, binding.getOfport(), network)));
   }
 
   private static void emitToMachine(Mac mac, Reads network, Emission.Sink out) {
@@ -98,7 +109,8 @@ public final class LocalPorts implements Feature {
         Match.of(Field.DATAPATH, network.ask(new DatapathKey(mac.logicalSwitch())))
             .and(Field.ETH_DST, mac.address())
             .and(Flag.FROM_TUNNEL, true);
-    return Flow.of(Table.SWITCH_IN_LOOKUP, 48, frames, load(Field.OUTPORT, uplink))
+    return Flow.of(
+            Table.SWITCH_IN_LOOKUP, LookupBands.LOCAL_PORTS, frames, load(Field.OUTPORT, uplink))
         .then(Stage.AFTER_LOOKUP);
   }
 }

@@ -12,10 +12,16 @@ import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.flow.Punt;
 import io.heddle.flow.ReservedPorts;
+import io.heddle.flow.RouterInTables.RouterPortBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.ReplicateBands;
+import io.heddle.flow.TransmissionTables.TransmitBands;
+import io.heddle.flow.TransmissionTables.TunnelErrorBands;
+import io.heddle.flow.TransmissionTables.TunnelOutBands;
 import io.heddle.model.Mtu;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.problem.Impact;
@@ -77,33 +83,44 @@ public final class PathMtu implements Feature {
     emit(Family.IPV6, Punt.ICMPV6_PACKET_TOO_BIG, Punt.ICMPV6_TUNNEL_TOO_NARROW, out);
     // Long frames to group addresses get no error: each chassis would cause one.
     var toGroup = TOO_LARGE.and(Field.ETH_DST, GROUP_BIT, GROUP_BIT);
-    out.flow(new Layer.Pipeline(), Flow.of(Table.TUNNEL_OUT, 300, toGroup));
-    out.flow(new Layer.Pipeline(), Flow.of(Table.TUNNEL_OUT, 150, TOO_LARGE));
-    out.flow(new Layer.Pipeline(), Flow.of(Table.REPLICATE, 200, TOO_LARGE).then(Stage.TUNNELS));
+    out.flow(
+        new Layer.Pipeline(), Flow.of(Table.TUNNEL_OUT, TunnelOutBands.TOO_LARGE_GROUPS, toGroup));
+    out.flow(new Layer.Pipeline(), Flow.of(Table.TUNNEL_OUT, TunnelOutBands.TOO_LARGE, TOO_LARGE));
+    out.flow(
+        new Layer.Pipeline(),
+        Flow.of(Table.REPLICATE, ReplicateBands.TOO_LARGE, TOO_LARGE).then(Stage.TUNNELS));
   }
 
   private static void emit(Family family, Punt byRouter, Punt inSwitch, Emission.Sink out) {
     var layer = new Layer.Pipeline();
     var large = family.of(TOO_LARGE);
     for (var table : List.of(Table.ROUTER_IN_FIT, Table.ROUTER_OUT_FIT)) {
-      out.flow(layer, because(byRouter, table, 200, large).then(Stage.ROUTER_ERRORS));
+      out.flow(
+          layer,
+          because(byRouter, table, RouterPortBands.TOO_LARGE, large).then(Stage.ROUTER_ERRORS));
     }
-    out.flow(layer, because(byRouter, Table.TUNNEL_OUT, 200, large).then(Table.TUNNEL_ERROR));
+    out.flow(
+        layer,
+        because(byRouter, Table.TUNNEL_OUT, TunnelOutBands.TOO_LARGE_IP, large)
+            .then(Table.TUNNEL_ERROR));
     // This is no group address, and the error comes from the real one.
     var escaped = family.of(NextHopMacs.ESCAPED.and(TOO_LARGE));
     out.flow(
         layer,
         Flow.of(
                 Table.TUNNEL_OUT,
-                310,
+                TunnelOutBands.TOO_LARGE_ESCAPED,
                 escaped,
                 NextHopMacs.UNESCAPE,
                 load(Field.PUNT, byRouter.number()))
             .then(Table.TUNNEL_ERROR));
-    out.flow(layer, because(inSwitch, Table.TUNNEL_ERROR, 0, family.packets()).then(Stage.CONTROL));
+    out.flow(
+        layer,
+        because(inSwitch, Table.TUNNEL_ERROR, TunnelErrorBands.SWITCH, family.packets())
+            .then(Stage.CONTROL));
   }
 
-  private static Flow because(Punt reason, Table table, int priority, Match match) {
+  private static Flow because(Punt reason, Table table, Priority priority, Match match) {
     return Flow.of(table, priority, match, load(Field.PUNT, reason.number()));
   }
 
@@ -115,26 +132,34 @@ public final class PathMtu implements Feature {
     var several = Match.of(Field.CHASSIS, ReservedPorts.EVERYWHERE);
     for (int mtu : carried) {
       var layer = new Layer.Measuring(mtu);
-      out.flow(layer, measuring(Table.TRANSMIT, 100, several, mtu).then(Table.REPLICATE));
-      out.flow(layer, measuring(Table.TRANSMIT, 0, Match.ALL, mtu).then(Stage.TUNNELS));
+      out.flow(
+          layer,
+          measuring(Table.TRANSMIT, TransmitBands.SEVERAL_CHASSIS, several, mtu)
+              .then(Table.REPLICATE));
+      out.flow(
+          layer,
+          measuring(Table.TRANSMIT, TransmitBands.OTHERS, Match.ALL, mtu).then(Stage.TUNNELS));
     }
     // Without support in the datapath, ovs-vswitchd would check, and so forward, every packet.
     var unable = new Layer.Datapaths(DatapathCapability.CHECK_PKT_LEN, false);
-    out.flow(unable, Flow.of(Table.TRANSMIT, 100, several).then(Table.REPLICATE));
-    out.flow(unable, Flow.of(Table.TRANSMIT, 0, Match.ALL).then(Stage.TUNNELS));
+    out.flow(
+        unable,
+        Flow.of(Table.TRANSMIT, TransmitBands.SEVERAL_CHASSIS, several).then(Table.REPLICATE));
+    out.flow(unable, Flow.of(Table.TRANSMIT, TransmitBands.OTHERS, Match.ALL).then(Stage.TUNNELS));
   }
 
   /** Measures the packets for a chassis against its MTU, on all chassis with a larger one. */
   private static void emitReceiver(UUID chassis, Reads network, Emission.Sink out) {
     int mtu = network.ask(new Underlay.MtuOf(chassis));
     var there = Match.of(Field.CHASSIS, network.ask(new ChassisKey(chassis)));
-    var flow = measuring(Table.TRANSMIT, 50, there, mtu).then(Stage.TUNNELS);
+    var flow =
+        measuring(Table.TRANSMIT, TransmitBands.NARROWER_CHASSIS, there, mtu).then(Stage.TUNNELS);
     network.related(Underlay.CARRIED, new Domain.Once()).stream()
         .filter(sender -> sender > mtu)
         .forEach(sender -> out.flow(new Layer.Measuring(sender), flow));
   }
 
-  private static Flow measuring(Table table, int priority, Match match, int mtu) {
+  private static Flow measuring(Table table, Priority priority, Match match, int mtu) {
     return Flow.of(
         table,
         priority,
@@ -170,8 +195,13 @@ public final class PathMtu implements Feature {
     var entering = here.and(Field.INPORT, port.key());
     var leaving = here.and(Field.OUTPORT, port.key());
     out.flow(
-        layer, measuring(Table.ROUTER_IN_LENGTH, 100, entering, mtu).then(Table.ROUTER_IN_FIT));
-    out.flow(layer, measuring(Table.ROUTER_OUT, 100, leaving, mtu).then(Table.ROUTER_OUT_FIT));
+        layer,
+        measuring(Table.ROUTER_IN_LENGTH, RouterPortBands.PORTS, entering, mtu)
+            .then(Table.ROUTER_IN_FIT));
+    out.flow(
+        layer,
+        measuring(Table.ROUTER_OUT, RouterPortBands.PORTS, leaving, mtu)
+            .then(Table.ROUTER_OUT_FIT));
     for (var chassis : network.ask(new MtuBypass.PlacesOf(port.uuid()))) {
       var where = RulePlaces.layer(chassis, layer);
       var unmeasured = network.ask(new MtuBypass.Of(port.uuid(), chassis)).matches();
@@ -179,11 +209,11 @@ public final class PathMtu implements Feature {
           // Packets that enter a router have no output port yet.
           .filter(match -> match.get(Field.OUTPORT).isEmpty())
           .flatMap(match -> MtuBypass.both(entering, match).stream())
-          .map(match -> Flow.of(Table.ROUTER_IN_LENGTH, 150, match))
+          .map(match -> Flow.of(Table.ROUTER_IN_LENGTH, RouterPortBands.UNMEASURED, match))
           .forEach(flow -> out.flow(where, flow.then(Stage.ROUTER_ADMISSION)));
       unmeasured.stream()
           .flatMap(match -> MtuBypass.both(leaving, match).stream())
-          .map(match -> Flow.of(Table.ROUTER_OUT, 150, match))
+          .map(match -> Flow.of(Table.ROUTER_OUT, RouterPortBands.UNMEASURED, match))
           .forEach(flow -> out.flow(where, flow.then(Table.ROUTER_OUT_FIT)));
     }
     network
@@ -205,7 +235,7 @@ public final class PathMtu implements Feature {
   private static Flow backIntoRouter(RouterPort port, Port at) {
     return Flow.of(
             Table.TUNNEL_ERROR,
-            100,
+            TunnelErrorBands.PORTS,
             Match.of(Field.DATAPATH, at.datapath()).and(Field.INPORT, at.key()),
             ctClear(),
             load(Field.DATAPATH, port.datapath()),

@@ -10,13 +10,16 @@ import io.heddle.feature.mirror.Mirroring;
 import io.heddle.feature.qos.PortQueues;
 import io.heddle.feature.security.SecuredPorts;
 import io.heddle.flow.Action;
+import io.heddle.flow.ArrivalTables.PhysicalInBands;
 import io.heddle.flow.Bits;
+import io.heddle.flow.EgressTables.ExitBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.model.PortClaims;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.Impact;
@@ -71,7 +74,7 @@ public final class Ports implements Feature {
         new Layer.Datapath(placed.port().logicalSwitch()),
         Flow.of(
                 Table.LOCATE,
-                50,
+                LocateBands.PORTS,
                 delivered(placed.port()),
                 load(Field.CHASSIS, placed.binding().chassisKey()))
             .then(Stage.TRANSMISSION));
@@ -95,7 +98,7 @@ public final class Ports implements Feature {
           delivered
               .and(Field.INPORT, placed.port().key())
               .and(Field.IN_PORT, placed.binding().ofport());
-      out.flow(layer, Flow.of(Table.PHYSICAL_OUT, 130, own));
+      out.flow(layer, Flow.of(Table.PHYSICAL_OUT, ExitBands.OWN_BROADCASTS, own));
     }
     var leave = leave(placed, network);
     boolean filtered = Need.LEAVING.in(placed.port().logicalSwitch(), network);
@@ -103,26 +106,26 @@ public final class Ports implements Feature {
     var exit = filtered ? Table.PORT_OUT : Table.PHYSICAL_OUT;
     var security = SecuredPorts.rules(network, placed.port());
     if (security.isEmpty()) {
-      out.flow(layer, Flow.of(exit, 100, delivered, leave));
+      out.flow(layer, Flow.of(exit, ExitBands.PORTS, delivered, leave));
       return;
     }
     var toGroup = delivered.and(Field.ETH_DST, GROUP, GROUP);
-    out.flow(layer, Flow.of(exit, 120, toGroup, leave));
-    out.flow(layer, Flow.of(exit, 10, delivered));
+    out.flow(layer, Flow.of(exit, ExitBands.GROUPS_AND_FLOATING, toGroup, leave));
+    out.flow(layer, Flow.of(exit, ExitBands.FOREIGN_ADDRESSES, delivered));
     boolean checked = false;
     for (var station : security.get().stations()) {
       var frames = station.macs().in(Field.ETH_DST, delivered);
       if (station.free()) {
-        out.flow(layer, Flow.of(exit, 110, frames, leave));
+        out.flow(layer, Flow.of(exit, ExitBands.SPECIAL_FRAMES, frames, leave));
       } else if (filtered) {
-        out.flow(layer, Flow.of(exit, 100, frames, leave));
+        out.flow(layer, Flow.of(exit, ExitBands.PORTS, frames, leave));
       } else {
-        out.flow(layer, Flow.of(exit, 100, frames).then(Table.SWITCH_OUT_SECURITY));
+        out.flow(layer, Flow.of(exit, ExitBands.PORTS, frames).then(Table.SWITCH_OUT_SECURITY));
         checked = true;
       }
     }
     if (checked) {
-      out.flow(layer, Flow.of(Table.PORT_OUT, 100, delivered, leave));
+      out.flow(layer, Flow.of(Table.PORT_OUT, ExitBands.PORTS, delivered, leave));
     }
   }
 
@@ -168,12 +171,19 @@ public final class Ports implements Feature {
     var known = known(placed, network);
     for (long mac : known) {
       out.flow(
-          layer, Flow.of(Table.PHYSICAL_IN, 110, from.and(Field.ETH_SRC, mac), actions).then(next));
+          layer,
+          Flow.of(
+                  Table.PHYSICAL_IN,
+                  PhysicalInBands.KNOWN_SENDERS,
+                  from.and(Field.ETH_SRC, mac),
+                  actions)
+              .then(next));
     }
     if (!known.isEmpty()) {
       actions.add(COPY);
     }
-    out.flow(layer, Flow.of(Table.PHYSICAL_IN, 100, from, actions).then(next));
+    out.flow(
+        layer, Flow.of(Table.PHYSICAL_IN, PhysicalInBands.INTERFACES, from, actions).then(next));
   }
 
   private static List<Action> entering(Port port, Reads network) {
@@ -196,7 +206,7 @@ public final class Ports implements Feature {
     actions.addAll(entering(port, network));
     out.flow(
         layer,
-        Flow.of(Table.PHYSICAL_IN, 130, tagged, actions)
+        Flow.of(Table.PHYSICAL_IN, PhysicalInBands.TAGS_AND_LINKS, tagged, actions)
             .then(SecuredPorts.entrance(port, network)));
   }
 

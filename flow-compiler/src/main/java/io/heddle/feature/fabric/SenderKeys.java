@@ -5,6 +5,7 @@ import static io.heddle.flow.Action.move;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.flow.EgressTables.SenderBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
@@ -78,7 +79,12 @@ public final class SenderKeys implements Feature {
       var unknown = here.and(Field.INPORT, 0).and(Field.TUNNEL_ID, key);
       out.flow(
           layer,
-          Flow.of(Table.SWITCH_OUT_SENDER, 110, unknown, load(Field.INPORT, port.key())).proceed());
+          Flow.of(
+                  Table.SWITCH_OUT_SENDER,
+                  SenderBands.BY_KEY,
+                  unknown,
+                  load(Field.INPORT, port.key()))
+              .proceed());
     }
   }
 }

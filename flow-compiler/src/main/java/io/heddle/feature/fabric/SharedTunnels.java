@@ -5,11 +5,14 @@ import static io.heddle.flow.Action.output;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.flow.Action;
+import io.heddle.flow.ArrivalTables.PhysicalInBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.TunnelOutBands;
 import io.heddle.model.TunnelPlan;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
@@ -33,16 +36,6 @@ import java.util.UUID;
  * encapsulation loses no frame.
  */
 public final class SharedTunnels implements Feature {
-  /**
-   * Highest priorities for ports that are used before and after those of {@link Tunnels}. Packets
-   * that need no tunnel have priority 110.
-   */
-  private static final int PREFERRED = 109;
-
-  private static final int SPARE = 79;
-
-  /** Highest priority for the probes of trials; three are used. */
-  private static final int TRIAL = TunnelProbes.NO_SUCH_TUNNEL + 3;
 
   private static final String INVALID =
       "options:%s is neither geneve, vxlan nor gre, or has an invalid UDP port, so all tunnels stay"
@@ -72,7 +65,8 @@ public final class SharedTunnels implements Feature {
     var ways = network.ask(new Underlay.WaysTo(chassis));
     for (int i = 0; i < ways.size(); i++) {
       var way = ways.get(i);
-      int priority = (way.preferred() ? PREFERRED : SPARE) - i;
+      var band = way.preferred() ? TunnelOutBands.PREFERRED_TUNNELS : TunnelOutBands.SPARE_TUNNELS;
+      var priority = band.top().plus(-i);
       var there = Match.of(Field.CHASSIS, key);
       var layer = new Layer.Addressed(way.layer(), addresses.get(0).family());
       out.flow(layer, sent(way.protocol(), addresses.get(0), there, priority));
@@ -85,16 +79,17 @@ public final class SharedTunnels implements Feature {
       UUID chassis, int key, IpAddress address, Reads network, Emission.Sink out) {
     for (var protocol : network.related(Underlay.SHARED, new Domain.Once())) {
       var probes = TunnelProbes.from(TunnelProbes.by(protocol)).and(Field.CHASSIS, key);
-      out.flow(layer(protocol, address), sent(protocol, address, probes, TRIAL));
+      out.flow(
+          layer(protocol, address), sent(protocol, address, probes, TunnelOutBands.TRIALS.top()));
     }
     var own = TunnelProbes.from(TunnelProbes.BY_OWN).and(Field.CHASSIS, key);
     var types = network.ask(new Underlay.Encapsulations(chassis));
-    int priority = TRIAL;
+    var priority = TunnelOutBands.TRIALS.top();
     for (var type : TunnelType.SEPARATE) {
       if (types.contains(type.toString())) {
         out.flow(new Layer.Tunnels(type.toString()), Tunnels.sent(type, key, own, priority));
       }
-      priority--;
+      priority = priority.plus(-1);
     }
     if (types.contains(TunnelProtocol.GRE.toString())) {
       out.flow(
@@ -106,7 +101,7 @@ public final class SharedTunnels implements Feature {
     return new Layer.Addressed(new Layer.Tunnels(protocol.toString()), other.family());
   }
 
-  private static Flow sent(TunnelProtocol protocol, IpAddress to, Match match, int priority) {
+  private static Flow sent(TunnelProtocol protocol, IpAddress to, Match match, Priority priority) {
     var actions = new ArrayList<>(TunnelHeader.written(protocol.type()));
     actions.addAll(to.asTunnelDestination());
     actions.add(TunnelHeader.UNMARKED);
@@ -119,7 +114,8 @@ public final class SharedTunnels implements Feature {
     // The packet may go on to another chassis by the same port.
     actions.add(Action.mayReturn());
     var match = from.asTunnelSource(Match.of(Field.IN_PORT, protocol.ofport()));
-    return Flow.of(Table.PHYSICAL_IN, 100, match, actions).then(TunnelHeader.next(protocol.type()));
+    return Flow.of(Table.PHYSICAL_IN, PhysicalInBands.INTERFACES, match, actions)
+        .then(TunnelHeader.next(protocol.type()));
   }
 
   private static void check(Reads network, Emission.Sink out) {

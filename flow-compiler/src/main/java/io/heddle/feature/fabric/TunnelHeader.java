@@ -6,6 +6,7 @@ import static io.heddle.flow.Action.set;
 
 import io.heddle.flow.Action;
 import io.heddle.flow.Action.Move;
+import io.heddle.flow.ArrivalTables.TunnelExemptBands;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
@@ -80,6 +81,7 @@ final class TunnelHeader {
     var group = Bits.of(PortAddresses.GROUP);
     var marked = Match.ALL.and(Field.ETH_SRC, group, group);
     var source = new Action.Load(Field.ETH_SRC, GROUP_BIT, 1, Bits.ZERO);
-    return Flow.of(Table.TUNNEL_EXEMPT, 90, marked, source, set(Flag.ANSWER)).proceed();
+    return Flow.of(Table.TUNNEL_EXEMPT, TunnelExemptBands.ANSWERS, marked, source, set(Flag.ANSWER))
+        .proceed();
   }
 }

@@ -4,6 +4,7 @@ import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Domain;
 import io.heddle.flow.Action;
+import io.heddle.flow.ArrivalTables.TunnelInBands;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
@@ -12,6 +13,7 @@ import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.TunnelOutBands;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.packet.Packet;
 import io.heddle.plan.Emission;
@@ -54,7 +56,6 @@ public final class TunnelProbes implements Feature {
   static final int SHORT = 60;
 
   private static final int NETWORK = 0;
-  private static final int PRIORITY = 200;
 
   @Override
   public List<Rule<?>> rules() {
@@ -69,13 +70,13 @@ public final class TunnelProbes implements Feature {
   private static void emit(Emission.Sink out) {
     var layer = new Layer.Pipeline();
     var naming = probes().and(Field.ETH_SRC, Bits.of(BY_OWN), NAMING);
-    out.flow(layer, Flow.of(Table.TUNNEL_OUT, NO_SUCH_TUNNEL, naming));
+    out.flow(layer, Flow.of(Table.TUNNEL_OUT, TunnelOutBands.NO_SUCH_TUNNEL, naming));
     // Field.CHASSIS is the chassis that the probe came from.
     out.flow(
         layer,
         Flow.of(
                 Table.TUNNEL_IN,
-                PRIORITY,
+                TunnelInBands.FOR_CHASSIS,
                 probe(REQUEST),
                 load(Field.ETH_DST, REPLY),
                 // A probe that came by VXLAN has no value here, and a return by Geneve reads it.
@@ -85,7 +86,10 @@ public final class TunnelProbes implements Feature {
     out.flow(
         layer,
         Flow.of(
-            Table.TUNNEL_IN, PRIORITY, probe(REPLY), Action.punt(Punt.TUNNEL_PROBE, Meter.SHARED)));
+            Table.TUNNEL_IN,
+            TunnelInBands.FOR_CHASSIS,
+            probe(REPLY),
+            Action.punt(Punt.TUNNEL_PROBE, Meter.SHARED)));
   }
 
   private static Match probe(long to) {

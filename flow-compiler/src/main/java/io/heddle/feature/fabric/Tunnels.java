@@ -4,11 +4,15 @@ import static io.heddle.flow.Action.output;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.flow.ArrivalTables.PhysicalInBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.TransmitBands;
+import io.heddle.flow.TransmissionTables.TunnelOutBands;
 import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelType;
 import io.heddle.plan.Emission;
@@ -29,11 +33,6 @@ import java.util.UUID;
  * of tunnel share the flows of all its tunnels, and a new chassis changes flows in only one place.
  */
 public final class Tunnels implements Feature {
-  /** Priorities of the ways to a chassis; {@link SharedTunnels} has those in between. */
-  private static final int HERE = 120;
-
-  static final int BY_GENEVE = 100;
-  static final int BY_VXLAN = 80;
 
   @Override
   public List<Rule<?>> rules() {
@@ -48,9 +47,9 @@ public final class Tunnels implements Feature {
   private static void emitOwn(UUID chassis, Reads network, Emission.Sink out) {
     var here = Match.of(Field.CHASSIS, network.ask(new ChassisKey(chassis)));
     var layer = new Layer.Host(chassis);
-    out.flow(layer, Flow.of(Table.TRANSMIT, HERE, here).then(Stage.DELIVERY));
+    out.flow(layer, Flow.of(Table.TRANSMIT, TransmitBands.THIS_CHASSIS, here).then(Stage.DELIVERY));
     // This chassis already has its copy of a frame for several chassis.
-    out.flow(layer, Flow.of(Table.TUNNEL_OUT, HERE, here));
+    out.flow(layer, Flow.of(Table.TUNNEL_OUT, TunnelOutBands.THIS_CHASSIS, here));
   }
 
   private static void emitTunnel(UUID uuid, Reads network, Emission.Sink out) {
@@ -62,16 +61,20 @@ public final class Tunnels implements Feature {
     int key = network.ask(new ChassisKey(UUID.fromString(encap.getChassis())));
     int port = TunnelPort.ofport(key, type);
     var layer = new Layer.Tunnels(encap.getType());
-    int priority = type == TunnelType.GENEVE ? BY_GENEVE : BY_VXLAN;
+    var priority = type == TunnelType.GENEVE ? TunnelOutBands.GENEVE : TunnelOutBands.VXLAN;
     out.flow(layer, sent(type, key, Match.of(Field.CHASSIS, key), priority));
     out.flow(
         layer,
-        Flow.of(Table.PHYSICAL_IN, 100, Match.of(Field.IN_PORT, port), TunnelHeader.read(type, key))
+        Flow.of(
+                Table.PHYSICAL_IN,
+                PhysicalInBands.INTERFACES,
+                Match.of(Field.IN_PORT, port),
+                TunnelHeader.read(type, key))
             .then(TunnelHeader.next(type)));
   }
 
   /** Sends frames through the tunnel to the chassis with this key. */
-  static Flow sent(TunnelType type, int key, Match match, int priority) {
+  static Flow sent(TunnelType type, int key, Match match, Priority priority) {
     var actions = new ArrayList<>(TunnelHeader.written(type));
     actions.add(TunnelHeader.UNMARKED);
     actions.add(output(TunnelPort.ofport(key, type)));

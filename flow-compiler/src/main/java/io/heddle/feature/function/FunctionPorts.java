@@ -8,15 +8,20 @@ import io.heddle.feature.function.Uses.Ends;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.flow.Action;
 import io.heddle.flow.Action.Spec;
+import io.heddle.flow.ArrivalTables.TunnelInBands;
 import io.heddle.flow.Bits;
+import io.heddle.flow.EgressTables.FunctionBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.LocateBands;
+import io.heddle.flow.TransmissionTables.TunnelErrorBands;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
 import io.heddle.topology.ConnectedDatapaths;
@@ -34,8 +39,6 @@ import java.util.UUID;
  * addresses, so that they can return there from the function's other port ({@link Returns}).
  */
 final class FunctionPorts {
-  /** Priority above those of all other frames from tunnels. */
-  static final int ARRIVING = 300;
 
   /** The number of pairs of MAC addresses that one flow for a port can remember. */
   private static final int PAIRS = 65_536;
@@ -45,9 +48,6 @@ final class FunctionPorts {
 
   private static final int HERE = 100;
   private static final int ELSEWHERE = 50;
-
-  /** Priority above that of the flow that locates each port. */
-  private static final int LOCATED = 60;
 
   private FunctionPorts() {}
 
@@ -75,11 +75,15 @@ final class FunctionPorts {
     emitErrors(port, layer, out);
     var to = Match.of(Field.DATAPATH, port.datapath()).and(Field.OUTPORT, port.key());
     // Answers to frames of the function have the addresses of other VMs, too.
-    out.flow(layer, Flow.of(Table.LOCATE, LOCATED, to, Way.to(port).taken()));
+    out.flow(layer, Flow.of(Table.LOCATE, LocateBands.FUNCTION_PORTS, to, Way.to(port).taken()));
     // The function would forward its own frame for ever.
     out.flow(
-        layer, Flow.of(Table.LOCATE, LOCATED + 1, to.and(Field.INPORT, ends.other(port).key())));
-    out.flow(layer, Flow.of(Table.SWITCH_OUT_FUNCTION, HERE, to).proceed());
+        layer,
+        Flow.of(
+            Table.LOCATE,
+            LocateBands.FUNCTION_PORTS.plus(1),
+            to.and(Field.INPORT, ends.other(port).key())));
+    out.flow(layer, Flow.of(Table.SWITCH_OUT_FUNCTION, FunctionBands.FUNCTION_PORTS, to).proceed());
     Returns.emit(placed.get(), port.equals(ends.inner()), layer, network, out);
   }
 
@@ -89,8 +93,11 @@ final class FunctionPorts {
     var host = new Layer.Host(placed.binding().chassis());
     var deliver = delivered(placed.port(), List.of(Action.set(Flag.EXEMPT)));
     out.flow(host, Flow.of(Table.FUNCTION, HERE, frames, deliver).then(Stage.EGRESS));
-    out.flow(host, Flow.of(Table.TUNNEL_IN, ARRIVING, frames).then(Stage.FUNCTIONS));
-    out.flow(layer, Flow.of(Table.TUNNEL_ERROR, HERE, frames));
+    out.flow(
+        host,
+        Flow.of(Table.TUNNEL_IN, TunnelInBands.FUNCTIONS_AND_MIRRORS, frames)
+            .then(Stage.FUNCTIONS));
+    out.flow(layer, Flow.of(Table.TUNNEL_ERROR, TunnelErrorBands.PORTS, frames));
   }
 
   private static void emitArrival(Placed placed, Ends ends, Reads network, Emission.Sink out) {
@@ -101,14 +108,15 @@ final class FunctionPorts {
     var routers = port.equals(ends.inner()) ? routers(port, network) : List.<Long>of();
     for (boolean remote : List.of(false, true)) {
       var table = remote ? Table.TUNNEL_IN : Table.FUNCTION;
-      int priority = remote ? ARRIVING : HERE;
+      var priority = remote ? TunnelInBands.FUNCTIONS_AND_MIRRORS : Priority.of(HERE);
       var deliver = delivered(port, List.of(learn(Way.from(ends.other(port)), remote)));
       out.flow(host, Flow.of(table, priority, frames, deliver).then(Stage.EGRESS));
       for (long mac : routers) {
         var routed = frames.and(Field.ETH_SRC, mac);
         out.flow(
             host,
-            Flow.of(table, priority + 1, routed, delivered(port, List.of())).then(Stage.EGRESS));
+            Flow.of(table, priority.plus(1), routed, delivered(port, List.of()))
+                .then(Stage.EGRESS));
       }
     }
   }
@@ -171,7 +179,7 @@ final class FunctionPorts {
                 load(Field.PUNT, reason.number()));
         out.flow(
             layer,
-            Flow.of(Table.TUNNEL_ERROR, HERE, family.of(way.frames()), actions)
+            Flow.of(Table.TUNNEL_ERROR, TunnelErrorBands.PORTS, family.of(way.frames()), actions)
                 .then(Stage.CONTROL));
       }
     }

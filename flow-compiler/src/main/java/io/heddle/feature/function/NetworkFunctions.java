@@ -7,12 +7,15 @@ import io.heddle.feature.function.Uses.Ends;
 import io.heddle.feature.function.Uses.Use;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
+import io.heddle.flow.EgressTables.FunctionBands;
 import io.heddle.flow.Field;
+import io.heddle.flow.FilterTables.HairpinBands;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
@@ -37,11 +40,6 @@ import java.util.stream.Stream;
  * Frames to a group address pass no function, because each receiver would cause another flood.
  */
 public final class NetworkFunctions implements Feature {
-  /** Priority below that of packets of a back end to itself, which do not leave its VM. */
-  private static final int REDIRECTED = 50;
-
-  /** Priority above those of all ports that a frame can be for. */
-  private static final int LOCATED = 330;
 
   private static final String CLOSED = "dropped, because no network function of the group %s works";
   private static final String OPEN = "accepted, although no network function of the group %s works";
@@ -73,10 +71,10 @@ public final class NetworkFunctions implements Feature {
       if (active.isPresent()) {
         out.flow(layer, redirect(table, frames, active.get()), passes(use, active.get(), network));
       } else if (FunctionFaults.failsOpen(group)) {
-        var flow = Flow.of(table, REDIRECTED, frames).proceed();
+        var flow = Flow.of(table, FunctionBands.REDIRECTED, frames).proceed();
         out.flow(layer, flow, Decision.without(OPEN.formatted(group.getName())));
       } else {
-        var flow = Flow.of(table, REDIRECTED, frames);
+        var flow = Flow.of(table, FunctionBands.REDIRECTED, frames);
         out.flow(layer, flow, Decision.without(CLOSED.formatted(group.getName())));
       }
     }
@@ -102,8 +100,8 @@ public final class NetworkFunctions implements Feature {
   private static Flow redirect(Table table, Match frames, Ends ends) {
     var way = Way.to(table == Table.SWITCH_IN_HAIRPIN ? ends.inner() : ends.outer()).taken();
     return ends.taps()
-        ? Flow.of(table, REDIRECTED, frames, new Action.Clone(way)).proceed()
-        : Flow.of(table, REDIRECTED, frames, way);
+        ? Flow.of(table, FunctionBands.REDIRECTED, frames, new Action.Clone(way)).proceed()
+        : Flow.of(table, FunctionBands.REDIRECTED, frames, way);
   }
 
   private static Decision passes(Use use, Ends ends, Reads network) {
@@ -121,18 +119,27 @@ public final class NetworkFunctions implements Feature {
     var from = frames.and(Field.INPORT, link.key());
     var to = frames.and(Field.OUTPORT, link.key());
     var back = from.and(Field.OUTPORT, link.key());
-    out.flow(layer, Flow.of(Table.SWITCH_IN_HAIRPIN, REDIRECTED + 1, from).proceed());
-    out.flow(layer, Flow.of(Table.LOCATE, LOCATED + 1, back));
     out.flow(
-        layer, Flow.of(Table.LOCATE, LOCATED + 1, from.and(Field.OUTPORT, ReservedPorts.UNKNOWN)));
+        layer, Flow.of(Table.SWITCH_IN_HAIRPIN, HairpinBands.REDIRECTED.plus(1), from).proceed());
+    out.flow(layer, Flow.of(Table.LOCATE, LocateBands.TO_FUNCTIONS.plus(1), back));
+    out.flow(
+        layer,
+        Flow.of(
+            Table.LOCATE,
+            LocateBands.TO_FUNCTIONS.plus(1),
+            from.and(Field.OUTPORT, ReservedPorts.UNKNOWN)));
     for (var family : Family.values()) {
       var way = Way.to(ends.inner()).taken();
-      out.flow(layer, Flow.of(Table.LOCATE, LOCATED, family.of(from), way), decision);
+      out.flow(
+          layer, Flow.of(Table.LOCATE, LocateBands.TO_FUNCTIONS, family.of(from), way), decision);
     }
     var leaving = new ArrayList<>(List.of(Returns.remembered()));
     leaving.addAll(Way.to(ends.outer()).taken());
-    out.flow(layer, Flow.of(Table.SWITCH_OUT_FUNCTION, REDIRECTED + 3, back));
-    out.flow(layer, Flow.of(Table.SWITCH_OUT_FUNCTION, REDIRECTED + 2, to, leaving), decision);
+    out.flow(layer, Flow.of(Table.SWITCH_OUT_FUNCTION, FunctionBands.REDIRECTED.plus(3), back));
+    out.flow(
+        layer,
+        Flow.of(Table.SWITCH_OUT_FUNCTION, FunctionBands.REDIRECTED.plus(2), to, leaving),
+        decision);
   }
 
   /**
@@ -143,6 +150,9 @@ public final class NetworkFunctions implements Feature {
     var actions = new ArrayList<>(List.of(Returns.forgotten()));
     actions.addAll(Way.to(ends.outer()).taken());
     return Flow.of(
-        Table.SWITCH_OUT_FUNCTION, REDIRECTED + 1, frames.and(Field.INPORT, link.key()), actions);
+        Table.SWITCH_OUT_FUNCTION,
+        FunctionBands.REDIRECTED.plus(1),
+        frames.and(Field.INPORT, link.key()),
+        actions);
   }
 }

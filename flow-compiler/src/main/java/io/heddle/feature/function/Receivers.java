@@ -5,6 +5,9 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.flow.EgressTables.FunctionBands;
+import io.heddle.flow.EgressTables.SessionBands;
+import io.heddle.flow.EgressTables.StatelessBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
@@ -33,14 +36,6 @@ import java.util.UUID;
  * their ingress port.
  */
 final class Receivers {
-  /** Priority above all stateless rules, and below the flows for reversed replies. */
-  private static final int JUDGED = 65_100;
-
-  /** Priority above those of all flows that send frames to a function. */
-  private static final int NOT_SENT = 110;
-
-  /** Priority below those of refused packets, and above those that store a connection. */
-  private static final int KEPT = 35;
 
   private static final String BACK = "accepted, because it returns from a network function";
 
@@ -108,11 +103,14 @@ final class Receivers {
   static void emitInport(Port inport, Layer layer, Reads network, Emission.Sink out) {
     if (network.ask(new Uncertain(inport.logicalSwitch()))) {
       // The rules that judge a frame again would send it to the function for ever.
-      out.flow(layer, Flow.of(Table.SWITCH_OUT_FUNCTION, NOT_SENT + 1, from(inport)).proceed());
+      out.flow(
+          layer,
+          Flow.of(Table.SWITCH_OUT_FUNCTION, FunctionBands.NOT_REDIRECTED.plus(1), from(inport))
+              .proceed());
       if (Need.REFUSED_SENDERS.in(inport.logicalSwitch(), network)) {
         out.flow(
             layer,
-            Flow.of(Table.SWITCH_OUT_STATELESS, JUDGED - 1, from(inport)),
+            Flow.of(Table.SWITCH_OUT_STATELESS, StatelessBands.UNKNOWN_SENDERS, from(inport)),
             Decision.without(UNKNOWN_SENDER));
         out.problem("LogicalSwitchPort", inport.name(), DROPS);
       }
@@ -126,7 +124,10 @@ final class Receivers {
    * does not match this time, and the replies would pass no function.
    */
   static Flow keeping(Port inport, int group) {
-    return Flow.of(Table.SWITCH_OUT_SESSION, KEPT, StoredFunction.is(group, from(inport)))
+    return Flow.of(
+            Table.SWITCH_OUT_SESSION,
+            SessionBands.FROM_FUNCTIONS,
+            StoredFunction.is(group, from(inport)))
         .proceed();
   }
 
@@ -153,7 +154,7 @@ final class Receivers {
         Match.of(Field.DATAPATH, uplink.datapath())
             .and(Field.OUTPORT, uplink.key())
             .and(Field.ETH_DST, mac);
-    return Flow.of(Table.SWITCH_OUT_FUNCTION, NOT_SENT, frames).proceed();
+    return Flow.of(Table.SWITCH_OUT_FUNCTION, FunctionBands.NOT_REDIRECTED, frames).proceed();
   }
 
   private static Match from(Port inport) {
@@ -163,7 +164,8 @@ final class Receivers {
   private static void skipRules(Match frames, Layer layer, Emission.Sink out) {
     out.flow(
         layer,
-        Flow.of(Table.SWITCH_OUT_STATELESS, JUDGED, frames).then(Table.SWITCH_OUT_QOS),
+        Flow.of(Table.SWITCH_OUT_STATELESS, StatelessBands.FROM_FUNCTIONS, frames)
+            .then(Table.SWITCH_OUT_QOS),
         Decision.without(BACK));
   }
 }

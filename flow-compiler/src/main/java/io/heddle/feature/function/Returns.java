@@ -7,13 +7,19 @@ import static io.heddle.flow.Action.resubmit;
 import io.heddle.engine.Reads;
 import io.heddle.flow.Action;
 import io.heddle.flow.Action.Spec;
+import io.heddle.flow.ArrivalTables.TunnelInBands;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
+import io.heddle.flow.FilterTables.HairpinBands;
+import io.heddle.flow.FilterTables.SwitchServicesBands;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
+import io.heddle.flow.LookupTables.LookupBands;
+import io.heddle.flow.LookupTables.UnknownBands;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.UplinkBands;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
@@ -34,15 +40,6 @@ import java.util.List;
 final class Returns {
   /** In place of a chassis_key: the host that has the frame. */
   static final int THIS_HOST = 0;
-
-  /** Priority above those of all other frames that rules have accepted, and of all addresses. */
-  private static final int SENT = 200;
-
-  /** Priority between those of floods and of other frames to a physical network. */
-  private static final int BY_TUNNEL = 104;
-
-  /** Priority above that of other frames to an unknown address. */
-  private static final int FLOODED = 60;
 
   private static final String LOOP =
       "dropped, because a network function sent it to a group address";
@@ -65,10 +62,11 @@ final class Returns {
     var back = Way.from(port).frames();
     out.flow(
         layer,
-        Flow.of(Table.TUNNEL_IN, FunctionPorts.ARRIVING, back, resumed(port)).then(Stage.LOOKUP));
+        Flow.of(Table.TUNNEL_IN, TunnelInBands.FUNCTIONS_AND_MIRRORS, back, resumed(port))
+            .then(Stage.LOOKUP));
     if (!network.related(Uplinks.NETWORK_PORTS, port.logicalSwitch()).isEmpty()) {
       // The next host could not tell from the physical network that the frame has been here.
-      out.flow(layer, Flow.of(Table.UPLINK, BY_TUNNEL, from).proceed());
+      out.flow(layer, Flow.of(Table.UPLINK, UplinkBands.TO_FUNCTIONS, from).proceed());
     }
     if (inner) {
       Receivers.emitInport(port, layer, network, out);
@@ -78,7 +76,7 @@ final class Returns {
           layer,
           Flow.of(
                   Table.SWITCH_IN_UNKNOWN,
-                  FLOODED,
+                  UnknownBands.FROM_FUNCTIONS,
                   unknown,
                   load(Field.OUTPORT, 0),
                   resubmit(Table.ORIGINS))
@@ -89,14 +87,19 @@ final class Returns {
   private static void emitDeparture(Port port, Match from, Layer host, Emission.Sink out) {
     var back = Way.from(port);
     // Load balancers have seen it before rules judged it, and must not give it another destination.
-    out.flow(host, Flow.of(Table.SWITCH_IN_SERVICES, SENT + 1, from).proceed());
+    out.flow(
+        host,
+        Flow.of(Table.SWITCH_IN_SERVICES, SwitchServicesBands.FROM_FUNCTIONS, from).proceed());
     // The function would get it again at its other port.
     var several = from.and(Field.ETH_DST, GROUP, GROUP);
-    out.flow(host, Flow.of(Table.SWITCH_IN_HAIRPIN, SENT + 1, several), Decision.without(LOOP));
+    out.flow(
+        host,
+        Flow.of(Table.SWITCH_IN_HAIRPIN, HairpinBands.FROM_FUNCTIONS.plus(1), several),
+        Decision.without(LOOP));
     // Questions for the controller, such as those of DNS, are answered on this host.
-    out.flow(host, Flow.of(Table.SWITCH_IN_HAIRPIN, SENT, from).proceed());
+    out.flow(host, Flow.of(Table.SWITCH_IN_HAIRPIN, HairpinBands.FROM_FUNCTIONS, from).proceed());
     var sent = from.and(Field.FLAGS, Bits.ZERO, NOT_SENT);
-    out.flow(host, Flow.of(Table.SWITCH_IN_LOOKUP, SENT, sent, back.taken()));
+    out.flow(host, Flow.of(Table.SWITCH_IN_LOOKUP, LookupBands.TO_FUNCTIONS, sent, back.taken()));
     var search =
         List.of(load(Field.OUTPORT, 0), load(Field.CHASSIS, THIS_HOST), resubmit(Table.ORIGINS));
     out.flow(host, Flow.of(Table.FUNCTION, 100, back.frames(), search).then(Table.FUNCTION_RETURN));
@@ -104,7 +107,7 @@ final class Returns {
     out.flow(host, Flow.of(Table.FUNCTION_RETURN, 100, own, resumed(port)).then(Stage.LOOKUP));
     out.flow(host, Flow.of(Table.FUNCTION_RETURN, 50, back.frames()).then(Stage.TRANSMISSION));
     // The tunnel carries whether the frame is a reply.
-    out.flow(host, Flow.of(Table.UPLINK, 50, back.frames()).proceed());
+    out.flow(host, Flow.of(Table.UPLINK, UplinkBands.MARKED_REPLIES, back.frames()).proceed());
   }
 
   /** Lets a frame continue as if the function's port were on this host. */

@@ -16,9 +16,13 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.flow.ReservedPorts;
+import io.heddle.flow.RoutingTables.ActiveGatewayBands;
+import io.heddle.flow.RoutingTables.ToGatewayBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.UplinkBands;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -45,8 +49,6 @@ import java.util.UUID;
  * port's addresses.
  */
 public final class GatewayPorts implements Feature {
-  private static final int HERE = 100;
-  private static final int ELSEWHERE = 40;
 
   @Override
   public List<Relation<?, ?>> exports() {
@@ -71,13 +73,21 @@ public final class GatewayPorts implements Feature {
     // They may have left another router by a gateway port before.
     out.flow(
         new Layer.Pipeline(),
-        Flow.of(Table.ACTIVE_GATEWAY, 1, Match.ALL, Action.clear(Flag.BY_GATEWAY))
+        Flow.of(
+                Table.ACTIVE_GATEWAY,
+                ActiveGatewayBands.NO_GATEWAY,
+                Match.ALL,
+                Action.clear(Flag.BY_GATEWAY))
             .then(Table.NEIGHBOUR));
     for (var family : Family.values()) {
       var leaving = family.of(Match.ALL.and(Flag.BY_GATEWAY, true));
       out.flow(
           new Layer.Pipeline(),
-          Flow.of(Table.TO_GATEWAY, ELSEWHERE, leaving, NextHopMacs.search(family))
+          Flow.of(
+                  Table.TO_GATEWAY,
+                  ToGatewayBands.GATEWAY_ELSEWHERE,
+                  leaving,
+                  NextHopMacs.search(family))
               .then(Stage.TRANSMISSION));
     }
   }
@@ -85,7 +95,9 @@ public final class GatewayPorts implements Feature {
   private static void emitGateway(UUID gateway, Reads network, Emission.Sink out) {
     var own =
         Match.of(Field.CHASSIS, network.ask(new ChassisKey(gateway))).and(Flag.BY_GATEWAY, true);
-    out.flow(new Layer.Host(gateway), Flow.of(Table.TO_GATEWAY, HERE, own).proceed());
+    out.flow(
+        new Layer.Host(gateway),
+        Flow.of(Table.TO_GATEWAY, ToGatewayBands.GATEWAY_HERE, own).proceed());
   }
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
@@ -109,7 +121,9 @@ public final class GatewayPorts implements Feature {
       RouterPort port, Port at, List<UUID> gateways, Reads network, Emission.Sink out) {
     var leaving = Match.of(Field.DATAPATH, at.datapath()).and(Field.ETH_SRC, port.mac());
     var domain = network.ask(new RouterDomain(port.router()));
-    out.flow(domain, chosen(10, leaving, ActiveGateway.of(gateways, network)));
+    out.flow(
+        domain,
+        chosen(ActiveGatewayBands.OTHER_HOSTS, leaving, ActiveGateway.of(gateways, network)));
     if (gateways.size() > 1) {
       emitUnprepared(port, at, gateways.get(0), domain, network, out);
     }
@@ -120,7 +134,7 @@ public final class GatewayPorts implements Feature {
         if (i < gateways.size() - 1) {
           chosen.addAll(ReplacedGateways.nobodyWhileWaiting());
         }
-        out.flow(layer, chosen(20, leaving, chosen));
+        out.flow(layer, chosen(ActiveGatewayBands.GATEWAYS, leaving, chosen));
       }
       var uplink = network.first(Uplinks.UPLINKS, new Site(at.logicalSwitch(), gateways.get(i)));
       if (uplink.isPresent()) {
@@ -144,11 +158,11 @@ public final class GatewayPorts implements Feature {
     var entering = here.and(Field.OUTPORT, at.key());
     var toFirst = load(Field.CHASSIS, network.ask(new ChassisKey(first)));
     for (var match : List.of(leaving, entering)) {
-      out.flow(layer, Flow.of(Table.UPLINK, 130, match, toFirst).proceed());
+      out.flow(layer, Flow.of(Table.UPLINK, UplinkBands.FIRST_GATEWAY, match, toFirst).proceed());
     }
   }
 
-  private static Flow chosen(int priority, Match leaving, List<Action> active) {
+  private static Flow chosen(Priority priority, Match leaving, List<Action> active) {
     var actions = new ArrayList<>(active);
     actions.add(Action.set(Flag.BY_GATEWAY));
     return Flow.of(Table.ACTIVE_GATEWAY, priority, leaving, actions).proceed();

@@ -9,6 +9,8 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.Gateways.Watched;
 import io.heddle.flow.Action;
+import io.heddle.flow.ArrivalTables.PhysicalInBands;
+import io.heddle.flow.ArrivalTables.TunnelInBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
@@ -49,7 +51,6 @@ public final class Heartbeats implements Feature {
   /** Set in replies of a gateway that hosts must not use yet. */
   private static final int EARLY = 4;
 
-  private static final int PRIORITY = 200;
   private static final TunnelType GENEVE = TunnelType.GENEVE;
 
   /** Priorities of tunnels to only one chassis, and of the first port that leads to all. */
@@ -74,7 +75,8 @@ public final class Heartbeats implements Feature {
     actions.add(Action.mayReturn());
     out.flow(
         new Layer.Pipeline(),
-        Flow.of(Table.TUNNEL_IN, PRIORITY, heartbeat(REQUEST), actions).then(Stage.TUNNELS));
+        Flow.of(Table.TUNNEL_IN, TunnelInBands.FOR_CHASSIS, heartbeat(REQUEST), actions)
+            .then(Stage.TUNNELS));
   }
 
   private static Match heartbeat(long to) {
@@ -108,7 +110,7 @@ public final class Heartbeats implements Feature {
         new Layer.Pipeline(),
         Flow.of(
                 Table.PHYSICAL_IN,
-                100,
+                PhysicalInBands.INTERFACES,
                 sent,
                 Action.ctClear(),
                 load(Field.DATAPATH, 0),
@@ -117,11 +119,14 @@ public final class Heartbeats implements Feature {
                 load(Field.CHASSIS, key),
                 load(Field.ETH_DST, REQUEST))
             .then(Stage.TUNNELS));
-    out.flow(new Layer.Pipeline(), Flow.of(Table.TUNNEL_IN, PRIORITY, returned(key), output(port)));
+    out.flow(
+        new Layer.Pipeline(),
+        Flow.of(Table.TUNNEL_IN, TunnelInBands.FOR_CHASSIS, returned(key), output(port)));
     if (gateway) {
       out.flow(
           new Layer.Host(chassis),
-          Flow.of(Table.PHYSICAL_IN, 120, sent, tick(chassis, key, port, network)));
+          Flow.of(
+              Table.PHYSICAL_IN, PhysicalInBands.TICKS, sent, tick(chassis, key, port, network)));
       emitOtherLink(chassis, key, network, out);
     }
   }

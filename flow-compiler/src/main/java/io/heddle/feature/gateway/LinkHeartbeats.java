@@ -7,6 +7,7 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.GatewayPeers.Link;
 import io.heddle.flow.Action;
+import io.heddle.flow.ArrivalTables.PhysicalInBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
@@ -85,7 +86,11 @@ public final class LinkHeartbeats implements Feature {
     actions.addAll(GatewayPeers.reached(link.from(), Field.CHASSIS, network));
     out.flow(
         layer,
-        Flow.of(Table.PHYSICAL_IN, 100, Match.of(Field.IN_PORT, port), actions)
+        Flow.of(
+                Table.PHYSICAL_IN,
+                PhysicalInBands.INTERFACES,
+                Match.of(Field.IN_PORT, port),
+                actions)
             .then(Table.LINK_HEARTBEAT));
     var asks = Match.of(Field.ETH_SRC, Kind.QUESTION.mac(from, to));
     out.flow(layer, Flow.of(Table.LINK_HEARTBEAT, 10, asks, output(uplink)));
@@ -98,7 +103,8 @@ public final class LinkHeartbeats implements Feature {
             load(Field.ETH_SRC, Kind.CUT_OFF.mac(from, to)),
             output(uplink)));
     var answer = Match.of(Field.IN_PORT, uplink).and(Field.ETH_SRC, Kind.ANSWER.mac(to, from));
-    out.flow(layer, Flow.of(Table.PHYSICAL_IN, 130, answer, output(port)));
+    out.flow(
+        layer, Flow.of(Table.PHYSICAL_IN, PhysicalInBands.TAGS_AND_LINKS, answer, output(port)));
   }
 
   /** Flows of the gateway that answers. */
@@ -122,7 +128,7 @@ public final class LinkHeartbeats implements Feature {
         actions.addAll(ReplacedGateways.markSilence(Field.ETH_SRC, SILENT));
         actions.addAll(GatewayPeers.reached(link.to(), Field.CHASSIS, network));
       }
-      var flow = Flow.of(Table.PHYSICAL_IN, 130, asked, actions);
+      var flow = Flow.of(Table.PHYSICAL_IN, PhysicalInBands.TAGS_AND_LINKS, asked, actions);
       out.flow(layer, always ? flow : flow.then(Table.LINK_HEARTBEAT));
     }
     var answers = Match.of(Field.ETH_SRC, answer);

@@ -15,6 +15,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
+import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -131,7 +132,8 @@ public final class ReplacedGateways implements Feature {
       actions.addAll(markSilence(Field.CHASSIS, WAITS));
       out.flow(
           new Layer.Host(chassis),
-          Flow.of(Table.SWITCH_IN_ADMISSION, 170, announced, actions).then(Stage.RETURN));
+          Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.ANNOUNCEMENTS, announced, actions)
+              .then(Stage.RETURN));
     }
   }
 

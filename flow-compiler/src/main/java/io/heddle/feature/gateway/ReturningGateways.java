@@ -11,11 +11,13 @@ import io.heddle.feature.gateway.GatewayPeers.Seat;
 import io.heddle.flow.Action;
 import io.heddle.flow.Action.FirstLive;
 import io.heddle.flow.Action.Spec;
+import io.heddle.flow.ArrivalTables.TunnelInBands;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
+import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.model.net.WatchPort;
 import io.heddle.plan.Emission;
@@ -130,7 +132,7 @@ public final class ReturningGateways implements Feature {
         new Layer.Host(link.from()),
         Flow.of(
                 Table.TUNNEL_IN,
-                210,
+                TunnelInBands.RETURNING_GATEWAYS,
                 Heartbeats.returned(key),
                 output(WatchPort.packets(key)),
                 load(Field.ETH_SRC, RETURNED),
@@ -140,7 +142,7 @@ public final class ReturningGateways implements Feature {
         new Layer.Host(link.from()),
         Flow.of(
                 Table.TUNNEL_IN,
-                210,
+                TunnelInBands.RETURNING_GATEWAYS,
                 Heartbeats.returnedEarly(key),
                 load(Field.ETH_SRC, RETURNED),
                 SharedPorts.NOBODY)
@@ -167,14 +169,19 @@ public final class ReturningGateways implements Feature {
       var layer = new Layer.Host(chassis);
       out.flow(
           layer,
-          Flow.of(Table.SWITCH_IN_ADMISSION, 170, announced, session, load(Field.ANNOUNCER, key))
+          Flow.of(
+                  Table.SWITCH_IN_ADMISSION,
+                  AdmissionBands.ANNOUNCEMENTS,
+                  announced,
+                  session,
+                  load(Field.ANNOUNCER, key))
               .then(Stage.RETURN));
       // From another address while this gateway speaks in its place (ReplacedGateways).
       out.flow(
           layer,
           Flow.of(
                   Table.SWITCH_IN_ADMISSION,
-                  160,
+                  AdmissionBands.CLAIMS,
                   claimed,
                   load(Field.ETH_SRC, port.mac()),
                   SharedPorts.NOBODY,

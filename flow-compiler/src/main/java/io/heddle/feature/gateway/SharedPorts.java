@@ -12,13 +12,17 @@ import io.heddle.feature.mirror.Mirroring;
 import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.flow.Action;
 import io.heddle.flow.Action.FirstLive;
+import io.heddle.flow.ArrivalTables.TunnelInBands;
 import io.heddle.flow.Bits;
+import io.heddle.flow.EgressTables.ExitBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
+import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.SwitchNeeds.Need;
@@ -81,7 +85,9 @@ public final class SharedPorts implements Feature {
     for (long kind : List.of(UNUSED, Claims.PREFIX, LinkHeartbeats.PREFIX)) {
       var mask = Bits.of(kind == UNUSED ? 0xffff_ffff_ffffL : Claims.PREFIX_BITS);
       var frames = Claims.heartbeats(Match.ALL.and(Field.ETH_DST, Bits.of(kind), mask));
-      out.flow(new Layer.Pipeline(), Flow.of(Table.SWITCH_IN_ADMISSION, 90, frames));
+      out.flow(
+          new Layer.Pipeline(),
+          Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.RESERVED_ADDRESSES, frames));
     }
     out.flow(
         new Layer.Pipeline(),
@@ -122,7 +128,12 @@ public final class SharedPorts implements Feature {
     var reply = toNetwork.and(Flag.ASKED_ALL, true);
     out.flow(
         layer,
-        Flow.of(Table.LOCATE, 310, reply, seat.reached(Field.CHASSIS, network)).then(Stage.SPEECH));
+        Flow.of(
+                Table.LOCATE,
+                LocateBands.GATEWAY_REPLIES,
+                reply,
+                seat.reached(Field.CHASSIS, network))
+            .then(Stage.SPEECH));
     emitSpeaker(leaving, uplink.key(), seat, layer, network, out);
     if (usesSecondMac(port, at, seat, network)) {
       emitSecondMac(port, at, seat, uplink, layer, network, out);
@@ -209,7 +220,7 @@ public final class SharedPorts implements Feature {
         layer,
         Flow.of(
                 filtered ? Table.PORT_OUT : Table.PHYSICAL_OUT,
-                110,
+                ExitBands.SPECIAL_FRAMES,
                 toNetwork,
                 Mirroring.output(uplink, network))
             .then(Stage.OTHER_LINKS));
@@ -232,11 +243,15 @@ public final class SharedPorts implements Feature {
   private static void emitCopies(
       Match leaving, Match toNetwork, Action send, Seat seat, Layer layer, Emission.Sink out) {
     if (seat.earlier().isEmpty()) {
-      out.flow(layer, Flow.of(Table.TUNNEL_IN, 170, toNetwork, send));
+      out.flow(layer, Flow.of(Table.TUNNEL_IN, TunnelInBands.FOR_GATEWAYS, toNetwork, send));
     } else {
       out.flow(
           layer,
-          Flow.of(Table.TUNNEL_IN, 170, toNetwork, ReturningGateways.first(List.of(NOBODY)))
+          Flow.of(
+                  Table.TUNNEL_IN,
+                  TunnelInBands.FOR_GATEWAYS,
+                  toNetwork,
+                  ReturningGateways.first(List.of(NOBODY)))
               .then(Stage.HEARTBEATS));
       var needed = leaving.and(FirstLive.none(Field.CHASSIS));
       out.flow(layer, Flow.of(Table.LINK_HEARTBEAT, 10, needed, send));

@@ -13,9 +13,11 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.LookupTables.ReplyBands;
 import io.heddle.flow.Match;
 import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
+import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.packet.HeaderOffsets;
 import io.heddle.pipeline.ProtocolLimit;
@@ -49,8 +51,6 @@ import java.util.stream.Stream;
  * address of a port. Network functions are checked in the same way, with pings that they forward.
  */
 public final class CheckedBackends implements Feature {
-  /** Priority above flows that drop frames. */
-  private static final int FIRST = 150;
 
   private static final Bits FIRST_PORT = Bits.of(ServiceProbes.FIRST);
   private static final Bits SAME_PORTS = Bits.of(0x1_0000 - ServiceProbes.PORTS);
@@ -170,7 +170,8 @@ public final class CheckedBackends implements Feature {
       var answer = source.in(source.family().destination(), here);
       if (!probe.ping()) {
         for (var whole : List.of(segments(answer), datagrams(answer))) {
-          out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, FIRST, whole, punt));
+          out.flow(
+              layer, Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.FOR_CHASSIS, whole, punt));
         }
       }
       var message =
@@ -186,8 +187,13 @@ public final class CheckedBackends implements Feature {
       out.flow(
           layer,
           held(new Address(port.logicalSwitch(), source), network)
-              ? Flow.of(Table.SWITCH_IN_ADMISSION, FIRST, message, Action.clone(punt)).proceed()
-              : Flow.of(Table.SWITCH_IN_ADMISSION, FIRST, message, punt));
+              ? Flow.of(
+                      Table.SWITCH_IN_ADMISSION,
+                      AdmissionBands.FOR_CHASSIS,
+                      message,
+                      Action.clone(punt))
+                  .proceed()
+              : Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.FOR_CHASSIS, message, punt));
     }
   }
 
@@ -203,7 +209,11 @@ public final class CheckedBackends implements Feature {
       var probes = from(port).and(Field.ETH_DST, ServiceProbes.BEYOND);
       out.flow(
           new Layer.Host(placed.get().binding().chassis()),
-          Flow.of(Table.SWITCH_IN_ADMISSION, FIRST + 1, probes, punt(port, network)));
+          Flow.of(
+              Table.SWITCH_IN_ADMISSION,
+              AdmissionBands.FOR_CHASSIS.plus(1),
+              probes,
+              punt(port, network)));
     }
   }
 
@@ -243,7 +253,7 @@ public final class CheckedBackends implements Feature {
       out.flow(
           new Layer.Datapath(source.logicalSwitch()),
           new NeighbourReply(datapath, 0, Addressing.CONTROLLER_MAC, false)
-              .flow(NeighbourReply.PROBES, ip, ip.family().width()));
+              .flow(ReplyBands.HELD_ADDRESSES.plus(2), ip, ip.family().width()));
     }
   }
 

@@ -8,9 +8,11 @@ import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.topology.Segments.CarryingPorts;
 import io.heddle.topology.Topology;
@@ -31,12 +33,12 @@ public final class Copies {
    */
   public static Flow everywhere(
       UUID logicalSwitch, Match match, List<Action> first, Reads network) {
-    return everywhere(logicalSwitch, 100, match, first, network);
+    return everywhere(logicalSwitch, LocateBands.GROUPS, match, first, network);
   }
 
   /** The same for some of these frames, with another priority. */
   public static Flow everywhere(
-      UUID logicalSwitch, int priority, Match match, List<Action> first, Reads network) {
+      UUID logicalSwitch, Priority priority, Match match, List<Action> first, Reads network) {
     var here = Action.clone(resubmit(Stage.DELIVERY));
     var others = load(Field.CHASSIS, ReservedPorts.EVERYWHERE);
     var ports = network.ask(new CarryingPorts(logicalSwitch)).stream().map(Topology.Port::key);

@@ -7,12 +7,15 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.feature.l2.Floods.ShareOf;
 import io.heddle.flow.Action;
+import io.heddle.flow.EgressTables.DeliverBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
+import io.heddle.flow.LookupTables.UnknownBands;
 import io.heddle.flow.Match;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.ReplicateBands;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -56,7 +59,7 @@ public final class Flooding implements Feature {
         new Layer.Datapath(logicalSwitch),
         Flow.of(
                 Table.SWITCH_IN_UNKNOWN,
-                50,
+                UnknownBands.FLOOD,
                 to(logicalSwitch, 0, network),
                 load(Field.OUTPORT, ReservedPorts.UNKNOWN))
             .proceed());
@@ -96,7 +99,7 @@ public final class Flooding implements Feature {
     var chassis =
         network.related(members, logicalSwitch).stream().map(c -> network.ask(new ChassisKey(c)));
     var copies = Copies.each(chassis, share.chassis(), Field.CHASSIS, Stage.TUNNELS);
-    out.flow(layer, Flow.of(Table.REPLICATE, 100, match, copies));
+    out.flow(layer, Flow.of(Table.REPLICATE, ReplicateBands.GROUPS, match, copies));
   }
 
   private static Rule<Site> toPorts(Relation<Site, UUID> members, int group) {
@@ -111,7 +114,7 @@ public final class Flooding implements Feature {
                   .map(Port::key);
           var copies = Copies.toPorts(site.logicalSwitch(), keys, most, network);
           var match = to(site.logicalSwitch(), group, network);
-          var flow = Flow.of(Table.DELIVER, 100, match, copies);
+          var flow = Flow.of(Table.DELIVER, DeliverBands.GROUPS, match, copies);
           out.flow(new Layer.Host(site.chassis()), flow);
         });
   }

@@ -13,7 +13,10 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
+import io.heddle.flow.LookupTables.LookupBands;
+import io.heddle.flow.LookupTables.ReplyBands;
 import io.heddle.flow.Match;
+import io.heddle.flow.RoutingTables.NeighbourBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.net.AddressText;
@@ -43,8 +46,6 @@ import java.util.function.Function;
  * each other. Each connection stays at one port while the group has the same ports.
  */
 public final class ForwardingGroups implements Feature {
-  /** As an address that the router has learned, so above static ones that only fill gaps. */
-  private static final int NEXT_HOP = 45;
 
   /** A group; the oldest one has an address that several contain. */
   private record Group(long created, UUID uuid) implements Comparable<Group> {
@@ -107,13 +108,13 @@ public final class ForwardingGroups implements Feature {
     out.flow(
         new Layer.Datapath(vip.logicalSwitch()),
         new NeighbourReply(datapath, 0, mac(row), false)
-            .flow(NeighbourReply.SHARED, ip, ip.family().width()));
+            .flow(ReplyBands.HELD_ADDRESSES.plus(1), ip, ip.family().width()));
     if (network.ask(new Routed(vip.logicalSwitch()))) {
       out.flow(
           new Layer.Datapath(vip.logicalSwitch()),
           Flow.of(
                   Table.NEIGHBOUR,
-                  NEXT_HOP,
+                  NeighbourBands.FORWARDING_GROUPS,
                   ip.in(ip.family().nexthop(), Match.of(Field.DATAPATH, datapath)),
                   load(Field.ETH_DST, mac(row)),
                   load(Field.OUTPORT, 0),
@@ -134,12 +135,15 @@ public final class ForwardingGroups implements Feature {
             .and(Field.ETH_DST, vmac.address());
     if (ports.size() < 2) {
       var to = ports.stream().map(port -> load(Field.OUTPORT, port.key())).toList();
-      var flow = Flow.of(Table.SWITCH_IN_LOOKUP, 45, frames, to);
+      var flow = Flow.of(Table.SWITCH_IN_LOOKUP, LookupBands.FORWARDING_GROUPS, frames, to);
       out.flow(layer, ports.isEmpty() ? flow : flow.then(Stage.AFTER_LOOKUP));
       return;
     }
     var choice = new Action.Multipath(ports.size(), Field.FORWARDING_MEMBER);
-    out.flow(layer, Flow.of(Table.SWITCH_IN_LOOKUP, 45, frames, choice).then(Table.FORWARDING));
+    out.flow(
+        layer,
+        Flow.of(Table.SWITCH_IN_LOOKUP, LookupBands.FORWARDING_GROUPS, frames, choice)
+            .then(Table.FORWARDING));
     for (int i = 0; i < ports.size(); i++) {
       var chosen = frames.and(Field.FORWARDING_MEMBER, i);
       var to = load(Field.OUTPORT, ports.get(i).key());

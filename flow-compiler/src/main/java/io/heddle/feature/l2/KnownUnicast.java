@@ -7,6 +7,7 @@ import io.heddle.engine.Reads;
 import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
+import io.heddle.flow.LookupTables.LookupBands;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
@@ -69,7 +70,7 @@ public final class KnownUnicast implements Feature {
   private static Flow to(Port owner, int datapath, long mac) {
     return Flow.of(
             Table.SWITCH_IN_LOOKUP,
-            50,
+            LookupBands.PORTS,
             Match.of(Field.DATAPATH, datapath).and(Field.ETH_DST, mac),
             load(Field.OUTPORT, owner.key()))
         .then(Stage.AFTER_LOOKUP);

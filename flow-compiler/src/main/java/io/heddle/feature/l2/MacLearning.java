@@ -8,6 +8,7 @@ import io.heddle.engine.Relation;
 import io.heddle.flow.Action;
 import io.heddle.flow.Action.Learn;
 import io.heddle.flow.Action.Spec;
+import io.heddle.flow.ArrivalTables.TunnelInBands;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
@@ -71,9 +72,6 @@ public final class MacLearning implements Feature {
   private static final long OWNER = 0xffff_ffff_ffffL;
 
   private static final int PRIORITY = 100;
-
-  /** Priority above {@link #PRIORITY}, for Geneve frames whose destination is looked up again. */
-  private static final int SOMEWHERE = 150;
 
   /** The VLAN ID, and the bit that is set if there is a tag. */
   private static final int VLAN_BITS = 13;
@@ -201,13 +199,13 @@ public final class MacLearning implements Feature {
   private static void emitHeard(Port port, Action learn, Reads network, Emission.Sink out) {
     var layer = new Layer.Datapath(port.logicalSwitch());
     var sent = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
-    out.flow(layer, Flow.of(Table.TUNNEL_IN, 100, sent, learn).proceed());
+    out.flow(layer, Flow.of(Table.TUNNEL_IN, TunnelInBands.LEARNING, sent, learn).proceed());
     if (network.ask(new Linked(port.logicalSwitch()))) {
       out.flow(
           layer,
           Flow.of(
                   Table.TUNNEL_IN,
-                  SOMEWHERE,
+                  TunnelInBands.LEARNING_AND_LOOKUP,
                   sent.and(Field.OUTPORT, ReservedPorts.SOMEWHERE),
                   learn)
               .then(Stage.LOOKUP));
@@ -228,7 +226,7 @@ public final class MacLearning implements Feature {
         new Layer.Datapath(logicalSwitch),
         Flow.of(
                 Table.TUNNEL_IN,
-                100,
+                TunnelInBands.LEARNING,
                 fromVxlan,
                 learnSomewhere(
                     network.ask(new NameOf(logicalSwitch)),

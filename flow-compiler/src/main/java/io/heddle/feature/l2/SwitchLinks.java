@@ -8,11 +8,15 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.mirror.Mirroring;
 import io.heddle.feature.neighbour.SecondMac;
+import io.heddle.flow.EgressTables.ExitBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
+import io.heddle.flow.LookupTables.LookupBands;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -77,7 +81,7 @@ public final class SwitchLinks implements Feature {
     var here = Match.of(Field.DATAPATH, port.datapath());
     var leaving = here.and(Field.OUTPORT, port.key());
     // A frame from a tunnel crosses the link as well if its destination is behind the link here.
-    out.flow(layer, Flow.of(Table.LOCATE, 300, leaving).then(Stage.LINKS));
+    out.flow(layer, Flow.of(Table.LOCATE, LocateBands.CROSSING, leaving).then(Stage.LINKS));
     out.flow(layer, Flow.of(Table.SWITCH_LINK, 200, leaving.and(Field.INPORT, port.key())));
     boolean filtered = Need.LEAVING.in(port.logicalSwitch(), network);
     if (filtered) {
@@ -90,14 +94,20 @@ public final class SwitchLinks implements Feature {
     crossing.add(load(Field.OUTPORT, 0));
     crossing.addAll(Mirroring.sent(peer, network));
     crossing.add(resubmit(Stage.SWITCH_ADMISSION));
-    out.flow(layer, Flow.of(filtered ? Table.PORT_OUT : Table.SWITCH_LINK, 100, leaving, crossing));
+    out.flow(
+        layer,
+        filtered
+            ? Flow.of(Table.PORT_OUT, ExitBands.PORTS, leaving, crossing)
+            : Flow.of(Table.SWITCH_LINK, 100, leaving, crossing));
     for (long mac : network.ask(new RouterMacsBehind(port.uuid()))) {
-      out.flow(layer, towards(port, 40, here.and(Field.ETH_DST, mac)));
-      out.flow(layer, towards(port, 39, here.and(Field.ETH_DST, SecondMac.of(mac))));
+      out.flow(layer, towards(port, LookupBands.BEYOND_PORTS.top(), here.and(Field.ETH_DST, mac)));
+      out.flow(
+          layer,
+          towards(port, LookupBands.BEYOND_PORTS, here.and(Field.ETH_DST, SecondMac.of(mac))));
     }
   }
 
-  private static Flow towards(Port port, int priority, Match frames) {
+  private static Flow towards(Port port, Priority priority, Match frames) {
     return Flow.of(Table.SWITCH_IN_LOOKUP, priority, frames, load(Field.OUTPORT, port.key()))
         .then(Stage.AFTER_LOOKUP);
   }

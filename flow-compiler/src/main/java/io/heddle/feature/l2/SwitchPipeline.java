@@ -4,14 +4,20 @@ import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.resubmit;
 
 import io.heddle.engine.Domain;
+import io.heddle.flow.ArrivalTables.TunnelInBands;
 import io.heddle.flow.Bits;
+import io.heddle.flow.EgressTables.DeliverBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
+import io.heddle.flow.LookupTables.LookupBands;
+import io.heddle.flow.LookupTables.UnknownBands;
 import io.heddle.flow.Match;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
+import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -34,40 +40,52 @@ public final class SwitchPipeline implements Feature {
   private static void emit(Emission.Sink out) {
     var layer = new Layer.Pipeline();
     Table.all().stream()
-        .forEach(t -> t.miss().ifPresent(n -> out.flow(layer, Flow.of(t, 0, Match.ALL).then(n))));
+        .filter(table -> table.miss().isPresent())
+        .forEach(table -> out.flow(layer, Flow.onMiss(table)));
 
     var fromGroup = Match.ALL.and(Field.ETH_SRC, GROUP_BIT, GROUP_BIT);
-    out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, 100, fromGroup));
+    out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.GROUP_SOURCES, fromGroup));
 
     var toGroup = Match.ALL.and(Field.ETH_DST, GROUP_BIT, GROUP_BIT);
     out.flow(
         layer,
-        Flow.of(Table.SWITCH_IN_LOOKUP, 70, toGroup, load(Field.OUTPORT, ReservedPorts.FLOOD))
+        Flow.of(
+                Table.SWITCH_IN_LOOKUP,
+                LookupBands.FLOOD,
+                toGroup,
+                load(Field.OUTPORT, ReservedPorts.FLOOD))
             .then(Stage.AFTER_LOOKUP));
     out.flow(
         layer,
-        Flow.of(Table.SWITCH_IN_LOOKUP, 0, Match.ALL, resubmit(Table.LEARNED))
+        Flow.of(Table.SWITCH_IN_LOOKUP, LookupBands.UNKNOWN, Match.ALL, resubmit(Table.LEARNED))
             .then(Table.SWITCH_IN_UNKNOWN));
-    out.flow(layer, Flow.of(Table.SWITCH_IN_UNKNOWN, 10, Match.of(Field.OUTPORT, 0)));
+    out.flow(
+        layer, Flow.of(Table.SWITCH_IN_UNKNOWN, UnknownBands.DROPPED, Match.of(Field.OUTPORT, 0)));
 
     out.flow(
         layer,
-        Flow.of(Table.TUNNEL_IN, 10, Match.ALL.and(Flag.LOOK_UP_AGAIN, true)).then(Stage.LOOKUP));
+        Flow.of(Table.TUNNEL_IN, TunnelInBands.LOOKUP, Match.ALL.and(Flag.LOOK_UP_AGAIN, true))
+            .then(Stage.LOOKUP));
     // The sender knew only the chassis of the destination; this chassis knows its port.
     out.flow(
         layer,
-        Flow.of(Table.TUNNEL_IN, 20, Match.of(Field.OUTPORT, ReservedPorts.SOMEWHERE))
+        Flow.of(
+                Table.TUNNEL_IN,
+                TunnelInBands.LOOKUP.plus(10),
+                Match.of(Field.OUTPORT, ReservedPorts.SOMEWHERE))
             .then(Stage.LOOKUP));
     out.flow(
         layer,
-        Flow.of(Table.LOCATE, 200, Match.ALL.and(Flag.FROM_TUNNEL, true)).then(Stage.DELIVERY));
+        Flow.of(Table.LOCATE, LocateBands.FROM_TUNNELS, Match.ALL.and(Flag.FROM_TUNNEL, true))
+            .then(Stage.DELIVERY));
     out.flow(
         layer,
-        Flow.of(Table.LOCATE, 100, Match.of(Field.OUTPORT, ReservedPorts.SOMEWHERE))
+        Flow.of(Table.LOCATE, LocateBands.GROUPS, Match.of(Field.OUTPORT, ReservedPorts.SOMEWHERE))
             .then(Stage.TRANSMISSION));
     // Frames for a group without ports on this chassis.
     for (int group : List.of(ReservedPorts.FLOOD, ReservedPorts.UNKNOWN)) {
-      out.flow(layer, Flow.of(Table.DELIVER, 10, Match.of(Field.OUTPORT, group)));
+      out.flow(
+          layer, Flow.of(Table.DELIVER, DeliverBands.NO_PORTS, Match.of(Field.OUTPORT, group)));
     }
   }
 }

@@ -11,7 +11,9 @@ import io.heddle.feature.neighbour.NeighbourReply;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
+import io.heddle.flow.LookupTables.LookupBands;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
@@ -36,10 +38,6 @@ import java.util.stream.Stream;
  * only to the ports that accept frames for unknown addresses (ovn-nb(5)).
  */
 public final class UnknownRequests implements Feature {
-  /** Above the flow that floods all frames to group addresses. */
-  private static final int UNKNOWN = 71;
-
-  private static final int KNOWN = 72;
 
   /** The switches with the option, each mapped to itself. */
   private static final Relation<UUID, UUID> SWITCHES =
@@ -94,7 +92,7 @@ public final class UnknownRequests implements Feature {
     Stream.of(IpAddress.Family.values())
         .map(family -> IpAddress.of(new byte[family.width() / Byte.SIZE]))
         .map(any -> requests(logicalSwitch, any, 0, network))
-        .map(requests -> flow(UNKNOWN, requests, ReservedPorts.UNKNOWN))
+        .map(requests -> flow(LookupBands.REQUESTS, requests, ReservedPorts.UNKNOWN))
         .forEach(flow -> out.flow(new Layer.Datapath(logicalSwitch), flow));
   }
 
@@ -102,7 +100,8 @@ public final class UnknownRequests implements Feature {
     var ip = address.ip();
     var requests = requests(address.logicalSwitch(), ip, ip.family().width(), network);
     out.flow(
-        new Layer.Datapath(address.logicalSwitch()), flow(KNOWN, requests, ReservedPorts.FLOOD));
+        new Layer.Datapath(address.logicalSwitch()),
+        flow(LookupBands.REQUESTS.top(), requests, ReservedPorts.FLOOD));
   }
 
   private static Match requests(UUID logicalSwitch, IpAddress ip, int length, Reads network) {
@@ -110,7 +109,7 @@ public final class UnknownRequests implements Feature {
     return NeighbourReply.toAll(new NeighbourReply(datapath, 0, 0, false).questions(ip, length));
   }
 
-  private static Flow flow(int priority, Match requests, int group) {
+  private static Flow flow(Priority priority, Match requests, int group) {
     return Flow.of(Table.SWITCH_IN_LOOKUP, priority, requests, load(Field.OUTPORT, group))
         .then(Stage.AFTER_LOOKUP);
   }

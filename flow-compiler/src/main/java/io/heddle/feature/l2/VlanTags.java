@@ -6,7 +6,11 @@ import io.heddle.feature.security.SecuredPorts;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
+import io.heddle.flow.LookupTables.ReplyBands;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
+import io.heddle.flow.RouterInTables.RouterLocalBands;
+import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
@@ -34,14 +38,6 @@ public final class VlanTags implements Feature {
 
   private static final List<Integer> TAG_TYPES = List.of(0x8100, 0x88a8);
 
-  // Admission priorities, below those of frames that are dropped with or without a tag.
-  private static final int OPAQUE = 87;
-  private static final int PASSING = 85;
-  private static final int DROPPED = 80;
-
-  /** Priority above all others of a table. */
-  private static final int FIRST = 250;
-
   @Override
   public List<Rule<?>> rules() {
     return List.of(
@@ -56,13 +52,13 @@ public final class VlanTags implements Feature {
 
   private static void emitDrops(Emission.Sink out) {
     var layer = new Layer.Pipeline();
-    out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, DROPPED, tagged(Match.ALL)));
+    out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.TAGGED, tagged(Match.ALL)));
     // A host that looks behind only one tag finds none after a container's port has removed it.
-    dropOpaque(layer, Match.ALL, DROPPED, out);
-    out.flow(layer, Flow.of(Table.ROUTER_IN_LOCAL, FIRST, tagged(Match.ALL)));
+    dropOpaque(layer, Match.ALL, AdmissionBands.TAGGED, out);
+    out.flow(layer, Flow.of(Table.ROUTER_IN_LOCAL, RouterLocalBands.TAGGED, tagged(Match.ALL)));
   }
 
-  private static void dropOpaque(Layer layer, Match frames, int priority, Emission.Sink out) {
+  private static void dropOpaque(Layer layer, Match frames, Priority priority, Emission.Sink out) {
     for (int type : TAG_TYPES) {
       var opaque = frames.and(Field.ETH_TYPE, type);
       out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, priority, opaque));
@@ -82,12 +78,13 @@ public final class VlanTags implements Feature {
     }
     var layer = new Layer.Datapath(logicalSwitch);
     var here = tagged(Match.of(Field.DATAPATH, network.ask(new DatapathKey(logicalSwitch))));
-    out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, PASSING, here).proceed());
-    out.flow(layer, Flow.of(Table.SWITCH_IN_NEIGHBOURS, FIRST, here).proceed());
+    out.flow(
+        layer, Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.PASSING_TAGS, here).proceed());
+    out.flow(layer, Flow.of(Table.SWITCH_IN_NEIGHBOURS, ReplyBands.TAGGED, here).proceed());
     if (Need.ENTERING.in(logicalSwitch, network)
         || Need.LEAVING.in(logicalSwitch, network)
         || !network.related(SecuredPorts.SECURED_IN, logicalSwitch).isEmpty()) {
-      dropOpaque(layer, here, OPAQUE, out);
+      dropOpaque(layer, here, AdmissionBands.HIDDEN_HEADERS, out);
     }
   }
 }

@@ -5,6 +5,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
+import io.heddle.flow.RouterInTables.RouterLocalBands;
 import io.heddle.flow.Table;
 import io.heddle.model.net.Prefix;
 import io.heddle.plan.Emission;
@@ -19,7 +20,6 @@ import java.util.stream.Stream;
  * The first router drops them, without an ICMP error.
  */
 public final class Martians implements Feature {
-  private static final int PRIORITY = 200;
 
   /** IPv4: this network, loopback, groups to broadcast; IPv6: unspecified, loopback, groups. */
   private static final List<String> NETWORKS =
@@ -36,7 +36,9 @@ public final class Martians implements Feature {
             NETWORKS.stream().map(text -> in(text, false)))
         .forEach(
             match ->
-                out.flow(new Layer.Pipeline(), Flow.of(Table.ROUTER_IN_LOCAL, PRIORITY, match)));
+                out.flow(
+                    new Layer.Pipeline(),
+                    Flow.of(Table.ROUTER_IN_LOCAL, RouterLocalBands.MARTIANS, match)));
   }
 
   private static Match in(String text, boolean source) {

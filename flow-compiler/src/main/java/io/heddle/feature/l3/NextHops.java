@@ -9,6 +9,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
@@ -53,7 +54,7 @@ record NextHops(Table table, Table members, Table next, List<Action> also) {
   record Group(int datapath, int group, IpAddress.Family family, List<Hop.Out> hops) {}
 
   /** Emits the flows for packets that fulfil any of the matches. */
-  void emit(Group group, int priority, List<Match> matches, Layer layer, Emission.Sink out) {
+  void emit(Group group, Priority priority, List<Match> matches, Layer layer, Emission.Sink out) {
     var hops = group.hops();
     boolean alone = hops.size() == 1;
     var actions = new ArrayList<Action>(alone ? to(hops.get(0), group) : choice(group));

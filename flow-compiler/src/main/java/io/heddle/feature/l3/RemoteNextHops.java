@@ -6,11 +6,14 @@ import io.heddle.engine.Relation;
 import io.heddle.feature.fabric.NextHopMacs;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.l3.Routes.HopIpv6;
+import io.heddle.flow.ArrivalTables.TunnelInBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.ReservedPorts;
+import io.heddle.flow.RoutingTables.NeighbourBands;
+import io.heddle.flow.RoutingTables.ToGatewayBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
@@ -33,8 +36,6 @@ import java.util.UUID;
  * hop.
  */
 public final class RemoteNextHops implements Feature {
-  /** Below the addresses that routers have in a switch (HeldAddress). */
-  private static final int UNKNOWN = 39;
 
   @Override
   public List<Rule<?>> rules() {
@@ -74,7 +75,7 @@ public final class RemoteNextHops implements Feature {
         network.ask(new RouterDomain(port.router())),
         Flow.of(
                 Table.NEIGHBOUR,
-                UNKNOWN,
+                NeighbourBands.NAMED_NEXT_HOPS,
                 hop.nexthop().in(Field.NEXTHOP_IPV6, here.and(Field.INPORT, attached.get().key())),
                 NextHopMacs.search(key))
             .then(Table.LOCATE_NETWORK));
@@ -85,7 +86,12 @@ public final class RemoteNextHops implements Feature {
               .and(Flag.BY_GATEWAY, true);
       out.flow(
           network.ask(new RouterDomain(port.router())),
-          Flow.of(Table.TO_GATEWAY, 50, leaving, NextHopMacs.search(key)).then(Stage.TRANSMISSION));
+          Flow.of(
+                  Table.TO_GATEWAY,
+                  ToGatewayBands.NAMED_NEXT_HOPS,
+                  leaving,
+                  NextHopMacs.search(key))
+              .then(Stage.TRANSMISSION));
     }
     var arrived = new ArrayList<>(hop.nexthop().asNexthop());
     arrived.add(NextHopMacs.MAY_RETURN);
@@ -93,7 +99,7 @@ public final class RemoteNextHops implements Feature {
         new Layer.Datapath(attached.get().logicalSwitch()),
         Flow.of(
                 Table.TUNNEL_IN,
-                250,
+                TunnelInBands.NAMED_NEXT_HOPS,
                 here.and(Field.ETH_SRC, port.mac())
                     .and(Field.ETH_DST, mac)
                     .and(Field.OUTPORT, ReservedPorts.NEXTHOP),

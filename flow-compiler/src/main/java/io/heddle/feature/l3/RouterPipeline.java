@@ -7,14 +7,21 @@ import io.heddle.engine.Domain;
 import io.heddle.feature.fabric.NextHopMacs;
 import io.heddle.flow.Action;
 import io.heddle.flow.Action.Move;
+import io.heddle.flow.ArrivalTables.TunnelInBands;
 import io.heddle.flow.Bits;
+import io.heddle.flow.EgressTables.DeliverBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.flow.Punt;
 import io.heddle.flow.ReservedPorts;
+import io.heddle.flow.RouterInTables.RouterOwnBands;
+import io.heddle.flow.RoutingTables.LocateNetworkBands;
+import io.heddle.flow.RoutingTables.NeighbourBands;
+import io.heddle.flow.RoutingTables.RouteBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
@@ -92,26 +99,30 @@ public final class RouterPipeline implements Feature {
     var packets = errors.family().packets();
     for (int ttl : List.of(0, 1)) {
       var used = packets.and(Field.IP_TTL, ttl);
-      out.flow(layer, error(Table.ROUTER_IN_TTL, 100, used, errors.timeExceeded()));
+      out.flow(layer, error(Table.ROUTER_IN_TTL, Priority.of(100), used, errors.timeExceeded()));
     }
-    out.flow(layer, error(Table.ROUTER_IN_ROUTING, 0, packets, errors.noRoute()));
+    out.flow(layer, error(Table.ROUTER_IN_ROUTING, RouteBands.NO_ROUTE, packets, errors.noRoute()));
 
     var own = Table.ROUTER_IN_OWN;
-    out.flow(layer, error(own, 50, packets.and(Field.IP_PROTO, UDP), errors.noPort()));
+    out.flow(
+        layer,
+        error(own, RouterOwnBands.CLOSED_PORTS, packets.and(Field.IP_PROTO, UDP), errors.noPort()));
     // A reset needs no error address: its source is the address that the segment was sent to.
     out.flow(
         layer,
         Flow.of(
                 own,
-                50,
+                RouterOwnBands.CLOSED_PORTS,
                 packets.and(Field.IP_PROTO, TCP),
                 load(Field.PUNT, Punt.TCP_RESET.number()))
             .then(Stage.CONTROL));
-    out.flow(layer, Flow.of(own, 50, packets.and(Field.IP_PROTO, errors.icmp())));
-    out.flow(layer, error(own, 0, packets, errors.noProtocol()));
+    out.flow(
+        layer,
+        Flow.of(own, RouterOwnBands.CLOSED_PORTS, packets.and(Field.IP_PROTO, errors.icmp())));
+    out.flow(layer, error(own, RouterOwnBands.OTHER_PROTOCOLS, packets, errors.noProtocol()));
   }
 
-  private static Flow error(Table table, int priority, Match match, Punt reason) {
+  private static Flow error(Table table, Priority priority, Match match, Punt reason) {
     return Flow.of(table, priority, match, load(Field.PUNT, reason.number()))
         .then(Stage.ROUTER_ERRORS);
   }
@@ -119,17 +130,28 @@ public final class RouterPipeline implements Feature {
   private static void emitSearch(Layer layer, Emission.Sink out) {
     out.flow(
         layer,
-        Flow.of(Table.NEIGHBOUR, 0, Family.IPV4.packets(), NextHopMacs.search(Family.IPV4))
+        Flow.of(
+                Table.NEIGHBOUR,
+                NeighbourBands.UNKNOWN,
+                Family.IPV4.packets(),
+                NextHopMacs.search(Family.IPV4))
             .then(Table.LOCATE_NETWORK));
     out.flow(
         layer,
-        Flow.of(Table.NEIGHBOUR, 0, Family.IPV6.packets(), NextHopMacs.search(Family.IPV6))
+        Flow.of(
+                Table.NEIGHBOUR,
+                NeighbourBands.UNKNOWN,
+                Family.IPV6.packets(),
+                NextHopMacs.search(Family.IPV6))
             .then(Table.LOCATE_NETWORK));
     // A packet that came here to find its next hop is not sent on to yet another chassis.
     var fromTunnel = Match.ALL.and(Flag.FROM_TUNNEL, true);
-    out.flow(layer, Flow.of(Table.LOCATE_NETWORK, 200, fromTunnel).then(Stage.CONTROL));
+    out.flow(
+        layer,
+        Flow.of(Table.LOCATE_NETWORK, LocateNetworkBands.FROM_TUNNELS, fromTunnel)
+            .then(Stage.CONTROL));
     var unknown = Match.of(Field.OUTPORT, ReservedPorts.NEXTHOP);
-    out.flow(layer, Flow.of(Table.DELIVER, 200, unknown).then(Stage.CONTROL));
+    out.flow(layer, Flow.of(Table.DELIVER, DeliverBands.NEXT_HOPS, unknown).then(Stage.CONTROL));
   }
 
   private static void emitArrival(Layer layer, Emission.Sink out) {
@@ -145,7 +167,8 @@ public final class RouterPipeline implements Feature {
   }
 
   private static Flow arrived(Match match, Action nexthop) {
-    return Flow.of(Table.TUNNEL_IN, 200, match, nexthop, NextHopMacs.MAY_RETURN)
+    return Flow.of(
+            Table.TUNNEL_IN, TunnelInBands.FOR_CHASSIS, match, nexthop, NextHopMacs.MAY_RETURN)
         .then(Stage.NEXT_HOP);
   }
 
@@ -161,6 +184,7 @@ public final class RouterPipeline implements Feature {
                 move(swap, family.source()),
                 load(type, reply),
                 load(Field.IP_TTL, OWN_TTL)));
-    return Flow.of(Table.ROUTER_IN_OWN, 100, match, actions).then(Stage.ROUTING);
+    return Flow.of(Table.ROUTER_IN_OWN, RouterOwnBands.ANSWERED, match, actions)
+        .then(Stage.ROUTING);
   }
 }

@@ -10,6 +10,7 @@ import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.AddressSource;
 import io.heddle.plan.Conjunctions;
@@ -78,7 +79,7 @@ public final class RouterPolicies implements Feature {
         new Conjunctions.Place(
             network.ask(new RouterDomain(router.uuid())),
             policy.place().table(),
-            LEAST + policy.priority(),
+            Priority.of(LEAST + policy.priority()),
             policy.place().of(Match.of(Field.DATAPATH, router.datapath())));
     Function<String, AddressSource> sets = name -> AddressSets.named(name, network).orElseThrow();
     return IntStream.range(0, policy.products().size())
@@ -156,7 +157,7 @@ public final class RouterPolicies implements Feature {
 
   private static void emit(
       Policy policy, int datapath, List<Match> matches, Layer layer, Emission.Sink out) {
-    int priority = LEAST + policy.priority();
+    var priority = Priority.of(LEAST + policy.priority());
     var place = policy.place();
     var table = place.table();
     var here =

@@ -11,13 +11,21 @@ import io.heddle.feature.gateway.ActiveGateway;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.LocalRouting.RoutersAt;
 import io.heddle.flow.Action;
+import io.heddle.flow.ArrivalTables.TunnelInBands;
+import io.heddle.flow.ControlTables.ErrorBands;
+import io.heddle.flow.EgressTables.ExitBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
+import io.heddle.flow.RouterInTables.RouterLocalBands;
+import io.heddle.flow.RouterInTables.RouterPortBands;
+import io.heddle.flow.RoutingTables.RouteBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.LocateBands;
+import io.heddle.flow.TransmissionTables.UplinkBands;
 import io.heddle.model.net.Prefix;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
@@ -87,11 +95,12 @@ public final class RouterPorts implements Feature {
 
     void emit(Layer layer, Reads network, Emission.Sink out) {
       if (filtered(network)) {
-        var flow = Flow.of(Table.LOCATE, 300, match, NOT_FROM_TUNNEL).then(Stage.EGRESS);
+        var flow =
+            Flow.of(Table.LOCATE, LocateBands.CROSSING, match, NOT_FROM_TUNNEL).then(Stage.EGRESS);
         out.flow(layer, flow);
-        out.flow(layer, Flow.of(Table.PORT_OUT, 100, match, later()));
+        out.flow(layer, Flow.of(Table.PORT_OUT, ExitBands.PORTS, match, later()));
       } else {
-        out.flow(layer, Flow.of(Table.LOCATE, 300, match, entering));
+        out.flow(layer, Flow.of(Table.LOCATE, LocateBands.CROSSING, match, entering));
       }
     }
 
@@ -102,11 +111,13 @@ public final class RouterPorts implements Feature {
       // The frame may go back to the chassis that it came from.
       var actions = new ArrayList<>(List.of(NOT_FROM_TUNNEL, Action.mayReturn()));
       actions.addAll(active);
-      out.flow(layer, Flow.of(Table.LOCATE, 300, match, actions).then(Stage.TRANSMISSION));
+      out.flow(
+          layer,
+          Flow.of(Table.LOCATE, LocateBands.CROSSING, match, actions).then(Stage.TRANSMISSION));
       // By a tunnel, since the physical network may be where the frame came from.
-      out.flow(layer, Flow.of(Table.UPLINK, 120, match).proceed());
+      out.flow(layer, Flow.of(Table.UPLINK, UplinkBands.ROUTED, match).proceed());
       var table = filtered(network) ? Table.PORT_OUT : Table.PHYSICAL_OUT;
-      out.flow(layer, Flow.of(table, 100, match, later()));
+      out.flow(layer, Flow.of(table, ExitBands.PORTS, match, later()));
     }
 
     private boolean filtered(Reads network) {
@@ -124,7 +135,7 @@ public final class RouterPorts implements Feature {
       Entry entry, List<UUID> gateways, Reads network, Emission.Sink out) {
     out.flow(
         ConnectedDatapaths.layer(network, entry.from()),
-        Flow.of(Table.LOCATE, 50, entry.match(), ActiveGateway.of(gateways, network))
+        Flow.of(Table.LOCATE, LocateBands.PORTS, entry.match(), ActiveGateway.of(gateways, network))
             .then(Stage.TRANSMISSION));
     for (int i = 0; i < gateways.size(); i++) {
       var layer = new Layer.Host(gateways.get(i));
@@ -135,7 +146,11 @@ public final class RouterPorts implements Feature {
       }
       out.flow(
           layer,
-          Flow.of(Table.TUNNEL_IN, 160, entry.match(), clear(Flag.FROM_TUNNEL))
+          Flow.of(
+                  Table.TUNNEL_IN,
+                  TunnelInBands.FOR_ROUTERS,
+                  entry.match(),
+                  clear(Flag.FROM_TUNNEL))
               .then(Stage.AFTER_LOOKUP));
     }
   }
@@ -158,7 +173,9 @@ public final class RouterPorts implements Feature {
     var table = port.mtu().isPresent() ? Table.ROUTER_OUT_FIT : Table.ROUTER_OUT;
     var peer = network.ask(new PeerOf(port.uuid()));
     if (peer.isPresent()) {
-      out.flow(layer, Flow.of(table, 100, match, RouterEntrance.by(peer.get(), network)));
+      out.flow(
+          layer,
+          Flow.of(table, RouterPortBands.PORTS, match, RouterEntrance.by(peer.get(), network)));
     } else if (port.peer().isEmpty()) {
       network
           .ask(new Attachment(port.name()))
@@ -169,7 +186,7 @@ public final class RouterPorts implements Feature {
                       layer,
                       Flow.of(
                               table,
-                              100,
+                              RouterPortBands.PORTS,
                               match,
                               ctClear(),
                               load(Field.ETH_SRC, port.mac()),
@@ -214,7 +231,7 @@ public final class RouterPorts implements Feature {
               ip ->
                   out.flow(
                       layer,
-                      Flow.of(Table.ROUTER_ERROR, 100, family.of(here), ip.asNexthop())
+                      Flow.of(Table.ROUTER_ERROR, ErrorBands.PORTS, family.of(here), ip.asNexthop())
                           .then(Stage.CONTROL)));
     }
   }
@@ -227,7 +244,10 @@ public final class RouterPorts implements Feature {
   }
 
   private static void emitAddress(Layer layer, Match own, Emission.Sink out) {
-    out.flow(layer, Flow.of(Table.ROUTER_IN_LOCAL, 100, own).then(Table.ROUTER_IN_OWN));
+    out.flow(
+        layer,
+        Flow.of(Table.ROUTER_IN_LOCAL, RouterLocalBands.OWN_ADDRESSES, own)
+            .then(Table.ROUTER_IN_OWN));
   }
 
   private static void emitConnected(RouterNetwork connected, Reads network, Emission.Sink out) {
@@ -244,7 +264,7 @@ public final class RouterPorts implements Feature {
         layer,
         Flow.of(
                 Table.ROUTER_IN_ROUTING,
-                RoutePriority.connected(length),
+                RouteBands.connected(length),
                 ip.in(family.destination(), length, here),
                 move(family.destination(), family.nexthop()),
                 load(Field.OUTPORT, port.key()),

@@ -11,6 +11,7 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
 import io.heddle.flow.Register;
+import io.heddle.flow.RoutingTables.RouteBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
@@ -59,7 +60,7 @@ public final class StaticRoutes implements Feature {
     var here = Match.of(Field.DATAPATH, router.datapath()).and(Register.ROUTE_TABLE, table.get());
     var layer = network.ask(new RouterDomain(key.table().router()));
     if (key.isUnknown()) {
-      out.flow(layer, Flow.of(Table.ROUTER_IN_ROUTING, RoutePriority.first(), here));
+      out.flow(layer, Flow.of(Table.ROUTER_IN_ROUTING, RouteBands.aboveAllRoutes(), here));
       var fault = "drops all packets of its route table: ip_prefix is not an IP network; set one";
       network
           .related(Routes.ROUTES, key)
@@ -69,10 +70,8 @@ public final class StaticRoutes implements Feature {
     var family = key.network().family();
     var field = key.bySource() ? family.source() : family.destination();
     var match = key.network().in(field, key.length(), here);
-    int priority =
-        key.bySource()
-            ? RoutePriority.bySource(key.length())
-            : RoutePriority.byDestination(key.length());
+    var priority =
+        key.bySource() ? RouteBands.bySource(key.length()) : RouteBands.byDestination(key.length());
     var outs =
         hops.stream()
             .filter(Hop.Out.class::isInstance)

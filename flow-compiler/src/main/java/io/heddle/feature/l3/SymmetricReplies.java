@@ -21,6 +21,8 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
 import io.heddle.flow.Register;
+import io.heddle.flow.RoutingTables.NeighbourBands;
+import io.heddle.flow.RoutingTables.RouteBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
@@ -58,12 +60,6 @@ public final class SymmetricReplies implements Feature {
   private static final int ARRIVING = 60;
 
   private static final int LEAVING = 50;
-
-  /** Above all routes. */
-  private static final int RETURNING = 1000;
-
-  /** Above all flows for addresses of next hops. */
-  private static final int KNOWN = 500;
 
   private static final int MAC = 48;
 
@@ -261,7 +257,11 @@ public final class SymmetricReplies implements Feature {
       var match = key.network().in(field, key.length(), here.and(Field.CT_MARK, port.key()));
       out.flow(
           layer.get(),
-          Flow.of(Table.ROUTER_IN_ROUTING, RETURNING + key.length(), match, actions)
+          Flow.of(
+                  Table.ROUTER_IN_ROUTING,
+                  RouteBands.SYMMETRIC_REPLIES.plus(key.length()),
+                  match,
+                  actions)
               .then(Stage.ROUTER_EGRESS));
     }
   }
@@ -285,7 +285,11 @@ public final class SymmetricReplies implements Feature {
               .and(Field.CT_LABEL, hop.bits(), Bits.ones(hop.family().width()));
       out.flow(
           layer,
-          Flow.of(Table.ROUTER_IN_ROUTING, RETURNING + key.length(), kept, actions)
+          Flow.of(
+                  Table.ROUTER_IN_ROUTING,
+                  RouteBands.SYMMETRIC_REPLIES.plus(key.length()),
+                  kept,
+                  actions)
               .then(Stage.AFTER_ROUTING));
     }
   }
@@ -309,7 +313,7 @@ public final class SymmetricReplies implements Feature {
           layer.get(),
           Flow.of(
                   Table.NEIGHBOUR,
-                  KNOWN,
+                  NeighbourBands.SYMMETRIC_REPLIES,
                   none(family).in(family.nexthop(), leaving),
                   clear(Flag.FROM_TUNNEL))
               .then(SwitchNeeds.afterRouters(at.get().logicalSwitch(), network)));

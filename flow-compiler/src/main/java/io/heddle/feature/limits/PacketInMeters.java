@@ -4,10 +4,12 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
+import io.heddle.flow.ControlTables.ControlBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Meter;
+import io.heddle.flow.Priority;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
@@ -34,10 +36,6 @@ public final class PacketInMeters implements Feature {
   /** Bits of the datapath key that select the meter for errors. */
   private static final Bits ERRORS_SHARED_BY = Bits.of(0xf);
 
-  private static final int PORT = 130;
-  private static final int SWITCH = 120;
-  private static final int SHARED = 100;
-
   private static final List<Punt> SEARCHES = List.of(Punt.RESOLVE_IPV4, Punt.RESOLVE_IPV6);
 
   @Override
@@ -50,14 +48,16 @@ public final class PacketInMeters implements Feature {
 
   private static void emitShared(Emission.Sink out) {
     var layer = new Layer.Pipeline();
-    SEARCHES.forEach(reason -> out.flow(layer, metered(SHARED, reason, Match.ALL, Meter.SHARED)));
+    SEARCHES.forEach(
+        reason ->
+            out.flow(layer, metered(ControlBands.SHARED_METERS, reason, Match.ALL, Meter.SHARED)));
     Arrays.stream(Punt.values())
         .filter(reason -> reason.error() || reason == Punt.NEIGHBOUR_ADVERTISEMENT)
         .forEach(
             reason -> {
               for (long part = 0; part <= ERRORS_SHARED_BY.low(); part++) {
                 var some = Match.ALL.and(Field.DATAPATH, Bits.of(part), ERRORS_SHARED_BY);
-                out.flow(layer, metered(SHARED, reason, some, (int) part));
+                out.flow(layer, metered(ControlBands.SHARED_METERS, reason, some, (int) part));
               }
             });
   }
@@ -66,7 +66,7 @@ public final class PacketInMeters implements Feature {
     int datapath = network.ask(new DatapathKey(logicalSwitch));
     for (var reason : SEARCHES) {
       var here = Match.of(Field.DATAPATH, datapath);
-      var flow = metered(SWITCH, reason, here, Meter.share(datapath, 0));
+      var flow = metered(ControlBands.SWITCH_METERS, reason, here, Meter.share(datapath, 0));
       out.flow(new Layer.Datapath(logicalSwitch), flow);
     }
   }
@@ -88,12 +88,13 @@ public final class PacketInMeters implements Feature {
   private static void emitAttached(Port at, Emission.Sink out) {
     for (var reason : SEARCHES) {
       var here = Match.of(Field.DATAPATH, at.datapath()).and(Field.INPORT, at.key());
-      var flow = metered(PORT, reason, here, Meter.share(at.datapath(), at.key()));
+      var flow =
+          metered(ControlBands.PORT_METERS, reason, here, Meter.share(at.datapath(), at.key()));
       out.flow(new Layer.Datapath(at.logicalSwitch()), flow);
     }
   }
 
-  private static Flow metered(int priority, Punt reason, Match packets, int share) {
+  private static Flow metered(Priority priority, Punt reason, Match packets, int share) {
     var match = packets.and(Field.PUNT, reason.number());
     return Flow.of(Table.CONTROL, priority, match, Action.punt(reason, share));
   }

@@ -5,6 +5,7 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.feature.neighbour.NeighbourMacs.SegmentOf;
 import io.heddle.flow.Action;
+import io.heddle.flow.ControlTables.ControlBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Limit;
@@ -38,8 +39,6 @@ import java.util.UUID;
  * {@link ProtocolLimit}.
  */
 public final class ProtocolMeters implements Feature {
-  /** Priority above the built-in limits, but below the flows that drop packets. */
-  private static final int PRIORITY = 150;
 
   /** The built-in meters of protocols whose packets belong to the datapath in the register. */
   private static final Map<Protocol, Meter> REPLACED =
@@ -117,7 +116,7 @@ public final class ProtocolMeters implements Feature {
   private static Flow limited(Match packets, Punt reason, Limit limit) {
     return Flow.of(
         Table.CONTROL,
-        PRIORITY,
+        ControlBands.PROTOCOL_METERS,
         packets.and(Field.PUNT, reason.number()),
         new Action.Punt(reason, limit, 0));
   }

@@ -4,6 +4,7 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.flow.Action;
+import io.heddle.flow.ArrivalTables.PhysicalInBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
@@ -36,7 +37,6 @@ import java.util.UUID;
  * address of the port. Neutron leaves it out for VMs with DPDK.
  */
 public final class Migrations implements Feature {
-  private static final int PRIORITY = 100;
 
   /** The announcements by their names in options:activation-strategy. */
   private static final Map<String, Match> ANNOUNCEMENTS =
@@ -113,7 +113,7 @@ public final class Migrations implements Feature {
         new Layer.Host(UUID.fromString(waiting.getChassis())),
         Flow.of(
             Table.PHYSICAL_IN,
-            PRIORITY,
+            PhysicalInBands.INTERFACES,
             announcement.and(Field.IN_PORT, ofport),
             new Action.Punt(Punt.ARRIVED, limit, ofport)));
   }

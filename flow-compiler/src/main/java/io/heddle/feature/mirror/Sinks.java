@@ -7,6 +7,7 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.flow.Action;
+import io.heddle.flow.ArrivalTables.TunnelInBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
@@ -48,9 +49,6 @@ final class Sinks {
   private static final int BY_GENEVE = 100;
   private static final int BY_VXLAN = 80;
   private static final int SPARE = 79;
-
-  /** Priority above those of all other packets from tunnels. */
-  private static final int ARRIVING = 300;
 
   /** Above those of all rules. */
   private static final int OWN = 0xffff;
@@ -129,7 +127,8 @@ final class Sinks {
     var copies = Match.of(Field.MIRROR, use.key());
     out.flow(here, Flow.of(Table.MIRROR_OUT, HERE, copies, deliver));
     var arriving = Match.of(Field.DATAPATH, use.key());
-    out.flow(here, Flow.of(Table.TUNNEL_IN, ARRIVING, arriving, deliver));
+    out.flow(
+        here, Flow.of(Table.TUNNEL_IN, TunnelInBands.FUNCTIONS_AND_MIRRORS, arriving, deliver));
     emitTunnels(binding, use.key(), network, out);
   }
 

@@ -1,9 +1,11 @@
 package io.heddle.feature.multicast;
 
 import io.heddle.engine.Reads;
+import io.heddle.flow.EgressTables.DeliverBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.topology.Topology.DatapathKey;
 import java.util.Optional;
@@ -37,8 +39,8 @@ record Audience(UUID logicalSwitch, int outport, Optional<IpAddress> group) {
     return new Audience(logicalSwitch, outport, Optional.empty());
   }
 
-  int priority() {
-    return group.isPresent() ? 100 : 90;
+  Priority priority() {
+    return group.isPresent() ? DeliverBands.GROUPS : DeliverBands.ALL_GROUPS;
   }
 
   Match packets(Reads network) {

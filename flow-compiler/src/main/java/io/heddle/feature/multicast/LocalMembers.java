@@ -6,6 +6,7 @@ import io.heddle.feature.l2.Floods;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Stage;
+import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.pipeline.PortShare;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
@@ -20,8 +21,6 @@ import java.util.UUID;
  * VMs of the same chassis send.
  */
 final class LocalMembers {
-  /** Priority above that of the copies for all groups. */
-  private static final int GROUP = 101;
 
   private LocalMembers() {}
 
@@ -40,7 +39,11 @@ final class LocalMembers {
     out.flow(
         new Layer.Datapath(logicalSwitch),
         Copies.everywhere(
-            logicalSwitch, GROUP, audience.packets(network), copies(audience, network), network));
+            logicalSwitch,
+            LocateBands.GROUPS.top(),
+            audience.packets(network),
+            copies(audience, network),
+            network));
     if (network.related(Audiences.REPORTED_CHASSIS, audience).isEmpty()) {
       MulticastSnooping.emitGroup(audience, network, out);
     }

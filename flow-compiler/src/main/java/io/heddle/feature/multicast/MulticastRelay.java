@@ -19,6 +19,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -91,7 +92,7 @@ public final class MulticastRelay implements Feature {
           Relays.layer(logicalSwitch, network),
           Flow.of(
                   Table.LOCATE,
-                  110,
+                  LocateBands.RELAYED,
                   relayed,
                   Action.clone(resubmit(Stage.DELIVERY)),
                   load(Field.CHASSIS, ReservedPorts.EVERYWHERE))

@@ -7,9 +7,14 @@ import io.heddle.engine.Reads;
 import io.heddle.feature.l2.Copies;
 import io.heddle.feature.multicast.Groups.Range;
 import io.heddle.flow.Bits;
+import io.heddle.flow.EgressTables.DeliverBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
+import io.heddle.flow.LookupTables.AskBands;
+import io.heddle.flow.LookupTables.LookupBands;
+import io.heddle.flow.LookupTables.QuestionBands;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.flow.Punt;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
@@ -46,6 +51,12 @@ import java.util.UUID;
  * no members; their packets go to all ports.
  */
 public final class MulticastSnooping implements Feature {
+  private static final Priority QUERIES = LookupBands.SPECIAL_GROUPS.plus(12);
+  private static final Priority REPORTS = LookupBands.SPECIAL_GROUPS.plus(10);
+  private static final Priority FLOODED_GROUPS = LookupBands.SPECIAL_GROUPS.plus(6);
+  private static final Priority KNOWN_GROUPS = LookupBands.SPECIAL_GROUPS.plus(4);
+  private static final Priority OTHER_GROUPS = LookupBands.SPECIAL_GROUPS;
+
   private static final Bits GROUP_BIT = Bits.of(0x0100_0000_0000L);
 
   @Override
@@ -80,7 +91,7 @@ public final class MulticastSnooping implements Feature {
     var layer = new Layer.Datapath(uuid);
     var copied = load(Field.PUNT, Punt.MULTICAST_GROUPS.number());
     Messages.all(here)
-        .map(match -> Flow.of(Table.SWITCH_IN_QUESTIONS, 95, match, copied))
+        .map(match -> Flow.of(Table.SWITCH_IN_QUESTIONS, QuestionBands.MULTICAST, match, copied))
         .forEach(flow -> out.flow(layer, flow.then(Table.SWITCH_IN_ASK)));
     var next = relayed ? Stage.MULTICAST : Stage.AFTER_LOOKUP;
     emitLookup(here, settings, next, layer, out);
@@ -89,7 +100,7 @@ public final class MulticastSnooping implements Feature {
       var local = LocalMembers.copies(new Audience(uuid, outport, Optional.empty()), network);
       out.flow(layer, Copies.everywhere(uuid, packets, local, network));
       // For chassis without such ports.
-      out.flow(Relays.layer(uuid, network), Flow.of(Table.DELIVER, 10, packets));
+      out.flow(Relays.layer(uuid, network), Flow.of(Table.DELIVER, DeliverBands.NO_PORTS, packets));
     }
   }
 
@@ -98,10 +109,10 @@ public final class MulticastSnooping implements Feature {
     var here = Match.of(Field.DATAPATH, network.ask(new DatapathKey(uuid)));
     var layer = new Layer.Datapath(uuid);
     for (var range : Groups.ALL) {
-      out.flow(layer, lookup(80, to(range, here), ReservedPorts.FLOOD, Stage.MULTICAST));
+      out.flow(layer, lookup(OTHER_GROUPS, to(range, here), ReservedPorts.FLOOD, Stage.MULTICAST));
     }
     for (var range : Groups.FLOODED) {
-      out.flow(layer, flood(86, to(range, here)));
+      out.flow(layer, flood(FLOODED_GROUPS, to(range, here)));
     }
   }
 
@@ -109,18 +120,19 @@ public final class MulticastSnooping implements Feature {
       Match here, Snooping settings, Stage next, Layer layer, Emission.Sink out) {
     var flooded = Groups.FLOODED.stream().map(range -> to(range, here));
     int others = settings.floodsUnregistered() ? ReservedPorts.FLOOD : ReservedPorts.MEMBERS;
-    Messages.queries(here).forEach(match -> out.flow(layer, flood(92, match)));
+    Messages.queries(here).forEach(match -> out.flow(layer, flood(QUERIES, match)));
     Messages.reports(here)
-        .forEach(match -> out.flow(layer, lookup(90, match, ReservedPorts.REPORTS, next)));
-    flooded.forEach(match -> out.flow(layer, flood(86, match)));
-    Groups.ALL.forEach(range -> out.flow(layer, lookup(80, to(range, here), others, next)));
+        .forEach(match -> out.flow(layer, lookup(REPORTS, match, ReservedPorts.REPORTS, next)));
+    flooded.forEach(match -> out.flow(layer, flood(FLOODED_GROUPS, match)));
+    Groups.ALL.forEach(
+        range -> out.flow(layer, lookup(OTHER_GROUPS, to(range, here), others, next)));
   }
 
-  private static Flow flood(int priority, Match match) {
+  private static Flow flood(Priority priority, Match match) {
     return lookup(priority, match, ReservedPorts.FLOOD, Stage.AFTER_LOOKUP);
   }
 
-  private static Flow lookup(int priority, Match match, int outport, Stage next) {
+  private static Flow lookup(Priority priority, Match match, int outport, Stage next) {
     var frames = match.and(Field.ETH_DST, GROUP_BIT, GROUP_BIT);
     return Flow.of(Table.SWITCH_IN_LOOKUP, priority, frames, load(Field.OUTPORT, outport))
         .then(next);
@@ -147,7 +159,7 @@ public final class MulticastSnooping implements Feature {
             : Stage.MULTICAST;
     out.flow(
         new Layer.Datapath(audience.logicalSwitch()),
-        lookup(84, packets, ReservedPorts.MEMBERS, next));
+        lookup(KNOWN_GROUPS, packets, ReservedPorts.MEMBERS, next));
   }
 
   private static void emitPort(UUID uuid, Reads network, Emission.Sink out) {
@@ -178,7 +190,7 @@ public final class MulticastSnooping implements Feature {
             .and(Field.PUNT, Punt.MULTICAST_GROUPS.number());
     return Flow.of(
             Table.SWITCH_IN_ASK,
-            100,
+            AskBands.QUESTIONS,
             messages,
             new ProtocolLimit(logicalSwitch, Protocol.IGMP)
                 .punt(Punt.MULTICAST_GROUPS, share, network))

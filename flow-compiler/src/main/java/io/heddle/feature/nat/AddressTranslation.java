@@ -26,6 +26,9 @@ import io.heddle.flow.IcmpErrors;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.Punt;
+import io.heddle.flow.RouterInTables.RouterLocalBands;
+import io.heddle.flow.RouterInTables.RouterNatBands;
+import io.heddle.flow.RoutingTables.GatewayBands;
 import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.Decision;
@@ -58,14 +61,6 @@ import java.util.stream.Stream;
  * translation are dropped.
  */
 public final class AddressTranslation implements Feature {
-  /** Above the flows of rows. */
-  private static final int OWN = 40_000;
-
-  /** Above the other flows of gateways and below those of rows. */
-  private static final int OTHERS = 150;
-
-  /** Below external addresses. */
-  private static final int INSIDE = 10;
 
   private static final Bits TRACKED = Bits.of(ConnectionState.TRACKED.bit());
 
@@ -164,7 +159,10 @@ public final class AddressTranslation implements Feature {
   private static void emitTranslated(Emission.Sink out) {
     var layer = new Layer.Pipeline();
     // Skips a table in which only packets from connection tracking can match, to save a look-up.
-    out.flow(layer, Flow.of(Table.ROUTER_IN_NAT, 1, Match.ALL).then(Table.ROUTER_IN_LOCAL));
+    out.flow(
+        layer,
+        Flow.of(Table.ROUTER_IN_NAT, RouterNatBands.UNTRANSLATED, Match.ALL)
+            .then(Table.ROUTER_IN_LOCAL));
     // Open vSwitch does not translate a packet if no port is left for its connection. The packet
     // must not leave with its logical address.
     out.flow(
@@ -200,7 +198,8 @@ public final class AddressTranslation implements Feature {
             gate -> {
               for (var family : Family.values()) {
                 var match = family.of(gate.leaving());
-                gate.existing(Table.GATEWAY, OTHERS, match, Table.TRANSLATED)
+                gate.existing(
+                        Table.GATEWAY, GatewayBands.TRANSLATED_CONNECTIONS, match, Table.TRANSLATED)
                     .forEach(flow -> out.flow(gate.layer(), flow));
               }
             });
@@ -229,7 +228,7 @@ public final class AddressTranslation implements Feature {
                   leaving
                       ? leaving(selected.effect(), rule, gate, network)
                       : entering(selected.effect(), rule, gate, network);
-              int priority = selected.priority();
+              var priority = selected.priority();
               var decision = Decision.of(nat, selected.effect().reason());
               for (var way : ways) {
                 var match = way.packets().and(selected.packets());
@@ -303,7 +302,10 @@ public final class AddressTranslation implements Feature {
               out.flow(
                   gate.layer(),
                   Flow.of(
-                      Table.ROUTER_IN_NAT, INSIDE, match, gate.remember(Table.ROUTER_IN_LOCAL)));
+                      Table.ROUTER_IN_NAT,
+                      RouterNatBands.INSIDE,
+                      match,
+                      gate.remember(Table.ROUTER_IN_LOCAL)));
             });
   }
 
@@ -317,14 +319,17 @@ public final class AddressTranslation implements Feature {
             gate -> {
               var from = own.ip().in(own.ip().family().source(), gate.leaving());
               var actions = gate.existing(Table.TRANSLATED);
-              out.flow(gate.layer(), Flow.of(Table.GATEWAY, OWN, from, actions));
+              out.flow(
+                  gate.layer(), Flow.of(Table.GATEWAY, GatewayBands.OWN_PACKETS, from, actions));
               var translation = new ArrayList<Action>();
               if (isPrivate(own, gate, network)) {
                 translation.add(set(Flag.TRANSLATES));
               }
               translation.addAll(gate.ofError(Table.TRANSLATED));
               for (var error : IcmpErrors.among(from)) {
-                out.flow(gate.layer(), Flow.of(Table.GATEWAY, OWN + 1, error, translation));
+                out.flow(
+                    gate.layer(),
+                    Flow.of(Table.GATEWAY, GatewayBands.OWN_PACKETS.plus(1), error, translation));
               }
             });
   }
@@ -348,16 +353,21 @@ public final class AddressTranslation implements Feature {
               boolean shared = own || GatewayRouters.is(gate, network);
               var next = shared ? Table.ROUTER_IN_TRANSLATED : Table.ROUTER_IN_LOCAL;
               var nats = network.related(NatKeys.ENTRANCES, entrance);
-              for (var flow : gate.existing(Table.ROUTER_IN_NAT, OTHERS, to, next)) {
+              for (var flow :
+                  gate.existing(Table.ROUTER_IN_NAT, RouterNatBands.EXTERNAL_ADDRESSES, to, next)) {
                 out.flow(gate.layer(), flow, replies(nats));
               }
               if (own) {
                 out.flow(
                     gate.layer(),
-                    Flow.of(Table.ROUTER_IN_LOCAL, 110, to).then(Table.ROUTER_IN_OWN));
-                Gate.silent(to, 112).forEach(flow -> out.flow(gate.layer(), flow));
+                    Flow.of(Table.ROUTER_IN_LOCAL, RouterLocalBands.SOURCE_ADDRESSES.plus(1), to)
+                        .then(Table.ROUTER_IN_OWN));
+                Gate.silent(to, RouterLocalBands.CLOSED_PORTS.top())
+                    .forEach(flow -> out.flow(gate.layer(), flow));
               } else if (nats.stream().noneMatch(nat -> keepsAddress(nat, network))) {
-                out.flow(gate.layer(), Flow.of(Table.ROUTER_IN_LOCAL, 95, to));
+                out.flow(
+                    gate.layer(),
+                    Flow.of(Table.ROUTER_IN_LOCAL, RouterLocalBands.UNCLAIMED.plus(2), to));
               }
             });
   }

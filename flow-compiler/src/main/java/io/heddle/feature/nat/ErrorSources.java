@@ -4,6 +4,7 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.nat.NatKeys.Inside;
 import io.heddle.feature.nat.Nats.RuleOf;
+import io.heddle.flow.ControlTables.ErrorBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
@@ -28,8 +29,6 @@ import java.util.List;
  * </ul>
  */
 final class ErrorSources {
-  /** Above the addresses of ports; longer prefixes of logical addresses come first. */
-  private static final int PRIORITY = 200;
 
   static final List<Rule<?>> RULES =
       List.of(Rule.forEach(Domain.keys(NatKeys.ANSWERED), ErrorSources::emit));
@@ -57,7 +56,8 @@ final class ErrorSources {
 
   private static Flow from(IpAddress source, Nats.Rule rule, Match packets) {
     var to = rule.logical().in(source.family().destination(), rule.length(), packets);
-    return Flow.of(Table.ROUTER_ERROR, PRIORITY + rule.length(), to, source.asNexthop())
+    return Flow.of(
+            Table.ROUTER_ERROR, ErrorBands.TRANSLATED.plus(rule.length()), to, source.asNexthop())
         .then(Stage.CONTROL);
   }
 }

@@ -15,15 +15,21 @@ import io.heddle.feature.nat.Nats.RuleOf;
 import io.heddle.feature.nat.Translations.Scope;
 import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.flow.Action;
+import io.heddle.flow.ArrivalTables.TunnelInBands;
+import io.heddle.flow.EgressTables.ExitBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IcmpErrors;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.LookupTables.LookupBands;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
+import io.heddle.flow.RoutingTables.GatewayBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.model.schema.Row;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
@@ -52,10 +58,6 @@ import java.util.stream.Stream;
 final class FloatingAddresses {
   private static final int REQUEST = 1;
   private static final int SOLICITATION = 135;
-
-  // Priorities above the other flows of gateways and below those of rows.
-  private static final int OWN_ERRORS = 160;
-  private static final int EXTERNAL_ERRORS = 161;
 
   static final List<Rule<?>> RULES =
       List.of(
@@ -111,27 +113,36 @@ final class FloatingAddresses {
     if (Need.LEAVING.in(in.logicalSwitch(), network)) {
       out.flow(
           gate.layer(),
-          Flow.of(Table.SWITCH_IN_LOOKUP, 55, frames, toPort, clear(Flag.FROM_TUNNEL))
+          Flow.of(
+                  Table.SWITCH_IN_LOOKUP,
+                  LookupBands.FLOATING_ADDRESSES.plus(1),
+                  frames,
+                  toPort,
+                  clear(Flag.FROM_TUNNEL))
               .then(Stage.EGRESS));
       var back = clear(Flag.FROM_TUNNEL);
       out.flow(
           gate.layer(),
           Flow.of(
               Table.PORT_OUT,
-              110,
+              ExitBands.SPECIAL_FRAMES,
               frames.and(Field.OUTPORT, in.key()),
               entering.stream().filter(action -> !action.equals(back)).toList()));
     } else {
-      out.flow(gate.layer(), Flow.of(Table.SWITCH_IN_LOOKUP, 55, frames, entering));
+      out.flow(
+          gate.layer(),
+          Flow.of(
+              Table.SWITCH_IN_LOOKUP, LookupBands.FLOATING_ADDRESSES.plus(1), frames, entering));
     }
     out.flow(
         gate.layer(),
-        Flow.of(Table.TUNNEL_IN, 170, frames.and(Field.OUTPORT, in.key())).then(Stage.LOOKUP));
+        Flow.of(Table.TUNNEL_IN, TunnelInBands.FOR_GATEWAYS, frames.and(Field.OUTPORT, in.key()))
+            .then(Stage.LOOKUP));
     out.flow(
         ConnectedDatapaths.layer(network, in),
         Flow.of(
                 Table.SWITCH_IN_LOOKUP,
-                54,
+                LookupBands.FLOATING_ADDRESSES,
                 frames.and(Flag.FROM_TUNNEL, false),
                 toPort,
                 load(Field.CHASSIS, network.ask(new ChassisKey(at.chassis()))))
@@ -171,7 +182,7 @@ final class FloatingAddresses {
       return gate.leaving().and(Field.OUTPORT, uplink.key());
     }
 
-    void emit(int priority, Match match, List<Action> changes, Emission.Sink out) {
+    void emit(Priority priority, Match match, List<Action> changes, Emission.Sink out) {
       var actions = new ArrayList<>(changes);
       actions.add(output);
       out.flow(gate.layer(), Flow.of(table, priority, match, actions));
@@ -179,9 +190,11 @@ final class FloatingAddresses {
 
     /** Sends packets from the MAC address of a floating address. */
     void emitFrom(long mac, Match packets, Emission.Sink out) {
-      emit(120, packets, List.of(load(Field.ETH_SRC, mac)), out);
+      emit(ExitBands.GROUPS_AND_FLOATING, packets, List.of(load(Field.ETH_SRC, mac)), out);
       if (silent) {
-        out.flow(gate.layer(), Flow.of(Table.LOCATE, 320, packets).then(Stage.EGRESS));
+        out.flow(
+            gate.layer(),
+            Flow.of(Table.LOCATE, LocateBands.FLOATING_ADDRESSES, packets).then(Stage.EGRESS));
       }
     }
   }
@@ -204,7 +217,7 @@ final class FloatingAddresses {
                     .forEach(ip -> exit.emitFrom(mac.get(), ip.in(source, exit.frames()), out));
                 // These errors have the external address before they leave (ErrorSources).
                 if (rule.stateless() || source == Field.IPV6_SRC) {
-                  emitErrors(exit.gate(), rule.external(), EXTERNAL_ERRORS, out);
+                  emitErrors(exit.gate(), rule.external(), GatewayBands.ERRORS.top(), out);
                 }
               });
     }
@@ -267,14 +280,18 @@ final class FloatingAddresses {
           .forEach(
               own -> {
                 var asked = request.and(Field.ARP_SPA, own.bits());
-                exit.emit(110, asked, changes, out);
+                exit.emit(ExitBands.SPECIAL_FRAMES, asked, changes, out);
                 // The gateway announces its own address.
-                exit.emit(112, asked.and(Field.ARP_TPA, own.bits()), List.of(), out);
+                exit.emit(
+                    ExitBands.SPECIAL_FRAMES.top(),
+                    asked.and(Field.ARP_TPA, own.bits()),
+                    List.of(),
+                    out);
               });
     } else {
       var solicitation =
           QuotedPackets.icmp(Family.IPV6.of(exit.frames()), Family.IPV6, SOLICITATION);
-      exit.emit(110, solicitation.and(Field.ICMPV6_CODE, 0), changes, out);
+      exit.emit(ExitBands.SPECIAL_FRAMES, solicitation.and(Field.ICMPV6_CODE, 0), changes, out);
     }
   }
 
@@ -285,13 +302,13 @@ final class FloatingAddresses {
     var gate = exit.gate();
     var source = family.source();
     for (var own : ips(gate, family).toList()) {
-      emitErrors(gate, own, OWN_ERRORS, out);
+      emitErrors(gate, own, GatewayBands.ERRORS, out);
       IcmpErrors.among(own.in(source, exit.frames())).forEach(e -> exit.emitFrom(mac, e, out));
     }
   }
 
   /** Translates errors from an address on this chassis. */
-  private static void emitErrors(Gate gate, IpAddress from, int priority, Emission.Sink out) {
+  private static void emitErrors(Gate gate, IpAddress from, Priority priority, Emission.Sink out) {
     for (var error : IcmpErrors.among(from.in(from.family().source(), gate.leaving()))) {
       out.flow(gate.layer(), Flow.of(Table.TO_GATEWAY, priority, error).proceed());
       out.flow(

@@ -16,6 +16,9 @@ import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
+import io.heddle.flow.RouterInTables.RouterNatBands;
+import io.heddle.flow.RouterInTables.RouterTranslatedBands;
+import io.heddle.flow.RoutingTables.GatewayBands;
 import io.heddle.flow.Table;
 import io.heddle.flow.Translation;
 import io.heddle.model.gateway.GatewayChoice;
@@ -38,12 +41,6 @@ import java.util.UUID;
  */
 final class ForcedSources {
   private static final String OPTION = "dnat_force_snat_ip";
-
-  /** Above rows without a match, as in OVN. */
-  private static final int PRIORITY = 900;
-
-  /** Below external addresses at a port. */
-  private static final int REPLIES = 140;
 
   private static final Bits TRANSLATED =
       Bits.of(ConnectionState.TRACKED.bit() | ConnectionState.DESTINATION_TRANSLATED.bit());
@@ -101,13 +98,15 @@ final class ForcedSources {
         gate.layer(),
         Flow.of(
             Table.GATEWAY,
-            PRIORITY,
+            GatewayBands.FORCED_SOURCES,
             ip.family().of(gate.leaving()).and(Flag.FORCED, true),
             actions));
     if (gate.userspace()) {
       var itself = ip.in(ip.family().source(), gate.leaving()).and(Flag.FORCED, true);
       out.flow(
-          gate.layer(), Flow.of(Table.GATEWAY, PRIORITY + 1, itself, clear(Flag.FORCED)).proceed());
+          gate.layer(),
+          Flow.of(Table.GATEWAY, GatewayBands.FORCED_SOURCES.plus(1), itself, clear(Flag.FORCED))
+              .proceed());
     }
   }
 
@@ -116,12 +115,17 @@ final class ForcedSources {
     var translated = ip.family().of(router).and(Field.CT_STATE, TRANSLATED, TRANSLATED.or(REPLY));
     out.flow(
         gate.layer(),
-        Flow.of(Table.ROUTER_IN_TRANSLATED, 100, translated, set(Flag.FORCED)).proceed());
+        Flow.of(
+                Table.ROUTER_IN_TRANSLATED,
+                RouterTranslatedBands.FORCED_SOURCES,
+                translated,
+                set(Flag.FORCED))
+            .proceed());
     out.flow(
         gate.layer(),
         Flow.of(
             Table.ROUTER_IN_NAT,
-            REPLIES,
+            RouterNatBands.FORCED_SOURCES,
             ip.in(ip.family().destination(), router),
             gate.existing(Table.ROUTER_IN_LOCAL)));
   }

@@ -15,6 +15,7 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.IcmpErrors;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.flow.Table;
 import io.heddle.flow.Translation;
 import io.heddle.model.gateway.GatewayChoice;
@@ -153,7 +154,7 @@ public record Gate(RouterPort port, Port attached, Zone zone, UUID chassis, bool
    * translated connections. Their connection may have begun at the gateway that this one replaces.
    * The host outside would end the connection if the router answered with an error.
    */
-  public static List<Flow> silent(Match to, int priority) {
+  public static List<Flow> silent(Match to, Priority priority) {
     return Stream.of(HeaderOffsets.TCP, HeaderOffsets.SCTP)
         .map(protocol -> Flow.of(Table.ROUTER_IN_LOCAL, priority, to.and(Field.IP_PROTO, protocol)))
         .toList();
@@ -167,7 +168,7 @@ public record Gate(RouterPort port, Port attached, Zone zone, UUID chassis, bool
   }
 
   /** Returns flows that apply the translation of the packets' connection, also to ICMP errors. */
-  public List<Flow> existing(Table table, int priority, Match packets, Table next) {
+  public List<Flow> existing(Table table, Priority priority, Match packets, Table next) {
     return IcmpErrors.including(table, priority, packets, existing(next));
   }
 

@@ -15,6 +15,8 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.IcmpErrors;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
+import io.heddle.flow.RouterInTables.RouterTranslatedBands;
+import io.heddle.flow.RoutingTables.GatewayBands;
 import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
@@ -33,8 +35,6 @@ import java.util.UUID;
  * it is clear that no row translates them.
  */
 final class GatewayRouters {
-  /** Priority above the flows that apply existing translations, and below those of rows. */
-  private static final int OTHERS = 155;
 
   private static final Bits REPLY =
       Bits.of(ConnectionState.TRACKED.bit() | ConnectionState.REPLY.bit());
@@ -134,7 +134,7 @@ final class GatewayRouters {
                   gate.layer(),
                   Flow.of(
                           Table.ROUTER_IN_TRANSLATED,
-                          90,
+                          RouterTranslatedBands.REPLIES,
                           replies,
                           set(Flag.KEEPS_SOURCE),
                           set(Flag.STORED))
@@ -150,7 +150,7 @@ final class GatewayRouters {
               for (var family : Family.values()) {
                 var match = family.of(unstored(gate));
                 var actions = gate.store(Table.TRANSLATED);
-                IcmpErrors.including(Table.GATEWAY, OTHERS, match, actions)
+                IcmpErrors.including(Table.GATEWAY, GatewayBands.NEW_CONNECTIONS, match, actions)
                     .forEach(flow -> out.flow(gate.layer(), flow));
               }
             });

@@ -5,7 +5,6 @@ import static io.heddle.flow.Action.move;
 
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
-import io.heddle.feature.l3.RoutePriority;
 import io.heddle.feature.neighbour.NeighbourReply;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
@@ -13,7 +12,11 @@ import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.LookupTables.ReplyBands;
 import io.heddle.flow.Match;
+import io.heddle.flow.RouterInTables.RouterLocalBands;
+import io.heddle.flow.RoutingTables.NeighbourBands;
+import io.heddle.flow.RoutingTables.RouteBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.SwitchNeeds;
@@ -55,12 +58,6 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
     SOURCE
   }
 
-  /** Below the MAC addresses that are known for next hops. */
-  private static final int NEXT_HOP = 43;
-
-  /** Above the addresses of a router's ports. */
-  private static final int SHARED = 105;
-
   private static final int ICMP = 1;
   private static final int ICMPV6 = 58;
   private static final int ECHO = 8;
@@ -88,7 +85,8 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
     var reply = new NeighbourReply(at.datapath(), at.key(), mac, true);
     out.flow(
         new Layer.Datapath(at.logicalSwitch()),
-        reply.flow(NeighbourReply.TRANSLATED - reason.ordinal(), ip, ip.family().width()));
+        reply.flow(
+            ReplyBands.HELD_ADDRESSES.top().plus(-reason.ordinal()), ip, ip.family().width()));
     for (var one : chassis) {
       network
           .first(Uplinks.UPLINKS, new Site(at.logicalSwitch(), one))
@@ -107,7 +105,7 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
         ConnectedDatapaths.layer(network, at),
         Flow.of(
                 Table.NEIGHBOUR,
-                NEXT_HOP - reason.ordinal(),
+                NeighbourBands.HELD_ADDRESSES.top().plus(-reason.ordinal()),
                 ip.in(ip.family().nexthop(), here),
                 load(Field.ETH_DST, mac),
                 load(Field.OUTPORT, 0),
@@ -121,7 +119,8 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
    */
   public static void emitShared(
       RouterAddress own, Reason reason, Reads network, Emission.Sink out) {
-    int priority = SHARED - 2 * reason.ordinal();
+    // Two priorities for each reason.
+    var priority = RouterLocalBands.HELD_ADDRESSES.top().plus(-1 - 2 * reason.ordinal());
     var ip = own.ip();
     var router = Match.of(Field.DATAPATH, network.ask(new RouterOf(own.router())).datapath());
     var to = ip.in(ip.family().destination(), router);
@@ -132,7 +131,8 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
         ipv4
             ? to.and(Field.IP_PROTO, ICMP).and(Field.ICMPV4_TYPE, ECHO)
             : to.and(Field.IP_PROTO, ICMPV6).and(Field.ICMPV6_TYPE, ECHO_IPV6);
-    out.flow(domain, Flow.of(Table.ROUTER_IN_LOCAL, priority + 1, ping).then(Table.ROUTER_IN_OWN));
+    out.flow(
+        domain, Flow.of(Table.ROUTER_IN_LOCAL, priority.plus(1), ping).then(Table.ROUTER_IN_OWN));
   }
 
   /**
@@ -158,7 +158,7 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
         network.ask(new RouterDomain(to.router())),
         Flow.of(
                 Table.ROUTER_IN_ROUTING,
-                RoutePriority.connected(family.width()) + reason.ordinal(),
+                RouteBands.connected(family.width()).plus(reason.ordinal()),
                 ip.in(family.destination(), Match.of(Field.DATAPATH, by.datapath())),
                 move(family.destination(), family.nexthop()),
                 load(Field.OUTPORT, by.key()),

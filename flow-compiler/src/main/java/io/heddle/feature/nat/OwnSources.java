@@ -14,6 +14,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.TunnelErrorBands;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.topology.Addressing;
@@ -27,8 +28,6 @@ import java.util.UUID;
  * and the router translates this error back like any other.
  */
 final class OwnSources {
-  /** Above the flow that lets the router answer. */
-  private static final int PRIORITY = 110;
 
   static final List<Rule<?>> RULES =
       List.of(Rule.forEach(Domain.rows(LogicalRouterPort.class), OwnSources::emit));
@@ -55,7 +54,7 @@ final class OwnSources {
         ip.family() == Family.IPV4 ? Punt.ICMPV4_TUNNEL_TOO_NARROW : Punt.ICMPV6_TUNNEL_TOO_NARROW;
     return Flow.of(
             Table.TUNNEL_ERROR,
-            PRIORITY,
+            TunnelErrorBands.OWN_SOURCES,
             ip.in(ip.family().source(), sent),
             load(Field.PUNT, reason.number()))
         .then(Stage.CONTROL);

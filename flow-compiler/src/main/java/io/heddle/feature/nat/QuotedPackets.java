@@ -12,7 +12,11 @@ import io.heddle.flow.IcmpErrors;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.Meter;
+import io.heddle.flow.Priority;
 import io.heddle.flow.Punt;
+import io.heddle.flow.RouterInTables.RouterLocalBands;
+import io.heddle.flow.RouterInTables.RouterNatBands;
+import io.heddle.flow.RoutingTables.GatewayBands;
 import io.heddle.flow.Table;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
@@ -33,15 +37,6 @@ import java.util.UUID;
 final class QuotedPackets {
   static final int ICMP = 1;
   static final int ICMPV6 = 58;
-
-  /** Above the flows of rows. */
-  private static final int LOOK_UP = 40_000;
-
-  /** For errors that the controller has translated: above rows and the router's own packets. */
-  private static final int RETURNED = 40_002;
-
-  /** Above the router's own addresses. */
-  private static final int OTHERS = 115;
 
   static final List<Feature.Rule<?>> RULES =
       List.of(Feature.Rule.forEach(Domain.keys(NatKeys.ENTRANCES), QuotedPackets::emit));
@@ -67,20 +62,22 @@ final class QuotedPackets {
               var returned = entrance.external().in(family.source(), gate.leaving());
               for (var error : IcmpErrors.among(returned)) {
                 var passes = gate.ofError(Table.TRANSLATED);
-                out.flow(gate.layer(), Flow.of(Table.GATEWAY, RETURNED, error, passes));
+                out.flow(
+                    gate.layer(),
+                    Flow.of(Table.GATEWAY, GatewayBands.RETURNED_ERRORS, error, passes));
               }
               for (var error : IcmpErrors.among(to)) {
                 out.flow(
                     gate.layer(),
                     Flow.of(
                         Table.ROUTER_IN_NAT,
-                        LOOK_UP,
+                        RouterNatBands.QUOTING_ERRORS,
                         error,
                         gate.ofError(Table.ROUTER_IN_TRANSLATED)),
                     AddressTranslation.replies(all));
                 out.flow(
                     gate.layer(),
-                    Flow.of(Table.ROUTER_IN_LOCAL, OTHERS, error, actions),
+                    Flow.of(Table.ROUTER_IN_LOCAL, RouterLocalBands.QUOTING_ERRORS, error, actions),
                     Decision.of(nat, "quotes a translated packet"));
               }
             });
@@ -91,13 +88,13 @@ final class QuotedPackets {
    *
    * @param priority of the row's flow for all these packets
    */
-  static List<Flow> leaving(Gate gate, Rule rule, int priority, Match packets, Reads network) {
+  static List<Flow> leaving(Gate gate, Rule rule, Priority priority, Match packets, Reads network) {
     var external = rule.external();
     var actions = new ArrayList<>(Action.loadWide(external.family().source(), external.bits()));
     var limit = Punt.QUOTED_ADDRESS.meter().limit(share(gate, network));
     actions.add(new Action.Punt(Punt.QUOTED_ADDRESS, limit, gate.port().datapath()));
     return IcmpErrors.among(GatewayRouters.leaving(gate, network).and(packets)).stream()
-        .map(error -> Flow.of(Table.GATEWAY, priority + 1, error, actions))
+        .map(error -> Flow.of(Table.GATEWAY, priority.plus(1), error, actions))
         .toList();
   }
 

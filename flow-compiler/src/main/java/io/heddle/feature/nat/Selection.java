@@ -11,6 +11,8 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
+import io.heddle.flow.RoutingTables.GatewayBands;
 import io.heddle.rule.RulePackets;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
@@ -30,7 +32,7 @@ import java.util.stream.Stream;
  *
  * @param priority of the flow for these packets
  */
-public record Selection(int priority, Match packets, Effect effect) {
+public record Selection(Priority priority, Match packets, Effect effect) {
   /** What happens to the packets. */
   public enum Effect {
     TRANSLATE(""),
@@ -53,12 +55,6 @@ public record Selection(int priority, Match packets, Effect effect) {
     }
   }
 
-  /** Priority of a row without a match; longer prefixes of logical addresses come first. */
-  private static final int PLAIN = 200;
-
-  /** Below all valid rows, so that one of them can still translate the packets. */
-  private static final int REFUSED = 170;
-
   // Priorities above that of the row, for its other flows.
   private static final int EXEMPTED = 2;
   private static final int ALLOWED = 3;
@@ -71,9 +67,6 @@ public record Selection(int priority, Match packets, Effect effect) {
 
   /** Priorities for each prefix length. */
   private static final int STEP = 5;
-
-  /** Priority of a row with a match and priority 0. */
-  private static final int MATCHED = 1_000;
 
   /** Returns what a row selects at one gateway. */
   static All at(At gateway, UUID nat, boolean leaving, Reads network) {
@@ -130,7 +123,7 @@ public record Selection(int priority, Match packets, Effect effect) {
 
     /** Keeps the logical addresses of a faulty row from leaving the router. */
     private All refused(Rule rule, String fault) {
-      var refused = new Selection(REFUSED, own(rule), Effect.REFUSE);
+      var refused = new Selection(GatewayBands.FAULTY_ROWS, own(rule), Effect.REFUSE);
       return new All(leaving ? List.of(refused) : List.of(), List.of(fault));
     }
 
@@ -138,8 +131,8 @@ public record Selection(int priority, Match packets, Effect effect) {
       return leaving && rule.keepsAddress() ? Effect.KEEP : Effect.TRANSLATE;
     }
 
-    private int plain(Rule rule) {
-      return PLAIN + (leaving ? STEP * rule.length() : 0);
+    private Priority plain(Rule rule) {
+      return GatewayBands.ROWS.plus(leaving ? STEP * rule.length() : 0);
     }
 
     private Match own(Rule rule) {
@@ -152,19 +145,19 @@ public record Selection(int priority, Match packets, Effect effect) {
     private List<Selection> conditional(Nat row, Rule rule, RouterPort at, Reads network)
         throws BadExpression {
       boolean matched = !row.getMatch().isBlank();
-      int priority = matched ? MATCHED + row.getPriority() : plain(rule);
+      var priority = matched ? GatewayBands.MATCHED_ROWS.plus(row.getPriority()) : plain(rule);
       var packets = text(row, rule);
       var all = new ArrayList<Selection>();
       if (row.hasAllowedExtIps()) {
         var allowed = packets + " && " + remote(row.getAllowedExtIps(), rule, network);
-        int above = matched ? priority : priority + ALLOWED;
+        var above = matched ? priority : priority.plus(ALLOWED);
         add(allowed, above, effect(rule), at, network, all);
         return List.copyOf(all);
       }
       add(packets, priority, effect(rule), at, network, all);
       if (row.hasExemptedExtIps()) {
         var exempted = packets + " && " + remote(row.getExemptedExtIps(), rule, network);
-        add(exempted, priority + EXEMPTED, Effect.EXEMPT, at, network, all);
+        add(exempted, priority.plus(EXEMPTED), Effect.EXEMPT, at, network, all);
       }
       return List.copyOf(all);
     }
@@ -202,7 +195,7 @@ public record Selection(int priority, Match packets, Effect effect) {
 
     private void add(
         String expression,
-        int priority,
+        Priority priority,
         Effect effect,
         RouterPort at,
         Reads network,

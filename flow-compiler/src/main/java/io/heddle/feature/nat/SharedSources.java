@@ -6,6 +6,7 @@ import io.heddle.feature.nat.NatKeys.SharedSource;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
+import io.heddle.flow.RoutingTables.ToGatewayBands;
 import io.heddle.flow.Table;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
@@ -20,8 +21,6 @@ import java.util.List;
  * leave untranslated.
  */
 final class SharedSources {
-  /** Priority below that of packets which a chassis translates, and above those for gateways. */
-  private static final int PRIORITY = 190;
 
   static final List<Rule<?>> RULES =
       List.of(Rule.forEach(Domain.keys(NatKeys.SHARED_SOURCES), SharedSources::emit));
@@ -39,7 +38,8 @@ final class SharedSources {
     var ip = shared.logical();
     out.flow(
         network.ask(new RouterDomain(port.get().router())),
-        Flow.of(Table.TO_GATEWAY, PRIORITY, ip.in(ip.family().source(), leaving)),
+        Flow.of(
+            Table.TO_GATEWAY, ToGatewayBands.SHARED_SOURCES, ip.in(ip.family().source(), leaving)),
         Decision.of(
             Nats.first(network.related(NatKeys.SHARED_SOURCES, shared), network),
             "no VM of this host has announced the address"));

@@ -10,6 +10,7 @@ import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
+import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.ProtocolLimit;
 import io.heddle.pipeline.ProtocolLimit.Protocol;
@@ -32,9 +33,6 @@ import java.util.UUID;
  * has learned: a router asks for those itself.
  */
 final class Announcements {
-  // Priorities below those of the flows that drop frames.
-  private static final int UNCHANGED = 60;
-  private static final int CHANGED = 50;
 
   private static final int ICMPV6 = 58;
   private static final int SOLICITATION = 135;
@@ -84,14 +82,17 @@ final class Announcements {
       // If routers know different MAC addresses, all announcements are reported.
       if (macs.size() == 1) {
         var unchanged = from.match().and(from.mac(), macs.get(0));
-        out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, UNCHANGED, unchanged).proceed());
+        out.flow(
+            layer,
+            Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.KNOWN_NEIGHBOURS, unchanged)
+                .proceed());
       }
       int share = Meter.share(datapath, address.ip().bits().low() & SHARES - 1);
       out.flow(
           layer,
           Flow.of(
                   Table.SWITCH_IN_ADMISSION,
-                  CHANGED,
+                  AdmissionBands.NEW_NEIGHBOURS,
                   from.match(),
                   new ProtocolLimit(router, from.protocol()).punt(from.reason(), share, network))
               .proceed());

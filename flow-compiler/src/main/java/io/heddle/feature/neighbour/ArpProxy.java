@@ -10,6 +10,7 @@ import io.heddle.engine.Relation.Pair;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
+import io.heddle.flow.LookupTables.LookupBands;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
@@ -45,9 +46,6 @@ import java.util.stream.Stream;
  */
 public final class ArpProxy implements Feature {
   private static final String OPTION = "arp_proxy";
-
-  /** Priority below that of the MAC addresses that ports are known to have. */
-  private static final int LOOKUP = 40;
 
   /** A network, or a single address, for which a port of the switch replies. */
   private record Proxied(UUID logicalSwitch, IpAddress ip, int length) {}
@@ -186,7 +184,7 @@ public final class ArpProxy implements Feature {
       asked.add(questions.and(Field.ETH_DST, SecondMac.of(mac)));
     }
     var layer = new Layer.Datapath(proxied.logicalSwitch());
-    int priority = NeighbourReply.network(length);
+    var priority = NeighbourReply.network(length);
     asked.forEach(match -> out.flow(layer, reply.flow(priority, match, ip, length)));
   }
 
@@ -236,7 +234,7 @@ public final class ArpProxy implements Feature {
   private static Flow to(Port port, long mac) {
     return Flow.of(
             Table.SWITCH_IN_LOOKUP,
-            LOOKUP,
+            LookupBands.BEYOND_PORTS.plus(1),
             Match.of(Field.DATAPATH, port.datapath()).and(Field.ETH_DST, mac),
             load(Field.OUTPORT, port.key()))
         .then(Stage.AFTER_LOOKUP);

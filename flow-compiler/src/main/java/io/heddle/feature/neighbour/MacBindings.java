@@ -15,7 +15,10 @@ import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.Meter;
+import io.heddle.flow.Priority;
 import io.heddle.flow.Punt;
+import io.heddle.flow.RouterInTables.RouterLocalBands;
+import io.heddle.flow.RoutingTables.NeighbourBands;
 import io.heddle.flow.Table;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.Impact;
@@ -47,9 +50,6 @@ import java.util.stream.Stream;
  * about the networks of the port that they came by. All other ARP packets are dropped.
  */
 public final class MacBindings implements Feature {
-  private static final int OVERRIDING = 48;
-  private static final int LEARNED = 46;
-  private static final int FALLBACK = 44;
 
   private static final int ICMPV6 = 58;
   private static final int NEIGHBOUR_ADVERTISEMENT = 136;
@@ -92,7 +92,10 @@ public final class MacBindings implements Feature {
             .sorted(FIRST)
             .toList();
     var first = rows.get(0).as(StaticMacBinding.class);
-    int priority = first.getOverrideDynamicMac() ? OVERRIDING : FALLBACK;
+    var priority =
+        first.getOverrideDynamicMac()
+            ? NeighbourBands.OVERRIDING_BINDINGS
+            : NeighbourBands.FALLBACK_BINDINGS;
     emit(neighbour, priority, first.getMac(), network, out);
     rows.stream()
         .skip(1)
@@ -111,12 +114,12 @@ public final class MacBindings implements Feature {
   private static void emitLearned(UUID uuid, Reads network, Emission.Sink out) {
     var row = network.get(MacBinding.class, uuid).orElseThrow();
     var neighbour = Neighbour.of(row.getLogicalPort(), row.getIp());
-    emit(neighbour, LEARNED, row.getMac(), network, out);
+    emit(neighbour, NeighbourBands.LEARNED_BINDINGS, row.getMac(), network, out);
     Announcements.emit(uuid, neighbour, network, out);
   }
 
   private static void emit(
-      Neighbour neighbour, int priority, String mac, Reads network, Emission.Sink out) {
+      Neighbour neighbour, Priority priority, String mac, Reads network, Emission.Sink out) {
     network
         .ask(new SegmentOf(neighbour.routerPort()))
         .ifPresent(
@@ -171,7 +174,7 @@ public final class MacBindings implements Feature {
     var here = packets.and(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
     return Flow.of(
         Table.ROUTER_IN_LOCAL,
-        150,
+        RouterLocalBands.NEIGHBOURS,
         length == 0 ? here : here.and(speaker, addresses, mask),
         new ProtocolLimit(port.router(), ipv4 ? Protocol.ARP : Protocol.ND_NA)
             .punt(
@@ -181,6 +184,8 @@ public final class MacBindings implements Feature {
   }
 
   private static void emitEnd(Emission.Sink out) {
-    out.flow(new Layer.Pipeline(), Flow.of(Table.ROUTER_IN_LOCAL, 90, Match.arp()));
+    out.flow(
+        new Layer.Pipeline(),
+        Flow.of(Table.ROUTER_IN_LOCAL, RouterLocalBands.OTHER_ARP, Match.arp()));
   }
 }

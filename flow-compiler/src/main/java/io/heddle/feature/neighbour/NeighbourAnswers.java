@@ -9,7 +9,9 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
+import io.heddle.flow.LookupTables.ReplyBands;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.flow.Table;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.plan.Emission;
@@ -40,8 +42,6 @@ import java.util.List;
  * has.
  */
 public final class NeighbourAnswers implements Feature {
-  private static final int OWN = 200;
-  private static final int PROBE = 160;
 
   private static final int ICMPV6 = 58;
   private static final int ADVERTISEMENT = 136;
@@ -62,11 +62,11 @@ public final class NeighbourAnswers implements Feature {
     var layer = new Layer.Datapath(address.logicalSwitch());
     int length = ip.family().width();
     var question = reply.questions(ip, length);
-    out.flow(layer, unanswered(OWN, question.and(Field.INPORT, owner.key())));
+    out.flow(layer, unanswered(ReplyBands.OWN_ADDRESSES, question.and(Field.INPORT, owner.key())));
     out.flow(
         layer,
         isAbsent(owner, network)
-            ? unanswered(NeighbourReply.ADDRESS, question)
+            ? unanswered(ReplyBands.PORT_ADDRESSES, question)
             : answer(question, owner, reply, ip));
     if (ip.family() == IpAddress.Family.IPV6) {
       var advertisement =
@@ -82,7 +82,8 @@ public final class NeighbourAnswers implements Feature {
         if (!network.ask(new SecondMac.Free(new Mac(owner.logicalSwitch(), mac)))) {
           // A probe that cannot be answered with another MAC address is not answered at all.
           var group = Bits.of(PortAddresses.GROUP);
-          out.flow(layer, unanswered(PROBE, question.and(Field.ETH_DST, Bits.ZERO, group)));
+          out.flow(
+              layer, unanswered(ReplyBands.PROBES, question.and(Field.ETH_DST, Bits.ZERO, group)));
         }
       } else if (network.ask(new Routed(owner.logicalSwitch()))) {
         out.flow(layer, known(advertisement, ip, owner));
@@ -106,14 +107,14 @@ public final class NeighbourAnswers implements Feature {
   private static Flow answer(Match question, Port owner, NeighbourReply reply, IpAddress ip) {
     int length = ip.family().width();
     if (owner.router()) {
-      return reply.flow(NeighbourReply.ADDRESS, question, ip, length);
+      return reply.flow(ReplyBands.PORT_ADDRESSES, question, ip, length);
     }
     return owner.silent()
-        ? unanswered(NeighbourReply.ADDRESS, question)
-        : reply.flow(NeighbourReply.ADDRESS, NeighbourReply.toAll(question), ip, length);
+        ? unanswered(ReplyBands.PORT_ADDRESSES, question)
+        : reply.flow(ReplyBands.PORT_ADDRESSES, NeighbourReply.toAll(question), ip, length);
   }
 
-  private static Flow unanswered(int priority, Match question) {
+  private static Flow unanswered(Priority priority, Match question) {
     return Flow.of(Table.SWITCH_IN_NEIGHBOURS, priority, question).proceed();
   }
 
@@ -121,7 +122,11 @@ public final class NeighbourAnswers implements Feature {
   private static Flow known(Match advertisement, IpAddress ip, Port owner) {
     var own = advertisement.and(Field.ND_TARGET, ip.bits()).and(Field.INPORT, owner.key());
     return Flow.of(
-            Table.SWITCH_IN_NEIGHBOURS, OWN, own, load(Field.OWNER_MAC, 0), load(Field.OWNER, 0))
+            Table.SWITCH_IN_NEIGHBOURS,
+            ReplyBands.OWN_ADDRESSES,
+            own,
+            load(Field.OWNER_MAC, 0),
+            load(Field.OWNER, 0))
         .then(Table.SWITCH_IN_ANSWER);
   }
 }

@@ -11,7 +11,9 @@ import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.LookupTables.ReplyBands;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import java.util.ArrayList;
@@ -30,23 +32,6 @@ import java.util.List;
  * @param router the port leads to a router, which takes frames for its {@link SecondMac} as well
  */
 public record NeighbourReply(int datapath, int port, long mac, boolean router) {
-  /** Priority of replies for single addresses of ports, above replies for networks. */
-  public static final int ADDRESS = 150;
-
-  /** Priority of requests from a physical network, most of which get no reply. */
-  public static final int UNANSWERED = 230;
-
-  /** Priority of replies for addresses that a router translates, below those of ports. */
-  public static final int TRANSLATED = 149;
-
-  /** Priority of replies for the source addresses of health checks. */
-  public static final int PROBES = 148;
-
-  /** Priority of replies for addresses whose frames several ports share. */
-  public static final int SHARED = 147;
-
-  private static final int FROM_NETWORK = 240;
-  private static final int NETWORK = 10;
 
   // Parts of Field.OWNER: the first bits of the MAC address, the port's key, and whether the port
   // leads to a router.
@@ -84,8 +69,8 @@ public record NeighbourReply(int datapath, int port, long mac, boolean router) {
   private static final Action FROM_TARGET = move(Field.SWAP_IPV4, Field.ARP_SPA);
 
   /** Priority of replies for a network: the longest prefix wins. */
-  public static int network(int length) {
-    return NETWORK + length;
+  public static Priority network(int length) {
+    return ReplyBands.NETWORKS_AND_ROUTERS.plus(length);
   }
 
   /** Matches requests for all addresses in a network. */
@@ -112,7 +97,7 @@ public record NeighbourReply(int datapath, int port, long mac, boolean router) {
   }
 
   /** Flow that replies to all requests for the addresses in a network. */
-  public Flow flow(int priority, IpAddress ip, int length) {
+  public Flow flow(Priority priority, IpAddress ip, int length) {
     return flow(priority, questions(ip, length), ip, length);
   }
 
@@ -121,7 +106,7 @@ public record NeighbourReply(int datapath, int port, long mac, boolean router) {
    *
    * @param questions see {@link #questions}
    */
-  public Flow flow(int priority, Match questions, IpAddress ip, int length) {
+  public Flow flow(Priority priority, Match questions, IpAddress ip, int length) {
     return flow(priority, questions, ip, length, List.of());
   }
 
@@ -142,14 +127,15 @@ public record NeighbourReply(int datapath, int port, long mac, boolean router) {
   public Flow toNetwork(IpAddress ip, int uplink, int below) {
     int length = ip.family().width();
     return flow(
-        FROM_NETWORK - below,
+        ReplyBands.FROM_PHYSICAL_NETWORK.top().plus(-below),
         questions(ip, length).and(Field.INPORT, uplink),
         ip,
         length,
         List.of(WHETHER_ASKED_ALL));
   }
 
-  private Flow flow(int priority, Match questions, IpAddress ip, int length, List<Action> first) {
+  private Flow flow(
+      Priority priority, Match questions, IpAddress ip, int length, List<Action> first) {
     boolean ipv4 = ip.family() == Family.IPV4;
     var actions = new ArrayList<>(first);
     actions.addAll(ipv4 ? arp(ip, length) : owner());

@@ -10,6 +10,9 @@ import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
+import io.heddle.flow.RoutingTables.LocateNetworkBands;
+import io.heddle.flow.RoutingTables.NeighbourBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.SwitchNeeds;
@@ -45,10 +48,6 @@ import java.util.UUID;
  * of routers, including those of routers in linked switches.
  */
 public final class Neighbours implements Feature {
-  private static final int OWN = 50;
-
-  /** Priority above that of static and learned bindings. */
-  private static final int IN_LINKED = 49;
 
   @Override
   public List<Rule<?>> rules() {
@@ -72,11 +71,11 @@ public final class Neighbours implements Feature {
     }
     out.flow(
         ConnectedDatapaths.layer(network, owner),
-        known(OWN, address.logicalSwitch(), address.ip(), owner, network));
+        known(NeighbourBands.PORTS, address.logicalSwitch(), address.ip(), owner, network));
   }
 
   private static Flow known(
-      int priority, UUID logicalSwitch, IpAddress ip, Topology.Port owner, Reads network) {
+      Priority priority, UUID logicalSwitch, IpAddress ip, Topology.Port owner, Reads network) {
     return Flow.of(
             Table.NEIGHBOUR,
             priority,
@@ -107,7 +106,9 @@ public final class Neighbours implements Feature {
               .min(Comparator.naturalOrder())
               .equals(Optional.of(Claim.of(owner)));
       if (first) {
-        out.flow(network.ask(new DomainOf(other)), known(IN_LINKED, other, ip, owner, network));
+        out.flow(
+            network.ask(new DomainOf(other)),
+            known(NeighbourBands.LINKED_PORTS, other, ip, owner, network));
       }
     }
   }
@@ -126,7 +127,7 @@ public final class Neighbours implements Feature {
                     network.ask(new DomainOf(logicalSwitch)),
                     Flow.of(
                             Table.LOCATE_NETWORK,
-                            50,
+                            LocateNetworkBands.DESIGNATED_CHASSIS,
                             Match.of(Field.DATAPATH, network.ask(new DatapathKey(logicalSwitch))),
                             load(Field.CHASSIS, network.ask(new ChassisKey(home))))
                         .then(Stage.TRANSMISSION)));
@@ -147,7 +148,7 @@ public final class Neighbours implements Feature {
                     network.ask(new DomainOf(logicalSwitch)),
                     Flow.of(
                             Table.LOCATE_NETWORK,
-                            100,
+                            LocateNetworkBands.PORTS_ELSEWHERE,
                             nexthop(logicalSwitch, address.ip(), network),
                             load(Field.CHASSIS, at.chassisKey()))
                         .then(Stage.TRANSMISSION)));

@@ -13,6 +13,8 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
+import io.heddle.flow.LookupTables.LookupBands;
+import io.heddle.flow.LookupTables.ReplyBands;
 import io.heddle.flow.Match;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
@@ -108,7 +110,8 @@ public final class Solicitations implements Feature {
     // An answer that came by a link from the next switch is a solicitation to one MAC address, but
     // to an IPv6 group address.
     var answer = QUESTION.and(Field.ETH_DST, Bits.ZERO, GROUP).and(Field.IPV6_DST, GROUPS, GROUPS);
-    out.flow(layer, Flow.of(Table.SWITCH_IN_NEIGHBOURS, 210, answer).proceed());
+    out.flow(
+        layer, Flow.of(Table.SWITCH_IN_NEIGHBOURS, ReplyBands.LINKED_ANSWERS, answer).proceed());
     out.flow(layer, Flow.of(Table.SWITCH_IN_ANSWER, 0, ANSWER).then(Stage.LOOKUP));
   }
 
@@ -119,7 +122,7 @@ public final class Solicitations implements Feature {
         layer,
         Flow.of(
                 Table.SWITCH_IN_LOOKUP,
-                90,
+                LookupBands.SPECIAL_GROUPS.plus(10),
                 ANSWER.and(Flag.HAS_OPTION, true),
                 move(Field.ETH_SRC, Field.ND_TLL),
                 clear(Flag.HAS_OPTION),
@@ -129,7 +132,7 @@ public final class Solicitations implements Feature {
         layer,
         Flow.of(
                 Table.SWITCH_IN_LOOKUP,
-                80,
+                LookupBands.SPECIAL_GROUPS,
                 Match.ALL.and(Flag.INCOMPLETE, true),
                 move(Field.OUTPORT, Field.INPORT),
                 TO_COMPLETE)

@@ -6,15 +6,20 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.Gateways;
 import io.heddle.feature.mirror.Mirroring;
-import io.heddle.feature.neighbour.NeighbourReply;
 import io.heddle.flow.Action;
+import io.heddle.flow.ArrivalTables.PhysicalInBands;
+import io.heddle.flow.EgressTables.ExitBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
+import io.heddle.flow.LookupTables.ReplyBands;
 import io.heddle.flow.Match;
 import io.heddle.flow.ReservedPorts;
+import io.heddle.flow.RoutingTables.LocateNetworkBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.LocateBands;
+import io.heddle.flow.TransmissionTables.UplinkBands;
 import io.heddle.model.ProviderPort;
 import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.SwitchNeeds.Need;
@@ -75,49 +80,60 @@ public final class ProviderNetworks implements Feature {
     entering.addAll(Mirroring.sent(network.ask(new PortOf(uplink.port())).orElseThrow(), network));
     out.flow(
         layer,
-        Flow.of(Table.PHYSICAL_IN, 100, Match.of(Field.IN_PORT, uplink.ofport()), entering)
+        Flow.of(
+                Table.PHYSICAL_IN,
+                PhysicalInBands.INTERFACES,
+                Match.of(Field.IN_PORT, uplink.ofport()),
+                entering)
             .then(Stage.SWITCH_ADMISSION));
     boolean filtered = Need.LEAVING.in(site.logicalSwitch(), network);
     out.flow(
         layer,
         Flow.of(
             filtered ? Table.PORT_OUT : Table.PHYSICAL_OUT,
-            100,
+            ExitBands.PORTS,
             here.and(Field.OUTPORT, uplink.key()),
             Mirroring.output(uplink, network)));
     out.flow(
         layer,
         Flow.of(
                 Table.SWITCH_IN_NEIGHBOURS,
-                NeighbourReply.UNANSWERED,
+                ReplyBands.UNANSWERED,
                 here.and(Field.INPORT, uplink.key()))
             .proceed());
     // For replies to hosts of the network.
     out.flow(
         layer,
-        Flow.of(Table.LOCATE, 300, here.and(Field.OUTPORT, uplink.key())).then(Stage.EGRESS));
+        Flow.of(Table.LOCATE, LocateBands.CROSSING, here.and(Field.OUTPORT, uplink.key()))
+            .then(Stage.EGRESS));
     // Only gateways look for next hops here, and each finds them by itself.
-    out.flow(layer, Flow.of(Table.LOCATE_NETWORK, 150, here).then(Stage.CONTROL));
+    out.flow(
+        layer,
+        Flow.of(Table.LOCATE_NETWORK, LocateNetworkBands.PHYSICAL_NETWORKS, here)
+            .then(Stage.CONTROL));
     emitTransmission(site, uplink.key(), here, layer, network, out);
   }
 
   private static void emitTransmission(
       Site site, int uplink, Match here, Layer layer, Reads network, Emission.Sink out) {
     var own = here.and(Field.CHASSIS, network.ask(new ChassisKey(site.chassis())));
-    out.flow(layer, Flow.of(Table.UPLINK, 110, own).proceed());
+    out.flow(layer, Flow.of(Table.UPLINK, UplinkBands.THIS_CHASSIS, own).proceed());
     // A packet whose next hop another chassis has to find.
     var routed = here.and(Field.OUTPORT, ReservedPorts.NEXTHOP);
-    out.flow(layer, Flow.of(Table.UPLINK, 120, routed).proceed());
+    out.flow(layer, Flow.of(Table.UPLINK, UplinkBands.ROUTED, routed).proceed());
     Action toNetwork = load(Field.OUTPORT, uplink);
     var several = here.and(Field.CHASSIS, ReservedPorts.EVERYWHERE);
-    out.flow(layer, Flow.of(Table.UPLINK, 105, several, toNetwork).then(Stage.EGRESS));
+    out.flow(
+        layer, Flow.of(Table.UPLINK, UplinkBands.FLOODS, several, toNetwork).then(Stage.EGRESS));
     var actions = new ArrayList<>(List.of(toNetwork));
     if (Need.LEAVING.in(site.logicalSwitch(), network)
         && !Need.SERVICES.in(site.logicalSwitch(), network)) {
       // The chassis of the receiver applies the rules, because it knows the port's connections.
       actions.add(Action.set(Flag.ANSWER));
     }
-    out.flow(layer, Flow.of(Table.UPLINK, 100, here, actions).then(Stage.EGRESS));
+    out.flow(
+        layer,
+        Flow.of(Table.UPLINK, UplinkBands.PHYSICAL_NETWORK, here, actions).then(Stage.EGRESS));
   }
 
   private static void report(UUID logicalSwitch, Reads network, Emission.Sink out) {

@@ -17,12 +17,17 @@ import io.heddle.feature.gateway.LocalRouting.Sender;
 import io.heddle.feature.mirror.Mirroring;
 import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.flow.Action;
+import io.heddle.flow.ArrivalTables.PhysicalInBands;
+import io.heddle.flow.EgressTables.ExitBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
+import io.heddle.flow.RoutingTables.ActiveGatewayBands;
+import io.heddle.flow.RoutingTables.ToGatewayBands;
 import io.heddle.flow.Stage;
+import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.model.net.ChassisMacs;
 import io.heddle.model.problem.Impact;
@@ -62,9 +67,6 @@ public final class RoutingHosts implements Feature {
    * first router there. The next numbers are those for the others.
    */
   private static final int ROUTED = 1;
-
-  /** Priority above those of all other frames from physical networks. */
-  private static final int FROM_HOST = 140;
 
   private static final int ICMPV6 = 58;
 
@@ -115,20 +117,29 @@ public final class RoutingHosts implements Feature {
     var leaving = leaving(port, at);
     out.flow(
         layer,
-        Flow.of(Table.ACTIVE_GATEWAY, 30, leaving, Action.clear(Flag.BY_GATEWAY))
+        Flow.of(
+                Table.ACTIVE_GATEWAY,
+                ActiveGatewayBands.ROUTING_HOSTS,
+                leaving,
+                Action.clear(Flag.BY_GATEWAY))
             .then(Table.NEIGHBOUR));
     boolean filtered = Need.LEAVING.in(at.logicalSwitch(), network);
     out.flow(
         layer,
         Flow.of(
             filtered ? Table.PORT_OUT : Table.PHYSICAL_OUT,
-            110,
+            ExitBands.SPECIAL_FRAMES,
             leaving.and(Field.OUTPORT, uplink.key()),
             load(Field.ETH_SRC, own),
             Mirroring.output(uplink, network)));
     var arriving = Match.of(Field.DATAPATH, at.datapath()).and(Field.INPORT, uplink.key());
     for (long mac : List.of(port.mac(), SecondMac.of(port.mac()))) {
-      out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, 150, arriving.and(Field.ETH_DST, mac)));
+      out.flow(
+          layer,
+          Flow.of(
+              Table.SWITCH_IN_ADMISSION,
+              AdmissionBands.FOR_CHASSIS,
+              arriving.and(Field.ETH_DST, mac)));
     }
   }
 
@@ -150,11 +161,14 @@ public final class RoutingHosts implements Feature {
     var leaving = leaving(port, at).and(Field.OUTPORT, uplink.key());
     var layer = new Layer.Host(chassis);
     for (var family : Family.values()) {
-      out.flow(layer, Flow.of(table, 110, family.of(leaving), own, send));
+      out.flow(layer, Flow.of(table, ExitBands.SPECIAL_FRAMES, family.of(leaving), own, send));
     }
     var icmp = Family.IPV6.of(leaving).and(Field.IP_PROTO, ICMPV6);
     for (int type : DISCOVERY) {
-      out.flow(layer, Flow.of(table, 111, icmp.and(Field.ICMPV6_TYPE, type), send));
+      out.flow(
+          layer,
+          Flow.of(
+              table, ExitBands.SPECIAL_FRAMES.plus(1), icmp.and(Field.ICMPV6_TYPE, type), send));
     }
   }
 
@@ -170,7 +184,7 @@ public final class RoutingHosts implements Feature {
         new Layer.Host(chassis),
         Flow.of(
                 Table.TO_GATEWAY,
-                60,
+                ToGatewayBands.BY_PHYSICAL_NETWORK,
                 leaving(port, at).and(Flag.BY_GATEWAY, true),
                 load(Field.ETH_SRC, network.ask(new GivenMac(site)).orElseThrow()),
                 load(Field.ETH_DST, port.mac()),
@@ -192,7 +206,7 @@ public final class RoutingHosts implements Feature {
         layer,
         Flow.of(
             Table.PHYSICAL_IN,
-            FROM_HOST,
+            PhysicalInBands.ROUTED_BY_HOSTS,
             here.and(Field.CONJUNCTION, 0),
             IntStream.range(0, numbers)
                 .<Action>mapToObj(number -> new Action.Conjunction(ROUTED + number, 0, 2))
@@ -209,7 +223,8 @@ public final class RoutingHosts implements Feature {
       var routed = here.and(Field.CONJUNCTION, ROUTED + number);
       out.flow(
           layer,
-          Flow.of(Table.PHYSICAL_IN, FROM_HOST, routed, actions).then(Stage.SWITCH_ADMISSION));
+          Flow.of(Table.PHYSICAL_IN, PhysicalInBands.ROUTED_BY_HOSTS, routed, actions)
+              .then(Stage.SWITCH_ADMISSION));
     }
   }
 
@@ -218,7 +233,7 @@ public final class RoutingHosts implements Feature {
         new Layer.Pipeline(),
         Flow.of(
             Table.PHYSICAL_IN,
-            FROM_HOST,
+            PhysicalInBands.ROUTED_BY_HOSTS,
             Match.of(Field.ETH_SRC, sender.mac()).and(Field.CONJUNCTION, 0),
             new Action.Conjunction(ROUTED + sender.router(), 1, 2)));
   }

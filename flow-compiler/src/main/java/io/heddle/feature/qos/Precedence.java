@@ -9,6 +9,8 @@ import io.heddle.expression.Product;
 import io.heddle.feature.qos.QosPackets.Applied;
 import io.heddle.feature.qos.QosPackets.EffectOf;
 import io.heddle.feature.qos.QosPackets.PacketsOf;
+import io.heddle.flow.FilterTables.QosBands;
+import io.heddle.flow.Priority;
 import io.heddle.model.schema.Row;
 import io.heddle.topology.Routing;
 import io.heddle.v1.Qos;
@@ -128,8 +130,8 @@ final class Precedence {
     }
 
     /** Each priority of a rule stands for two priorities of flows. */
-    int flowPriority(int priority) {
-      return 2 * priority + 1 - level;
+    Priority flowPriority(int priority) {
+      return QosBands.RULES.plus(2 * priority - level);
     }
   }
 

@@ -132,7 +132,7 @@ public final class QosRules implements Feature {
     var packets = network.ask(new PacketsOf(applied));
     var products = packets.products();
     var effect = network.ask(new EffectOf(applied.qos()));
-    int priority = rank.flowPriority(effect.priority());
+    var priority = rank.flowPriority(effect.priority());
     var here = QosPackets.here(applied, network);
     var layer = QosPackets.layer(applied, network);
     var numbers = Conjunctions.Numbers.of(effect.key());

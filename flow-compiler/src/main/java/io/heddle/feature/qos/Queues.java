@@ -6,6 +6,7 @@ import io.heddle.engine.Relation;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
+import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.model.PortQueue;
 import io.heddle.model.problem.Impact;
@@ -31,9 +32,6 @@ public final class Queues implements Feature {
   private static final Relation<UUID, UUID> QUEUED_PORTS =
       Topology.ends("QUEUED_PORTS", Port::queued);
 
-  /** Priority above all flows that admit the frames of a VM. */
-  private static final int UNLIMITED = 300;
-
   @Override
   public List<Relation<?, ?>> relations() {
     return List.of(QUEUED_PORTS);
@@ -52,7 +50,7 @@ public final class Queues implements Feature {
     if (drops) {
       var sent = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
       var host = new Layer.Host(placed.orElseThrow().binding().chassis());
-      out.flow(host, Flow.of(Table.SWITCH_IN_ADMISSION, UNLIMITED, sent));
+      out.flow(host, Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.UNLIMITED, sent));
     }
     for (var fault : PortQueue.faults(row)) {
       if (drops) {

@@ -6,6 +6,7 @@ import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
+import io.heddle.flow.LookupTables.QuestionBands;
 import io.heddle.flow.Match;
 import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
@@ -30,7 +31,6 @@ import java.util.UUID;
  * address must not appear at several places of the network.
  */
 public final class MachineSolicitations implements Feature {
-  private static final int PRIORITY = 80;
 
   @Override
   public List<Rule<?>> rules() {
@@ -68,7 +68,7 @@ public final class MachineSolicitations implements Feature {
         new Layer.Host(gateway),
         Flow.of(
                 Table.SWITCH_IN_QUESTIONS,
-                PRIORITY,
+                QuestionBands.ROUTER_SOLICITATIONS,
                 from.and(RouterAdvertisements.SOLICITATIONS),
                 toController)
             .proceed());

@@ -7,6 +7,7 @@ import io.heddle.engine.Relation;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
+import io.heddle.flow.LookupTables.ReplyBands;
 import io.heddle.flow.Match;
 import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
@@ -86,7 +87,7 @@ public final class RouterAdvertisements implements Feature {
         new Layer.Datapath(logicalSwitch),
         Flow.of(
                 Table.SWITCH_IN_NEIGHBOURS,
-                50,
+                ReplyBands.NETWORKS_AND_ROUTERS.plus(40),
                 SOLICITATIONS.and(Field.DATAPATH, datapath),
                 limit(logicalSwitch, network)
                     .punt(Punt.ROUTER_SOLICITATION, Meter.share(datapath, 0), network))
@@ -104,7 +105,7 @@ public final class RouterAdvertisements implements Feature {
         new Layer.Host(placed.binding().chassis()),
         Flow.of(
                 Table.SWITCH_IN_NEIGHBOURS,
-                60,
+                ReplyBands.NETWORKS_AND_ROUTERS.plus(50),
                 SOLICITATIONS.and(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key()),
                 Action.punt(Punt.ROUTER_SOLICITATION, network.ask(new PortShare(uuid))))
             .proceed());

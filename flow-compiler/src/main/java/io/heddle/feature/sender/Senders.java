@@ -3,6 +3,7 @@ package io.heddle.feature.sender;
 import io.heddle.engine.Domain;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
+import io.heddle.flow.ControlTables.ControlBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
@@ -50,16 +51,26 @@ public final class Senders implements Feature {
     for (long share = 0; share <= SHARED_BY.low(); share++) {
       var some = copy.and(Field.INPORT, Bits.of(share), SHARED_BY);
       out.flow(
-          layer, Flow.of(Table.CONTROL, 100, some, Action.punt(Punt.OTHER_SENDER, (int) share)));
+          layer,
+          Flow.of(
+              Table.CONTROL,
+              ControlBands.SHARED_METERS,
+              some,
+              Action.punt(Punt.OTHER_SENDER, (int) share)));
     }
     // A virtual router's address may move between VMs, so it is not reported.
     for (long address : VIRTUAL_ROUTERS) {
       var virtual = copy.and(Field.ETH_SRC, Bits.of(address), ALL_BUT_LAST_BYTE);
-      out.flow(layer, Flow.of(Table.CONTROL, 110, virtual));
+      out.flow(layer, Flow.of(Table.CONTROL, ControlBands.EXCEPTIONS, virtual));
     }
     // Frames from group addresses are dropped anyway.
-    out.flow(layer, Flow.of(Table.CONTROL, 110, copy.and(Field.ETH_SRC, GROUP, GROUP)));
+    out.flow(
+        layer,
+        Flow.of(Table.CONTROL, ControlBands.EXCEPTIONS, copy.and(Field.ETH_SRC, GROUP, GROUP)));
     // Tagged frames belong to a network within the VM.
-    out.flow(layer, Flow.of(Table.CONTROL, 120, copy.and(Field.VLAN_TCI, TAGGED, TAGGED)));
+    out.flow(
+        layer,
+        Flow.of(
+            Table.CONTROL, ControlBands.SWITCH_METERS, copy.and(Field.VLAN_TCI, TAGGED, TAGGED)));
   }
 }

@@ -10,6 +10,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.LookupTables.ReplyBands;
 import io.heddle.flow.Match;
 import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
@@ -46,8 +47,6 @@ public final class VirtualAddresses implements Feature {
   /** Addresses that several VMs share, each mapped to itself. */
   private static final Relation<UUID, UUID> VIRTUAL_ENDS =
       Topology.ends("VIRTUAL_ENDS", port -> port.behind() == Behind.VIRTUAL);
-
-  private static final int PRIORITY = 220;
 
   private static final int REQUEST = 1;
   private static final int REPLY = 2;
@@ -110,7 +109,12 @@ public final class VirtualAddresses implements Feature {
     for (var announcement : announcements(ip)) {
       out.flow(
           layer,
-          Flow.of(Table.SWITCH_IN_NEIGHBOURS, PRIORITY, from.and(announcement), copy).proceed());
+          Flow.of(
+                  Table.SWITCH_IN_NEIGHBOURS,
+                  ReplyBands.SHARED_ADDRESSES,
+                  from.and(announcement),
+                  copy)
+              .proceed());
     }
   }
 
