@@ -1,7 +1,6 @@
 package io.heddle.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.it.lab.Vm;
@@ -70,25 +69,33 @@ class RejectionIT extends LabTest {
         connections);
 
     long before = errors(vm1);
-    var flood =
-        CompletableFuture.runAsync(() -> vm1.connect("10.0.0.3", 9, FIRST_PORT, CONNECTIONS, 1));
-    Northbound.await("answers", PATIENCE, () -> errors(vm1) > before);
-    assertRefusedDespiteLosses(vm2);
-    assertFalse(flood.isDone(), "the flood was too short");
-    flood.join();
+    var other =
+        CompletableFuture.runAsync(
+            () -> {
+              Northbound.await("answers", PATIENCE, () -> errors(vm1) > before);
+              assertRefusedDespiteLosses(vm2);
+            });
+    // Each lost packet delays the other sender by seconds, and the flood must outlast it.
+    long sent = 0;
+    do {
+      vm1.connect("10.0.0.3", 9, FIRST_PORT, CONNECTIONS, 1);
+      sent += CONNECTIONS;
+    } while (!other.isDone());
+    other.join();
     long answers = errors(vm1) - before;
-    assertTrue(answers < CONNECTIONS / 2, answers + " answers");
+    assertTrue(answers < sent / 2, answers + " answers to " + sent + " packets");
   }
 
   private static void assertRefused(Vm vm) {
     for (var address : List.of("10.0.0.3", "fd00::3")) {
-      vm.awaitReaches(address, PATIENCE);
+      vm.assertReaches(address);
       long before = errors(vm);
       var udp = vm.tryRun("bash", "-c", UDP.formatted(address));
       assertTrue(udp.contains("Connection refused"), udp);
       var tcp = vm.tryRun("bash", "-c", TCP.formatted(address));
       assertTrue(tcp.contains("Connection refused"), tcp);
-      assertTrue(vm.reaches(address), "ICMP is not rejected");
+      // ICMP is not rejected.
+      vm.assertReaches(address);
       assertEquals(1, errors(vm) - before, "only the UDP packet is answered with an ICMP error");
     }
   }
