@@ -55,9 +55,7 @@ class TwoHostsIT extends LabTest {
     vm(2, hv2);
     northbound.commit(network(2));
     northbound.awaitUp("p1", "p2");
-    // Open vSwitch drops the first packets of a tunnel until it has resolved the remote end's
-    // address.
-    vm1.awaitReaches(ip(2), PATIENCE);
+    vm1.assertReaches(ip(2));
     try (var capture = hv1.capture("udp port 6081")) {
       assertTrue(vm1.pingAnswered(ip(2), 20, Duration.ofMillis(20)).lossless());
       capture.await("Geneve", PATIENCE);
@@ -97,7 +95,7 @@ class TwoHostsIT extends LabTest {
       assertTrue(vm1.throughput(vm3, ip(3)) > 0, "over VXLAN");
       capture.await("VXLAN", PATIENCE);
     }
-    assertTrue(vm3.reaches(ip(1)));
+    vm3.assertReaches(ip(1));
     Northbound.await(
         "a problem, because hv2 and hv3 have no encapsulation in common",
         PATIENCE,
@@ -120,7 +118,7 @@ class TwoHostsIT extends LabTest {
     northbound.awaitUp("p1", "p2");
     assertEquals(0, vm1.ping(ip(2), 5, Duration.ofMillis(20)).received());
     northbound.install(port("p2", mac(2) + " " + ip(2)));
-    vm1.awaitReaches(ip(2), PATIENCE);
+    vm1.assertReaches(ip(2));
   }
 
   @Test
@@ -158,7 +156,9 @@ class TwoHostsIT extends LabTest {
     hv2.startVswitchd();
     vm1.awaitReaches(ip(2), PATIENCE);
 
-    try (var ping = vm1.startPing(ip(2), Duration.ofMillis(10))) {
+    // The userspace datapath forwards nothing until ovs-vswitchd has its database again. Its
+    // socket holds some 200 packets meanwhile.
+    try (var ping = vm1.startPing(ip(2), Duration.ofMillis(50))) {
       hv2.killOvsdb();
       hv2.startOvsdb();
       northbound.commit(port("p3", mac(3) + " " + ip(3)));
@@ -167,6 +167,6 @@ class TwoHostsIT extends LabTest {
       var result = ping.stop();
       assertTrue(result.lossless(), () -> result + ", without " + result.missing());
     }
-    vm1.awaitReaches(ip(3), PATIENCE);
+    vm1.assertReaches(ip(3));
   }
 }
