@@ -51,7 +51,7 @@ class CountersIT extends LabTest {
     vm(2, other, "10.0.0.2/24,fd00::2/64");
     northbound.awaitUp("p1", "p2");
     vm1.assertReaches("10.0.0.2");
-    vm1.awaitReaches("fd00::2", PATIENCE);
+    vm1.assertReaches("fd00::2");
     northbound.awaitInstalled(northbound.commit(RULES));
 
     assertEquals(PINGS, vm1.ping("10.0.0.2", PINGS, PAUSE).received());

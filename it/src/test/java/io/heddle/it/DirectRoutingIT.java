@@ -85,8 +85,8 @@ class DirectRoutingIT extends LabTest {
                     .count()
                 == 2);
     northbound.awaitInstalled();
-    vm1.awaitReaches("10.244.1.2", PATIENCE);
-    vm1.awaitReaches("10.244.2.2", PATIENCE);
+    vm1.assertReaches("10.244.1.2");
+    vm1.assertReaches("10.244.2.2");
 
     try (var capture = hv1.capture("icmp");
         var ping = vm1.startPing("10.244.1.2", Duration.ofMillis(20))) {

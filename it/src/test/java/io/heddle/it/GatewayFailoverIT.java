@@ -76,7 +76,7 @@ class GatewayFailoverIT extends TwoGateways {
   @Test
   void anotherGatewayLosesNoPacket() throws InterruptedException {
     northbound.install(Edit.delete(GatewayChassis.class, "second"));
-    inside.awaitReaches(OUTSIDE, Duration.ofSeconds(20));
+    inside.assertReaches(OUTSIDE);
     try (var ping = inside.startPing(OUTSIDE, Duration.ofMillis(20))) {
       TimeUnit.SECONDS.sleep(1);
       gateway("second", gw2, 10);
@@ -98,7 +98,7 @@ class GatewayFailoverIT extends TwoGateways {
         """);
     var vm2 = vm(2, gw2, "10.0.0.2/24", "10.0.0.254");
     northbound.awaitUp("p2");
-    vm2.awaitReaches(OUTSIDE, Duration.ofSeconds(20));
+    vm2.assertReaches(OUTSIDE);
     gw1.separate(gw2);
     Northbound.await(
         "the gateways to miss each other",

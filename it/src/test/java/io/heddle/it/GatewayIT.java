@@ -101,11 +101,11 @@ class GatewayIT extends LabTest {
     var out = outside(gw1, ADDRESSES);
     northbound.awaitUp("p1", "p2");
 
-    vm1.awaitReaches(OUTSIDE, PATIENCE);
-    vm1.awaitReaches("2001:db8::9", PATIENCE);
-    out.awaitReaches(FLOATING, PATIENCE);
-    vm2.awaitReaches(OUTSIDE, PATIENCE);
-    vm1.awaitReaches(FLOATING, PATIENCE);
+    vm1.assertReaches(OUTSIDE);
+    vm1.assertReaches("2001:db8::9");
+    out.assertReaches(FLOATING);
+    vm2.assertReaches(OUTSIDE);
+    vm1.assertReaches(FLOATING);
     awaitSessions(gw1, gw2);
     withoutController(
         () -> {
@@ -169,7 +169,9 @@ class GatewayIT extends LabTest {
     northbound.commit(NETWORK);
     gateway("first", gw1, 20);
     gateway("second", gw2, 10);
-    vm(1, hv1, "10.0.0.1/24", "10.0.0.254").awaitReaches("198.51.100.1", PATIENCE);
+    var vm1 = vm(1, hv1, "10.0.0.1/24", "10.0.0.254");
+    northbound.awaitUp("p1");
+    vm1.assertReaches("198.51.100.1");
     awaitGateway(gw1);
     gw1.killVswitchd();
     awaitGateway(gw2);
@@ -195,10 +197,10 @@ class GatewayIT extends LabTest {
     var out = outside(gateway, ADDRESSES);
     northbound.awaitUp("p1");
 
-    vm.awaitReaches(OUTSIDE, PATIENCE);
-    vm.awaitReaches("2001:db8::9", PATIENCE);
+    vm.assertReaches(OUTSIDE);
+    vm.assertReaches("2001:db8::9");
     for (var address : List.of("198.51.100.12", "2001:db8::12")) {
-      out.awaitReaches(address, PATIENCE);
+      out.assertReaches(address);
       // In between, it may know the second MAC address by which the kernel's datapath answers.
       eventually(
           address + " has its own MAC address",

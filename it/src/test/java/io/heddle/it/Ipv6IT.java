@@ -85,16 +85,16 @@ class Ipv6IT extends LabTest {
     northbound.awaitUp("p1", "p2", "p3");
 
     // Within one network, over a tunnel.
-    vm1.awaitReaches("fd00:1::12", PATIENCE);
+    vm1.assertReaches("fd00:1::12");
     assertTrue(vm1.pingAnswered("fd00:1::12", 20, FAST).lossless());
-    vm1.awaitReaches("fd00:1::1", PATIENCE);
+    vm1.assertReaches("fd00:1::1");
 
     useIpv6(vm3);
     awaitAddress(vm3);
     var routes = vm3.run("ip", "-6", "route");
     assertTrue(routes.contains("default via fe80::c00:ff:fe00:2"), routes);
     assertTrue(vm3.run("cat", "/proc/sys/net/ipv6/conf/eth0/mtu").strip().equals("1400"));
-    vm1.awaitReaches(OWN, PATIENCE);
+    vm1.assertReaches(OWN);
     assertTrue(vm3.pingAnswered("fd00:1::11", 20, FAST).lossless());
     assertTrue(vm3.pingAnswered("fd00:1::12", 20, FAST).lossless());
     // The router sets the router flag and answers with either of its MAC addresses.
@@ -118,7 +118,7 @@ class Ipv6IT extends LabTest {
     vm3.run("sh", "-c", "echo 0 >/proc/sys/net/ipv6/conf/eth0/router_solicitations");
     useIpv6(vm3);
     awaitAddress(vm3);
-    vm1.awaitReaches(OWN, PATIENCE);
+    vm1.assertReaches(OWN);
     assertEquals(List.of(), hv2.flows("br-int").stream().filter(Ipv6IT::punted).toList());
   }
 
@@ -137,7 +137,7 @@ class Ipv6IT extends LabTest {
     var vm1 = vm(1, hv1);
     var vm3 = vm(3, hv2, OWN + "/64", "fd00:2::1");
     northbound.awaitUp("p1", "p3");
-    vm1.awaitReaches(OWN, PATIENCE);
+    vm1.assertReaches(OWN);
     withoutController(
         () -> {
           vm1.run("ip", "-6", "neighbour", "flush", "dev", "eth0");
@@ -167,7 +167,7 @@ class Ipv6IT extends LabTest {
     vm(1, hv1);
     var vm2 = vm(2, hv2);
     northbound.awaitUp("p1", "p2");
-    vm2.awaitReaches("fd00:1::11", PATIENCE);
+    vm2.assertReaches("fd00:1::11");
     vm2.run("ip", "address", "add", "fd00:1::11/64", "dev", "eth0");
     vm2.run("ip", "address", "add", "fd00:1::1/64", "dev", "eth0");
     long end = System.nanoTime() + PATIENCE.toNanos();

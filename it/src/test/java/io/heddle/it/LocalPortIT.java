@@ -65,7 +65,7 @@ class LocalPortIT extends LabTest {
       Northbound.await("the service of hv2", PATIENCE, () -> fetch(vm2, "host").equals("hv2"));
       assertEquals(PAGE.length(), fetch(vm1, "page").length());
       assertFalse(service1.reaches("10.0.0.2"));
-      vm1.awaitReaches("10.0.0.2", PATIENCE);
+      vm1.assertReaches("10.0.0.2");
       tunnel.await("10.0.0.1 > 10.0.0.2", PATIENCE);
       assertFalse(tunnel.output().contains("10.0.0.9"), tunnel.output());
     }

@@ -76,9 +76,7 @@ class NeighbourIT extends LabTest {
     vm2 = vm(2, hv2, UNKNOWN, UNKNOWN_IPV6);
     vm3 = vm(3, hv2, "10.0.2.13", "fd00:2::13");
     northbound.awaitUp("p1", "p2", "p3");
-    // Open vSwitch drops the first packets of a tunnel until it has resolved the remote end's
-    // address.
-    vm1.awaitReaches("10.0.2.13", PATIENCE);
+    vm1.assertReaches("10.0.2.13");
   }
 
   private Vm vm(int number, Host host, String ip, String ipv6) {
@@ -170,7 +168,7 @@ class NeighbourIT extends LabTest {
         lab.vm("vm4", hv1, "p4", "02:00:00:00:00:04", "10.0.4.11/24", "--gateway", "10.0.4.1");
     lab.vm("vm5", hv2, "p5", "02:00:00:00:00:05", addresses, "--gateway", "10.0.5.1");
     northbound.awaitUp("p4", "p5");
-    vm4.awaitReaches("10.0.5.1", PATIENCE);
+    vm4.assertReaches("10.0.5.1");
 
     var interval = Duration.ofMillis(1);
     long calm = searched();

@@ -114,7 +114,7 @@ class NextHopWatchIT extends LabTest {
     vm2 = vm(2, hv2, "100.64.0.12/16", "100.64.0.1");
     vm2.run("ip", "address", "add", BEHIND + "/32", "dev", "lo");
     northbound.awaitUp("p1", "p2");
-    vm1.awaitReaches("100.64.0.12", PATIENCE);
+    vm1.assertReaches("100.64.0.12");
 
     nbctl("--bfd", "lr-route-add", "r1", "10.9.0.0/16", "100.64.0.12", "r1-join");
     var session = nbctl("--bare", "--columns=_uuid", "list", "BFD");

@@ -82,9 +82,7 @@ class RouterIT extends LabTest {
   }
 
   private static void assertLossless(Vm from, String address) {
-    // Open vSwitch drops the first packets of a tunnel until it has resolved the remote end's
-    // address.
-    from.awaitReaches(address, PATIENCE);
+    from.assertReaches(address);
     var ping = from.pingAnswered(address, 20, FAST);
     assertTrue(ping.lossless(), ping::output);
   }
@@ -105,10 +103,10 @@ class RouterIT extends LabTest {
     assertLossless(vm1, ipv6(2));
     assertLossless(vm3, ipv6(1));
     for (var own : List.of(gateway(1), gateway(2), "100.64.0.1", "100.64.0.2", "10.99.0.3")) {
-      vm1.awaitReaches(own, PATIENCE);
+      vm1.assertReaches(own);
     }
     for (var own : List.of("fd00:1::1", "fd00:2::1", "fd98::2", "fd99::3")) {
-      vm1.awaitReaches(own, PATIENCE);
+      vm1.assertReaches(own);
     }
     assertTrue(vm1.throughput(vm2, ip(2)) > 1e6, "between two networks");
     assertTrue(vm1.throughput(vm3, ipv6(3)) > 1e6, "over three routers");

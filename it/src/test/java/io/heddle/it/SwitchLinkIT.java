@@ -15,7 +15,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** VMs on two hosts in two linked switches, with a second link that would close a loop. */
 @Timeout(300)
 class SwitchLinkIT extends LabTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   /** The addresses of p2 are not configured. */
   private static final String NETWORK =
@@ -44,14 +43,14 @@ class SwitchLinkIT extends LabTest {
     vm(2, hv2);
     var vm3 = vm(3, hv1);
     northbound.awaitUp("p1", "p2", "p3", "blue-red", "red-blue");
-    // A port is up once its own host has it; the other host may not know its location yet.
+    // Links are up without a confirmation of any host.
     northbound.awaitInstalled();
     for (var address : new String[] {"10.0.0.2", "fd00::2", "10.0.0.3", "fd00::3"}) {
       vm1.assertReaches(address);
       var result = vm1.pingAnswered(address, 20, Duration.ofMillis(20));
       assertTrue(result.lossless(), () -> address + ": " + result);
     }
-    vm3.awaitReaches("10.0.0.2", PATIENCE);
+    vm3.assertReaches("10.0.0.2");
     assertTrue(
         northbound.problems().stream().anyMatch(p -> p.getMessage().contains("closes a loop")),
         () -> "nobody names the link too many: " + northbound.problems());
@@ -60,7 +59,7 @@ class SwitchLinkIT extends LabTest {
     northbound.install(end("once-more", "red", "again", false));
     assertTrue(!vm1.reaches("10.0.0.3"), "the links are cut");
     northbound.install(end("once-more", "red", "again", true));
-    vm1.awaitReaches("10.0.0.2", PATIENCE);
+    vm1.assertReaches("10.0.0.2");
   }
 
   private static Operation end(String name, String owner, String peer, boolean enabled) {

@@ -4,7 +4,6 @@ import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Vm;
 import io.heddle.model.Edit;
 import io.heddle.v1.GatewayChassis;
-import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 
 /**
@@ -12,7 +11,6 @@ import org.junit.jupiter.api.BeforeEach;
  * physical network.
  */
 abstract class TwoGateways extends LabTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   static final String OUTSIDE = "198.51.100.9";
 
   private static final String NETWORK =
@@ -56,7 +54,7 @@ abstract class TwoGateways extends LabTest {
     wires.vsctl("del-port", "tap-vm9");
     wires.run("ip", "link", "set", "tap-vm9", "master", "phys");
     northbound.awaitUp("p1");
-    inside.awaitReaches(OUTSIDE, PATIENCE);
+    inside.assertReaches(OUTSIDE);
     awaitSessions(hv1, gw1, gw2);
   }
 

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Timeout;
 /** Each host routes between its VMs and a network that a VLAN connects with other hosts. */
 @Timeout(300)
 class VlanRoutingIT extends LabTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration PAUSE = Duration.ofMillis(20);
   private static final String MACHINE = "10.0.1.9";
 
@@ -61,10 +60,10 @@ class VlanRoutingIT extends LabTest {
     left.vsctl("set", "Port", "tap-vm9", "tag=100");
     northbound.awaitUp("p1", "p2", "p3");
 
-    machine.awaitReaches("10.0.2.3", PATIENCE);
-    vm3.awaitReaches(MACHINE, PATIENCE);
-    vm3.awaitReaches("10.0.1.1", PATIENCE);
-    vm3.awaitReaches("fd00:1::1", PATIENCE);
+    machine.assertReaches("10.0.2.3");
+    vm3.assertReaches(MACHINE);
+    vm3.assertReaches("10.0.1.1");
+    vm3.assertReaches("fd00:1::1");
     assertLossless(machine, "10.0.2.3", "10.0.1.2");
 
     northbound.commit(RULES);

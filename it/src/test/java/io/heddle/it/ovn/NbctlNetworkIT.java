@@ -72,14 +72,14 @@ class NbctlNetworkIT {
     give(vm1, "10.0.1.11/24");
     give(vm2, "10.0.1.12/24");
     give(vm3, "10.0.1.13/24");
-    vm1.awaitReaches("10.0.1.12", PATIENCE);
-    vm1.awaitReaches("10.0.1.13", PATIENCE);
+    vm1.assertReaches("10.0.1.12");
+    vm1.assertReaches("10.0.1.13");
     // After --wait=hv, a change is in effect on all hosts.
     succeeds("--wait=hv lsp-set-enabled p2 disabled");
     assertFalse(vm1.reaches("10.0.1.12"));
     succeeds(
         "--wait=hv lsp-set-enabled p2 enabled -- remove Logical_Switch_Port s1-s2 options peer");
-    assertTrue(vm1.reaches("10.0.1.12"));
+    vm1.assertReaches("10.0.1.12");
     assertFalse(vm1.reaches("10.0.1.13"));
   }
 
@@ -88,11 +88,11 @@ class NbctlNetworkIT {
     give(vm1, "10.0.1.11/24", "10.0.1.1");
     give(vm2, "10.0.2.12/24", "10.0.2.1");
     give(vm3, "10.0.3.13/24", "10.0.3.1");
-    vm1.awaitReaches("10.0.2.12", PATIENCE);
-    vm1.awaitReaches("10.0.3.13", PATIENCE);
+    vm1.assertReaches("10.0.2.12");
+    vm1.assertReaches("10.0.3.13");
     for (var path : List.of("100.64.1.1", "100.64.1.2")) {
       succeeds("--wait=hv lr-route-del r1 10.0.3.0/24 " + path);
-      vm1.awaitReaches("10.0.3.13", PATIENCE);
+      vm1.assertReaches("10.0.3.13");
       succeeds("--ecmp lr-route-add r1 10.0.3.0/24 " + path);
     }
     succeeds("--wait=hv lr-route-del r1 10.0.3.0/24");
@@ -105,10 +105,10 @@ class NbctlNetworkIT {
     give(vm2, "10.0.2.12/24", "10.0.2.1");
     give(vm3, "10.9.0.13/24", "10.9.0.1");
     vm3.run("ip", "address", "add", "198.51.100.1/32", "dev", "eth0");
-    vm1.awaitReaches("198.51.100.1", PATIENCE);
+    vm1.assertReaches("198.51.100.1");
     assertFalse(vm1.reaches("10.0.2.12"));
     succeeds("--wait=hv lr-policy-del r1 200");
-    vm1.awaitReaches("10.0.2.12", PATIENCE);
+    vm1.assertReaches("10.0.2.12");
     succeeds("--wait=hv lr-policy-del r1");
     assertFalse(vm1.reaches("198.51.100.1"));
     onlyThisDoorTakesWhatNobodyCanRead();
@@ -140,8 +140,8 @@ class NbctlNetworkIT {
     give(vm2, given("p2") + "/24");
     give(vm3, given("p3") + "/24");
     assertEquals("10.0.1.77", given("p3"));
-    vm1.awaitReaches(given("p2"), PATIENCE);
-    vm1.awaitReaches(given("p3"), PATIENCE);
+    vm1.assertReaches(given("p2"));
+    vm1.assertReaches(given("p3"));
     assertBothDoorsShowTheSame();
     otherAddressesAndKeys();
   }
@@ -156,7 +156,7 @@ class NbctlNetworkIT {
     succeeds("--wait=hv set Logical_Switch_Port p2 options:requested-tnl-key=77");
     give(vm1, "10.0.1.99/24");
     give(vm2, "10.0.1.2/24");
-    vm1.awaitReaches("10.0.1.2", PATIENCE);
+    vm1.assertReaches("10.0.1.2");
   }
 
   /** The dynamic IPv4 address of a port. */
@@ -170,8 +170,8 @@ class NbctlNetworkIT {
     give(vm1, "10.0.1.11/24", "10.0.1.1");
     give(vm2, "10.0.2.12/24", "10.0.2.1");
     give(vm3, "10.0.3.13/24", "10.0.3.1");
-    vm1.awaitReaches("10.0.2.12", PATIENCE);
-    vm1.awaitReaches("10.0.3.13", PATIENCE);
+    vm1.assertReaches("10.0.2.12");
+    vm1.assertReaches("10.0.3.13");
     var large = new String[] {"ping", "-n", "-c", "1", "-W", "1", "-M", "do", "-s", "1372", ""};
     assertTrue(sent(large, "10.0.2.12").contains("mtu = 1300"), () -> sent(large, "10.0.2.12"));
     assertTrue(sent(large, "10.0.3.13").contains(" 0% packet loss"));
@@ -196,10 +196,11 @@ class NbctlNetworkIT {
     }
     give(vm1, "fd00:1::11/64", "fd00:1::1");
     give(vm2, "fd00:1::12/64", "fd00:1::1");
-    vm1.awaitReaches("fd00:1::12", PATIENCE);
+    vm1.assertReaches("fd00:1::12");
+    // The third VM first configures its address from an advertisement.
     vm1.awaitReaches("fd00:2::ff:fe00:3", PATIENCE);
     vm1.run("ip", "route", "replace", "default", "via", "fe80::1", "dev", "eth0");
-    vm1.awaitReaches("fd00:2::ff:fe00:3", PATIENCE);
+    vm1.assertReaches("fd00:2::ff:fe00:3");
     assertEquals("1400", vm3.run("cat", "/proc/sys/net/ipv6/conf/eth0/mtu").strip());
     succeeds("--wait=hv lrp-set-enabled r1-s2 disabled");
     assertFalse(vm1.reaches("fd00:2::ff:fe00:3"));
