@@ -49,7 +49,7 @@ public sealed interface RoutingTables permits Table {
      * The longest prefix wins. Of equal ones the network of a router port wins, then a route by
      * destination, then one by source. Addresses that the router holds are networks of one address.
      */
-    Band ROUTES = Band.of(10, 397);
+    Band ROUTES = Band.of(10, 399);
 
     /** All other packets, which get an ICMP error. */
     Band NO_ROUTE = Band.at(0);
@@ -68,7 +68,7 @@ public sealed interface RoutingTables permits Table {
     }
 
     static Priority aboveAllRoutes() {
-      return connected(IpAddress.Family.IPV6.width()).plus(1);
+      return ROUTES.top();
     }
   }
 
