@@ -175,7 +175,10 @@ final class Sinks {
 
   private static List<Action> deliver(Placed sink) {
     int tag = sink.port().tag();
-    var tagged = tag == 0 ? Stream.<Action>of() : Stream.of(load(Field.VLAN_TCI, TAGGED | tag));
+    var tagged =
+        tag == 0
+            ? Stream.<Action>of()
+            : Stream.of(Action.Vlan.PUSH, load(Field.VLAN_TCI, TAGGED | tag));
     return Stream.concat(tagged, Stream.of(MAY_RETURN, output(sink.binding().ofport()))).toList();
   }
 
