@@ -89,7 +89,9 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
                   .without(Table.SWITCH_IN_ADMISSION, Table.SWITCH_IN_ANSWER)
                   .without(Table.PHYSICAL_OUT, Table.SWITCH_OUT_FUNCTION));
       case PUNT -> life(Table.PHYSICAL_IN, Table.CONTROL);
-      case ECMP_GROUP, ECMP_MEMBER ->
+      case ECMP_GROUP ->
+          life(Table.ROUTER_IN_ROUTING, Table.ROUTER_IN_POLICY_ECMP, Table.ROUTER_IN_HASH);
+      case ECMP_MEMBER ->
           life(Table.ROUTER_IN_ROUTING, Table.ROUTER_IN_POLICY_ECMP, Table.ROUTER_IN_ECMP);
       case MTU ->
           Optional.of(
