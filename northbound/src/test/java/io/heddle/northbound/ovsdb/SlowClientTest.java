@@ -100,6 +100,8 @@ class SlowClientTest {
       for (int i = 0; i < SWITCHES; i++) {
         transact(quick, insert(LONG + i));
       }
+      // Reads the probes that have arrived meanwhile, so that the next byte belongs to the answer.
+      slow.ask("echo", "[]");
       int asked = slow.send("monitor_cond", MONITOR);
       assertFalse(slow.isClosed(), "the answer has begun");
       int commits = 0;
