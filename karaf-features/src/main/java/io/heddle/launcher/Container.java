@@ -47,7 +47,12 @@ final class Container {
     var main = running;
     var framework = main == null ? null : main.getFramework();
     var context = framework == null ? null : framework.getBundleContext();
-    return context == null ? new Bundle[0] : context.getBundles();
+    try {
+      return context == null ? new Bundle[0] : context.getBundles();
+    } catch (IllegalStateException invalid) {
+      // The context is invalid while the framework starts or stops.
+      return new Bundle[0];
+    }
   }
 
   /** The number of bundles that have started. */
