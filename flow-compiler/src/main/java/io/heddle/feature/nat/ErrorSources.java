@@ -38,17 +38,17 @@ final class ErrorSources {
   private static void emit(Inside inside, Reads network, Emission.Sink out) {
     var nat = Nats.first(network.related(NatKeys.ANSWERED, inside), network);
     var rule = network.ask(new RuleOf(nat)).rule().orElseThrow();
-    Gate.of(inside.at(), network).ifPresent(gate -> emit(gate, rule, out));
+    Gate.of(inside.at(), network).ifPresent(gate -> emit(gate, rule, network, out));
   }
 
-  private static void emit(Gate gate, Nats.Rule rule, Emission.Sink out) {
+  private static void emit(Gate gate, Nats.Rule rule, Reads network, Emission.Sink out) {
     var family = rule.logical().family();
     var reason =
         family == Family.IPV4 ? Punt.ICMPV4_FRAGMENTATION_NEEDED : Punt.ICMPV6_PACKET_TOO_BIG;
     var tooLong = Match.of(Field.DATAPATH, gate.port().datapath()).and(Field.PUNT, reason.number());
     if (rule.stateless()) {
       out.flow(gate.layer(), from(rule.logical(), rule, tooLong));
-      out.flow(gate.layer(), from(rule.logical(), rule, gate.entered()));
+      out.flow(gate.layer(), from(rule.logical(), rule, GatewayRouters.entered(gate, network)));
     } else if (gate.userspace()) {
       out.flow(gate.layer(), from(rule.external(), rule, tooLong));
     }

@@ -30,6 +30,7 @@ import io.heddle.topology.UserspaceDatapath;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -45,12 +46,14 @@ public record Gate(RouterPort port, Port attached, Zone zone, UUID chassis, bool
   /** A gateway port of a router, on a chassis that translates packets there. */
   public record At(UUID port, UUID chassis) {}
 
-  /** The ports of a router on the chassis where packets pass them. */
+  /** The ports of a router on the chassis where packets pass them, ordered by their keys. */
   public record GatesOf(UUID router) implements Query<List<At>> {
     @Override
     public List<At> answer(Reads network) {
       return network.index(LogicalRouterPort.class, "logical_router", router.toString()).stream()
-          .sorted()
+          .sorted(
+              Comparator.comparing(
+                  port -> network.get(LogicalRouterPort.class, port).orElseThrow().getTunnelKey()))
           .flatMap(
               port ->
                   Stream.of(network.ask(new PlaceOf(port)))
