@@ -89,7 +89,9 @@ public final class Network {
     features.forEach(feature -> exported.add(feature.exports()));
     Relations.UNIONS.forEach(union -> exported.add(List.of(union)));
     var own = features.stream().<Relation<?, ?>>flatMap(feature -> feature.relations().stream());
-    return Stream.concat(RelationOrder.of(exported).stream(), own).distinct().toList();
+    var all = Stream.concat(RelationOrder.of(exported).stream(), own).distinct().toList();
+    // Adds the unions of the features' own relations, which only rules can read.
+    return RelationOrder.of(List.of(all));
   }
 
   /** Compiles a whole snapshot. */

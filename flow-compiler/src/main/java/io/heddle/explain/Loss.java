@@ -256,6 +256,7 @@ final class Loss {
 
   private static String next(Map<Field, Bits> registers) {
     return registers.containsKey(Field.NEXTHOP_IPV4)
+            && !registers.get(Field.NEXTHOP_IPV4).equals(Field.NEXTHOP_IPV4.all())
         ? new IpAddress(IpAddress.Family.IPV4, registers.get(Field.NEXTHOP_IPV4)).text()
         : new IpAddress(
                 IpAddress.Family.IPV6, registers.getOrDefault(Field.NEXTHOP_IPV6, Bits.ZERO))

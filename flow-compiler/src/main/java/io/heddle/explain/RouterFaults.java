@@ -54,6 +54,9 @@ final class RouterFaults {
   /** Why packets that leave a router by a port arrive nowhere, if they do not. */
   Optional<String> beyond(Row routerPort) {
     var port = routerPort.as(LogicalRouterPort.class);
+    if (disabled(port).isPresent()) {
+      return disabled(port);
+    }
     if (!port.getPeer().isEmpty()) {
       var peer = snapshot.index(LogicalRouterPort.class, "name", port.getPeer());
       return peer.isEmpty()
@@ -79,12 +82,7 @@ final class RouterFaults {
    * @param ofTable whether the packets use another route table than the main one
    */
   Optional<String> unused(UUID router, boolean ofTable, IpAddress destination) {
-    return snapshot.index(LogicalRouterPort.class, "logical_router", router.toString()).stream()
-        .flatMap(uuid -> snapshot.get(LogicalRouterPort.class, uuid).stream())
-        .filter(port -> port.getNetworksList().stream().anyMatch(net -> has(net, destination)))
-        .flatMap(port -> disabled(port).stream())
-        .findFirst()
-        .or(() -> ofTable ? Optional.empty() : unusedRoute(router, destination));
+    return ofTable ? Optional.empty() : unusedRoute(router, destination);
   }
 
   private Optional<String> unusedRoute(UUID router, IpAddress destination) {

@@ -45,6 +45,10 @@ public record IpAddress(Family family, Bits bits) {
       return nexthop;
     }
 
+    public Family other() {
+      return this == IPV4 ? IPV6 : IPV4;
+    }
+
     /** Match for all packets of this version. */
     public Match packets() {
       return of(Match.ALL);

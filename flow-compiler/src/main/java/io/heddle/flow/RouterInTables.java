@@ -37,6 +37,9 @@ public sealed interface RouterInTables permits Table {
    * Table#ROUTER_OUT} and {@link Table#ROUTER_OUT_FIT}, from the highest.
    */
   interface RouterPortBands {
+    /** Packets without a next hop that no policy has rerouted; above the flows of their port. */
+    Band NO_NEXT_HOP = Band.at(250);
+
     /**
      * Packets that exceed the MTU of the port; above the flow that lets the port's packets pass.
      */

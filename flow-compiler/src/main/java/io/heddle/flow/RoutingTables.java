@@ -84,7 +84,7 @@ public sealed interface RoutingTables permits Table {
   /** Keeps the next hop of connections whose replies have to return the way they came. */
   Table ROUTER_IN_KEEP =
       Table.at(Stage.ROUTING, 4)
-          .matching(DATAPATH, OUTPORT, ETH_TYPE)
+          .matching(DATAPATH, OUTPORT, ETH_TYPE, NEXTHOP_IPV4, NEXTHOP_IPV6)
           .otherwise(Stage.AFTER_ROUTING);
 
   /** Applies policies to packets that have a route. */
@@ -116,7 +116,7 @@ public sealed interface RoutingTables permits Table {
   /** Sends packets out of a router port, into a switch or the next router. */
   Table ROUTER_OUT =
       Table.at(Stage.ROUTER_EGRESS, 0)
-          .matching(Field.HEADERS, DATAPATH, INPORT, OUTPORT)
+          .matching(Field.HEADERS, DATAPATH, INPORT, OUTPORT, NEXTHOP_IPV4, NEXTHOP_IPV6)
           .banded(RouterInTables.RouterPortBands.class);
 
   /** Separates packets that exceed the MTU of their output port. */
@@ -153,7 +153,7 @@ public sealed interface RoutingTables permits Table {
   /** Sends these packets to the gateway. */
   Table TO_GATEWAY =
       Table.at(Stage.NEXT_HOP, 2)
-          .matching(Field.HEADERS, DATAPATH, FLAGS, CHASSIS, NEXTHOP_IPV6)
+          .matching(Field.HEADERS, DATAPATH, FLAGS, CHASSIS, NEXTHOP_IPV4, NEXTHOP_IPV6)
           .otherwiseNext()
           .banded(ToGatewayBands.class);
 
@@ -194,7 +194,10 @@ public sealed interface RoutingTables permits Table {
     /** Packets that reach their gateway by the physical network; above the ways by tunnel. */
     Band BY_PHYSICAL_NETWORK = Band.at(60);
 
-    /** Packets whose IPv6 next hop is not their destination; above the flow for all next hops. */
+    /**
+     * Packets whose next hop is of the other IP version, or an IPv6 address other than their
+     * destination; above the flow for all next hops.
+     */
     Band NAMED_NEXT_HOPS = Band.at(50);
 
     /** All other packets, which go to the gateway by tunnel. */
@@ -313,6 +316,9 @@ public sealed interface RoutingTables permits Table {
 
     /** Unknown IPv6 next hops of routes; below all known addresses. */
     Band NAMED_NEXT_HOPS = Band.at(39);
+
+    /** Unknown next hops of the other IP version; above those of the packet's own version. */
+    Band UNKNOWN_MIXED = Band.at(1);
 
     /** All other next hops, which another chassis or the controller finds. */
     Band UNKNOWN = Band.at(0);

@@ -93,11 +93,11 @@ public final class Routing {
           .flatMap(
               row -> {
                 var router = network.ask(new RouterOf(UUID.fromString(row.getLogicalRouter())));
-                return router.enabled() ? Optional.of(port(row, router)) : Optional.empty();
+                return router.enabled() ? Optional.of(port(uuid, row, router)) : Optional.empty();
               });
     }
 
-    private RouterPort port(LogicalRouterPort row, Router router) {
+    private static RouterPort port(UUID uuid, LogicalRouterPort row, Router router) {
       long mac = PortAddresses.macBits(row.getMac());
       var ofMac = new Prefix(new MACAddress(mac).toLinkLocalIPv6(), LINK_LOCAL_PREFIX);
       var all = row.getNetworksList().stream().map(Prefix::of).toList();
@@ -120,6 +120,21 @@ public final class Routing {
      */
     private static boolean isLinkLocal(Prefix network) {
       return network.address().isIPv6() && network.address().isLinkLocal();
+    }
+  }
+
+  /** A disabled port of an enabled router. */
+  public record DisabledPortOf(UUID uuid) implements Query<Optional<RouterPort>> {
+    @Override
+    public Optional<RouterPort> answer(Reads network) {
+      return network
+          .get(LogicalRouterPort.class, uuid)
+          .filter(row -> row.hasEnabled() && !row.getEnabled())
+          .flatMap(
+              row ->
+                  Optional.of(network.ask(new RouterOf(UUID.fromString(row.getLogicalRouter()))))
+                      .filter(Router::enabled)
+                      .map(router -> RouterPortOf.port(uuid, row, router)));
     }
   }
 

@@ -194,7 +194,7 @@ class RouterLocalityTest {
   void aPolicyRunsNoQueryOfPortsOrOtherRoutersOrPolicies() {
     var world = cluster(5);
     var others = world.snapshot().rows(LogicalRouterPolicy.class).keySet();
-    var match = "inport == \"r-s1\" && tcp.dst == {80, 443}";
+    var match = "inport == \"r-s1\" && ip4 && tcp.dst == {80, 443}";
     var ran = ran(world, 1, List.of(policy("r", 7, "reroute", match)));
     untouchedBut(world, Set.of("r-s0", "r-s1"), ran);
     untouched(others, ran);

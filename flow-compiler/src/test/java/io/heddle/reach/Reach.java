@@ -155,6 +155,14 @@ final class Reach {
     return plan.ports().stream().filter(p -> p.router().equals(router) && works(p)).toList();
   }
 
+  /** Disabled ports keep their routes. */
+  private List<Port> workingFirst(String router) {
+    return plan.ports().stream()
+        .filter(p -> p.router().equals(router))
+        .sorted(Comparator.comparing(p -> !p.enabled()))
+        .toList();
+  }
+
   private void enter(Port by, ModelFrame frame, String host) {
     if (++entered > ROUTERS) {
       outcomes.clear();
@@ -210,7 +218,7 @@ final class Reach {
   private void route(Port by, ModelFrame frame, String host) {
     var best = -1;
     var hop = Optional.<Hop>empty();
-    for (var port : portsOf(by.router())) {
+    for (var port : workingFirst(by.router())) {
       for (var network : port.networks()) {
         int rank = rank(network, 2);
         if (NetworkPlan.contains(network, frame.to()) && rank > best) {
@@ -268,14 +276,10 @@ final class Reach {
     if (route.nexthop().equals("discard")) {
       return Optional.of(new Hop(Optional.empty(), ""));
     }
-    if (!route.nexthop().isEmpty()
-        && ModelFrame.protocol(route.nexthop()) != ModelFrame.protocol(route.prefix())) {
-      return Optional.empty();
-    }
     var port =
         route.port().isEmpty()
             ? towards(route)
-            : portsOf(route.router()).stream()
+            : workingFirst(route.router()).stream()
                 .filter(p -> p.name().equals(route.port()))
                 .findFirst();
     return port.map(p -> new Hop(port, route.nexthop().isEmpty() ? to : route.nexthop()));
@@ -284,9 +288,10 @@ final class Reach {
   private Optional<Port> towards(Route route) {
     var best = -1;
     var found = Optional.<Port>empty();
-    for (var port : portsOf(route.router())) {
+    for (var port : workingFirst(route.router())) {
       for (var network : port.networks()) {
-        if (!route.nexthop().isEmpty()
+        if ((works(port) || found.isEmpty())
+            && !route.nexthop().isEmpty()
             && rank(network, 0) > best
             && NetworkPlan.contains(network, route.nexthop())) {
           best = rank(network, 0);
@@ -298,6 +303,9 @@ final class Reach {
   }
 
   private void leave(Port port, String nexthop, ModelFrame frame, String host) {
+    if (!works(port) || port.ips().contains(nexthop)) {
+      return;
+    }
     if (!port.peer().isEmpty()) {
       plan.ports().stream()
           .filter(p -> p.name().equals(port.peer()) && p.peer().equals(port.name()))

@@ -27,6 +27,7 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.TunnelOutBands;
 import io.heddle.model.problem.Impact;
+import io.heddle.pipeline.MixedHops;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -159,7 +160,8 @@ public final class DirectRouting implements Feature {
     if (!DIRECT.contains(router.getOptionsOrDefault(TRANSPORT, ""))) {
       return;
     }
-    if (network.ask(new DetoursOf(to.router())).affect(to)) {
+    if (network.ask(new DetoursOf(to.router())).affect(to)
+        || MixedHops.anyIn(at.get().logicalSwitch(), network)) {
       out.problem(
           Impact.NOTICE,
           "LogicalRouter",

@@ -20,6 +20,7 @@ import io.heddle.flow.RoutingTables.NeighbourBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.net.AddressText;
+import io.heddle.pipeline.MixedHops;
 import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -109,13 +110,17 @@ public final class ForwardingGroups implements Feature {
         new Layer.Datapath(vip.logicalSwitch()),
         new NeighbourReply(datapath, 0, mac(row), false)
             .flow(ReplyBands.HELD_ADDRESSES.plus(1), ip, ip.family().width()));
-    if (network.ask(new Routed(vip.logicalSwitch()))) {
+    if (!network.ask(new Routed(vip.logicalSwitch()))) {
+      return;
+    }
+    for (var match :
+        MixedHops.to(ip, vip.logicalSwitch(), Match.of(Field.DATAPATH, datapath), network)) {
       out.flow(
           new Layer.Datapath(vip.logicalSwitch()),
           Flow.of(
                   Table.NEIGHBOUR,
                   NeighbourBands.FORWARDING_GROUPS,
-                  ip.in(ip.family().nexthop(), Match.of(Field.DATAPATH, datapath)),
+                  match,
                   load(Field.ETH_DST, mac(row)),
                   load(Field.OUTPORT, 0),
                   clear(Flag.FROM_TUNNEL))

@@ -7,14 +7,18 @@ import io.heddle.feature.l3.Routes.Hop;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
-import io.heddle.flow.IpAddress;
+import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.Priority;
+import io.heddle.flow.RouterInTables.RouterPortBands;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.MixedHops;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
+import io.heddle.topology.Routing.RouterPort;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Emits the flows that send packets to one next hop, or to one of several, where each connection
@@ -49,9 +53,10 @@ record NextHops(Table table, Table members, Table next, List<Action> also) {
    *
    * @param datapath the key of the router
    * @param group its number, unique among the router's groups in this table
+   * @param families the IP versions of the packets; only one if a hop has no address
    * @param hops at least one
    */
-  record Group(int datapath, int group, IpAddress.Family family, List<Hop.Out> hops) {}
+  record Group(int datapath, int group, Set<Family> families, List<Hop.Out> hops) {}
 
   /** Emits the flows for packets that fulfil any of the matches. */
   void emit(Group group, Priority priority, List<Match> matches, Layer layer, Emission.Sink out) {
@@ -63,14 +68,29 @@ record NextHops(Table table, Table members, Table next, List<Action> also) {
       out.flow(layer, Flow.of(table, priority, match, actions).then(alone ? next : members));
     }
     for (int i = 0; i < hops.size() && !alone; i++) {
+      var here = Match.of(Field.DATAPATH, group.datapath());
       var member =
-          group
-              .family()
-              .of(Match.of(Field.DATAPATH, group.datapath()))
+          (group.families().size() == 1 ? group.families().iterator().next().of(here) : here)
               .and(Field.ECMP_GROUP, group.group())
               .and(Field.ECMP_MEMBER, i);
       out.flow(layer, Flow.of(members, MEMBER, member, to(hops.get(i), group)).then(next));
     }
+  }
+
+  /** Gives packets an output port, which policies can match, but no next hop of either version. */
+  static List<Action> nowhere(RouterPort port) {
+    var actions = new ArrayList<>(MixedHops.set(MixedHops.none(Family.IPV4), Family.IPV6));
+    actions.add(load(Field.OUTPORT, port.key()));
+    return actions;
+  }
+
+  /** The flow that drops such packets if no policy has rerouted them. */
+  static Flow withoutNextHop() {
+    var none = Match.ALL;
+    for (var family : Family.values()) {
+      none = none.and(family.nexthop(), MixedHops.none(family).bits());
+    }
+    return Flow.of(Table.ROUTER_OUT, RouterPortBands.NO_NEXT_HOP, none);
   }
 
   private static List<Action> choice(Group group) {
@@ -80,12 +100,21 @@ record NextHops(Table table, Table members, Table next, List<Action> also) {
   }
 
   private static List<Action> to(Hop.Out hop, Group group) {
-    var family = group.family();
+    if (hop.deadEnd()) {
+      return nowhere(hop.port());
+    }
+    var any = group.families().iterator().next();
     var actions =
         new ArrayList<>(
             hop.nexthop()
-                .map(IpAddress::asNexthop)
-                .orElseGet(() -> List.of(move(family.destination(), family.nexthop()))));
+                .map(
+                    ip ->
+                        MixedHops.set(
+                            ip,
+                            group.families().contains(ip.family().other())
+                                ? ip.family().other()
+                                : ip.family()))
+                .orElseGet(() -> List.of(move(any.destination(), any.nexthop()))));
     actions.add(load(Field.OUTPORT, hop.port().key()));
     return actions;
   }

@@ -1,6 +1,5 @@
 package io.heddle.feature.l3;
 
-import inet.ipaddr.IPAddressString;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -12,7 +11,9 @@ import io.heddle.feature.l3.Chains.Place;
 import io.heddle.feature.l3.Routes.Hop;
 import io.heddle.feature.l3.Routes.HopIpv6;
 import io.heddle.flow.IpAddress;
+import io.heddle.flow.IpAddress.Family;
 import io.heddle.model.schema.Row;
+import io.heddle.pipeline.MixedHops;
 import io.heddle.plan.Conjunctions;
 import io.heddle.rule.RouterNames;
 import io.heddle.rule.RulePackets;
@@ -20,27 +21,21 @@ import io.heddle.rule.RulePlaces;
 import io.heddle.rule.WrittenMatch;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.topology.Routing;
-import io.heddle.topology.Routing.PortTowards;
-import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.v1.LogicalRouterPolicy;
-import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Queries about routers' policies that several features use. */
 public final class Policies {
   /** Limit of next hops of one policy. */
   public static final int NEXT_HOPS = 256;
-
-  /**
-   * First bit of a next hop's position within its policy, in the key of the next hop; the lower
-   * bits are the policy's key.
-   */
-  private static final int PLACE_SHIFT = 16;
 
   private Policies() {}
 
@@ -57,9 +52,10 @@ public final class Policies {
     /**
      * They go to one of these next hops instead.
      *
+     * @param families the IP versions of the packets
      * @param hops at least one, in the policy's order
      */
-    record Reroute(IpAddress.Family family, List<Hop.Out> hops) implements Verdict {}
+    record Reroute(Set<Family> families, List<Hop.Out> hops) implements Verdict {}
   }
 
   /**
@@ -112,8 +108,7 @@ public final class Policies {
       var router = UUID.fromString(row.getLogicalRouter());
       var names = new RouterNames(router, network, unknown, "policies", chassis);
       var packets =
-          RulePackets.of(
-              written, restricts(row), some -> products(packets(row, some), names), network);
+          RulePackets.of(written, restricts(row), some -> products(row, some, names), network);
       var faults = new ArrayList<>(packets.faults());
       if (chassis.isPresent()) {
         written.expression().ifPresent(match -> faults.addAll(RulePlaces.faults(match, network)));
@@ -124,6 +119,20 @@ public final class Policies {
       return new RulePackets(packets.products(), packets.drops(), List.copyOf(faults));
     }
 
+    /** A policy with next hops has separate products for each IP version; see {@link #decider}. */
+    private static List<Product> products(
+        LogicalRouterPolicy row, Expression packets, RouterNames names) throws BadExpression {
+      if (!row.getAction().equals("reroute")) {
+        return products(packets, names);
+      }
+      var products = new ArrayList<Product>();
+      for (var version : List.of("ip4", "ip6")) {
+        products.addAll(
+            products(new Expression.All(List.of(packets, Expression.parse(version))), names));
+      }
+      return products;
+    }
+
     /** As for access rules, those for one chassis share no clauses with others. */
     private static List<Product> products(Expression packets, RouterNames names)
         throws BadExpression {
@@ -131,26 +140,6 @@ public final class Policies {
           ? packets.products(names)
           : packets.matches(names).stream().map(m -> new Product(m, List.of())).toList();
     }
-
-    /** Restricts a policy with next hops to packets of their IP version. */
-    private static Expression packets(LogicalRouterPolicy row, Expression written)
-        throws BadExpression {
-      var hops = row.getAction().equals("reroute") ? nexthops(row) : List.<IpAddress>of();
-      if (hops.isEmpty()) {
-        return written;
-      }
-      var version = hops.get(0).family() == IpAddress.Family.IPV4 ? "ip4" : "ip6";
-      return new Expression.All(List.of(written, Expression.parse(version)));
-    }
-  }
-
-  private static List<IpAddress> nexthops(LogicalRouterPolicy row) {
-    var texts = row.getNexthopsCount() > 0 ? row.getNexthopsList() : List.of(row.getNexthop());
-    return texts.stream()
-        .filter(text -> !text.isEmpty())
-        .map(text -> IpAddress.of(new IPAddressString(text).getAddress().getBytes()))
-        .distinct()
-        .toList();
   }
 
   /**
@@ -187,7 +176,7 @@ public final class Policies {
                   at ->
                       selected.drops()
                           ? Optional.of(new Verdict.Drop())
-                          : verdict(row, network, faults))
+                          : verdict(row, selected.products(), network, faults))
               .filter(verdict -> !selected.products().isEmpty())
               .map(
                   verdict ->
@@ -214,12 +203,12 @@ public final class Policies {
     }
 
     private static Optional<Verdict> verdict(
-        LogicalRouterPolicy row, Reads network, List<String> faults) {
+        LogicalRouterPolicy row, List<Product> products, Reads network, List<String> faults) {
       return switch (row.getAction()) {
         case "allow" -> Optional.of(new Verdict.Allow());
         case "drop" -> Optional.of(new Verdict.Drop());
         case "jump" -> jump(row, network, faults);
-        default -> reroute(row, network, faults);
+        default -> Reroutes.of(row, products, network, faults);
       };
     }
 
@@ -248,76 +237,6 @@ public final class Policies {
       }
       return found.place();
     }
-
-    private static Optional<Verdict> reroute(
-        LogicalRouterPolicy row, Reads network, List<String> faults) {
-      var nexthops = nexthops(row);
-      if (nexthops.isEmpty()) {
-        faults.add("it has no next hop; set nexthops");
-        return Optional.empty();
-      }
-      if (nexthops.size() > NEXT_HOPS) {
-        faults.add(
-            "it has " + nexthops.size() + " next hops, more than " + NEXT_HOPS + "; remove some");
-        return Optional.empty();
-      }
-      var family = nexthops.get(0).family();
-      if (nexthops.stream().anyMatch(ip -> ip.family() != family)) {
-        faults.add("its next hops mix IPv4 and IPv6; make a policy for each");
-        return Optional.empty();
-      }
-      var hops =
-          IntStream.range(0, nexthops.size())
-              .filter(place -> !down(row, nexthops.get(place), network))
-              .mapToObj(place -> hop(row, place, nexthops.get(place), network, faults))
-              .flatMap(Optional::stream)
-              .toList();
-      return hops.isEmpty() ? Optional.empty() : Optional.of(new Verdict.Reroute(family, hops));
-    }
-
-    private static Optional<Hop.Out> hop(
-        LogicalRouterPolicy row, int place, IpAddress nexthop, Reads network, List<String> faults) {
-      var hop =
-          port(row, nexthop, network)
-              .flatMap(port -> network.ask(new RouterPortOf(port)))
-              .map(
-                  port ->
-                      new Hop.Out(
-                          (place + 1) << PLACE_SHIFT | row.getPolicyKey(),
-                          port,
-                          Optional.of(nexthop)));
-      if (hop.isEmpty()) {
-        faults.add(
-            row.hasOutputPort()
-                ? "output_port is no working port of the router; set another or enable it"
-                : nexthop.linkLocal()
-                    ? "next hop " + nexthop.text() + " is link-local; set output_port"
-                    : "next hop "
-                        + nexthop.text()
-                        + " is in no network of the router; set an address in the network of one of"
-                        + " its ports");
-      }
-      return hop;
-    }
-  }
-
-  private static Optional<UUID> port(LogicalRouterPolicy row, IpAddress nexthop, Reads network) {
-    return row.hasOutputPort()
-        ? Optional.of(UUID.fromString(row.getOutputPort()))
-            .filter(
-                port ->
-                    network
-                        .get(LogicalRouterPort.class, port)
-                        .filter(to -> to.getLogicalRouter().equals(row.getLogicalRouter()))
-                        .isPresent())
-        : network.ask(new PortTowards(UUID.fromString(row.getLogicalRouter()), nexthop));
-  }
-
-  /** Whether a session watches the next hop and says that it is down. */
-  private static boolean down(LogicalRouterPolicy row, IpAddress nexthop, Reads network) {
-    return row.getBfdSessionsList().stream()
-        .map(session -> network.ask(new SessionState(UUID.fromString(session))))
-        .anyMatch(state -> state.peer().equals(nexthop) && !state.up());
   }
 
   /** Packets at one priority of a router, about which only one policy can decide. */
@@ -341,7 +260,10 @@ public final class Policies {
                   .map(decided -> new Pair<>(decided, uuid))
                   .toList());
 
-  /** The policy that decides a case: the oldest, first of those for all chassis. */
+  /**
+   * The policy that decides a case: the oldest, first of those for all chassis. A policy whose next
+   * hops have the other IP version than the packets comes last.
+   */
   public static UUID decider(Case decided, Reads network) {
     var everywhere = network.related(CASES, decided.everywhere());
     var policies = everywhere.isEmpty() ? network.related(CASES, decided) : everywhere;
@@ -349,23 +271,46 @@ public final class Policies {
         ? policies.iterator().next()
         : policies.stream()
             .flatMap(uuid -> network.row(LogicalRouterPolicy.class, uuid).stream())
-            .min(Routing.FIRST)
+            .min(
+                Comparator.comparing(
+                        (Row row) ->
+                            Reroutes.mixes(row.as(LogicalRouterPolicy.class), decided.packets()))
+                    .thenComparing(Routing.FIRST))
             .map(Row::uuid)
             .orElseThrow();
   }
 
   /** The keys of the policies' next hops, by IPv6 address. */
   public static final Relation<HopIpv6, Integer> HOPS_IPV6 =
-      new Relation<>(
+      ofHops(
           "POLICY_HOPS_IPV6",
-          LogicalRouterPolicy.class,
-          (uuid, network) ->
-              all(uuid, network).stream()
-                  .map(Policy::verdict)
-                  .filter(Verdict.Reroute.class::isInstance)
-                  .map(Verdict.Reroute.class::cast)
-                  .flatMap(reroute -> reroute.hops().stream())
-                  .flatMap(hop -> hop.ipv6().map(to -> new Pair<>(to, hop.key())).stream())
-                  .distinct()
-                  .toList());
+          (hop, packets, network) ->
+              hop.ipv6(packets).map(to -> new Pair<>(to, hop.key())).stream());
+
+  static final Relation<MixedHops.Place, IpAddress> MIXED =
+      MixedHops.ALL.part(ofHops("MIXED_POLICIES", Hop.Out::mixed));
+
+  private interface HopPair<K, V> {
+    Stream<Pair<K, V>> of(Hop.Out hop, Family packets, Reads network);
+  }
+
+  private static <K, V> Relation<K, V> ofHops(String name, HopPair<K, V> pair) {
+    return new Relation<>(
+        name,
+        LogicalRouterPolicy.class,
+        (uuid, network) ->
+            all(uuid, network).stream()
+                .map(Policy::verdict)
+                .filter(Verdict.Reroute.class::isInstance)
+                .map(Verdict.Reroute.class::cast)
+                .flatMap(
+                    reroute ->
+                        reroute.hops().stream()
+                            .flatMap(
+                                hop ->
+                                    reroute.families().stream()
+                                        .flatMap(packets -> pair.of(hop, packets, network))))
+                .distinct()
+                .toList());
+  }
 }

@@ -16,6 +16,7 @@ import io.heddle.flow.RoutingTables.NeighbourBands;
 import io.heddle.flow.RoutingTables.ToGatewayBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.MixedHops;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -76,13 +77,13 @@ public final class RemoteNextHops implements Feature {
         Flow.of(
                 Table.NEIGHBOUR,
                 NeighbourBands.NAMED_NEXT_HOPS,
-                hop.nexthop().in(Field.NEXTHOP_IPV6, here.and(Field.INPORT, attached.get().key())),
+                MixedHops.to(
+                    hop.nexthop(), hop.packets(), here.and(Field.INPORT, attached.get().key())),
                 NextHopMacs.search(key))
             .then(Table.LOCATE_NETWORK));
     if (!network.ask(new PlaceOf(hop.routerPort())).chassis().isEmpty()) {
       var leaving =
-          hop.nexthop()
-              .in(Field.NEXTHOP_IPV6, here.and(Field.ETH_SRC, port.mac()))
+          MixedHops.to(hop.nexthop(), hop.packets(), here.and(Field.ETH_SRC, port.mac()))
               .and(Flag.BY_GATEWAY, true);
       out.flow(
           network.ask(new RouterDomain(port.router())),
@@ -93,14 +94,16 @@ public final class RemoteNextHops implements Feature {
                   NextHopMacs.search(key))
               .then(Stage.TRANSMISSION));
     }
-    var arrived = new ArrayList<>(hop.nexthop().asNexthop());
+    var arrived = new ArrayList<>(MixedHops.set(hop.nexthop(), hop.packets()));
     arrived.add(NextHopMacs.MAY_RETURN);
     out.flow(
         new Layer.Datapath(attached.get().logicalSwitch()),
         Flow.of(
                 Table.TUNNEL_IN,
                 TunnelInBands.NAMED_NEXT_HOPS,
-                here.and(Field.ETH_SRC, port.mac())
+                hop.packets()
+                    .of(here)
+                    .and(Field.ETH_SRC, port.mac())
                     .and(Field.ETH_DST, mac)
                     .and(Field.OUTPORT, ReservedPorts.NEXTHOP),
                 arrived)

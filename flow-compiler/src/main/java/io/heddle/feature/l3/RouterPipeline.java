@@ -22,8 +22,10 @@ import io.heddle.flow.RouterInTables.RouterOwnBands;
 import io.heddle.flow.RoutingTables.LocateNetworkBands;
 import io.heddle.flow.RoutingTables.NeighbourBands;
 import io.heddle.flow.RoutingTables.RouteBands;
+import io.heddle.flow.RoutingTables.ToGatewayBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.MixedHops;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -69,6 +71,7 @@ public final class RouterPipeline implements Feature {
         layer, echo(Family.IPV6, ICMPV6, Field.ICMPV6_TYPE, ECHO_REQUEST_IPV6, ECHO_REPLY_IPV6));
     emitErrors(layer, IPV4_ERRORS, out);
     emitErrors(layer, IPV6_ERRORS, out);
+    out.flow(layer, NextHops.withoutNextHop());
     emitSearch(layer, out);
     emitArrival(layer, out);
   }
@@ -128,22 +131,34 @@ public final class RouterPipeline implements Feature {
   }
 
   private static void emitSearch(Layer layer, Emission.Sink out) {
+    for (var family : Family.values()) {
+      out.flow(
+          layer,
+          Flow.of(
+                  Table.NEIGHBOUR,
+                  NeighbourBands.UNKNOWN,
+                  family.packets(),
+                  NextHopMacs.search(family))
+              .then(Table.LOCATE_NETWORK));
+      out.flow(
+          layer,
+          Flow.of(
+                  Table.NEIGHBOUR,
+                  NeighbourBands.UNKNOWN_MIXED,
+                  MixedHops.of(family, Match.ALL),
+                  NextHopMacs.search(family.other()))
+              .then(Table.LOCATE_NETWORK));
+    }
+    // IPv6 next hops have flows of their own, in RemoteNextHops.
+    var byGateway = MixedHops.of(Family.IPV6, Match.ALL.and(Flag.BY_GATEWAY, true));
     out.flow(
         layer,
         Flow.of(
-                Table.NEIGHBOUR,
-                NeighbourBands.UNKNOWN,
-                Family.IPV4.packets(),
+                Table.TO_GATEWAY,
+                ToGatewayBands.NAMED_NEXT_HOPS,
+                byGateway,
                 NextHopMacs.search(Family.IPV4))
-            .then(Table.LOCATE_NETWORK));
-    out.flow(
-        layer,
-        Flow.of(
-                Table.NEIGHBOUR,
-                NeighbourBands.UNKNOWN,
-                Family.IPV6.packets(),
-                NextHopMacs.search(Family.IPV6))
-            .then(Table.LOCATE_NETWORK));
+            .then(Stage.TRANSMISSION));
     // A packet that came here to find its next hop is not sent on to yet another chassis.
     var fromTunnel = Match.ALL.and(Flag.FROM_TUNNEL, true);
     out.flow(
@@ -156,19 +171,25 @@ public final class RouterPipeline implements Feature {
 
   private static void emitArrival(Layer layer, Emission.Sink out) {
     var ipv4Marked =
-        Family.IPV4
-            .packets()
-            .and(Field.ETH_DST, Bits.of((long) NextHopMacs.IPV4 << 32), Bits.of(0xffff_0000_0000L));
+        Match.ALL.and(
+            Field.ETH_DST, Bits.of((long) NextHopMacs.IPV4 << 32), Bits.of(0xffff_0000_0000L));
     var ipv6Marked = Family.IPV6.packets().and(Field.ETH_DST, NextHopMacs.IPV6);
     var fromEth = new Move(Field.ETH_DST, 0, Field.NEXTHOP_IPV4, 0, 32);
-    var fromDestination = move(Field.IPV6_DST, Field.NEXTHOP_IPV6);
-    out.flow(layer, arrived(ipv4Marked.and(Field.OUTPORT, ReservedPorts.NEXTHOP), fromEth));
-    out.flow(layer, arrived(ipv6Marked.and(Field.OUTPORT, ReservedPorts.NEXTHOP), fromDestination));
+    out.flow(layer, arrived(Family.IPV4.of(ipv4Marked), List.of(fromEth)));
+    out.flow(layer, arrived(ipv6Marked, List.of(move(Field.IPV6_DST, Field.NEXTHOP_IPV6))));
+    var mixed = new ArrayList<>(MixedHops.none(Family.IPV6).asNexthop());
+    mixed.add(fromEth);
+    out.flow(layer, arrived(Family.IPV6.of(ipv4Marked), mixed));
   }
 
-  private static Flow arrived(Match match, Action nexthop) {
+  private static Flow arrived(Match marked, List<Action> nexthop) {
+    var actions = new ArrayList<>(nexthop);
+    actions.add(NextHopMacs.MAY_RETURN);
     return Flow.of(
-            Table.TUNNEL_IN, TunnelInBands.FOR_CHASSIS, match, nexthop, NextHopMacs.MAY_RETURN)
+            Table.TUNNEL_IN,
+            TunnelInBands.FOR_CHASSIS,
+            marked.and(Field.OUTPORT, ReservedPorts.NEXTHOP),
+            actions)
         .then(Stage.NEXT_HOP);
   }
 

@@ -50,7 +50,9 @@ public final class RouterPolicies implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return Stream.of(
-            Chains.RELATIONS, List.of(Policies.CASES, Policies.HOPS_IPV6), CLAUSES.relations())
+            Chains.RELATIONS,
+            List.of(Policies.CASES, Policies.HOPS_IPV6, Policies.MIXED),
+            CLAUSES.relations())
         .<Relation<?, ?>>flatMap(List::stream)
         .toList();
   }
@@ -120,13 +122,14 @@ public final class RouterPolicies implements Feature {
 
   /** The matches that no older policy decides; reports the older policies. */
   private static List<Match> decided(UUID uuid, Policy policy, Reads network, Emission.Sink out) {
+    var row = network.get(LogicalRouterPolicy.class, uuid).orElseThrow();
     var overriding = new LinkedHashSet<UUID>();
     var matches = new ArrayList<Match>();
     for (int i = 0; i < policy.products().size(); i++) {
       if (decides(uuid, policy, i, network)) {
         var product = policy.products().get(i);
         matches.add(Conjunctions.result(product, policy.numbers(), i, Match.ALL));
-      } else {
+      } else if (!Reroutes.mixes(row, policy.products().get(i))) {
         overriding.add(Policies.decider(policy.decided(i), network));
       }
     }
@@ -167,7 +170,7 @@ public final class RouterPolicies implements Feature {
             ? List.<Action>of()
             : List.of(Action.load(Field.PACKET_MARK, Integer.toUnsignedLong(policy.mark())));
     if (policy.verdict() instanceof Verdict.Reroute reroute) {
-      var group = new NextHops.Group(datapath, policy.key(), reroute.family(), reroute.hops());
+      var group = new NextHops.Group(datapath, policy.key(), reroute.families(), reroute.hops());
       NextHops.ofPolicies(table, mark).emit(group, priority, here, layer, out);
       return;
     }

@@ -64,7 +64,8 @@ public final class RouterPorts implements Feature {
         Rule.forEach(Domain.keys(Topology.ROUTER_ENDS), RouterPorts::emitEntry),
         Rule.forEach(Domain.rows(LogicalRouterPort.class), RouterPorts::emit),
         Rule.forEach(Domain.keys(Routing.ROUTER_ADDRESSES), RouterPorts::emitOwn),
-        Rule.forEach(Domain.keys(Routing.ROUTER_NETWORKS), RouterPorts::emitConnected));
+        Rule.forEach(Domain.keys(Routing.ROUTER_NETWORKS), RouterPorts::emitConnected),
+        Rule.forEach(Domain.keys(DisabledPorts.NETWORKS), DisabledPorts::emit));
   }
 
   /** From a switch into a router. */

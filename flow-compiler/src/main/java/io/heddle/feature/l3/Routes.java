@@ -7,7 +7,10 @@ import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.flow.IpAddress;
 import io.heddle.model.net.Prefix;
+import io.heddle.pipeline.MixedHops;
+import io.heddle.topology.Addressing;
 import io.heddle.topology.Routing;
+import io.heddle.topology.Routing.DisabledPortOf;
 import io.heddle.topology.Routing.PortTowards;
 import io.heddle.topology.Routing.RouteTable;
 import io.heddle.topology.Routing.RouterPort;
@@ -17,6 +20,7 @@ import io.heddle.v1.StaticRoute;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** Queries about static routes, shared by several features. */
 public final class Routes {
@@ -41,23 +45,54 @@ public final class Routes {
      *
      * @param key the route's key, or that of one of a policy's next hops
      * @param nexthop address of another router; empty if packets go directly to their destination
+     * @param disabled whether the port is disabled
      */
-    record Out(int key, RouterPort port, Optional<IpAddress> nexthop) implements Hop {
-      /** The next hop, if it is an IPv6 address. */
-      public Optional<HopIpv6> ipv6() {
+    record Out(int key, RouterPort port, Optional<IpAddress> nexthop, boolean disabled)
+        implements Hop {
+      /** Empty if the port is not one of the router's. */
+      static Optional<Out> by(
+          UUID port, UUID router, int key, Optional<IpAddress> nexthop, Reads network) {
+        return network
+            .ask(new RouterPortOf(port))
+            .map(to -> new Out(key, to, nexthop, false))
+            .or(
+                () ->
+                    network
+                        .ask(new DisabledPortOf(port))
+                        .map(to -> new Out(key, to, nexthop, true)))
+            .filter(out -> out.port().router().equals(router));
+      }
+
+      /**
+       * Whether the packets are dropped, unless a policy reroutes them: the port is disabled, or
+       * the next hop is the port itself.
+       */
+      boolean deadEnd() {
+        return disabled
+            || port.addresses().ips().stream()
+                .map(Addressing::ip)
+                .anyMatch(own -> nexthop.equals(Optional.of(own)));
+      }
+
+      /** The next hop of packets of one version, if it is an IPv6 address. */
+      Optional<HopIpv6> ipv6(IpAddress.Family packets) {
         return nexthop
-            .filter(ip -> ip.family() == IpAddress.Family.IPV6)
-            .map(ip -> new HopIpv6(port.uuid(), ip));
+            .filter(ip -> ip.family() == IpAddress.Family.IPV6 && !deadEnd())
+            .map(ip -> new HopIpv6(port.uuid(), ip, packets));
+      }
+
+      /** The next hop in its switch, if its version is not that of the packets. */
+      Stream<Pair<MixedHops.Place, IpAddress>> mixed(IpAddress.Family packets, Reads network) {
+        return nexthop.filter(ip -> ip.family() != packets && !deadEnd()).stream()
+            .flatMap(
+                ip ->
+                    Routing.switchBehind(port.uuid(), network).stream()
+                        .flatMap(in -> MixedHops.pairs(in, ip)));
       }
     }
 
     /** They are dropped. */
     record Discard() implements Hop {}
-
-    /**
-     * They are dropped unless a policy reroutes them, because the next hop is the router itself.
-     */
-    record Own() implements Hop {}
 
     /** Other routes apply, because the next hop is down. */
     record Down() implements Hop {}
@@ -99,15 +134,6 @@ public final class Routes {
           Optional.of(row.getNexthop())
               .filter(text -> !text.isEmpty())
               .map(text -> IpAddress.of(new IPAddressString(text).getAddress().getBytes()));
-      var family = IpAddress.of(Prefix.of(row.getIpPrefix()).address().getBytes()).family();
-      if (nexthop.filter(ip -> ip.family() != family).isPresent()) {
-        return new Hop.Nowhere(
-            "its next hop and its prefix mix IPv4 and IPv6; use the same version in both");
-      }
-      var router = UUID.fromString(row.getLogicalRouter());
-      if (nexthop.filter(ip -> network.ask(new Routing.OwnAddress(router, ip))).isPresent()) {
-        return new Hop.Own();
-      }
       var hop =
           row.getOutputPort().isEmpty()
               ? towards(row, nexthop, network)
@@ -128,10 +154,9 @@ public final class Routes {
         return new Hop.Nowhere(
             "it has neither a next hop nor an output port; set nexthop or output_port");
       }
-      return network
-          .ask(new PortTowards(UUID.fromString(row.getLogicalRouter()), nexthop.get()))
-          .flatMap(uuid -> network.ask(new RouterPortOf(uuid)))
-          .<Hop>map(port -> new Hop.Out(row.getRouteKey(), port, nexthop))
+      var router = UUID.fromString(row.getLogicalRouter());
+      return portTowards(router, nexthop.get(), network)
+          .<Hop>flatMap(port -> Hop.Out.by(port, router, row.getRouteKey(), nexthop, network))
           .orElseGet(
               () ->
                   new Hop.Nowhere(
@@ -143,11 +168,10 @@ public final class Routes {
     }
 
     private Hop by(StaticRoute row, Optional<IpAddress> nexthop, Reads network) {
+      var router = UUID.fromString(row.getLogicalRouter());
       return network
           .ask(new RouterPortNamed(row.getOutputPort()))
-          .flatMap(uuid -> network.ask(new RouterPortOf(uuid)))
-          .filter(port -> port.router().toString().equals(row.getLogicalRouter()))
-          .<Hop>map(port -> new Hop.Out(row.getRouteKey(), port, nexthop))
+          .<Hop>flatMap(port -> Hop.Out.by(port, router, row.getRouteKey(), nexthop, network))
           .orElseGet(
               () ->
                   new Hop.Nowhere(
@@ -157,8 +181,15 @@ public final class Routes {
     }
   }
 
-  /** An IPv6 next hop of a router's port. */
-  public record HopIpv6(UUID routerPort, IpAddress nexthop) {}
+  /** The port whose network contains a next hop; a disabled one only if there is no other. */
+  static Optional<UUID> portTowards(UUID router, IpAddress nexthop, Reads network) {
+    return network
+        .ask(new PortTowards(router, nexthop))
+        .or(() -> DisabledPorts.towards(router, nexthop, network));
+  }
+
+  /** An IPv6 next hop of a router's port, for packets of one version. */
+  public record HopIpv6(UUID routerPort, IpAddress nexthop, IpAddress.Family packets) {}
 
   /** Keys of the routes with this next hop. */
   public static final Relation<HopIpv6, Integer> HOPS_IPV6 =
@@ -167,8 +198,24 @@ public final class Routes {
           StaticRoute.class,
           (uuid, network) ->
               network.ask(new HopOf(uuid)) instanceof Hop.Out out
-                  ? out.ipv6().map(to -> new Pair<>(to, out.key())).stream().toList()
+                  ? out.ipv6(family(uuid, network)).map(to -> new Pair<>(to, out.key())).stream()
+                      .toList()
                   : List.of());
+
+  static final Relation<MixedHops.Place, IpAddress> MIXED =
+      MixedHops.ALL.part(
+          new Relation<>(
+              "MIXED_ROUTES",
+              StaticRoute.class,
+              (uuid, network) ->
+                  network.ask(new HopOf(uuid)) instanceof Hop.Out out
+                      ? out.mixed(family(uuid, network), network).toList()
+                      : List.of()));
+
+  /** The version of a route's packets. */
+  private static IpAddress.Family family(UUID route, Reads network) {
+    return key(network.get(StaticRoute.class, route).orElseThrow()).network().family();
+  }
 
   /** Label of a route for people, such as "r1 10.0.0.0/8 via 10.1.1.1". */
   public static String label(UUID route, Reads network) {
@@ -188,5 +235,6 @@ public final class Routes {
     }
   }
 
-  static final List<Relation<?, ?>> RELATIONS = List.of(ROUTES, HOPS_IPV6);
+  static final List<Relation<?, ?>> RELATIONS =
+      Relation.all(DisabledPorts.RELATIONS, List.of(ROUTES, HOPS_IPV6));
 }

@@ -8,11 +8,9 @@ import io.heddle.feature.l3.Routes.HopOf;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
-import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
 import io.heddle.flow.Register;
 import io.heddle.flow.RoutingTables.RouteBands;
-import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -24,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Emits the flows of static routes. A packet goes to the next hop of the route that matches it
@@ -36,6 +35,11 @@ public final class StaticRoutes implements Feature {
   @Override
   public List<Relation<?, ?>> exports() {
     return Routes.RELATIONS;
+  }
+
+  @Override
+  public List<Relation<?, ?>> relations() {
+    return List.of(Routes.MIXED);
   }
 
   @Override
@@ -78,18 +82,10 @@ public final class StaticRoutes implements Feature {
             .map(Hop.Out.class::cast)
             .sorted(Comparator.comparingInt(Hop.Out::key))
             .toList();
-    if (hops.stream().allMatch(Hop.Own.class::isInstance)) {
-      // No port has the key 0, so only a policy can send these packets out.
-      var actions = new ArrayList<>(IpAddress.of(new byte[family.width() / Byte.SIZE]).asNexthop());
-      actions.add(Action.load(Field.OUTPORT, 0));
-      actions.add(Action.decTtl());
-      out.flow(
-          layer,
-          Flow.of(Table.ROUTER_IN_ROUTING, priority, match, actions).then(Stage.AFTER_ROUTING));
-    } else if (outs.isEmpty()) {
+    if (outs.isEmpty()) {
       out.flow(layer, Flow.of(Table.ROUTER_IN_ROUTING, priority, match));
     } else {
-      var group = new NextHops.Group(router.datapath(), outs.get(0).key(), family, outs);
+      var group = new NextHops.Group(router.datapath(), outs.get(0).key(), Set.of(family), outs);
       boolean symmetric = !SymmetricReplies.ports(key, network).isEmpty();
       var next = symmetric ? NextHops.OF_SYMMETRIC_ROUTES : NextHops.OF_ROUTES;
       var hash =
@@ -143,6 +139,12 @@ public final class StaticRoutes implements Feature {
             "another route with this prefix discards all packets; delete one of them");
       } else if (!(hop instanceof Hop.Down)) {
         hops.add(hop);
+      }
+      if (hop instanceof Hop.Out to && to.disabled()) {
+        out.problem(
+            "StaticRoute",
+            Routes.label(uuid, network),
+            "drops its packets: port " + to.port().name() + " is disabled; enable it");
       }
     }
     return hops;

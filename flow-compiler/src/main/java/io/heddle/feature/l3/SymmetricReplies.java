@@ -26,6 +26,7 @@ import io.heddle.flow.RoutingTables.RouteBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
+import io.heddle.pipeline.MixedHops;
 import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -66,6 +67,9 @@ public final class SymmetricReplies implements Feature {
   /** Beside the port's key, if the connection's label contains a next hop and no MAC address. */
   private static final int HAS_NEXT_HOP = 1 << 16;
 
+  /** The same for a next hop of the other IP version. */
+  private static final int HAS_MIXED_HOP = 1 << 17;
+
   /** Packets of one router that a symmetric route is about, whatever its table. */
   private record Range(UUID router, boolean bySource, IpAddress network, int length) {
     private Field field(boolean leaving) {
@@ -92,7 +96,8 @@ public final class SymmetricReplies implements Feature {
     public Way answer(Reads network) {
       var row = network.get(StaticRoute.class, route).orElseThrow();
       if (!row.getOptionsOrDefault(OPTION, "").equalsIgnoreCase("true")
-          || !(network.ask(new HopOf(route)) instanceof Hop.Out out)) {
+          || !(network.ask(new HopOf(route)) instanceof Hop.Out out)
+          || out.deadEnd()) {
         return Way.OTHER;
       }
       var fault = network.ask(new FaultOf(out.port().router()));
@@ -276,12 +281,12 @@ public final class SymmetricReplies implements Feature {
             .distinct()
             .toList();
     for (var hop : hops) {
-      var actions = new ArrayList<>(hop.asNexthop());
+      var actions = new ArrayList<>(MixedHops.set(hop, key.network().family()));
       actions.add(load(Field.OUTPORT, port.key()));
       actions.add(Action.decTtl());
       var kept =
           match
-              .and(Field.CT_MARK, port.key() | HAS_NEXT_HOP)
+              .and(Field.CT_MARK, mark(port, key.network().family(), hop.family()))
               .and(Field.CT_LABEL, hop.bits(), Bits.ones(hop.family().width()));
       out.flow(
           layer,
@@ -308,7 +313,10 @@ public final class SymmetricReplies implements Feature {
     }
     var leaving = Match.of(Field.DATAPATH, at.get().datapath()).and(Field.ETH_SRC, port.mac());
     for (var family : IpAddress.Family.values()) {
-      emitKeeping(port, family, layer.get(), network, out);
+      emitKeeping(port, family, family, layer.get(), network, out);
+      if (MixedHops.anyIn(at.get().logicalSwitch(), network)) {
+        emitKeeping(port, family, family.other(), layer.get(), network, out);
+      }
       out.flow(
           layer.get(),
           Flow.of(
@@ -322,17 +330,28 @@ public final class SymmetricReplies implements Feature {
 
   /** Keeps the next hop of connections that do not have one yet. */
   private static void emitKeeping(
-      RouterPort port, IpAddress.Family family, Layer layer, Reads network, Emission.Sink out) {
+      RouterPort port,
+      IpAddress.Family family,
+      IpAddress.Family hop,
+      Layer layer,
+      Reads network,
+      Emission.Sink out) {
     var row = network.get(LogicalRouter.class, port.router()).orElseThrow();
-    var nexthop = new Action.Move(family.nexthop(), 0, Field.CT_LABEL, 0, family.width());
-    var way = List.<Action>of(load(Field.CT_MARK, port.key() | HAS_NEXT_HOP), nexthop);
+    var nexthop = new Action.Move(hop.nexthop(), 0, Field.CT_LABEL, 0, hop.width());
+    var way = List.<Action>of(load(Field.CT_MARK, mark(port, family, hop)), nexthop);
     int number = network.ask(new ZoneOf(port.router()));
     var zone = new Action.Zone.Number(number);
     var keep = new Action.Ct(zone, true, Optional.empty(), Optional.empty(), way);
-    var leaving =
-        family.of(Match.of(Field.DATAPATH, port.datapath()).and(Field.OUTPORT, port.key()));
+    var leaving = Match.of(Field.DATAPATH, port.datapath()).and(Field.OUTPORT, port.key());
     var owner = new Action.ZoneOwner(number, owner(row));
-    out.flow(
-        layer, Flow.of(Table.ROUTER_IN_KEEP, 100, leaving, owner, keep).then(Stage.AFTER_ROUTING));
+    var flow =
+        hop == family
+            ? Flow.of(Table.ROUTER_IN_KEEP, 100, family.of(leaving), owner, keep)
+            : Flow.of(Table.ROUTER_IN_KEEP, 110, MixedHops.of(family, leaving), owner, keep);
+    out.flow(layer, flow.then(Stage.AFTER_ROUTING));
+  }
+
+  private static int mark(RouterPort port, IpAddress.Family packets, IpAddress.Family hop) {
+    return port.key() | (packets == hop ? HAS_NEXT_HOP : HAS_MIXED_HOP);
   }
 }

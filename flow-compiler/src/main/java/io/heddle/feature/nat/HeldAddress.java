@@ -19,6 +19,7 @@ import io.heddle.flow.RoutingTables.NeighbourBands;
 import io.heddle.flow.RoutingTables.RouteBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.MixedHops;
 import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
@@ -101,16 +102,18 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
   /** Sends packets from one such address to another back into the router. */
   public void emitNextHop(Reads network, Emission.Sink out) {
     var here = Match.of(Field.DATAPATH, at.datapath());
-    out.flow(
-        ConnectedDatapaths.layer(network, at),
-        Flow.of(
-                Table.NEIGHBOUR,
-                NeighbourBands.HELD_ADDRESSES.top().plus(-reason.ordinal()),
-                ip.in(ip.family().nexthop(), here),
-                load(Field.ETH_DST, mac),
-                load(Field.OUTPORT, 0),
-                Action.clear(Flag.FROM_TUNNEL))
-            .then(SwitchNeeds.afterRouters(at.logicalSwitch(), network)));
+    for (var match : MixedHops.to(ip, at.logicalSwitch(), here, network)) {
+      out.flow(
+          ConnectedDatapaths.layer(network, at),
+          Flow.of(
+                  Table.NEIGHBOUR,
+                  NeighbourBands.HELD_ADDRESSES.top().plus(-reason.ordinal()),
+                  match,
+                  load(Field.ETH_DST, mac),
+                  load(Field.OUTPORT, 0),
+                  Action.clear(Flag.FROM_TUNNEL))
+              .then(SwitchNeeds.afterRouters(at.logicalSwitch(), network)));
+    }
   }
 
   /**

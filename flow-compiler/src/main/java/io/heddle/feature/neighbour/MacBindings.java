@@ -11,7 +11,6 @@ import io.heddle.feature.neighbour.NeighbourMacs.SegmentOf;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
-import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.Meter;
@@ -23,6 +22,7 @@ import io.heddle.flow.Table;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.schema.Row;
+import io.heddle.pipeline.MixedHops;
 import io.heddle.pipeline.ProtocolLimit;
 import io.heddle.pipeline.ProtocolLimit.Protocol;
 import io.heddle.pipeline.SwitchNeeds;
@@ -40,14 +40,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * Sends packets to next hops that no port of the switch is known to have, by the MAC addresses of
  * static and learned bindings. A static binding takes precedence over a learned one only if it is
  * set to override it. The known addresses of the switch's ports take precedence over both. Messages
- * of neighbours to the router (RFC 826, RFC 4861 section 4.4) go to the controller if they are
- * about the networks of the port that they came by. All other ARP packets are dropped.
+ * of neighbours to the router (RFC 826, RFC 4861 section 4.4) go to the controller, whatever
+ * address they are about: a route may name a next hop outside the networks of its port.
  */
 public final class MacBindings implements Feature {
 
@@ -128,22 +127,25 @@ public final class MacBindings implements Feature {
               // key.
               var from =
                   Match.of(Field.DATAPATH, segment.datapath()).and(Field.ETH_SRC, segment.mac());
-              var ip = neighbour.ip();
-              out.flow(
-                  segment.layer(),
-                  Flow.of(
-                          Table.NEIGHBOUR,
-                          priority,
-                          ip.in(ip.family().nexthop(), from),
-                          load(Field.ETH_DST, PortAddresses.macBits(mac)),
-                          // Removes the group with which the packet came here to find its next hop.
-                          load(Field.OUTPORT, 0),
-                          clear(Flag.FROM_TUNNEL))
-                      .then(SwitchNeeds.afterRouters(segment.logicalSwitch(), network)));
+              for (var match :
+                  MixedHops.to(neighbour.ip(), segment.logicalSwitch(), from, network)) {
+                out.flow(
+                    segment.layer(),
+                    Flow.of(
+                            Table.NEIGHBOUR,
+                            priority,
+                            match,
+                            load(Field.ETH_DST, PortAddresses.macBits(mac)),
+                            // Removes the group with which the packet came here to find its next
+                            // hop.
+                            load(Field.OUTPORT, 0),
+                            clear(Flag.FROM_TUNNEL))
+                        .then(SwitchNeeds.afterRouters(segment.logicalSwitch(), network)));
+              }
             });
   }
 
-  /** Sends the messages of a port's neighbours to the controller, by the port's networks. */
+  /** Sends the messages of a port's neighbours to the controller. */
   private static void emitLearning(UUID uuid, Reads network, Emission.Sink out) {
     network
         .ask(new RouterPortOf(uuid))
@@ -151,17 +153,14 @@ public final class MacBindings implements Feature {
         .ifPresent(
             port -> {
               var layer = network.ask(new EntryLayer(uuid));
-              Stream.concat(port.networks().stream(), port.linkLocals().stream())
-                  .map(n -> heard(port, IpAddress.of(n.address().getBytes()), n.length(), network))
-                  .distinct()
-                  .forEach(flow -> out.flow(layer, flow));
+              for (var family : Family.values()) {
+                out.flow(layer, heard(port, family, network));
+              }
             });
   }
 
-  private static Flow heard(RouterPort port, IpAddress ip, int length, Reads network) {
-    var addresses = ip.network(length).bits();
-    var mask = ip.mask(length);
-    var ipv4 = ip.family() == Family.IPV4;
+  private static Flow heard(RouterPort port, Family family, Reads network) {
+    var ipv4 = family == Family.IPV4;
     var packets =
         ipv4
             ? Match.arp()
@@ -170,12 +169,12 @@ public final class MacBindings implements Feature {
                 .and(Field.IP_PROTO, ICMPV6)
                 .and(Field.ICMPV6_TYPE, NEIGHBOUR_ADVERTISEMENT)
                 .and(Field.ICMPV6_CODE, 0);
-    var speaker = ipv4 ? Field.ARP_SPA : Field.ND_TARGET;
+
     var here = packets.and(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
     return Flow.of(
         Table.ROUTER_IN_LOCAL,
         RouterLocalBands.NEIGHBOURS,
-        length == 0 ? here : here.and(speaker, addresses, mask),
+        here,
         new ProtocolLimit(port.router(), ipv4 ? Protocol.ARP : Protocol.ND_NA)
             .punt(
                 ipv4 ? Punt.NEIGHBOUR_HEARD_ARP : Punt.NEIGHBOUR_HEARD_ND,

@@ -6,6 +6,7 @@ import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
+import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
@@ -300,10 +301,23 @@ public final class NeighbourDiscovery implements PacketInHandler {
    * sender.
    */
   private void refuse(Link link, NeighbourAction.Unreachable unreachable) {
-    var ip = unreachable.neighbour().ip();
-    boolean ipv4 = ip.family() == Family.IPV4;
-    var why = ipv4 ? Punt.ICMPV4_UNREACHABLE_HOST : Punt.ICMPV6_UNREACHABLE_HOST;
     var held = unreachable.held();
+    var destination =
+        held.packet()
+            .packet()
+            .get(Field.IPV4_DST)
+            .map(bits -> new IpAddress(Family.IPV4, bits))
+            .or(
+                () ->
+                    held.packet()
+                        .packet()
+                        .get(Field.IPV6_DST)
+                        .map(bits -> new IpAddress(Family.IPV6, bits)));
+    var nexthop = unreachable.neighbour().ip();
+    // The error has the version of the packet.
+    var ip = destination.filter(to -> to.family() != nexthop.family()).orElse(nexthop);
+    var why =
+        ip.family() == Family.IPV4 ? Punt.ICMPV4_UNREACHABLE_HOST : Punt.ICMPV6_UNREACHABLE_HOST;
     link.source(ip)
         .map(
             source ->

@@ -15,6 +15,7 @@ import io.heddle.flow.RoutingTables.LocateNetworkBands;
 import io.heddle.flow.RoutingTables.NeighbourBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.MixedHops;
 import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -40,6 +41,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Finds the MAC address of a routed packet's next hop. Chassis that have ports of the switch know
@@ -69,21 +71,24 @@ public final class Neighbours implements Feature {
       // The switch's only router receives packets to its own address before they get here.
       return;
     }
-    out.flow(
-        ConnectedDatapaths.layer(network, owner),
-        known(NeighbourBands.PORTS, address.logicalSwitch(), address.ip(), owner, network));
+    var layer = ConnectedDatapaths.layer(network, owner);
+    known(NeighbourBands.PORTS, address.logicalSwitch(), address.ip(), owner, network)
+        .forEach(flow -> out.flow(layer, flow));
   }
 
-  private static Flow known(
+  private static Stream<Flow> known(
       Priority priority, UUID logicalSwitch, IpAddress ip, Topology.Port owner, Reads network) {
-    return Flow.of(
-            Table.NEIGHBOUR,
-            priority,
-            nexthop(logicalSwitch, ip, network),
-            load(Field.ETH_DST, Addressing.mac(network, owner, ip)),
-            // The packet may have come by a tunnel, but not yet within this switch.
-            clear(Flag.FROM_TUNNEL))
-        .then(SwitchNeeds.afterRouters(logicalSwitch, network));
+    return nexthop(logicalSwitch, ip, network).stream()
+        .map(
+            match ->
+                Flow.of(
+                        Table.NEIGHBOUR,
+                        priority,
+                        match,
+                        load(Field.ETH_DST, Addressing.mac(network, owner, ip)),
+                        // The packet may have come by a tunnel, but not yet within this switch.
+                        clear(Flag.FROM_TUNNEL))
+                    .then(SwitchNeeds.afterRouters(logicalSwitch, network)));
   }
 
   /**
@@ -106,16 +111,15 @@ public final class Neighbours implements Feature {
               .min(Comparator.naturalOrder())
               .equals(Optional.of(Claim.of(owner)));
       if (first) {
-        out.flow(
-            network.ask(new DomainOf(other)),
-            known(NeighbourBands.LINKED_PORTS, other, ip, owner, network));
+        known(NeighbourBands.LINKED_PORTS, other, ip, owner, network)
+            .forEach(flow -> out.flow(network.ask(new DomainOf(other)), flow));
       }
     }
   }
 
-  private static Match nexthop(UUID logicalSwitch, IpAddress ip, Reads network) {
+  private static List<Match> nexthop(UUID logicalSwitch, IpAddress ip, Reads network) {
     var here = Match.of(Field.DATAPATH, network.ask(new DatapathKey(logicalSwitch)));
-    return ip.in(ip.family().nexthop(), here);
+    return MixedHops.to(ip, logicalSwitch, here, network);
   }
 
   private static void emitDesignated(UUID logicalSwitch, Reads network, Emission.Sink out) {
@@ -144,13 +148,16 @@ public final class Neighbours implements Feature {
         .filter(at -> !network.ask(new AtHome(new Site(logicalSwitch, at.chassis()))))
         .ifPresent(
             at ->
-                out.flow(
-                    network.ask(new DomainOf(logicalSwitch)),
-                    Flow.of(
-                            Table.LOCATE_NETWORK,
-                            LocateNetworkBands.PORTS_ELSEWHERE,
-                            nexthop(logicalSwitch, address.ip(), network),
-                            load(Field.CHASSIS, at.chassisKey()))
-                        .then(Stage.TRANSMISSION)));
+                nexthop(logicalSwitch, address.ip(), network)
+                    .forEach(
+                        match ->
+                            out.flow(
+                                network.ask(new DomainOf(logicalSwitch)),
+                                Flow.of(
+                                        Table.LOCATE_NETWORK,
+                                        LocateNetworkBands.PORTS_ELSEWHERE,
+                                        match,
+                                        load(Field.CHASSIS, at.chassisKey()))
+                                    .then(Stage.TRANSMISSION))));
   }
 }

@@ -114,7 +114,7 @@ class NextHopsTest {
         Edit.put(
             LogicalRouterPolicy.newBuilder()
                 .setLogicalRouter("r")
-                .setMatch("tcp.dst == {80, 443}")
+                .setMatch("ip4 && tcp.dst == {80, 443}")
                 .setAction("reroute")
                 // Duplicates and addresses outside all networks are ignored.
                 .addAllNexthops(List.of("10.0.0.2", "10.0.0.3", "10.0.0.2", "10.9.9.9", "10.0.0.4"))

@@ -168,6 +168,29 @@ class NeighbourDiscoveryTest {
   }
 
   @Test
+  void resolvesAnIpv6NextHopForAnIpv4Packet() throws Exception {
+    var nexthop =
+        Map.of(
+            Field.DATAPATH,
+            Bits.of(RoutedHost.SWITCH),
+            Field.NEXTHOP_IPV6,
+            new Bits(0xfe80L << 48, 0x99));
+    host.punt(
+        punted,
+        Punt.RESOLVE_IPV6,
+        "eth 0e:01 > 0a:ff:00:00:00:01 ip 10.9.9.9 > 203.0.113.9 icmp echo",
+        nexthop,
+        injected::add);
+    for (int i = 0; i < NeighbourLimits.QUESTIONS; i++) {
+      var question = next();
+      assertTrue(question.contains("icmp solicit fe80::99"), question);
+    }
+    var error = injection().packet().toString();
+    assertTrue(
+        error.contains("ip 10.0.0.1 > 10.9.9.9") && error.contains("icmp type 3 code 1"), error);
+  }
+
+  @Test
   void completesNeighbourAdvertisements() throws Exception {
     var made =
         Packet.parse(

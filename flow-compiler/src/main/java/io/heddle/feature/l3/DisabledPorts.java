@@ -1,0 +1,95 @@
+package io.heddle.feature.l3;
+
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
+import io.heddle.flow.Action;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress;
+import io.heddle.flow.Match;
+import io.heddle.flow.RoutingTables.RouteBands;
+import io.heddle.flow.Stage;
+import io.heddle.flow.Table;
+import io.heddle.plan.Emission;
+import io.heddle.topology.ConnectedDatapaths.RouterDomain;
+import io.heddle.topology.Routing;
+import io.heddle.topology.Routing.DisabledPortOf;
+import io.heddle.topology.Routing.RouterNetwork;
+import io.heddle.topology.Routing.RouterPort;
+import io.heddle.v1.LogicalRouterPort;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * A disabled router port keeps its networks and the routes that leave by it, as in OVN. Their
+ * packets are dropped unless a policy reroutes them, so they do not escape by a default route.
+ */
+final class DisabledPorts {
+  private static final Comparator<RouterPort> BY_KEY = Comparator.comparingInt(RouterPort::key);
+
+  private static final Relation<UUID, RouterPort> OF_ROUTER =
+      new Relation<>(
+          "DISABLED_ROUTER_PORTS",
+          LogicalRouterPort.class,
+          (uuid, network) ->
+              network.ask(new DisabledPortOf(uuid)).stream()
+                  .map(port -> new Pair<>(port.router(), port))
+                  .toList());
+
+  static final Relation<RouterNetwork, RouterPort> NETWORKS =
+      new Relation<>(
+          "DISABLED_NETWORKS",
+          LogicalRouterPort.class,
+          (uuid, network) ->
+              network.ask(new DisabledPortOf(uuid)).stream()
+                  .flatMap(port -> networks(port).map(own -> new Pair<>(own, port)))
+                  .toList());
+
+  static final List<Relation<?, ?>> RELATIONS = List.of(OF_ROUTER, NETWORKS);
+
+  private DisabledPorts() {}
+
+  /** A disabled port whose network contains an address. */
+  static Optional<UUID> towards(UUID router, IpAddress ip, Reads network) {
+    return network.related(OF_ROUTER, router).stream()
+        .filter(port -> networks(port).anyMatch(own -> contains(own, ip)))
+        .min(BY_KEY)
+        .map(RouterPort::uuid);
+  }
+
+  static void emit(RouterNetwork to, Reads network, Emission.Sink out) {
+    if (!network.related(Routing.ROUTER_NETWORKS, to).isEmpty()) {
+      return;
+    }
+    var port = network.related(NETWORKS, to).stream().min(BY_KEY).orElseThrow();
+    var here = Match.of(Field.DATAPATH, port.datapath());
+    var actions = new ArrayList<>(NextHops.nowhere(port));
+    actions.add(Action.decTtl());
+    out.flow(
+        network.ask(new RouterDomain(to.router())),
+        Flow.of(
+                Table.ROUTER_IN_ROUTING,
+                RouteBands.connected(to.length()),
+                to.ip().in(to.ip().family().destination(), to.length(), here),
+                actions)
+            .then(Stage.AFTER_ROUTING));
+  }
+
+  private static boolean contains(RouterNetwork own, IpAddress ip) {
+    return own.ip().family() == ip.family() && ip.network(own.length()).equals(own.ip());
+  }
+
+  private static Stream<RouterNetwork> networks(RouterPort port) {
+    return port.networks().stream()
+        .map(
+            own ->
+                new RouterNetwork(
+                    port.router(), IpAddress.of(own.network().getBytes()), own.length()))
+        .distinct();
+  }
+}
