@@ -4,7 +4,7 @@ import io.heddle.feature.acl.AccessRules;
 import io.heddle.feature.acl.AddressSetMembers;
 import io.heddle.feature.acl.FilteredSwitches;
 import io.heddle.feature.acl.Rejections;
-import io.heddle.feature.announcement.GatewayAnnouncements;
+import io.heddle.feature.announcement.AddressAnnouncements;
 import io.heddle.feature.balancer.RouterServices;
 import io.heddle.feature.balancer.SwitchServices;
 import io.heddle.feature.bfd.WatchedNextHops;
@@ -132,7 +132,7 @@ public final class Features {
           new DirectRouting(),
           new GatewayPorts(),
           new Heartbeats(),
-          new GatewayAnnouncements(),
+          new AddressAnnouncements(),
           new LinkHeartbeats(),
           new SharedPorts(),
           new ReturningGateways(),

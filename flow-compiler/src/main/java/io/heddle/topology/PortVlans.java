@@ -41,9 +41,18 @@ public record PortVlans(boolean applies, int tag, List<Range> trunks, Optional<S
   public record Passes(UUID logicalSwitch) implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {
-      var row = network.get(LogicalSwitch.class, logicalSwitch).orElseThrow();
-      return row.getOtherConfigOrDefault(PASS, "false").equalsIgnoreCase("true");
+      return passes(network.get(LogicalSwitch.class, logicalSwitch).orElseThrow());
     }
+  }
+
+  private static boolean passes(LogicalSwitch row) {
+    return row.getOtherConfigOrDefault(PASS, "false").equalsIgnoreCase("true");
+  }
+
+  /** Whether a VM's port has only some VLANs of its switch, for code outside of queries. */
+  public static boolean restrict(LogicalSwitchPort port, LogicalSwitch in) {
+    var options = port.getOptionsOrDefault(TAG, "") + port.getOptionsOrDefault(TRUNKS, "");
+    return !options.isBlank() && port.getParentName().isEmpty() && passes(in);
   }
 
   public PortVlans {

@@ -1,12 +1,11 @@
 package io.heddle.feature.announcement;
 
-import io.heddle.flow.Bits;
 import io.heddle.flow.IpAddress;
-import io.heddle.flow.IpAddress.Family;
 import io.heddle.model.PortClaims;
 import io.heddle.model.ProviderPort;
 import io.heddle.model.gateway.AnnouncedAddresses;
 import io.heddle.model.gateway.AnnouncedAddresses.Resident;
+import io.heddle.model.gateway.AnnouncementPeriod;
 import io.heddle.model.gateway.AnnouncingPorts;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.PhysicalNetworks;
@@ -16,11 +15,14 @@ import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.topology.Addressing;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -32,8 +34,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The announcements that follow from the rows, by the switch port that leads to the router. Commits
- * cost time only for changes that affect gateways. For one thread at a time.
+ * The announcements that follow from the rows, by the switch port of the VM or the one that leads
+ * to the router. For one thread at a time.
  */
 final class AnnouncedPorts {
   /** What changed with some commits. */
@@ -48,7 +50,7 @@ final class AnnouncedPorts {
     static final Entry NONE = new Entry(Set.of(), Set.of());
   }
 
-  /** The option of a router, or of a switch port that leads to it, that ends its announcements. */
+  /** The option of a router or a switch port that ends its announcements. */
   private static final String DISABLED = "disable_garp_rarp";
 
   private final Map<UUID, Entry> byPort = new HashMap<>();
@@ -59,6 +61,7 @@ final class AnnouncedPorts {
   void begin(Snapshot from) {
     snapshot = from;
     from.index(LogicalSwitchPort.class, "type", "router").forEach(this::update);
+    AnnouncedVms.all(from).forEach(this::update);
   }
 
   Snapshot snapshot() {
@@ -79,6 +82,8 @@ final class AnnouncedPorts {
                     Stream.of(
                             announcing.affected(change),
                             bound(change),
+                            AnnouncedVms.connected(change, after),
+                            prolonged(change),
                             announcing.ofGateways(toggled(change)))
                         .flatMap(some -> some))
             .collect(Collectors.toSet());
@@ -95,6 +100,19 @@ final class AnnouncedPorts {
     return ports.stream()
         .flatMap(port -> byPort.getOrDefault(port, Entry.NONE).announcements().stream())
         .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  /** The ports with announcements of a chassis that got another period for them. */
+  private Stream<UUID> prolonged(Change change) {
+    if (change.kind().type() != Chassis.class
+        || period(change.before()).equals(period(change.after()))) {
+      return Stream.of();
+    }
+    return all().filter(one -> one.chassis().equals(change.uuid())).map(Announcement::switchPort);
+  }
+
+  private static Optional<Duration> period(Optional<Row> chassis) {
+    return chassis.flatMap(row -> AnnouncementPeriod.of(row.as(Chassis.class)));
   }
 
   /** The ports of a router whose announcements were disabled or enabled. */
@@ -131,23 +149,22 @@ final class AnnouncedPorts {
   /** Ports that depend on the chassis that have another port, or on their own row. */
   private Stream<UUID> bound(Change change) {
     var type = change.kind().type();
-    if (type != LogicalSwitchPort.class && type != PortBinding.class) {
-      return Stream.of();
-    }
     var moved = PortClaims.moved(snapshot, change).stream().flatMap(this::depending);
-    return type == PortBinding.class
-        ? moved
-        : Stream.of(Stream.of(change.uuid()), moved, ofVms(change)).flatMap(ports -> ports);
+    return type == LogicalSwitchPort.class
+        ? Stream.of(Stream.of(change.uuid()), moved, ofVms(change)).flatMap(ports -> ports)
+        : moved;
   }
 
   /** Ports that announce something where this port is. */
   private Stream<UUID> depending(String port) {
-    return Stream.concat(
-        byVm.getOrDefault(port, Set.of()).stream(),
-        named(port)
-            .filter(ProviderPort::is)
-            .map(found -> AnnouncingPorts.toRouters(found.getLogicalSwitch(), snapshot))
-            .orElse(Stream.of()));
+    return Stream.of(
+            snapshot.index(LogicalSwitchPort.class, "name", port).stream(),
+            byVm.getOrDefault(port, Set.of()).stream(),
+            named(port)
+                .filter(ProviderPort::is)
+                .map(found -> AnnouncingPorts.toRouters(found.getLogicalSwitch(), snapshot))
+                .orElse(Stream.of()))
+        .flatMap(ports -> ports);
   }
 
   private Stream<UUID> ofVms(Change change) {
@@ -172,6 +189,11 @@ final class AnnouncedPorts {
   }
 
   private void add(UUID switchPort, LogicalSwitchPort port) {
+    if (port.getType().isEmpty()) {
+      AnnouncedVms.of(switchPort, port, snapshot)
+          .ifPresent(one -> byPort.put(switchPort, new Entry(Set.of(one), Set.of())));
+      return;
+    }
     var announced = AnnouncedAddresses.of(port, snapshot);
     if (announced.isEmpty()) {
       return;
@@ -188,26 +210,27 @@ final class AnnouncedPorts {
       one.at()
           .flatMap(at -> place(at, one.mac().low(), port, connected))
           .filter(place -> connected.contains(place.chassis()))
-          .ifPresent(
-              place ->
-                  one.ips().stream()
-                      .map(ip -> place.announcement(switchPort, ip(ip), lasting))
-                      .forEach(all::add));
+          .ifPresent(place -> at(place, switchPort, one.ips(), lasting).forEach(all::add));
     }
     byPort.put(switchPort, new Entry(Set.copyOf(all), Set.copyOf(vms)));
   }
 
   /** A chassis, and the MAC address that it announces. */
-  private record Place(UUID chassis, long mac) {
-    Announcement announcement(UUID switchPort, IpAddress ip, boolean lasting) {
-      return new Announcement(chassis, switchPort, mac, ip, lasting);
-    }
-  }
+  private record Place(UUID chassis, long mac) {}
 
-  private static IpAddress ip(Address address) {
-    return address.isIpv4()
-        ? new IpAddress(Family.IPV4, Bits.of(address.low()))
-        : new IpAddress(Family.IPV6, new Bits(address.high(), address.low()));
+  /** As in OVN, a MAC address without an IPv4 address is also announced by itself. */
+  private Stream<Announcement> at(
+      Place place, UUID switchPort, List<Address> ips, boolean lasting) {
+    var period =
+        Stream.concat(
+                period(snapshot.row(Chassis.class, place.chassis())).stream(),
+                Stream.of(AnnouncementSchedule.PERIOD).filter(usual -> lasting))
+            .min(Comparator.naturalOrder());
+    var alone =
+        Stream.of(Optional.<IpAddress>empty())
+            .filter(none -> ips.stream().noneMatch(Address::isIpv4));
+    return Stream.concat(ips.stream().map(Addressing::ip).map(Optional::of), alone)
+        .map(ip -> new Announcement(place.chassis(), switchPort, false, place.mac(), ip, period));
   }
 
   private Optional<Place> place(

@@ -6,6 +6,7 @@ import io.heddle.flow.IpAddress.Family;
 import io.heddle.packet.HeaderOffsets;
 import io.heddle.packet.Packet;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /**
  * Frames that tell all hosts of a network the MAC address of an IP address, and switches the port
@@ -16,6 +17,8 @@ final class AnnouncementFrames {
   private static final int ARP_LENGTH = 28;
   private static final int HARDWARE_ETHERNET = 1;
   private static final int REQUEST = 1;
+  private static final int RARP = 0x8035;
+  private static final int REVERSE_REQUEST = 3;
 
   /** ff02::1 and its MAC address. */
   private static final Bits ALL_NODES = new Bits(0xff02_0000_0000_0000L, 1);
@@ -34,18 +37,23 @@ final class AnnouncementFrames {
 
   /**
    * Makes an ARP request for the address itself (RFC 5227 section 3) or an unsolicited neighbour
-   * advertisement (RFC 4861 section 7.2.6).
+   * advertisement (RFC 4861 section 7.2.6). Without an IP address it makes a RARP request (RFC
+   * 903).
    */
-  static Packet of(long mac, IpAddress ip) {
-    return ip.family() == Family.IPV4 ? request(mac, ip) : advertisement(mac, ip);
+  static Packet of(long mac, Optional<IpAddress> ip) {
+    if (ip.isEmpty()) {
+      return arp(RARP, REVERSE_REQUEST, mac, mac, new byte[4]);
+    }
+    return ip.get().family() == Family.IPV4
+        ? arp(HeaderOffsets.ARP, REQUEST, mac, 0, ip.get().bits().bytes(4))
+        : advertisement(mac, ip.get());
   }
 
-  private static Packet request(long mac, IpAddress ip) {
-    var address = ip.bits().bytes(4);
-    var out = frame(BROADCAST, mac, HeaderOffsets.ARP, ARP_LENGTH);
+  private static Packet arp(int type, int operation, long mac, long target, byte[] address) {
+    var out = frame(BROADCAST, mac, type, ARP_LENGTH);
     out.putShort((short) HARDWARE_ETHERNET).putShort((short) HeaderOffsets.IPV4);
-    out.put((byte) 6).put((byte) 4).putShort((short) REQUEST);
-    out.put(bytes(mac)).put(address).put(bytes(0)).put(address);
+    out.put((byte) 6).put((byte) 4).putShort((short) operation);
+    out.put(bytes(mac)).put(address).put(bytes(target)).put(address);
     return Packet.corrected(out);
   }
 

@@ -22,8 +22,9 @@ final class AnnouncementSchedule {
   static final Duration FIRST_PAUSE = Duration.ofMillis(200);
 
   /**
-   * Time between the announcements of an address that is announced for good. Physical switches
-   * usually forget addresses after five minutes.
+   * Time between the announcements of a router's port in a physical network into which other
+   * chassis route as well, with other MAC addresses. Physical switches usually forget addresses
+   * after five minutes, and would then flood what they have for the router.
    */
   static final Duration PERIOD = Duration.ofMinutes(2);
 
@@ -77,10 +78,12 @@ final class AnnouncementSchedule {
       var turn = order.remove();
       if (turns.remove(turn.what, turn)) {
         due.add(turn.what);
+        var period = turn.what.period().map(Duration::toNanos);
         if (turn.left > 1) {
-          plan(new Turn(turn.what, now + turn.pause, turn.left - 1, 2 * turn.pause));
-        } else if (turn.what.lasting()) {
-          plan(new Turn(turn.what, now + PERIOD.toNanos(), 0, 0));
+          long pause = Math.min(turn.pause, period.orElse(turn.pause));
+          plan(new Turn(turn.what, now + pause, turn.left - 1, 2 * pause));
+        } else if (period.isPresent()) {
+          plan(new Turn(turn.what, now + period.get(), 0, 0));
         }
       }
     }

@@ -50,7 +50,7 @@ class GatewayAnnouncerTest {
   /** Frames for VMs in the switch on the same chassis. */
   private int copies;
 
-  private final GatewayAnnouncer announcer;
+  private final Announcer announcer;
 
   GatewayAnnouncerTest() {
     put(
@@ -61,8 +61,7 @@ class GatewayAnnouncerTest {
         switchPort("wire", "localnet").putOptions("network_name", "phys").build(),
         LogicalRouter.newBuilder().setName("r").build(),
         routerPort("0e:00:00:00:00:01"));
-    announcer =
-        new GatewayAnnouncer(store, this::inject, () -> Duration.ofSeconds(seconds).toNanos());
+    announcer = new Announcer(store, this::inject, () -> Duration.ofSeconds(seconds).toNanos());
     connect("gw1", "gw2");
   }
 
@@ -189,6 +188,21 @@ class GatewayAnnouncerTest {
     assertEquals(Map.of(), sentUntil(200));
     link("");
     assertEquals(Map.of("gw2", packets(PORT, PORT6)), sentUntil(201));
+  }
+
+  @Test
+  void aPortWithoutIpv4AddressIsAlsoAnnouncedByRarp() {
+    put(
+        routerPort("0e:00:00:00:00:01").toBuilder()
+            .clearNetworks()
+            .addNetworks("2001:db8::1/64")
+            .build());
+    gateway("gw1", 20);
+    link("");
+    var rarp =
+        "eth 0e:01 > broadcast type 0x8035 data 0001080006040003"
+            + "0e000000000100000000".repeat(2);
+    assertEquals(Map.of("gw1", packets(PORT6, rarp)), sentUntil(0));
   }
 
   @Test
@@ -387,6 +401,6 @@ class GatewayAnnouncerTest {
     }
     link("router");
     announcer.tick();
-    assertEquals(GatewayAnnouncer.MOST_AT_ONCE, sent.get("gw1").size());
+    assertEquals(Announcer.MOST_AT_ONCE, sent.get("gw1").size());
   }
 }

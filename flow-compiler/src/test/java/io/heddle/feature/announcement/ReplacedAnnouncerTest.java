@@ -21,6 +21,7 @@ class ReplacedAnnouncerTest {
           "host gw2 geneve 192.0.2.4",
           "switch pub",
           "port v on pub at gw1 addresses \"0a:01 198.51.100.21\"",
+          "set LogicalSwitchPort v options.disable_garp_rarp=true",
           "port ln on pub at gw1 addresses unknown",
           "set LogicalSwitchPort ln type=localnet options.network_name=phys",
           "bind ln at gw2",
@@ -38,7 +39,7 @@ class ReplacedAnnouncerTest {
   private List<String> announced() {
     var deliveries = new ArrayList<Trace.Delivery>();
     try (var announcer =
-        new GatewayAnnouncer(
+        new Announcer(
             store,
             (chassis, injection) ->
                 deliveries.addAll(

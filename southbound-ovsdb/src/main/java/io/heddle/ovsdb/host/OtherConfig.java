@@ -1,5 +1,6 @@
 package io.heddle.ovsdb.host;
 
+import io.heddle.model.gateway.AnnouncementPeriod;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
@@ -20,7 +21,11 @@ import java.util.TreeSet;
 public record OtherConfig(Map<String, String> entries, List<String> faults) {
   /** Keys of Open_vSwitch.external_ids that are copied unchanged. */
   private static final List<String> PASSED_ON =
-      List.of("ovn-bridge-mappings", "ovn-chassis-mac-mappings", "ovn-cms-options");
+      List.of(
+          "ovn-bridge-mappings",
+          "ovn-chassis-mac-mappings",
+          "ovn-cms-options",
+          AnnouncementPeriod.KEY);
 
   static OtherConfig of(JoinRequest request, HostState host) {
     var told = new TreeMap<String, String>();
@@ -40,6 +45,9 @@ public record OtherConfig(Map<String, String> entries, List<String> faults) {
     var column = Schema.rows().kind(Chassis.class).column("other_config");
     told.forEach(
         (key, value) -> HostText.fault(column, value).ifPresent(why -> faults.put(key, why)));
+    if (!AnnouncementPeriod.isValid(told.getOrDefault(AnnouncementPeriod.KEY, "0"))) {
+      faults.put(AnnouncementPeriod.KEY, "is not a number of seconds");
+    }
     told.keySet().removeAll(faults.keySet());
     return new OtherConfig(
         told,

@@ -91,6 +91,18 @@ class OtherConfigTest {
   }
 
   @Test
+  void passesOnTheTimeoutOfAnnouncementsIfItIsANumber() {
+    cluster(FormatVersion.VERSION);
+    host.externalId("garp-max-timeout-sec", "30");
+    assertEquals(List.of(), observe());
+    assertEquals("30", told().get("garp-max-timeout-sec"));
+    host.externalId("garp-max-timeout-sec", "30s");
+    assertEquals(
+        List.of("its garp-max-timeout-sec is not a number of seconds; correct it"), observe());
+    assertEquals(USUAL, told());
+  }
+
+  @Test
   void writesNothingWhileOlderMembersExist() {
     cluster(FormatVersion.SOUTHBOUND - 1);
     host.externalId("ovn-cms-options", "x".repeat(5_000));

@@ -6,6 +6,7 @@ import io.heddle.model.gateway.AnnouncedAddresses;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.punt.PacketIns;
 import io.heddle.topology.Topology;
 import io.heddle.v1.LogicalSwitchPort;
@@ -13,14 +14,15 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Announces the addresses of routers in physical networks, so that hosts and switches there learn a
- * new gateway at once. The option {@code nat-addresses} of the switch's port adds those of
- * translations, and {@code disable_garp_rarp} of that port or of the router ends all announcements.
+ * Announces the addresses of routers and VMs in physical networks, so that hosts and switches there
+ * learn a new place or MAC address at once. The option {@code nat-addresses} of a router's switch
+ * port adds the addresses of translations, and {@code disable_garp_rarp} of a switch port or a
+ * router ends its announcements.
  */
-public final class GatewayAnnouncements implements Feature {
+public final class AddressAnnouncements implements Feature {
   @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.forEach(Domain.keys(Topology.ROUTER_ENDS), GatewayAnnouncements::report));
+    return List.of(Rule.forEach(Domain.keys(Topology.ROUTER_ENDS), AddressAnnouncements::report));
   }
 
   private static void report(UUID uuid, Reads network, Emission.Sink out) {
@@ -44,7 +46,6 @@ public final class GatewayAnnouncements implements Feature {
     return List.of(
         PacketIns.sent(
             services ->
-                new GatewayAnnouncer(services.store(), services.switches(), System::nanoTime)
-                    .start()));
+                new Announcer(services.store(), services.switches(), System::nanoTime).start()));
   }
 }

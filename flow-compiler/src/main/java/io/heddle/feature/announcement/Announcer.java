@@ -18,6 +18,7 @@ import io.heddle.punt.PacketSender;
 import io.heddle.topology.LinkedSwitches;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ import java.util.UUID;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /**
  * Announces the addresses of {@link AnnouncedPorts} at their chassis: several times when an address
@@ -35,7 +37,7 @@ import java.util.function.LongSupplier;
  * <p>All members of a cluster follow the same plan, and each reaches the switches that it owns. So
  * no announcement is lost or repeated when another member takes over a chassis.
  */
-final class GatewayAnnouncer implements PacketInHandler {
+final class Announcer implements PacketInHandler {
   private static final long TICK_MILLIS = 100;
 
   /** Frames in one tick, so that many new addresses cause no flood. */
@@ -46,18 +48,18 @@ final class GatewayAnnouncer implements PacketInHandler {
 
   // Guarded by this.
   private final AnnouncedPorts ports = new AnnouncedPorts();
-  private final AnnouncementSchedule schedule = new AnnouncementSchedule();
+  private final AnnouncementSchedule routers = new AnnouncementSchedule();
+  private final AnnouncementSchedule vms = new AnnouncementSchedule();
 
   private final Store.Subscription subscription;
-  private final ScheduledExecutorService clock =
-      PacketInServices.clock("announcements-of-gateways");
+  private final ScheduledExecutorService clock = PacketInServices.clock("announcements");
 
   /**
    * Sends nothing before {@link #start}.
    *
    * @param time the current time, as {@link System#nanoTime}
    */
-  GatewayAnnouncer(Store store, PacketSender switches, LongSupplier time) {
+  Announcer(Store store, PacketSender switches, LongSupplier time) {
     this.switches = switches;
     this.time = time;
     synchronized (this) {
@@ -66,28 +68,38 @@ final class GatewayAnnouncer implements PacketInHandler {
     }
   }
 
-  GatewayAnnouncer start() {
+  Announcer start() {
     BackgroundTasks.repeat(clock, this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     return this;
   }
 
   private synchronized void committed(Snapshot after, List<Change> changes) {
     var difference = ports.follow(after, changes);
-    difference.ended().forEach(schedule::cancel);
+    difference.ended().forEach(one -> schedule(one).cancel(one));
     long now = time.getAsLong();
-    difference.begun().forEach(announcement -> schedule.begin(announcement, now));
+    difference.begun().forEach(one -> schedule(one).begin(one, now));
+  }
+
+  private AnnouncementSchedule schedule(Announcement announcement) {
+    return announcement.ofVm() ? vms : routers;
   }
 
   @Override
   public synchronized void connected(UUID chassis, Injector back) {
-    var there = ports.all().filter(one -> one.chassis().equals(chassis)).toList();
-    schedule.repeat(there, time.getAsLong());
+    ports
+        .all()
+        .filter(one -> one.chassis().equals(chassis))
+        .collect(Collectors.groupingBy(this::schedule))
+        .forEach((schedule, there) -> schedule.repeat(there, time.getAsLong()));
   }
 
-  /** Sends what is due. */
+  /** Sends what is due. Routers come first, so that many new VMs delay no failover. */
   synchronized void tick() {
     var segments = new HashMap<UUID, Set<UUID>>();
-    schedule.due(time.getAsLong(), MOST_AT_ONCE).forEach(one -> send(one, segments));
+    long now = time.getAsLong();
+    var due = new ArrayList<>(routers.due(now, MOST_AT_ONCE));
+    due.addAll(vms.due(now, MOST_AT_ONCE - due.size()));
+    due.forEach(one -> send(one, segments));
   }
 
   /**
@@ -105,6 +117,12 @@ final class GatewayAnnouncer implements PacketInHandler {
       LogicalSwitchPort port,
       Map<UUID, Set<UUID>> segments,
       Snapshot snapshot) {
+    if (announcement.ofVm()) {
+      AnnouncedVms.sent(
+              AnnouncementFrames.of(announcement.mac(), announcement.ip()), port, snapshot)
+          .ifPresent(injection -> switches.inject(announcement.chassis(), injection));
+      return;
+    }
     var in = UUID.fromString(port.getLogicalSwitch());
     var uplink = PhysicalNetworks.uplink(announcement.chassis(), in.toString(), snapshot);
     if (uplink.isEmpty()) {

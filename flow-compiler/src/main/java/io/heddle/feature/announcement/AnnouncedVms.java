@@ -1,0 +1,139 @@
+package io.heddle.feature.announcement;
+
+import io.heddle.flow.Bits;
+import io.heddle.flow.Field;
+import io.heddle.flow.IpAddress;
+import io.heddle.flow.Stage;
+import io.heddle.model.PortClaims;
+import io.heddle.model.ProviderPort;
+import io.heddle.model.gateway.AnnouncementPeriod;
+import io.heddle.model.gateway.PhysicalNetworks;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.PortAddresses;
+import io.heddle.model.state.Change;
+import io.heddle.model.state.Snapshot;
+import io.heddle.packet.Packet;
+import io.heddle.punt.Injection;
+import io.heddle.topology.Addressing;
+import io.heddle.topology.PortVlans;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.PortBinding;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * The announcements of VMs and containers whose chassis connects their switch with a physical
+ * network. As in OVN, a port announces its first MAC address, with the first IPv4 address of it.
+ */
+final class AnnouncedVms {
+  private AnnouncedVms() {}
+
+  static Optional<Announcement> of(UUID uuid, LogicalSwitchPort port, Snapshot snapshot) {
+    return claim(port, snapshot)
+        .map(claim -> UUID.fromString(claim.getChassis()))
+        .filter(at -> PhysicalNetworks.uplink(at, port.getLogicalSwitch(), snapshot).isPresent())
+        .flatMap(
+            at ->
+                first(port)
+                    .map(
+                        known ->
+                            new Announcement(
+                                at,
+                                uuid,
+                                true,
+                                known.mac(),
+                                ipv4(known),
+                                snapshot.get(Chassis.class, at).flatMap(AnnouncementPeriod::of))));
+  }
+
+  private static Optional<PortBinding> claim(LogicalSwitchPort port, Snapshot snapshot) {
+    return PortClaims.of(port, snapshot).holder().map(claim -> claim.as(PortBinding.class));
+  }
+
+  private static Optional<PortAddresses.Known> first(LogicalSwitchPort port) {
+    return PortAddresses.of(port).stream()
+        .filter(PortAddresses.Known.class::isInstance)
+        .map(PortAddresses.Known.class::cast)
+        .findFirst();
+  }
+
+  private static Optional<IpAddress> ipv4(PortAddresses.Known known) {
+    return known.ips().stream().filter(Address::isIpv4).findFirst().map(Addressing::ip);
+  }
+
+  /**
+   * Lets a frame enter the switch as if the VM had sent it, so that port security, VLANs and ACLs
+   * apply and the VM gets no copy. It skips the flows of the interface, which would take it for a
+   * sign of the VM itself.
+   */
+  static Optional<Injection> sent(Packet packet, LogicalSwitchPort port, Snapshot snapshot) {
+    var in =
+        snapshot.get(LogicalSwitch.class, UUID.fromString(port.getLogicalSwitch())).orElseThrow();
+    return claim(port, snapshot)
+        .map(
+            claim ->
+                Map.of(
+                    Field.DATAPATH, Bits.of(in.getTunnelKey()),
+                    Field.INPORT, Bits.of(port.getTunnelKey()),
+                    Field.IN_PORT_REGISTER, Bits.of(claim.getOfport())))
+        .map(registers -> new Injection(packet, registers, entrance(port, in)));
+  }
+
+  private static Stage entrance(LogicalSwitchPort port, LogicalSwitch in) {
+    if (PortVlans.restrict(port, in)) {
+      return Stage.VLAN_ARRIVAL;
+    }
+    boolean secured = port.getPortSecurityList().stream().anyMatch(text -> !text.isBlank());
+    return secured ? Stage.PORT_SECURITY : Stage.SWITCH_ADMISSION;
+  }
+
+  /** The ports of all switches with a physical network. */
+  static Stream<UUID> all(Snapshot snapshot) {
+    return snapshot.index(LogicalSwitchPort.class, "type", ProviderPort.LOCALNET).stream()
+        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+        .flatMap(port -> inSwitch(port, snapshot));
+  }
+
+  /** The ports whose chassis may have got or lost a physical network with a change. */
+  static Stream<UUID> connected(Change change, Snapshot after) {
+    var sides = Stream.concat(change.before().stream(), change.after().stream());
+    if (change.kind().type() == LogicalSwitchPort.class) {
+      return sides
+          .map(row -> row.as(LogicalSwitchPort.class))
+          .filter(AnnouncedVms::isUplink)
+          .flatMap(port -> inSwitch(port, after));
+    } else if (change.kind().type() != PortBinding.class) {
+      return Stream.of();
+    }
+    return sides
+        .map(row -> row.as(PortBinding.class))
+        .filter(
+            claim ->
+                withIndex("name", claim.getLogicalPort(), after)
+                    .flatMap(uuid -> after.get(LogicalSwitchPort.class, uuid).stream())
+                    .anyMatch(AnnouncedVms::isUplink))
+        .flatMap(claim -> after.index(PortBinding.class, "chassis", claim.getChassis()).stream())
+        .flatMap(uuid -> after.get(PortBinding.class, uuid).stream())
+        .map(PortBinding::getLogicalPort)
+        .flatMap(
+            name ->
+                Stream.concat(
+                    withIndex("name", name, after), withIndex("parent_name", name, after)));
+  }
+
+  private static boolean isUplink(LogicalSwitchPort port) {
+    return port.getType().equals(ProviderPort.LOCALNET);
+  }
+
+  private static Stream<UUID> inSwitch(LogicalSwitchPort port, Snapshot snapshot) {
+    return withIndex("logical_switch", port.getLogicalSwitch(), snapshot);
+  }
+
+  private static Stream<UUID> withIndex(String column, String value, Snapshot snapshot) {
+    return snapshot.index(LogicalSwitchPort.class, column, value).stream();
+  }
+}
