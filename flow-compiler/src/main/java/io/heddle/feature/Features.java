@@ -63,6 +63,7 @@ import io.heddle.feature.neighbour.NeighbourAnswers;
 import io.heddle.feature.neighbour.Neighbours;
 import io.heddle.feature.neighbour.Solicitations;
 import io.heddle.feature.provider.ProviderNetworks;
+import io.heddle.feature.provider.ProxyReplies;
 import io.heddle.feature.provider.RoutingHosts;
 import io.heddle.feature.qos.QosRules;
 import io.heddle.feature.qos.Queues;
@@ -129,6 +130,7 @@ public final class Features {
           new MulticastRelay(),
           new ProviderNetworks(),
           new RoutingHosts(),
+          new ProxyReplies(),
           new DirectRouting(),
           new GatewayPorts(),
           new Heartbeats(),

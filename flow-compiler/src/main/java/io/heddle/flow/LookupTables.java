@@ -36,6 +36,7 @@ public sealed interface LookupTables permits Table {
               DATAPATH,
               INPORT,
               FLAGS,
+              ETH_SRC,
               ETH_DST,
               ETH_TYPE,
               VLAN_TCI,
@@ -60,12 +61,23 @@ public sealed interface LookupTables permits Table {
     Band REVERSED = SwitchInTables.AdmissionBands.REVERSED;
 
     /** Tagged frames, which belong to a network within the VM; above all replies. */
-    Band TAGGED = Band.at(250);
+    Band TAGGED = Band.at(750);
 
     /**
      * Requests from a physical network that this chassis replies to; above the others from there.
      */
-    Band FROM_PHYSICAL_NETWORK = Band.of(236, 240);
+    Band FROM_PHYSICAL_NETWORK = Band.of(736, 740);
+
+    /**
+     * Requests from a physical network for a port's address; above the networks of an ARP proxy.
+     */
+    Band NOT_PROXIED = Band.at(700);
+
+    /**
+     * Requests from a physical network for the networks of an ARP proxy, where the longest prefix
+     * wins; below single addresses.
+     */
+    Band PROXIED = Band.of(300, 686);
 
     /** Other requests from a physical network; above the replies that all chassis would give. */
     Band UNANSWERED = Band.at(230);
@@ -153,8 +165,8 @@ public sealed interface LookupTables permits Table {
     /** DNS queries. */
     Band DNS = Band.at(90);
 
-    /** Router solicitations of machines in a physical network. */
-    Band ROUTER_SOLICITATIONS = Band.at(80);
+    /** Router solicitations from a physical network. Those of VMs come first, and pass. */
+    Band ROUTER_SOLICITATIONS = Band.of(80, 81);
   }
 
   /**

@@ -314,8 +314,13 @@ public sealed interface RoutingTables permits Table {
      */
     Band HELD_ADDRESSES = Band.of(40, 43);
 
+    /**
+     * Networks of another router's ARP proxy; below single addresses. Inner networks come first.
+     */
+    Band PROXIED = Band.of(8, 39);
+
     /** Unknown IPv6 next hops of routes; below all known addresses. */
-    Band NAMED_NEXT_HOPS = Band.at(39);
+    Band NAMED_NEXT_HOPS = Band.at(5);
 
     /** Unknown next hops of the other IP version; above those of the packet's own version. */
     Band UNKNOWN_MIXED = Band.at(1);

@@ -9,6 +9,7 @@ import io.heddle.feature.gateway.GatewayPeers.Seat;
 import io.heddle.feature.gateway.GatewayPeers.SeatOf;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.mirror.Mirroring;
+import io.heddle.feature.neighbour.ArpProxy;
 import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.flow.Action;
 import io.heddle.flow.Action.FirstLive;
@@ -28,10 +29,13 @@ import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
+import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Mac;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;
+import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.AbilitiesOf;
 import io.heddle.topology.Topology.ChassisKey;
@@ -77,6 +81,7 @@ public final class SharedPorts implements Feature {
     return List.of(
         Rule.forEach(new Domain.Once(), (once, network, out) -> emitSpeech(out)),
         Rule.forEach(Domain.rows(LogicalRouterPort.class), SharedPorts::emit),
+        Rule.forEach(Domain.keys(ArpProxy.MACS), SharedPorts::emitProxy),
         Rule.forEach(Domain.keys(GatewayPeers.SHARED_PORTS), SharedPorts::emitAnnouncements));
   }
 
@@ -124,8 +129,35 @@ public final class SharedPorts implements Feature {
         network.first(Uplinks.UPLINKS, new Site(at.logicalSwitch(), chassis)).orElseThrow();
     var leaving = Match.of(Field.DATAPATH, at.datapath()).and(Field.ETH_SRC, port.mac());
     var toNetwork = leaving.and(Field.OUTPORT, uplink.key());
+    emitReplies(leaving, uplink.key(), seat, layer, network, out);
+    if (usesSecondMac(port, at, seat, network)) {
+      emitSecondMac(port, at, seat, uplink, layer, network, out);
+    }
+    emitLinks(leaving, toNetwork, at, uplink, seat, layer, network, out);
+  }
+
+  /** Only the gateway that speaks for a router's port replies from the MAC address of its proxy. */
+  private static void emitProxy(Mac mac, Reads network, Emission.Sink out) {
+    if (!network.related(Addressing.PORTS_WITH_MAC, mac).isEmpty()) {
+      return;
+    }
+    var proxy = Addressing.owner(network, ArpProxy.MACS, mac).orElseThrow();
+    forEachSeat(
+        network.ask(new RouterPortBehind(proxy.uuid())).orElseThrow().uuid(),
+        network,
+        (port, at, seat) -> {
+          var chassis = seat.gateways().get(seat.own());
+          var uplink =
+              network.first(Uplinks.UPLINKS, new Site(at.logicalSwitch(), chassis)).orElseThrow();
+          var leaving = Match.of(Field.DATAPATH, at.datapath()).and(Field.ETH_SRC, mac.address());
+          emitReplies(leaving, uplink.key(), seat, new Layer.Host(chassis), network, out);
+        });
+  }
+
+  private static void emitReplies(
+      Match leaving, int uplink, Seat seat, Layer layer, Reads network, Emission.Sink out) {
     // A question to the MAC address alone reaches one gateway only, whose reply is the only one.
-    var reply = toNetwork.and(Flag.ASKED_ALL, true);
+    var reply = leaving.and(Field.OUTPORT, uplink).and(Flag.ASKED_ALL, true);
     out.flow(
         layer,
         Flow.of(
@@ -134,11 +166,7 @@ public final class SharedPorts implements Feature {
                 reply,
                 seat.reached(Field.CHASSIS, network))
             .then(Stage.SPEECH));
-    emitSpeaker(leaving, uplink.key(), seat, layer, network, out);
-    if (usesSecondMac(port, at, seat, network)) {
-      emitSecondMac(port, at, seat, uplink, layer, network, out);
-    }
-    emitLinks(leaving, toNetwork, at, uplink, seat, layer, network, out);
+    emitSpeaker(leaving, uplink, seat, layer, network, out);
   }
 
   private static void emitSpeaker(

@@ -11,6 +11,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.LookupTables.LookupBands;
+import io.heddle.flow.LookupTables.ReplyBands;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
@@ -18,6 +19,7 @@ import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Claim;
@@ -28,6 +30,7 @@ import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
+import io.heddle.topology.Uplinks;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,14 +44,22 @@ import java.util.stream.Stream;
  * Answers hosts that ask for an address in the {@code options:arp_proxy} of a router's switch port,
  * "[MAC] ADDRESS|NETWORK…" (ovn-nb(5)), so that they send to the router. The reply contains the MAC
  * address of the option, for which the router then accepts frames too, or else that of the router
- * port. Addresses of the switch's ports take precedence, then the longest prefix. Routers get no
- * such reply: their own requests do not pass these tables.
+ * port. Addresses of the switch's ports take precedence, then the longest prefix. This class
+ * answers VMs. Requests of routers do not pass these tables, and those from a physical network need
+ * a reply from one chassis only.
  */
 public final class ArpProxy implements Feature {
   private static final String OPTION = "arp_proxy";
 
   /** A network, or a single address, for which a port of the switch replies. */
-  private record Proxied(UUID logicalSwitch, IpAddress ip, int length) {}
+  public record Proxied(UUID logicalSwitch, IpAddress ip, int length) {}
+
+  /**
+   * The port that replies for a network.
+   *
+   * @param requests the requests that it replies to
+   */
+  public record Proxy(Port port, NeighbourReply reply, List<Match> requests) {}
 
   /**
    * The option of one port.
@@ -102,7 +113,8 @@ public final class ArpProxy implements Feature {
     }
   }
 
-  private static final Relation<Proxied, Claim> NETWORKS =
+  /** The ports that reply for each network; the oldest one does. */
+  public static final Relation<Proxied, Claim> NETWORKS =
       ofPorts(
           "PROXIED_NETWORKS",
           (port, option) ->
@@ -114,10 +126,18 @@ public final class ArpProxy implements Feature {
                               IpAddress.of(n.network().getBytes()),
                               n.length())));
 
-  private static final Relation<Mac, Claim> MACS =
+  /** The ports by the MAC address in their option. */
+  public static final Relation<Mac, Claim> MACS =
       ofPorts(
           "PROXY_MACS",
           (port, option) -> option.mac().map(mac -> new Mac(port.logicalSwitch(), mac)).stream());
+
+  /** The prefix lengths of the networks in a switch. */
+  private static final Relation<UUID, Integer> LENGTHS =
+      new Relation<>(
+          "PROXIED_LENGTHS",
+          Domain.keys(NETWORKS),
+          (proxied, network) -> List.of(new Pair<>(proxied.logicalSwitch(), proxied.length())));
 
   private static <K> Relation<K, Claim> ofPorts(
       String name, BiFunction<Port, Option, Stream<K>> keys) {
@@ -139,8 +159,8 @@ public final class ArpProxy implements Feature {
   }
 
   @Override
-  public List<Relation<?, ?>> relations() {
-    return List.of(NETWORKS, MACS);
+  public List<Relation<?, ?>> exports() {
+    return List.of(NETWORKS, MACS, LENGTHS);
   }
 
   @Override
@@ -169,13 +189,23 @@ public final class ArpProxy implements Feature {
   private static void emitReply(Proxied proxied, Reads network, Emission.Sink out) {
     var ip = proxied.ip();
     int length = proxied.length();
-    var owner =
-        DuplicateAddresses.owner(
-            network, NETWORKS, proxied, () -> ip.text() + "/" + length, out::problem);
+    DuplicateAddresses.owner(
+        network, NETWORKS, proxied, () -> ip.text() + "/" + length, out::problem);
+    var proxy = of(proxied, network);
+    var layer = new Layer.Datapath(proxied.logicalSwitch());
+    var priority = NeighbourReply.network(length);
+    proxy
+        .requests()
+        .forEach(match -> out.flow(layer, proxy.reply().flow(priority, match, ip, length)));
+  }
+
+  /** The proxy of a key of {@link #NETWORKS}. */
+  public static Proxy of(Proxied proxied, Reads network) {
+    var owner = Addressing.owner(network, NETWORKS, proxied).orElseThrow();
     long mac = mac(owner, network);
     boolean second = hasSecond(new Mac(proxied.logicalSwitch(), mac), network);
     var reply = new NeighbourReply(owner.datapath(), owner.key(), mac, second);
-    var questions = reply.questions(ip, length);
+    var questions = reply.questions(proxied.ip(), proxied.length());
     // Requests to the MAC address of a VM are for the VM.
     var asked = new ArrayList<Match>();
     asked.add(NeighbourReply.toAll(questions));
@@ -183,9 +213,31 @@ public final class ArpProxy implements Feature {
     if (second) {
       asked.add(questions.and(Field.ETH_DST, SecondMac.of(mac)));
     }
-    var layer = new Layer.Datapath(proxied.logicalSwitch());
-    var priority = NeighbourReply.network(length);
-    asked.forEach(match -> out.flow(layer, reply.flow(priority, match, ip, length)));
+    return new Proxy(owner, reply, List.copyOf(asked));
+  }
+
+  /** The number of a switch's proxied networks that contain a prefix, or equal it. */
+  public static int around(UUID logicalSwitch, IpAddress ip, int length, Reads network) {
+    return (int)
+        network.related(LENGTHS, logicalSwitch).stream()
+            .filter(outer -> outer <= length)
+            .map(outer -> new Proxied(logicalSwitch, ip.network(outer), outer))
+            .filter(outer -> !network.related(NETWORKS, outer).isEmpty())
+            .count();
+  }
+
+  /** Leaves requests from physical networks for a port's address to the port. */
+  static void emitException(
+      UUID logicalSwitch, IpAddress ip, Match requests, Reads network, Emission.Sink out) {
+    if (around(logicalSwitch, ip, ip.family().width(), network) == 0) {
+      return;
+    }
+    for (var uplink : network.related(Uplinks.NETWORK_PORTS, logicalSwitch)) {
+      var from = requests.and(Field.INPORT, network.ask(new PortOf(uplink)).orElseThrow().key());
+      out.flow(
+          new Layer.Datapath(logicalSwitch),
+          Flow.of(Table.SWITCH_IN_NEIGHBOURS, ReplyBands.NOT_PROXIED, from).proceed());
+    }
   }
 
   /** The option's MAC address unless another port has it, or else the router port's. */

@@ -16,6 +16,7 @@ import io.heddle.flow.Table;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Address;
@@ -62,6 +63,7 @@ public final class NeighbourAnswers implements Feature {
     var layer = new Layer.Datapath(address.logicalSwitch());
     int length = ip.family().width();
     var question = reply.questions(ip, length);
+    ArpProxy.emitException(address.logicalSwitch(), ip, question, network, out);
     out.flow(layer, unanswered(ReplyBands.OWN_ADDRESSES, question.and(Field.INPORT, owner.key())));
     out.flow(
         layer,

@@ -126,12 +126,16 @@ public record NeighbourReply(int datapath, int port, long mac, boolean router) {
    */
   public Flow toNetwork(IpAddress ip, int uplink, int below) {
     int length = ip.family().width();
-    return flow(
+    return toNetwork(
         ReplyBands.FROM_PHYSICAL_NETWORK.top().plus(-below),
         questions(ip, length).and(Field.INPORT, uplink),
         ip,
-        length,
-        List.of(WHETHER_ASKED_ALL));
+        length);
+  }
+
+  /** Flow that replies to some requests from a physical network for the addresses in a network. */
+  public Flow toNetwork(Priority priority, Match questions, IpAddress ip, int length) {
+    return flow(priority, questions, ip, length, List.of(WHETHER_ASKED_ALL));
   }
 
   private Flow flow(
