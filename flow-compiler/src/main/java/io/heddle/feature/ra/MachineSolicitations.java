@@ -13,12 +13,14 @@ import io.heddle.flow.Punt;
 import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
-import io.heddle.topology.Addressing.Mac;
-import io.heddle.topology.Machines;
+import io.heddle.topology.Addressing;
 import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.DatapathKey;
+import io.heddle.topology.Topology.Port;
+import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Topology.Site;
 import io.heddle.topology.Uplinks;
 import io.heddle.topology.Uplinks.Uplink;
@@ -34,11 +36,11 @@ public final class MachineSolicitations implements Feature {
 
   @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.forEach(Domain.keys(Machines.MACHINES), MachineSolicitations::emit));
+    return List.of(
+        Rule.forEach(Domain.keys(AdvertisementQueries.ADVERTISERS_IN), MachineSolicitations::emit));
   }
 
-  private static void emit(Mac machine, Reads network, Emission.Sink out) {
-    var logicalSwitch = machine.logicalSwitch();
+  private static void emit(UUID logicalSwitch, Reads network, Emission.Sink out) {
     network.related(AdvertisementQueries.ADVERTISERS_IN, logicalSwitch).stream()
         .flatMap(port -> network.ask(new RouterPortBehind(port)).stream())
         .flatMap(port -> network.ask(new PlaceOf(port.uuid())).chassis().stream())
@@ -48,18 +50,15 @@ public final class MachineSolicitations implements Feature {
             gateway ->
                 network
                     .first(Uplinks.UPLINKS, new Site(logicalSwitch, gateway))
-                    .ifPresent(uplink -> emit(machine, gateway, uplink, network, out)));
+                    .ifPresent(uplink -> emit(logicalSwitch, gateway, uplink, network, out)));
   }
 
   private static void emit(
-      Mac machine, UUID gateway, Uplink uplink, Reads network, Emission.Sink out) {
-    int datapath = network.ask(new DatapathKey(machine.logicalSwitch()));
-    var from =
-        Match.of(Field.DATAPATH, datapath)
-            .and(Field.INPORT, uplink.key())
-            .and(Field.ETH_SRC, machine.address());
+      UUID logicalSwitch, UUID gateway, Uplink uplink, Reads network, Emission.Sink out) {
+    int datapath = network.ask(new DatapathKey(logicalSwitch));
+    var from = Match.of(Field.DATAPATH, datapath).and(Field.INPORT, uplink.key());
     var limit =
-        RouterAdvertisements.limit(machine.logicalSwitch(), network)
+        RouterAdvertisements.limit(logicalSwitch, network)
             .limit(network)
             .orElseGet(() -> Meter.ROUTER_SOLICITATIONS.limit(Meter.share(datapath, uplink.key())));
     var toController =
@@ -72,5 +71,24 @@ public final class MachineSolicitations implements Feature {
                 from.and(RouterAdvertisements.SOLICITATIONS),
                 toController)
             .proceed());
+  }
+
+  /** A VM's own chassis answers it, although its solicitations also reach the physical network. */
+  static void emitException(Port vm, Reads network, Emission.Sink out) {
+    for (var uuid : network.related(Uplinks.NETWORK_PORTS, vm.logicalSwitch())) {
+      int uplink = network.ask(new PortOf(uuid)).orElseThrow().key();
+      var from =
+          RouterAdvertisements.SOLICITATIONS
+              .and(Field.DATAPATH, vm.datapath())
+              .and(Field.INPORT, uplink);
+      Addressing.macs(vm, network)
+          .map(
+              mac ->
+                  Flow.of(
+                      Table.SWITCH_IN_QUESTIONS,
+                      QuestionBands.ROUTER_SOLICITATIONS.top(),
+                      from.and(Field.ETH_SRC, mac)))
+          .forEach(flow -> out.flow(new Layer.Datapath(vm.logicalSwitch()), flow.proceed()));
+    }
   }
 }

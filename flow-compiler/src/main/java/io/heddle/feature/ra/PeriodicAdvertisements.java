@@ -18,8 +18,10 @@ import io.heddle.punt.PacketSender;
 import io.heddle.topology.LinkedSwitches;
 import io.heddle.v1.LogicalSwitch;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -33,10 +35,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends unsolicited router advertisements (RFC 4861 section 6.2.4) on every chassis that has ports
- * of the network, at random times for each router port. If a switch has machines in a physical
- * network, the gateway of the router's port sends them there too. When a port stops advertising
- * itself, it sends a last advertisement that says so (section 6.2.5), even if it sent no
- * unsolicited ones before. Ports that stopped before this was started are not noticed.
+ * of the network, at random times for each router port. If the port has a gateway, or the switch
+ * has ports of machines, one chassis sends them into the switch's physical network too. When a port
+ * stops advertising itself, it sends a last advertisement that says so (section 6.2.5), even if it
+ * sent no unsolicited ones before. Ports that stopped before this was started are not noticed.
  */
 public final class PeriodicAdvertisements implements PacketInHandler {
   private static final Logger LOG = LoggerFactory.getLogger(PeriodicAdvertisements.class);
@@ -132,7 +134,7 @@ public final class PeriodicAdvertisements implements PacketInHandler {
                 (n, old) ->
                     old != null && old.advertiser().equals(advertiser)
                         ? old
-                        : new Due(advertiser, now + spread(Duration.ZERO, INITIAL_INTERVAL), 0)));
+                        : new Due(advertiser, now + first(advertiser), 0)));
     due.values().stream()
         .filter(d -> d.at() - now <= 0)
         .sorted(Comparator.comparingLong(d -> d.at() - now))
@@ -166,7 +168,9 @@ public final class PeriodicAdvertisements implements PacketInHandler {
   /** Of several gateways, only the active one lets the packet pass. */
   private void sendToMachines(Advertiser advertiser, Packet packet, Snapshot snapshot) {
     var in = advertiser.logicalSwitch().toString();
-    if (!PhysicalNetworks.hasMachines(in, snapshot)) {
+    // As in OVN, a distributed router must not become the default router of a foreign network.
+    if (!PhysicalNetworks.hasGateway(advertiser.name(), snapshot)
+        && !PhysicalNetworks.hasMachines(in, snapshot)) {
       return;
     }
     for (var gateway : PhysicalNetworks.gateways(advertiser.name(), in, snapshot)) {
@@ -197,6 +201,11 @@ public final class PeriodicAdvertisements implements PacketInHandler {
                   .distinct()
                   .forEach(chassis -> packetSender.inject(chassis, injection));
             });
+  }
+
+  private long first(Advertiser advertiser) {
+    var longest = advertiser.advertisement().periodic().orElseThrow().longest();
+    return spread(Duration.ZERO, Collections.min(List.of(longest, INITIAL_INTERVAL)));
   }
 
   private long next(Interval interval, Due turn) {

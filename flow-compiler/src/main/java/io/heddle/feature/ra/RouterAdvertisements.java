@@ -18,6 +18,7 @@ import io.heddle.pipeline.ProtocolLimit;
 import io.heddle.pipeline.ProtocolLimit.Protocol;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
 import io.heddle.topology.Routing.RouterPortBehind;
@@ -98,6 +99,9 @@ public final class RouterAdvertisements implements Feature {
   private static void emitPort(UUID uuid, Reads network, Emission.Sink out) {
     var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
     var port = placed.port();
+    if (network.ask(new IsAdvertised(port.logicalSwitch()))) {
+      MachineSolicitations.emitException(port, network, out);
+    }
     if (!network.ask(new HasBuiltInLimit(port.logicalSwitch()))) {
       return;
     }
@@ -111,11 +115,18 @@ public final class RouterAdvertisements implements Feature {
             .proceed());
   }
 
+  private record IsAdvertised(UUID logicalSwitch) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      return !network.related(AdvertisementQueries.ADVERTISERS_IN, logicalSwitch).isEmpty();
+    }
+  }
+
   /** Whether routers advertise themselves in a switch and no Copp row limits solicitations. */
   private record HasBuiltInLimit(UUID logicalSwitch) implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {
-      return !network.related(AdvertisementQueries.ADVERTISERS_IN, logicalSwitch).isEmpty()
+      return network.ask(new IsAdvertised(logicalSwitch))
           && limit(logicalSwitch, network).limit(network).isEmpty();
     }
   }

@@ -1,6 +1,7 @@
 package io.heddle.feature.ra;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.flow.Action;
@@ -24,6 +25,7 @@ import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import io.heddle.v1.PortBinding;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -367,6 +370,12 @@ class RouterAdvertisementTest {
             new PeriodicAdvertisements(store::snapshot, advertisers, this::inject, new Random(7))) {
       anHour(periodic);
       assertEquals(List.of(), toNetwork());
+      var router = LogicalRouter.newBuilder().setName("r");
+      commit(Edit.put(router.putOptions("chassis", "hv3").build()));
+      assertEquals(Collections.nCopies(anHour(periodic).size(), "hv3"), toNetwork());
+      commit(Edit.put(router.clearOptions().build()));
+      sent.clear();
+      injections.clear();
       var machine = LogicalSwitchPort.newBuilder().setName("m").setLogicalSwitch("s");
       commit(Edit.put(machine.setType("external").build()));
       int times = anHour(periodic).size();
@@ -386,6 +395,30 @@ class RouterAdvertisementTest {
         .filter(i -> injections.get(i).table() == Table.LOCATE)
         .mapToObj(sent::get)
         .toList();
+  }
+
+  @Test
+  void theFirstAdvertisementComesWithinTheLongestInterval() {
+    network(
+        Map.of(
+            "address_mode",
+            "slaac",
+            "send_periodic",
+            "true",
+            "min_interval",
+            "3",
+            "max_interval",
+            "4"));
+    for (int seed = 0; seed < 10; seed++) {
+      sent.clear();
+      try (var periodic =
+          new PeriodicAdvertisements(
+              store::snapshot, new Advertisers(store), this::inject, new SplittableRandom(seed))) {
+        periodic.tick(0);
+        periodic.tick(Duration.ofSeconds(4).toNanos());
+        assertFalse(sent.isEmpty());
+      }
+    }
   }
 
   @Test

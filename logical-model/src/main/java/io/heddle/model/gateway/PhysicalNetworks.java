@@ -66,6 +66,14 @@ public final class PhysicalNetworks {
         .orElse(List.of());
   }
 
+  /** Returns whether the router's port with this name, or its router, has a gateway of its own. */
+  public static boolean hasGateway(String routerPort, Snapshot rows) {
+    return AnnouncedAddresses.named(routerPort, rows)
+        .map(row -> GatewayChoice.of(row.uuid(), row.as(LogicalRouterPort.class), rows).origin())
+        .filter(origin -> origin == Origin.ROUTER || origin == Origin.PORT)
+        .isPresent();
+  }
+
   /** Returns the key of the port by which a chassis reaches the physical network of a switch. */
   public static OptionalInt uplink(UUID chassis, String logicalSwitch, Snapshot rows) {
     return ports(logicalSwitch, ProviderPort.LOCALNET, rows)
