@@ -111,6 +111,25 @@ class PortStatusTest {
     assertEquals(2, store.snapshot().rows(PortBinding.class).size());
   }
 
+  @Test
+  void aContainerIsDownWithoutThePortOfItsVm() throws InterruptedException {
+    commit(
+        Edit.put(named("vm").build()),
+        Edit.put(named("box").setParentName("vm").setTagRequest(7).build()),
+        TestNetwork.bind("vm", "hv1", 1));
+    for (var chassis : store.snapshot().rows(Chassis.class).keySet()) {
+      progress.connected(chassis);
+      progress.installed(chassis, store.snapshot().revision() + 100);
+    }
+    await("box", true);
+    commit(Edit.delete(LogicalSwitchPort.class, port("vm")));
+    await("box", false);
+    commit(Edit.put(named("vm").build()));
+    await("box", true);
+    commit(Edit.update(port("vm"), named("other").build(), "name"));
+    await("box", false);
+  }
+
   private void announced(String parent) {
     var row = LogicalSwitchPort.newBuilder().setVirtualParent(parent).build();
     commit(Edit.update(port("v"), row, "virtual_parent"));

@@ -105,7 +105,8 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
   }
 
   /**
-   * Returns the claims of a port. A container is where its VM is, if it may be there.
+   * Returns the claims of a port. A container is where its VM is, if the VM has a port and the
+   * container may be there.
    *
    * @param port its name
    * @param carrier see {@link #carrier}
@@ -115,16 +116,21 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
     if (carrier.equals(port)) {
       return of(port, requested, rows);
     }
-    var ofVm =
-        rows.index(LogicalSwitchPort.class, "name", carrier).stream()
-            .flatMap(uuid -> rows.row(LogicalSwitchPort.class, uuid).stream())
-            .findFirst()
-            .map(row -> requested(row.as(LogicalSwitchPort.class)))
-            .orElse(Requested.ANYWHERE);
-    var claims = of(carrier, ofVm, rows).accepted().stream().limit(1).toList();
+    var claims =
+        requestedFor(carrier, rows).stream()
+            .flatMap(ofVm -> of(carrier, ofVm, rows).accepted().stream().limit(1))
+            .toList();
     return requested.chassis().isEmpty()
         ? new PortClaims(claims, List.of())
         : divide(claims, requested, rows);
+  }
+
+  /** Returns where the port with this name may be; empty if there is no such port. */
+  private static Optional<Requested> requestedFor(String port, RowSource rows) {
+    return rows.index(LogicalSwitchPort.class, "name", port).stream()
+        .flatMap(uuid -> rows.row(LogicalSwitchPort.class, uuid).stream())
+        .findFirst()
+        .map(row -> requested(row.as(LogicalSwitchPort.class)));
   }
 
   private static PortClaims of(String port, Requested requested, RowSource rows) {

@@ -77,10 +77,11 @@ public final class NeighbourMacs {
         .toList();
   }
 
-  /** A neighbour's address in the switch that the router port is attached to. */
+  /** A neighbour's address in the switch that the router port is attached to, if the port works. */
   public static Optional<Address> addressIn(Neighbour neighbour, Reads network) {
     return network
         .ask(new Attachment(neighbour.routerPort()))
+        .filter(port -> network.ask(new RouterPortBehind(port)).isPresent())
         .flatMap(port -> network.ask(new PortOf(port)))
         .map(port -> new Address(port.logicalSwitch(), neighbour.ip()));
   }
