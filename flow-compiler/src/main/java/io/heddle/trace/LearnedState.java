@@ -125,6 +125,9 @@ public final class LearnedState {
    * that their owners no longer use. Switches delete these when the zone is used again.
    */
   public LearnedState in(TracedNetwork fabric) {
+    if (network.equals(Optional.of(fabric))) {
+      return this;
+    }
     var chassis = fabric.hosts().stream().map(TracedNetwork.Host::chassis).toList();
     return new LearnedState(
         hosts
