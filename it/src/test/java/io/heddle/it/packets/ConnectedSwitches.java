@@ -13,6 +13,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -121,7 +122,8 @@ public final class ConnectedSwitches<S extends TestSwitch> implements AutoClosea
             (port, packets) -> {
               for (var packet : packets) {
                 if (port.equals(TestSwitch.NIC)) {
-                  underway.add(new Arrival(owner(packet), TestSwitch.NIC, packet));
+                  owner(packet)
+                      .ifPresent(to -> underway.add(new Arrival(to, TestSwitch.NIC, packet)));
                 } else {
                   delivered.add(TestScene.text(/* host= */ host.name(), /* name= */ port, packet));
                 }
@@ -129,13 +131,13 @@ public final class ConnectedSwitches<S extends TestSwitch> implements AutoClosea
             });
   }
 
-  private S owner(Packet underlay) {
+  /** Empty if a switch asks for a tunnel address that it has not been told yet. */
+  private Optional<S> owner(Packet underlay) {
     var to =
         HexFormat.ofDelimiter(":")
             .formatHex(underlay.get(Field.ETH_DST).orElseThrow().bytes(Field.ETH_DST.length()));
     return switches.values().stream()
         .filter(running -> running.hardwareAddress().equals(to))
-        .findFirst()
-        .orElseThrow(() -> new AssertionError("nobody has the address of " + underlay));
+        .findFirst();
   }
 }

@@ -146,7 +146,7 @@ class ConnectionsIT {
     var fabric = fabric(flows.keySet());
     var states = new HashSet<Bits>();
     try (var controller = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        var host = new DummySwitch(folder, 1)) {
+        var host = new DummySwitch(folder, 1, DummySwitch.Version.INSTALLED)) {
       host.begin("0000000000000001", controller.getLocalPort());
       host.configure("del-controller", "br-int");
       host.ports(Map.of("p1", dummy(1), "p2", dummy(2), "p3", dummy(3)));

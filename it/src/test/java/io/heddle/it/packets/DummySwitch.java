@@ -2,6 +2,8 @@ package io.heddle.it.packets;
 
 import static io.heddle.it.packets.SwitchFolder.words;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.heddle.flow.Flow;
 import io.heddle.packet.Packet;
 import java.io.IOException;
@@ -30,7 +32,19 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
   private static final Pattern LOOKUPS = Pattern.compile("hit:(\\d+) missed:(\\d+)");
   private static final String JUMBO = "mtu_request=16000";
   private static final String DATAPATH = "dummy@ovs-dummy";
-  private static final Path SCHEMA = Path.of("/usr/share/openvswitch/vswitch.ovsschema");
+
+  /** A version of Open vSwitch: its ovs-vswitchd and the schema of its database. */
+  public record Version(String program, Path schema) {
+    static final Version INSTALLED =
+        new Version("ovs-vswitchd", Path.of("/usr/share/openvswitch/vswitch.ovsschema"));
+  }
+
+  /**
+   * An interface into a physical network.
+   *
+   * @param vlan the VLAN whose frames it carries, without their tag; 0 for all frames as they are
+   */
+  public record Uplink(String bridge, int vlan) {}
 
   private final int number;
   private final SwitchFolder folder;
@@ -39,19 +53,22 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
   private final Map<String, SentFrames> sent = new HashMap<>();
   private final Map<String, String> neighbours = new HashMap<>();
   private final Set<String> routed = new HashSet<>();
+  private final Map<String, Uplink> uplinks = new HashMap<>();
+  private final Set<String> bridges = new HashSet<>();
   private List<String> addresses = List.of();
   private int files;
 
   /**
    * @param number distinguishes switches: 1 to 254
    */
-  DummySwitch(Path folder, int number) throws IOException {
+  DummySwitch(Path folder, int number, Version version) throws IOException {
     this.number = number;
-    this.folder = new SwitchFolder(folder, SCHEMA, "db:Open_vSwitch,Open_vSwitch,manager_options");
+    this.folder =
+        new SwitchFolder(folder, version.schema(), "db:Open_vSwitch,Open_vSwitch,manager_options");
     this.control =
         new Unixctl(
             this.folder.daemon(
-                "ovs-vswitchd", database(), "--enable-dummy=system", "--disable-system"));
+                version.program(), database(), "--enable-dummy=system", "--disable-system"));
   }
 
   @Override
@@ -84,7 +101,13 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
     ports.clear();
     sent.clear();
     addresses = List.of();
-    folder.vsctl(words("--if-exists del-br br-int -- --if-exists del-br br-phys"));
+    uplinks.clear();
+    bridges.addAll(List.of("br-int", "br-phys"));
+    folder.vsctl(
+        bridges.stream()
+            .flatMap(bridge -> words("-- --if-exists del-br " + bridge).stream())
+            .toList());
+    bridges.clear();
   }
 
   @Override
@@ -151,19 +174,43 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
   }
 
   /**
-   * Creates a bridge to a physical network, unless it exists.
+   * Gives the switch exactly these interfaces into physical networks, and returns whether they
+   * differ from the earlier ones.
    *
-   * @param port the name of the interface into this network
+   * @param wanted by name
    */
-  public void connect(String bridge, String port) {
-    if (!sent.containsKey(port)) {
-      folder.vsctl(
-          words(
-              "add-br %s -- set Bridge %s datapath_type=dummy -- add-port %s %s"
-                      .formatted(bridge, bridge, bridge, port)
-                  + " -- set Interface %s type=dummy options:tx_pcap=%s"
-                      .formatted(port, pcap(port))));
+  public boolean uplinks(Map<String, Uplink> wanted) {
+    var command = new ArrayList<String>();
+    var difference = Maps.difference(Map.copyOf(uplinks), wanted);
+    for (var port :
+        Sets.union(
+            difference.entriesOnlyOnLeft().keySet(), difference.entriesDiffering().keySet())) {
+      command.addAll(words("-- del-port " + port));
+      sent.remove(port);
+      uplinks.remove(port);
     }
+    wanted.forEach(
+        (port, uplink) -> {
+          if (uplinks.putIfAbsent(port, uplink) == null) {
+            var bridge = uplink.bridge();
+            bridges.add(bridge);
+            command.addAll(
+                words(
+                    "-- --may-exist add-br %s -- set Bridge %s datapath_type=dummy -- add-port %s %s"
+                        .formatted(bridge, bridge, bridge, port)));
+            if (uplink.vlan() != 0) {
+              command.add("tag=" + uplink.vlan());
+            }
+            command.addAll(
+                words(
+                    "-- set Interface %s type=dummy %s options:tx_pcap=%s"
+                        .formatted(port, JUMBO, pcap(port))));
+          }
+        });
+    if (!command.isEmpty()) {
+      folder.vsctl(command);
+    }
+    return !command.isEmpty();
   }
 
   @Override
@@ -201,6 +248,20 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
   @Override
   public void purge() {
     control.call("revalidator/purge");
+  }
+
+  /** Empties the tables of its learning bridges. */
+  public void forgetMacs() {
+    control.call("fdb/flush");
+  }
+
+  /** Whether all its BFD sessions are up. */
+  public boolean hearsAllPeers() {
+    return control
+        .call("bfd/show")
+        .lines()
+        .filter(line -> line.contains("Local Session State"))
+        .allMatch(line -> line.endsWith("up"));
   }
 
   private long lookups() {
@@ -268,7 +329,7 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
   }
 
   /** Adds a flow to br-int, in the syntax of ovs-ofctl(8). */
-  void add(String flow) {
+  public void add(String flow) {
     folder.run("ovs-ofctl", "-OOpenFlow13", "add-flow", folder.path("br-int.mgmt"), flow);
   }
 

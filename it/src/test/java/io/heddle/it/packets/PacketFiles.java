@@ -14,7 +14,7 @@ import org.junit.jupiter.api.function.ThrowingConsumer;
  * The data files of the packet tests. {@code -Dpackets.files=acl,nat} chooses the files whose names
  * begin so.
  */
-final class PacketFiles {
+public final class PacketFiles {
   private static final Path FOLDER = Path.of("..", "flow-compiler").resolve(Script.FOLDER);
 
   private PacketFiles() {}
@@ -24,7 +24,7 @@ final class PacketFiles {
    *
    * @param usual beginnings of names, separated by commas, for runs without the property
    */
-  static List<Path> named(String usual) throws IOException {
+  public static List<Path> named(String usual) throws IOException {
     var all = Script.all(FOLDER);
     return Stream.of(System.getProperty("packets.files", usual).split(",", -1))
         .flatMap(
@@ -38,7 +38,7 @@ final class PacketFiles {
   }
 
   /** Makes a test of each file. */
-  static Stream<DynamicTest> tests(List<Path> files, ThrowingConsumer<Script> test) {
+  public static Stream<DynamicTest> tests(List<Path> files, ThrowingConsumer<Script> test) {
     return files.stream()
         .map(file -> DynamicTest.dynamicTest(name(file), () -> test.accept(Script.read(file))));
   }

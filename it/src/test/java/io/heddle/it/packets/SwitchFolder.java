@@ -32,11 +32,12 @@ final class SwitchFolder {
 
   /** Starts a daemon, and returns its control socket once that exists. */
   Path daemon(String program, String... words) throws IOException {
-    var socket = folder.resolve(program + ".ctl");
+    var name = Path.of(program).getFileName().toString();
+    var socket = folder.resolve(name + ".ctl");
     var command = new ArrayList<>(List.of(program));
     command.addAll(List.of(words));
     command.add("--unixctl=" + socket);
-    command.addAll(List.of("-vconsole:off", "--log-file=" + path(program + ".log")));
+    command.addAll(List.of("-vconsole:off", "--log-file=" + path(name + ".log")));
     daemons.add(process(command).redirectOutput(ProcessBuilder.Redirect.DISCARD).start());
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     while (!Files.exists(socket)) {

@@ -13,12 +13,19 @@ import java.util.stream.IntStream;
 
 /** Switches that are started once and reused after they are cleared. */
 public final class SwitchPool implements TestSwitch.Pool<DummySwitch>, AutoCloseable {
+  private final DummySwitch.Version version;
   private final Path folder;
   private final List<DummySwitch> all = new ArrayList<>();
   private final Deque<DummySwitch> free = new ArrayDeque<>();
 
   /** Creates a pool and starts this number of switches in parallel. */
   public SwitchPool(int size) throws IOException {
+    this(size, DummySwitch.Version.INSTALLED);
+  }
+
+  /** The same with another version than the installed one. */
+  public SwitchPool(int size, DummySwitch.Version version) throws IOException {
+    this.version = version;
     // Outside the build folder, because the path of a Unix socket must be short.
     this.folder = Files.createTempDirectory("heddle-packets-");
     all.addAll(IntStream.rangeClosed(1, size).parallel().mapToObj(this::start).toList());
@@ -29,7 +36,7 @@ public final class SwitchPool implements TestSwitch.Pool<DummySwitch>, AutoClose
 
   private DummySwitch start(int number) {
     try {
-      return new DummySwitch(folder.resolve(String.valueOf(number)), number);
+      return new DummySwitch(folder.resolve(String.valueOf(number)), number, version);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

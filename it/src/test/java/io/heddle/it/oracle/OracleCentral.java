@@ -1,0 +1,124 @@
+package io.heddle.it.oracle;
+
+import static io.heddle.it.oracle.Rpc.json;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.heddle.it.lab.Command;
+import io.heddle.it.packets.DummySwitch;
+import io.heddle.it.packets.SwitchPool;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+
+/** The databases and the ovn-northd of the oracle, which {@code it/oracle/prepare} unpacks. */
+final class OracleCentral implements AutoCloseable {
+  static final String NORTHBOUND = "OVN_Northbound";
+  static final String SOUTHBOUND = "OVN_Southbound";
+
+  private static final Path ORACLE = Path.of("../.run/oracle").toAbsolutePath().normalize();
+
+  private final Path folder;
+  private final List<Process> daemons = new ArrayList<>();
+  private final Rpc databases;
+  private long version;
+
+  /**
+   * @param folder an empty one with a path that is short enough for Unix sockets
+   */
+  OracleCentral(Path folder) {
+    this.folder = folder;
+    for (var name : List.of("nb", "sb")) {
+      var schema = existing("schemas/ovn-" + name + ".ovsschema");
+      Command.run(
+          List.of("ovsdb-tool", "create", path(name + ".db"), schema), Map.of(), Rpc.PATIENCE);
+    }
+    start("ovsdb-server", "--remote=p" + address(), path("nb.db"), path("sb.db"));
+    this.databases = new Rpc(UnixDomainSocketAddress.of(path("db.sock")));
+    start(program("ovn-northd"), "--ovnnb-db=" + address(), "--ovnsb-db=" + address());
+  }
+
+  /** Starts switches of the version that the oracle was released with. */
+  static SwitchPool switches(int number) throws IOException {
+    var schema = Path.of(existing("schemas/vswitch.ovsschema"));
+    return new SwitchPool(number, new DummySwitch.Version(program("ovs-vswitchd"), schema));
+  }
+
+  /** The path of one of OVN's programs. */
+  static String program(String name) {
+    return existing("bin/" + name);
+  }
+
+  private static String existing(String file) {
+    var path = ORACLE.resolve(file);
+    if (!Files.exists(path)) {
+      throw new IllegalStateException(path + " is missing; run it/setup test");
+    }
+    return path.toString();
+  }
+
+  private void start(String program, String... words) {
+    var name = Path.of(program).getFileName().toString();
+    var command =
+        new ArrayList<>(List.of(program, "--no-chdir", "--unixctl=" + path(name + ".ctl")));
+    command.addAll(List.of(words));
+    daemons.add(
+        Command.start(command, Map.of(), Redirect.to(folder.resolve(name + ".log").toFile())));
+  }
+
+  private String path(String file) {
+    return folder.resolve(file).toString();
+  }
+
+  /** The address of both databases. */
+  String address() {
+    return "unix:" + path("db.sock");
+  }
+
+  Rpc databases() {
+    return databases;
+  }
+
+  /** Waits until these chassis have the flows for all rows, as {@code ovn-nbctl --wait=hv} does. */
+  void sync(Collection<String> chassis) {
+    version++;
+    databases.transact(
+        NORTHBOUND,
+        List.of(json("{op: update, table: NB_Global, where: [], row: {nb_cfg: %d}}", version)));
+    var waits = new ArrayList<JsonObject>();
+    waits.add(await("SB_Global", "[nb_cfg, '==', %d]".formatted(version)));
+    chassis.forEach(
+        name ->
+            waits.add(
+                await(
+                    "Chassis_Private",
+                    "[name, '==', '%s'], [nb_cfg, '==', %d]".formatted(name, version))));
+    databases.transact(SOUTHBOUND, waits);
+  }
+
+  /** An operation that waits until a table has such a row. */
+  static JsonObject await(String table, String conditions) {
+    return json(
+        "{op: wait, timeout: %d, table: %s, where: [%s], columns: [_uuid], until: '!=', rows: []}",
+        Rpc.PATIENCE.toMillis(), table, conditions);
+  }
+
+  /** Runs one operation on the southbound database, and returns the rows that it selects. */
+  JsonArray southbound(JsonObject operation) {
+    var result = databases.transact(SOUTHBOUND, List.of(operation)).get(0).getAsJsonObject();
+    return result.has("rows") ? result.getAsJsonArray("rows") : new JsonArray();
+  }
+
+  @Override
+  public void close() {
+    databases.close();
+    daemons.forEach(Process::destroyForcibly);
+    daemons.forEach(daemon -> daemon.onExit().join());
+  }
+}
