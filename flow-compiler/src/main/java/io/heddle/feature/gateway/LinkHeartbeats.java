@@ -2,6 +2,7 @@ package io.heddle.feature.gateway;
 
 import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.output;
+import static io.heddle.flow.Action.resubmit;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
@@ -11,10 +12,12 @@ import io.heddle.flow.ArrivalTables.PhysicalInBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
+import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.net.WatchPort;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.Site;
@@ -118,6 +121,16 @@ public final class LinkHeartbeats implements Feature {
       var actions = new ArrayList<Action>();
       actions.add(Action.ctClear());
       actions.add(load(Field.DATAPATH, 0));
+      // Only while the session is down, so that a later failure of the link is noticed at once.
+      var session = new Action.FirstLive(List.of(WatchPort.linkSession(from)), Field.CHASSIS);
+      actions.add(Action.clone(session, resubmit(Stage.HEARTBEATS)));
+      out.flow(
+          layer,
+          Flow.of(
+              Table.LINK_HEARTBEAT,
+              10,
+              NOBODY.and(Field.ETH_SRC, kind.mac(from, to)),
+              ReturningGateways.heard(from, network)));
       actions.add(Action.mayReturn());
       actions.add(load(Field.ETH_DST, kind.mac(from, to)));
       actions.add(load(Field.ETH_SRC, answer));

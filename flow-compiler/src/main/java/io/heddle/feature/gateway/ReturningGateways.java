@@ -22,6 +22,7 @@ import io.heddle.flow.Table;
 import io.heddle.model.net.WatchPort;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.GlobalOptions;
 import io.heddle.topology.Routing.RouterPort;
@@ -119,6 +120,21 @@ public final class ReturningGateways implements Feature {
     return List.of(
         load(Field.CHASSIS, 0, FirstLive.WIDTH, WatchPort.linkSession(cutOff)),
         new Action.Learn(Table.RETURNED, 0, stretched(CUT_OFF_SECONDS, network), 0, specs));
+  }
+
+  /**
+   * Remembers that another gateway's heartbeats arrive over the physical network, so that its
+   * frames need no second link. Lookups in {@link Stage#RETURNED} find this by its {@link
+   * WatchPort#linkPackets}.
+   */
+  static List<Action> heard(int other, Reads network) {
+    var specs =
+        List.<Spec>of(
+            new Spec.MatchField(Field.CHASSIS, Field.CHASSIS, FirstLive.WIDTH),
+            new Spec.LoadValue(Bits.of(other), Field.CHASSIS));
+    return List.of(
+        load(Field.CHASSIS, 0, FirstLive.WIDTH, WatchPort.linkPackets(other)),
+        new Action.Learn(Table.RETURNED, 0, stretched(ANSWERED_SECONDS, network), 0, specs));
   }
 
   /** The times above are for sessions that send at least one heartbeat a second. */

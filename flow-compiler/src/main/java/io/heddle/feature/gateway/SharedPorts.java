@@ -25,6 +25,7 @@ import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.model.net.DatapathCapability;
+import io.heddle.model.net.WatchPort;
 import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
@@ -51,6 +52,7 @@ import io.heddle.v1.LogicalSwitch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * What gateways do in a physical network for the ports that they share.
@@ -264,24 +266,39 @@ public final class SharedPorts implements Feature {
                 leaving.and(FirstLive.none(Field.LINK)),
                 seat.next(Field.LINK, network))
             .then(Table.TO_OTHER_LINK));
-    emitCopies(leaving, toNetwork, Mirroring.output(uplink, network), seat, layer, out);
+    emitCopies(leaving, toNetwork, Mirroring.output(uplink, network), seat, layer, network, out);
   }
 
-  /** Frames from another gateway, which may have lost its own link. */
+  /**
+   * Frames from another gateway, which may have lost its own link. That gateway also sends them
+   * while its session over the link is only starting. So they are dropped if this gateway hears an
+   * earlier one there.
+   */
   private static void emitCopies(
-      Match leaving, Match toNetwork, Action send, Seat seat, Layer layer, Emission.Sink out) {
+      Match leaving,
+      Match toNetwork,
+      Action send,
+      Seat seat,
+      Layer layer,
+      Reads network,
+      Emission.Sink out) {
     if (seat.earlier().isEmpty()) {
       out.flow(layer, Flow.of(Table.TUNNEL_IN, TunnelInBands.FOR_GATEWAYS, toNetwork, send));
     } else {
+      var keys =
+          seat.earlier().stream().map(chassis -> network.ask(new ChassisKey(chassis))).toList();
+      int silent = WatchPort.linkPackets(keys.get(0));
+      var ports =
+          Stream.concat(keys.stream().map(WatchPort::linkSession), Stream.of(silent)).toList();
       out.flow(
           layer,
           Flow.of(
                   Table.TUNNEL_IN,
                   TunnelInBands.FOR_GATEWAYS,
                   toNetwork,
-                  ReturningGateways.first(List.of(NOBODY)))
+                  ReturningGateways.first(List.of(new FirstLive(ports, Field.CHASSIS))))
               .then(Stage.HEARTBEATS));
-      var needed = leaving.and(FirstLive.none(Field.CHASSIS));
+      var needed = leaving.and(FirstLive.found(Field.CHASSIS, silent));
       out.flow(layer, Flow.of(Table.LINK_HEARTBEAT, 10, needed, send));
     }
   }

@@ -3,6 +3,9 @@ package io.heddle.feature.gateway;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.flow.Bits;
+import io.heddle.flow.Field;
+import io.heddle.flow.Table;
 import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.net.WatchPort;
@@ -14,10 +17,13 @@ import io.heddle.trace.Tracer;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -91,6 +97,52 @@ class SharedPortsTest {
         .map(TestScene::text)
         .filter(text -> text.contains(" ln: "))
         .toList();
+  }
+
+  /**
+   * The number of frames that gw2 sends for a copy from gw1, whose session over the link is down.
+   */
+  private int copies(LearnedState learned) {
+    var rows = scene.snapshot();
+    var uplink = rows.index(LogicalSwitchPort.class, "name", "ln").iterator().next();
+    var registers =
+        Map.of(
+            Field.DATAPATH,
+                Bits.of(
+                    rows.rows(LogicalSwitch.class)
+                        .values()
+                        .iterator()
+                        .next()
+                        .as(LogicalSwitch.class)
+                        .getTunnelKey()),
+            Field.OUTPORT,
+                Bits.of(rows.get(LogicalSwitchPort.class, uplink).orElseThrow().getTunnelKey()));
+    var copy = Packet.parse("eth 0e:00 > 0c:99 ip 10.0.0.1 > 10.0.0.99 udp 1 > 2");
+    return Tracer.trace(scene.fabric(), learned, gw2(), Table.TUNNEL_IN, registers, copy)
+        .deliveries()
+        .size();
+  }
+
+  private UUID gw2() {
+    return scene.snapshot().index(Chassis.class, "name", "gw2").iterator().next();
+  }
+
+  /** What gw2 learns from a heartbeat of gw1 over the physical network. */
+  private LearnedState heard() {
+    var question =
+        Packet.parse(
+            "eth 0a:fe:80:00:40:03 > 0a:fe:88:00:60:02 ip 192.0.2.1 > 192.0.2.2 udp 3784 > 3784");
+    return Tracer.trace(scene.fabric(), LearnedState.NOTHING, gw2(), 1, question).learned();
+  }
+
+  @Test
+  void aStandbyGatewaySendsNoCopiesWhileItHearsTheActiveOne() {
+    ports(1);
+    assertEquals(0, copies(LearnedState.NOTHING), "its own session is up");
+    var whileUp = heard();
+    scene.perform("fail gw1 link");
+    assertEquals(1, copies(whileUp), "earlier heartbeats do not delay the failover");
+    assertEquals(0, copies(heard()), "the sessions are only starting");
   }
 
   @Test
