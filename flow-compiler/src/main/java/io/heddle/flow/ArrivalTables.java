@@ -1,5 +1,7 @@
 package io.heddle.flow;
 
+import static io.heddle.flow.Field.ARP_SPA;
+import static io.heddle.flow.Field.ARP_TPA;
 import static io.heddle.flow.Field.CHASSIS;
 import static io.heddle.flow.Field.CONJUNCTION;
 import static io.heddle.flow.Field.DATAPATH;
@@ -31,6 +33,8 @@ public sealed interface ArrivalTables permits Table {
               ETH_SRC,
               ETH_TYPE,
               VLAN_TCI,
+              ARP_SPA,
+              ARP_TPA,
               IP_PROTO,
               ICMPV6_TYPE,
               CONJUNCTION)
@@ -58,6 +62,9 @@ public sealed interface ArrivalTables permits Table {
 
     /** Heartbeats at which a gateway also announces its ports; above its other heartbeats. */
     Band TICKS = Band.at(120);
+
+    /** Announcements of a VM at another of its hosts; above the other frames of its interface. */
+    Band ARRIVALS = Band.at(115);
 
     /** Frames from a port's own MAC addresses; above its other frames, which are reported. */
     Band KNOWN_SENDERS = Band.at(110);
@@ -129,6 +136,12 @@ public sealed interface ArrivalTables permits Table {
      * of routers.
      */
     Band FOR_GATEWAYS = Band.at(170);
+
+    /**
+     * Multicast that a router forwards into a physical network; above the flows that would only
+     * deliver it.
+     */
+    Band RELAYED = Band.at(165);
 
     /** Frames for a router's port on this chassis; above the flows that would only deliver them. */
     Band FOR_ROUTERS = Band.at(160);

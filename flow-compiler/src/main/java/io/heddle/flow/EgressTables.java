@@ -68,9 +68,10 @@ public sealed interface EgressTables permits Table {
     Band RETURNING_REJECTIONS = Band.at(200);
 
     /**
-     * Frames that would return to the shared interface they came by; above the delivery of groups.
+     * Frames that would return to the shared interface they came by, or to another interface of
+     * their port; above the delivery of groups.
      */
-    Band OWN_BROADCASTS = Band.at(130);
+    Band OWN_BROADCASTS = Band.of(130, 131);
 
     /**
      * Group addresses at a secured port, and IP packets of floating addresses; above the other
@@ -84,7 +85,10 @@ public sealed interface EgressTables permits Table {
      */
     Band SPECIAL_FRAMES = Band.of(110, 112);
 
-    /** Frames for a port. Ports of physical networks that have a zone come first. */
+    /**
+     * Frames for a port. Ports of physical networks that have a zone come first, and so do frames
+     * for them from a VM with a queue.
+     */
     Band PORTS = Band.of(100, 101);
 
     /** Frames for MAC addresses that a secured port does not have; below its own. */
@@ -276,7 +280,9 @@ public sealed interface EgressTables permits Table {
 
   /** Sends packets that the tables before accepted out of their port. */
   Table PORT_OUT =
-      Table.at(Stage.EGRESS, 28).matching(FieldSets.LEAVING, ETH_DST).banded(ExitBands.class);
+      Table.at(Stage.EGRESS, 28)
+          .matching(FieldSets.LEAVING, INPORT, ETH_DST)
+          .banded(ExitBands.class);
 
   /** Finds another gateway for frames whose own link to the physical network may be broken. */
   Table OTHER_LINK = Table.at(Stage.OTHER_LINKS, 0).matching(DATAPATH, ETH_SRC);

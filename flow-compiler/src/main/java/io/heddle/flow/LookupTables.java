@@ -3,6 +3,7 @@ package io.heddle.flow;
 import static io.heddle.flow.Field.ARP_OP;
 import static io.heddle.flow.Field.ARP_SPA;
 import static io.heddle.flow.Field.ARP_TPA;
+import static io.heddle.flow.Field.CHASSIS;
 import static io.heddle.flow.Field.DATAPATH;
 import static io.heddle.flow.Field.ETH_DST;
 import static io.heddle.flow.Field.ETH_SRC;
@@ -293,12 +294,21 @@ public sealed interface LookupTables permits Table {
 
   /** Copies multicast for the routers that forward it. */
   Table MULTICAST =
-      Table.at(Stage.MULTICAST, 1).matching(DATAPATH, FLAGS).otherwise(Stage.AFTER_LOOKUP);
+      Table.at(Stage.MULTICAST, 1).matching(DATAPATH, FLAGS, ETH_SRC).otherwise(Stage.AFTER_LOOKUP);
 
   /** Finds the ports of a router that lead to members of a multicast group. */
   Table MULTICAST_RELAY =
       Table.at(Stage.MULTICAST_RELAY, 0)
-          .matching(DATAPATH, ETH_TYPE, IPV4_DST, IPV6_DST, IP_PROTO, IP_TTL, ICMPV6_TYPE);
+          .matching(
+              DATAPATH,
+              INPORT,
+              CHASSIS,
+              ETH_TYPE,
+              IPV4_DST,
+              IPV6_DST,
+              IP_PROTO,
+              IP_TTL,
+              ICMPV6_TYPE);
 
   /** Sends multicast out of a port of a router, to the members in the switch there. */
   Table MULTICAST_RELAY_OUT =

@@ -63,8 +63,8 @@ public sealed interface TransmissionTables permits Table {
     /** Frames for the ports of network functions; above the flow that locates each port. */
     Band FUNCTION_PORTS = Band.of(60, 61);
 
-    /** Frames for one port. */
-    Band PORTS = Band.at(50);
+    /** Frames for one port. A port with interfaces on several chassis comes first. */
+    Band PORTS = Band.of(50, 51);
   }
 
   /** Makes frames that show a physical network where the addresses of its routers are. */
@@ -111,6 +111,12 @@ public sealed interface TransmissionTables permits Table {
     Band FIRST_GATEWAY = Band.at(130);
 
     /**
+     * Multicast that a router forwards into a physical network, by its gateway; above other frames
+     * for this chassis.
+     */
+    Band RELAYED = Band.of(125, 126);
+
+    /**
      * Frames for routers and next hops on another chassis; above the physical network, which they
      * may have come from.
      */
@@ -118,6 +124,12 @@ public sealed interface TransmissionTables permits Table {
 
     /** Frames for this chassis; above the flows into the physical network. */
     Band THIS_CHASSIS = Band.at(110);
+
+    /**
+     * Frames for a port with interfaces on several chassis, which take tunnels; below those for
+     * this chassis.
+     */
+    Band SEVERAL_INTERFACES = Band.of(106, 108);
 
     /** Frames for several chassis; above the exceptions for single frames. */
     Band FLOODS = Band.at(105);

@@ -10,6 +10,7 @@ import io.heddle.flow.Stage;
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Ownership;
 import io.heddle.model.PortClaims;
+import io.heddle.model.ProviderPort;
 import io.heddle.model.Store;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
@@ -130,7 +131,7 @@ final class MembershipWatch implements PacketInHandler {
         .ifPresent(
             message -> {
               if (message instanceof Query query) {
-                asked(query, sender(chassis, packet), packet, back);
+                asked(query, sender(chassis, packet).filter(this::isVm), packet, back);
               } else if (message instanceof Report report) {
                 sender(chassis, packet).ifPresent(port -> reported(report, port));
               }
@@ -138,8 +139,8 @@ final class MembershipWatch implements PacketInHandler {
   }
 
   /**
-   * The port of the VM that sent a packet; empty if it came from a physical network, or from a
-   * chassis that does not have the port.
+   * The port that sent a packet; empty if the chassis does not have the port, or is not the {@link
+   * RelayGateway} of a physical network.
    */
   private synchronized Optional<UUID> sender(UUID chassis, PuntedPacket packet) {
     int port = (int) packet.register(Field.INPORT).low();
@@ -150,8 +151,20 @@ final class MembershipWatch implements PacketInHandler {
             uuid ->
                 snapshot
                     .get(LogicalSwitchPort.class, uuid)
-                    .filter(row -> PortClaims.of(row, snapshot).includes(chassis))
+                    .filter(
+                        row ->
+                            isUplink(row)
+                                ? chassis(uuid).contains(chassis)
+                                : PortClaims.of(row, snapshot).includes(chassis))
                     .isPresent());
+  }
+
+  private synchronized boolean isVm(UUID port) {
+    return snapshot.get(LogicalSwitchPort.class, port).filter(row -> !isUplink(row)).isPresent();
+  }
+
+  private static boolean isUplink(LogicalSwitchPort port) {
+    return port.getType().equals(ProviderPort.LOCALNET);
   }
 
   private void asked(Query query, Optional<UUID> port, PuntedPacket packet, Injector back) {
@@ -277,7 +290,14 @@ final class MembershipWatch implements PacketInHandler {
    * The chassis from which a port's reports come: one, or all that have the port for themselves.
    */
   private List<UUID> chassis(UUID port) {
-    return snapshot.get(LogicalSwitchPort.class, port).stream()
+    var found = snapshot.get(LogicalSwitchPort.class, port);
+    if (found.filter(MembershipWatch::isUplink).isPresent()) {
+      return RelayGateway.of(UUID.fromString(found.get().getLogicalSwitch()), snapshot)
+          .map(RelayGateway::chassis)
+          .stream()
+          .toList();
+    }
+    return found.stream()
         .flatMap(
             row -> {
               var claims = PortClaims.of(row, snapshot);

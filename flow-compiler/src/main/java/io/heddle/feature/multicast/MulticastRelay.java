@@ -7,7 +7,7 @@ import static io.heddle.flow.Action.resubmit;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
-import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.gateway.ActiveGateway;
 import io.heddle.feature.multicast.Relays.Relayed;
 import io.heddle.feature.multicast.Relays.Side;
 import io.heddle.flow.Action;
@@ -20,14 +20,12 @@ import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.LocateBands;
-import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
-import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.DatapathKey;
-import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -37,13 +35,11 @@ import java.util.stream.Stream;
  * Forwards multicast between the switches of routers with {@code mcast_relay}. A switch gives its
  * routers a copy of each packet. They decrement its TTL and copy it to their other switches that
  * have members of its group. That happens on the sender's chassis, and the copies do not enter
- * another router. So there are no loops, and each member gets a packet once.
+ * another router. So there are no loops, and each member gets a packet once. {@link GatewayRelay}
+ * has the differences for switches with a physical network.
  */
 public final class MulticastRelay implements Feature {
-  private static final String NOT_HERE =
-      "its router has mcast_relay=true, but this port has a gateway or leads to a physical network,"
-          + " so it forwards no multicast; connect the receivers by other ports";
-
+  static final int STANDBY = 130;
   private static final int MESSAGES = 120;
   private static final int EXPIRED = 110;
   private static final int GROUP = 100;
@@ -61,19 +57,31 @@ public final class MulticastRelay implements Feature {
         Rule.forEach(Domain.keys(Relays.OF_SWITCH), MulticastRelay::emitEntry),
         Rule.forEach(Domain.keys(Relays.OF_ROUTER), MulticastRelay::emitRouter),
         Rule.forEach(Domain.keys(Relays.MEMBERS), MulticastRelay::emitGroup),
-        Rule.forEach(Domain.rows(LogicalRouterPort.class), MulticastRelay::report));
+        Rule.forEach(
+            Domain.keys(Relays.MACHINES),
+            (relayed, network, out) -> {
+              if (network.related(Relays.MEMBERS, relayed).isEmpty()) {
+                emitGroup(relayed, network, out);
+              }
+            }));
   }
 
   /** From a switch into its routers, on the chassis of the sender. */
   private static void emitEntry(UUID logicalSwitch, Reads network, Emission.Sink out) {
+    var sides =
+        network.related(Relays.OF_SWITCH, logicalSwitch).stream().sorted(Side.ORDER).toList();
+    if (sides.get(0).physical()) {
+      GatewayRelay.emitEntry(sides, network, out);
+      return;
+    }
+    var copies = sides.stream().map(side -> Relays.copy(side, List.of())).toList();
     var sent =
         Match.of(Field.DATAPATH, network.ask(new DatapathKey(logicalSwitch)))
             .and(Flag.FROM_TUNNEL, false);
     out.flow(
         new Layer.Datapath(logicalSwitch),
-        Flow.of(Table.MULTICAST, 100, sent, Relays.copies(logicalSwitch, network))
-            .then(Stage.AFTER_LOOKUP));
-    network.related(Relays.OF_SWITCH, logicalSwitch).stream()
+        Flow.of(Table.MULTICAST, 100, sent, copies).then(Stage.AFTER_LOOKUP));
+    sides.stream()
         .mapToLong(Side::mac)
         .distinct()
         .forEach(mac -> emitRelayed(logicalSwitch, mac, network, out));
@@ -113,7 +121,7 @@ public final class MulticastRelay implements Feature {
   private static void emitRouter(UUID router, Reads network, Emission.Sink out) {
     var layer = network.ask(new RouterDomain(router));
     var sides = network.related(Relays.OF_ROUTER, router).stream().sorted(Side.ORDER).toList();
-    sides.forEach(side -> emitExit(side, layer, out));
+    sides.forEach(side -> emitExit(side, layer, network, out));
     var flooding = sides.stream().filter(Side::floods).toList();
     if (flooding.isEmpty()) {
       return;
@@ -129,30 +137,36 @@ public final class MulticastRelay implements Feature {
   }
 
   /** Into the switch of a router's port, unless the packet came from there. */
-  private static void emitExit(Side side, Layer layer, Emission.Sink out) {
+  private static void emitExit(Side side, Layer layer, Reads network, Emission.Sink out) {
     var leaving = Match.of(Field.DATAPATH, side.datapath()).and(Field.OUTPORT, side.port());
     var back = leaving.and(Field.INPORT, side.port());
     out.flow(layer, Flow.of(Table.MULTICAST_RELAY_OUT, 200, back));
     Messages.all(leaving)
-        .forEach(match -> out.flow(layer, into(side, 110, match, ReservedPorts.REPORTS)));
-    out.flow(layer, into(side, 100, leaving, ReservedPorts.MEMBERS));
+        .forEach(match -> out.flow(layer, into(side, 110, match, ReservedPorts.REPORTS, network)));
+    out.flow(layer, into(side, 100, leaving, ReservedPorts.MEMBERS, network));
+    if (side.physical()) {
+      GatewayRelay.emitExit(side, layer, network, out);
+    }
   }
 
-  private static Flow into(Side side, int priority, Match match, int outport) {
-    return Flow.of(
-            Table.MULTICAST_RELAY_OUT,
-            priority,
-            match,
-            ctClear(),
-            load(Field.ETH_SRC, side.mac()),
-            load(Field.DATAPATH, side.switchDatapath()),
-            load(Field.INPORT, side.switchPort()),
-            load(Field.OUTPORT, outport))
-        .then(Stage.AFTER_LOOKUP);
+  private static Flow into(Side side, int priority, Match match, int outport, Reads network) {
+    var actions = new ArrayList<Action>();
+    actions.add(ctClear());
+    actions.add(load(Field.ETH_SRC, side.mac()));
+    actions.add(load(Field.DATAPATH, side.switchDatapath()));
+    actions.add(load(Field.INPORT, side.switchPort()));
+    actions.add(load(Field.OUTPORT, outport));
+    if (side.physical()) {
+      actions.addAll(ActiveGateway.of(side.gateways(), network));
+    }
+    return Flow.of(Table.MULTICAST_RELAY_OUT, priority, match, actions)
+        .then(side.physical() ? Stage.TRANSMISSION : Stage.AFTER_LOOKUP);
   }
 
   private static void emitGroup(Relayed relayed, Reads network, Emission.Sink out) {
-    var members = network.related(Relays.MEMBERS, relayed).stream();
+    var members =
+        Stream.of(Relays.MEMBERS, Relays.MACHINES)
+            .flatMap(some -> network.related(some, relayed).stream());
     var flooding =
         network.related(Relays.OF_ROUTER, relayed.router()).stream().filter(Side::floods);
     var sides = Stream.concat(members, flooding).distinct().sorted(Side.ORDER).toList();
@@ -179,14 +193,5 @@ public final class MulticastRelay implements Feature {
     var actions = new ArrayList<>(List.of(Action.decTtl()));
     actions.addAll(copies);
     return actions;
-  }
-
-  /** Ports with a gateway are on one chassis, and packets are copied on that of the sender. */
-  private static void report(UUID uuid, Reads network, Emission.Sink out) {
-    network
-        .ask(new RouterPortOf(uuid))
-        .filter(port -> network.ask(new Relays.Relaying(port.router())))
-        .filter(port -> !network.ask(new PlaceOf(uuid)).everywhere())
-        .ifPresent(port -> out.problem(Impact.NOTICE, "LogicalRouterPort", port.name(), NOT_HERE));
   }
 }

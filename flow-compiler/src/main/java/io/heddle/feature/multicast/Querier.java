@@ -63,6 +63,8 @@ final class Querier {
               LinkedSwitches.chassisOf(snapshot, one.uuid())
                   .distinct()
                   .forEach(chassis -> ask(one, chassis));
+              RelayGateway.of(one.uuid(), snapshot)
+                  .ifPresent(at -> ask(one, at.chassis(), at.uplink(), Stage.EGRESS));
             });
   }
 

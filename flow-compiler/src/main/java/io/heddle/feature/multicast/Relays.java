@@ -10,6 +10,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.gateway.Gateways.Place;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
@@ -21,15 +22,18 @@ import io.heddle.topology.ConnectedDatapaths.DomainOf;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Topology;
+import io.heddle.topology.Topology.Behind;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
+import io.heddle.topology.Uplinks;
+import io.heddle.v1.IgmpGroup;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 
@@ -45,6 +49,8 @@ final class Relays {
    * @param floods whether the port forwards the packets of all groups
    * @param switchDatapath key of the switch
    * @param switchPort key of the switch's port
+   * @param gateways the chassis that have the port in the switch's physical network; empty if the
+   *     switch has none
    */
   record Side(
       UUID router,
@@ -54,11 +60,16 @@ final class Relays {
       boolean floods,
       UUID logicalSwitch,
       int switchDatapath,
-      int switchPort) {
+      int switchPort,
+      List<UUID> gateways) {
     static final Comparator<Side> ORDER =
         Comparator.comparingInt(Side::datapath).thenComparingInt(Side::port);
 
-    static Side of(RouterPort port, Port at, boolean floods) {
+    boolean physical() {
+      return !gateways.isEmpty();
+    }
+
+    static Side of(RouterPort port, Port at, boolean floods, List<UUID> gateways) {
       return new Side(
           port.router(),
           port.datapath(),
@@ -67,7 +78,8 @@ final class Relays {
           floods,
           at.logicalSwitch(),
           at.datapath(),
-          at.key());
+          at.key(),
+          gateways);
     }
   }
 
@@ -80,21 +92,32 @@ final class Relays {
     }
   }
 
-  /** Only ports that every chassis has forward multicast. */
+  /**
+   * Forwarding keeps no state, so a gateway matters only in a physical network. A port whose
+   * gateway does not exist forwards nothing.
+   */
   private record SideOf(UUID switchPort) implements Query<Optional<Side>> {
     @Override
     public Optional<Side> answer(Reads network) {
       return network
           .ask(new RouterPortBehind(switchPort))
           .filter(port -> network.ask(new Relaying(port.router())))
-          .filter(port -> network.ask(new PlaceOf(port.uuid())).everywhere())
+          .filter(port -> exists(network.ask(new PlaceOf(port.uuid()))))
           .map(
               port -> {
                 var row = network.get(LogicalRouterPort.class, port.uuid()).orElseThrow();
                 var at = network.ask(new PortOf(switchPort)).orElseThrow();
                 boolean floods = Snooping.isTrue(row.getOptionsMap(), "mcast_flood");
-                return Side.of(port, at, floods);
+                boolean physical =
+                    !network.related(Uplinks.NETWORK_PORTS, at.logicalSwitch()).isEmpty();
+                var gateways =
+                    physical ? network.ask(new PlaceOf(port.uuid())).chassis() : List.<UUID>of();
+                return Side.of(port, at, floods, gateways);
               });
+    }
+
+    private static boolean exists(Place place) {
+      return place.everywhere() || !place.chassis().isEmpty();
     }
   }
 
@@ -127,7 +150,28 @@ final class Relays {
                               .map(side -> new Pair<>(new Relayed(side.router(), group), side)))
                   .toList());
 
-  static final List<Relation<?, ?>> RELATIONS = List.of(OF_ROUTER, OF_SWITCH, MEMBERS);
+  /** The same for members in the physical networks of these switches. */
+  static final Relation<Relayed, Side> MACHINES =
+      new Relation<>("RELAYED_TO_MACHINES", IgmpGroup.class, Relays::ofMachines);
+
+  private static Collection<Pair<Relayed, Side>> ofMachines(UUID membership, Reads network) {
+    var row = network.get(IgmpGroup.class, membership).orElseThrow();
+    return network
+        .ask(new PortOf(UUID.fromString(row.getPort())))
+        .filter(port -> port.behind() == Behind.NETWORK && port.enabled())
+        .filter(port -> network.ask(new Audiences.Snoops(port.logicalSwitch())))
+        .stream()
+        .flatMap(port -> network.related(OF_SWITCH, port.logicalSwitch()).stream())
+        .flatMap(
+            side ->
+                Groups.read(row.getAddress())
+                    .filter(Relays::routable)
+                    .map(group -> new Pair<>(new Relayed(side.router(), group), side))
+                    .stream())
+        .toList();
+  }
+
+  static final List<Relation<?, ?>> RELATIONS = List.of(OF_ROUTER, OF_SWITCH, MEMBERS, MACHINES);
 
   /** Whether routers may forward the packets of a group, by its scope (RFC 4291 section 2.7). */
   private static boolean routable(IpAddress group) {
@@ -155,20 +199,15 @@ final class Relays {
         .orElse(1);
   }
 
-  /** Copies for the routers of a switch, in the order of their keys. */
-  static List<Action> copies(UUID logicalSwitch, Reads network) {
-    Set<Side> sides = network.related(OF_SWITCH, logicalSwitch);
-    return sides.stream()
-        .sorted(Side.ORDER)
-        .map(
-            side ->
-                Action.clone(
-                    ctClear(),
-                    load(Field.DATAPATH, side.datapath()),
-                    load(Field.INPORT, side.port()),
-                    // A VM may have interfaces in both switches.
-                    Action.mayReturn(),
-                    resubmit(Stage.MULTICAST_RELAY)))
-        .toList();
+  /** Copies a packet of a switch into a router, after some actions. */
+  static Action copy(Side side, List<Action> first) {
+    var actions = new ArrayList<>(first);
+    actions.add(ctClear());
+    actions.add(load(Field.DATAPATH, side.datapath()));
+    actions.add(load(Field.INPORT, side.port()));
+    // A VM may have interfaces in both switches.
+    actions.add(Action.mayReturn());
+    actions.add(resubmit(Stage.MULTICAST_RELAY));
+    return new Action.Clone(actions);
   }
 }

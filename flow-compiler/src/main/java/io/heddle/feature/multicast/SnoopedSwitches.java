@@ -1,5 +1,6 @@
 package io.heddle.feature.multicast;
 
+import io.heddle.model.ProviderPort;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
@@ -24,7 +25,7 @@ final class SnoopedSwitches {
    * A switch that snoops.
    *
    * @param datapath its key
-   * @param ports the ports of VMs and hosts by their keys
+   * @param ports the ports of VMs, hosts and physical networks by their keys
    * @param local the keys of those that each host has for itself
    */
   record Snooped(
@@ -81,7 +82,7 @@ final class SnoopedSwitches {
   private void add(Row row) {
     var type = row.as(LogicalSwitchPort.class).getType();
     boolean local = type.equals("localport");
-    if (type.isEmpty() || type.equals("virtual") || local) {
+    if (type.isEmpty() || type.equals("virtual") || type.equals(ProviderPort.LOCALNET) || local) {
       inSwitch(
           row,
           (in, key) -> {

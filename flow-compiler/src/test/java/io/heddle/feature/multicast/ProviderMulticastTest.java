@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.flow.Punt;
+import io.heddle.flow.Stage;
 import io.heddle.model.MemberMessenger;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Ownership;
@@ -18,13 +19,16 @@ import io.heddle.punt.PuntedPacket;
 import io.heddle.trace.LearnedState;
 import io.heddle.trace.Trace;
 import io.heddle.trace.Tracer;
+import io.heddle.v1.Chassis;
 import io.heddle.v1.IgmpGroup;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -94,6 +98,58 @@ class ProviderMulticastTest {
     assertEquals(Punt.MULTICAST_GROUPS, copy.why().reason());
     member.punted(
         chassis(), new PuntedPacket(copy.why(), copy.packet(), copy.registers()), queries::add);
+  }
+
+  @Test
+  void theGatewayOfARouterLearnsTheGroupsOfMachines() throws InterruptedException {
+    List.of(
+            "row ClusterVersion version=7",
+            "host hv1 geneve 192.0.2.1",
+            "host hv2 geneve 192.0.2.2",
+            "switch s \"mcast_snoop=true\" \"mcast_query_interval=1\"",
+            "port ln on s at hv1 addresses unknown",
+            "set LogicalSwitchPort ln type=localnet options.network_name=phys",
+            "bind ln at hv2",
+            "port v on s at hv1 addresses 0c:01",
+            "row LogicalRouter name=r options.chassis=hv2 options.mcast_relay=true",
+            "row LogicalRouterPort name=r-s logical_router=r mac=0e:01 networks=192.0.2.254/24",
+            "row LogicalSwitchPort name=s-r logical_switch=s type=router addresses=router options.router-port=r-s")
+        .forEach(scene::perform);
+    try (var member = member()) {
+      fromNetwork("hv1", join(1).replace("e9fc0005", "e9fc0006"), member);
+      fromNetwork("hv2", join(1), member);
+      eventually(() -> groups().equals(List.of("233.252.0.5")));
+      fromNetwork("hv2", leave(1), member);
+      eventually(() -> groups().isEmpty());
+      // The machines are asked, or their memberships would expire.
+      member.connected(host("hv2"), queries::add);
+      eventually(() -> queries.stream().anyMatch(query -> query.stage() == Stage.EGRESS));
+    }
+  }
+
+  private UUID host(String name) {
+    return scene.snapshot().index(Chassis.class, "name", name).iterator().next();
+  }
+
+  private void fromNetwork(String host, String message, PacketInDispatcher member) {
+    var copy =
+        Tracer.trace(scene.fabric(), LearnedState.NOTHING, host(host), 1, Packet.parse(message))
+            .handovers()
+            .get(0);
+    member.punted(
+        host(host), new PuntedPacket(copy.why(), copy.packet(), copy.registers()), queries::add);
+  }
+
+  private List<String> groups() {
+    return store.snapshot().rows(IgmpGroup.class).values().stream()
+        .map(row -> row.as(IgmpGroup.class).getAddress())
+        .toList();
+  }
+
+  private static void eventually(BooleanSupplier condition) throws InterruptedException {
+    while (!condition.getAsBoolean()) {
+      Thread.sleep(10);
+    }
   }
 
   private static List<String> receivers(Trace trace) {
