@@ -5,6 +5,8 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.flow.Action;
 import io.heddle.model.PortClaims;
+import io.heddle.topology.Topology.Placed;
+import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.PortBinding;
 import java.util.Optional;
@@ -26,13 +28,21 @@ public final class Zones {
       var row = network.ask(new PortOf(port)).orElseThrow();
       return PortClaims.of(row.name(), row.carrier(), row.requested(), network)
           .holder()
-          .map(
-              claim ->
-                  row.containerZone() == 0
-                      ? owned(claim.as(PortBinding.class).getCtZone(), row.carrier())
-                      : owned(row.containerZone(), row.name()))
-          .filter(owner -> owner.zone() != 0);
+          .flatMap(claim -> of(row, claim.as(PortBinding.class).getCtZone()));
     }
+  }
+
+  /** The same for one of the interfaces of a port. */
+  public static Optional<Action.ZoneOwner> at(Placed placed) {
+    return of(placed.port(), placed.binding().zone());
+  }
+
+  private static Optional<Action.ZoneOwner> of(Port port, int ofInterface) {
+    return Optional.of(
+            port.containerZone() == 0
+                ? owned(ofInterface, port.carrier())
+                : owned(port.containerZone(), port.name()))
+        .filter(owner -> owner.zone() != 0);
   }
 
   /** The same for a port that several chassis have, such as that of a physical network. */

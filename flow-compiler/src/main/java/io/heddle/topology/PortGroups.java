@@ -81,7 +81,10 @@ public final class PortGroups {
                   .filter(placed -> !placed.port().groups().isEmpty())
                   .map(
                       placed ->
-                          List.of(new Pair<>(placed.binding().chassis(), placed.port().groupSet())))
+                          placed.each().stream()
+                              .map(
+                                  one -> new Pair<>(one.binding().chassis(), one.port().groupSet()))
+                              .toList())
                   .orElse(List.of()));
 
   static final List<Relation<?, ?>> RELATIONS =

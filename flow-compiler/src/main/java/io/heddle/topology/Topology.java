@@ -6,6 +6,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.model.AdditionalClaim;
 import io.heddle.model.PortClaims;
 import io.heddle.model.PortQueue;
 import io.heddle.model.ProviderPort;
@@ -13,6 +14,7 @@ import io.heddle.model.VirtualPort;
 import io.heddle.model.gateway.ServedMachines;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.plan.Layer;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
@@ -118,8 +120,11 @@ public final class Topology {
    *
    * @param seenMac MAC address from which the VM sends, if it is known not to be one of the port's;
    *     otherwise empty
+   * @param zone the interface's connection tracking zone; 0 if it has none
+   * @param waiting see {@link AdditionalClaim}
    */
-  public record Binding(UUID chassis, int chassisKey, int ofport, String seenMac) {}
+  public record Binding(
+      UUID chassis, int chassisKey, int ofport, String seenMac, int zone, boolean waiting) {}
 
   /** The part of a switch on one chassis. */
   public record Site(UUID logicalSwitch, UUID chassis) {}
@@ -313,8 +318,26 @@ public final class Topology {
     }
   }
 
-  /** A port that can send and receive: it exists, is enabled and is bound. */
-  public record Placed(Port port, Binding binding) {}
+  /**
+   * A port that can send and receive: it exists, is enabled and is bound.
+   *
+   * @param others its interfaces on further chassis; see {@link AdditionalClaim}
+   */
+  public record Placed(Port port, Binding binding, List<Binding> others) {
+    /** The port at each of its interfaces. */
+    public List<Placed> each() {
+      return others.isEmpty()
+          ? List.of(this)
+          : Stream.concat(Stream.of(binding), others.stream())
+              .map(one -> new Placed(port, one, List.of()))
+              .toList();
+    }
+
+    /** The layers for flows that each chassis with an interface of the port needs. */
+    public List<Layer> hosts() {
+      return each().stream().<Layer>map(one -> new Layer.Host(one.binding.chassis())).toList();
+    }
+  }
 
   /**
    * Where a port is bound, if anywhere.
@@ -337,9 +360,10 @@ public final class Topology {
       if (holder.isEmpty() && !claims.contested()) {
         return Whereabouts.NOWHERE;
       }
-      return new Whereabouts(
-          holder.flatMap(claim -> placed(row, claim.as(PortBinding.class), network)),
-          claims.contested() ? Optional.of(port) : Optional.empty());
+      var placed = holder.flatMap(claim -> placed(row, claim.as(PortBinding.class), network));
+      boolean contested =
+          claims.contested() || placed.filter(at -> !at.others().isEmpty()).isPresent();
+      return new Whereabouts(placed, contested ? Optional.of(port) : Optional.empty());
     }
 
     /** Whether an interface of one chassis can have the port. */
@@ -355,10 +379,19 @@ public final class Topology {
       if (!port.enabled() || port.behind() != Behind.VM || untagged) {
         return Optional.empty();
       }
+      var others =
+          AdditionalClaim.of(port.name(), port.carrier(), port.requested(), network).stream()
+              .map(other -> binding(other.claim(), other.waiting(), network))
+              .toList();
+      return Optional.of(
+          new Placed(port, binding(claim, false, network), others.isEmpty() ? List.of() : others));
+    }
+
+    private static Binding binding(PortBinding claim, boolean waiting, Reads network) {
       var chassis = UUID.fromString(claim.getChassis());
       int key = network.ask(new ChassisKey(chassis));
-      var binding = new Binding(chassis, key, claim.getOfport(), claim.getSeenMac());
-      return Optional.of(new Placed(port, binding));
+      return new Binding(
+          chassis, key, claim.getOfport(), claim.getSeenMac(), claim.getCtZone(), waiting);
     }
   }
 
@@ -378,11 +411,11 @@ public final class Topology {
 
   /** Placed ports of a switch on a chassis. */
   public static final Relation<Site, UUID> PORTS_AT =
-      ofPlacedPorts("PORTS_AT", p -> List.of(new Pair<>(site(p), p.port().uuid())));
+      ofInterfaces("PORTS_AT", p -> List.of(new Pair<>(site(p), p.port().uuid())));
 
   /** Placed ports of a switch on a chassis that accept frames for unknown addresses. */
   public static final Relation<Site, UUID> UNKNOWN_PORTS_AT =
-      ofPlacedPorts(
+      ofInterfaces(
           "UNKNOWN_PORTS_AT",
           p -> p.port().unknown() ? List.of(new Pair<>(site(p), p.port().uuid())) : List.of());
 
@@ -392,12 +425,12 @@ public final class Topology {
 
   /** Chassis with placed ports of a switch. */
   public static final Relation<UUID, UUID> CHASSIS_OF =
-      ofPlacedPorts(
+      ofInterfaces(
           "CHASSIS_OF", p -> List.of(new Pair<>(p.port().logicalSwitch(), p.binding().chassis())));
 
   /** Chassis with ports of a switch that accept frames for unknown addresses. */
   public static final Relation<UUID, UUID> UNKNOWN_CHASSIS_OF =
-      ofPlacedPorts(
+      ofInterfaces(
           "UNKNOWN_CHASSIS_OF",
           p ->
               p.port().unknown()
@@ -406,7 +439,7 @@ public final class Topology {
 
   /** Switches with placed ports on a chassis. */
   public static final Relation<UUID, UUID> SWITCHES_OF =
-      ofPlacedPorts(
+      ofInterfaces(
           "SWITCHES_OF", p -> List.of(new Pair<>(p.binding().chassis(), p.port().logicalSwitch())));
 
   /** Each after those that it reads. */
@@ -430,6 +463,16 @@ public final class Topology {
 
   private static Site site(Placed placed) {
     return new Site(placed.port().logicalSwitch(), placed.binding().chassis());
+  }
+
+  private static <K, V> Relation<K, V> ofInterfaces(
+      String name, Function<Placed, Collection<Pair<K, V>>> pairs) {
+    return ofPlacedPorts(
+        name,
+        port ->
+            port.others().isEmpty()
+                ? pairs.apply(port)
+                : port.each().stream().flatMap(one -> pairs.apply(one).stream()).toList());
   }
 
   private static <K, V> Relation<K, V> ofPlacedPorts(

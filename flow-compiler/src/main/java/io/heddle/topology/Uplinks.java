@@ -3,8 +3,10 @@ package io.heddle.topology;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.model.PortQueue;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Topology.Site;
+import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
 import java.util.List;
 import java.util.UUID;
@@ -17,8 +19,9 @@ public final class Uplinks {
    * The interface of a chassis into a switch's physical network.
    *
    * @param key the key of the switch's port
+   * @param queue the ID of the port's queue; 0 if it has none
    */
-  public record Uplink(int key, int ofport, UUID port) implements Comparable<Uplink> {
+  public record Uplink(int key, int ofport, UUID port, int queue) implements Comparable<Uplink> {
     @Override
     public int compareTo(Uplink other) {
       return Integer.compare(key, other.key);
@@ -42,13 +45,23 @@ public final class Uplinks {
               Domain.keys(Topology.NETWORK_ENDS),
               (uuid, network) -> {
                 var port = network.ask(new PortOf(uuid)).orElseThrow();
+                boolean queued =
+                    port.queued()
+                        && network
+                            .get(LogicalSwitchPort.class, uuid)
+                            .flatMap(PortQueue::of)
+                            .isPresent();
                 return network.index(PortBinding.class, "logical_port", port.name()).stream()
                     .flatMap(claim -> network.get(PortBinding.class, claim).stream())
                     .map(
                         claim ->
                             new Pair<>(
                                 new Site(port.logicalSwitch(), UUID.fromString(claim.getChassis())),
-                                new Uplink(port.key(), claim.getOfport(), uuid)))
+                                new Uplink(
+                                    port.key(),
+                                    claim.getOfport(),
+                                    uuid,
+                                    queued ? claim.getCtZone() : 0)))
                     .toList();
               }));
 

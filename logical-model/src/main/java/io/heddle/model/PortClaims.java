@@ -24,9 +24,9 @@ import java.util.stream.Stream;
  * options:requested-chassis} lists chassis, only their claims count. If it has {@code
  * options:iface-id-ver}, only those with this version count (ovn-nb(5)).
  *
- * @param accepted valid claims, of which the first is in effect; sorted by the chassis' position in
- *     the option, then the newest first. After the VM has announced a move, its last place is the
- *     first
+ * @param accepted valid claims, of which the first is in effect (see also {@link AdditionalClaim});
+ *     sorted by the chassis' position in the option, then the newest first. After the VM has
+ *     announced a move, its last place is the first
  * @param refused claims by chassis that are not listed or with another version, the newest first
  */
 public record PortClaims(List<Row> accepted, List<Row> refused) {
@@ -126,7 +126,7 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
   }
 
   /** Returns where the port with this name may be; empty if there is no such port. */
-  private static Optional<Requested> requestedFor(String port, RowSource rows) {
+  static Optional<Requested> requestedFor(String port, RowSource rows) {
     return rows.index(LogicalSwitchPort.class, "name", port).stream()
         .flatMap(uuid -> rows.row(LogicalSwitchPort.class, uuid).stream())
         .findFirst()
@@ -200,7 +200,7 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
    * Matches a chassis by name, or by hostname if no chassis has that name. Hosts report their own
    * hostname, which must not override the name of another chassis.
    */
-  private static boolean isOf(String name, Row claim, RowSource rows) {
+  static boolean isOf(String name, Row claim, RowSource rows) {
     var uuid = UUID.fromString(claim.as(PortBinding.class).getChassis());
     return rows.row(Chassis.class, uuid)
         .map(row -> row.as(Chassis.class))

@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 
 /**
  * The rate at which a VM's frames enter the physical network of its switch (ovn-nb(5)). Its host
- * has a queue for them there, whose ID is the connection tracking zone of the port.
+ * has a queue for them there, whose ID is the connection tracking zone of the port. The queue of a
+ * localnet port is for all frames of the switch that have no other.
  *
  * @param minRate bits per second that the port always gets; 0 if there is no guarantee
  * @param maxRate bits per second that it does not exceed; 0 if there is no limit
@@ -27,11 +28,16 @@ public record PortQueue(long minRate, long maxRate, long burst) {
 
   /** The queue of a port; empty if it needs none, or cannot have one. */
   public static Optional<PortQueue> of(LogicalSwitchPort port) {
-    if (!isWanted(port) || !port.getType().isEmpty() || !port.getParentName().isEmpty()) {
+    if (!isWanted(port) || !canHave(port)) {
       return Optional.empty();
     }
     var queue = new PortQueue(rate(port, MIN_RATE), rate(port, MAX_RATE), rate(port, BURST));
     return Optional.of(queue).filter(some -> some.minRate + some.maxRate + some.burst > 0);
+  }
+
+  private static boolean canHave(LogicalSwitchPort port) {
+    return port.getType().equals(ProviderPort.LOCALNET)
+        || (port.getType().isEmpty() && port.getParentName().isEmpty());
   }
 
   /** An invalid number counts as 0, as in OVN. */
@@ -40,7 +46,7 @@ public record PortQueue(long minRate, long maxRate, long burst) {
     return isNumber(text) ? Long.parseLong(text) : 0;
   }
 
-  /** Whether the port should have a highest rate, but its value is invalid. */
+  /** Whether a VM's port should have a highest rate, but its value is invalid. */
   public static boolean lacksLimit(LogicalSwitchPort port) {
     var text = port.getOptionsOrDefault(MAX_RATE, "");
     return port.getType().isEmpty()
@@ -55,7 +61,7 @@ public record PortQueue(long minRate, long maxRate, long burst) {
 
   /** What is wrong with the options, worded for operators. */
   public static List<String> faults(LogicalSwitchPort port) {
-    if (!port.getType().isEmpty() || !port.getParentName().isEmpty()) {
+    if (!canHave(port)) {
       return List.of("options:qos_… have no effect on this type of port; remove them");
     }
     return Stream.of(MIN_RATE, MAX_RATE, BURST)

@@ -16,8 +16,8 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Priority;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.SwitchNeeds.Need;
+import io.heddle.pipeline.Zones;
 import io.heddle.pipeline.Zones.SharedZoneOf;
-import io.heddle.pipeline.Zones.ZoneOf;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
@@ -27,6 +27,7 @@ import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Topology.Site;
+import io.heddle.topology.Topology.WhereaboutsOf;
 import io.heddle.topology.Uplinks;
 import io.heddle.v1.PortBinding;
 import java.util.ArrayList;
@@ -92,16 +93,21 @@ final class FilteredPorts {
       return;
     }
     for (var uuid : network.related(Topology.PORTS_AT, site)) {
-      var port = network.ask(new PortOf(uuid)).orElseThrow();
+      var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
+      var port = placed.port();
+      var here =
+          placed.each().stream().filter(one -> one.binding().chassis().equals(site.chassis()));
       var zone =
           filter.has(Need.TRACKING)
-              ? network.ask(new ZoneOf(uuid))
+              ? here.findFirst().flatMap(Zones::at)
               : Optional.<Action.ZoneOwner>empty();
       emitOwn(port, filter, ExitBands.PORTS, zone, site.chassis(), out);
       if (port.ofFunction() && zone.isPresent()) {
         Functions.emitReplies(port, new Layer.Host(site.chassis()), out);
       }
-      emitSender(port, filter, new Layer.Datapath(port.logicalSwitch()), network, out);
+      if (placed.binding().chassis().equals(site.chassis())) {
+        emitSender(port, filter, new Layer.Datapath(port.logicalSwitch()), network, out);
+      }
     }
   }
 

@@ -18,6 +18,7 @@ import io.heddle.pipeline.ProtocolLimit;
 import io.heddle.pipeline.ProtocolLimit.Protocol;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
 import io.heddle.topology.Topology;
@@ -96,8 +97,10 @@ public final class Dhcp implements Feature {
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
     var row = network.get(LogicalSwitchPort.class, uuid).orElseThrow();
     if (row.hasDhcpv4Options() || row.hasDhcpv6Options()) {
-      var vm = client(uuid, network);
-      ClientAddresses.macs(row).forEach(mac -> emit(vm.with(mac), row, network, out));
+      for (var placed : network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow().each()) {
+        var vm = client(uuid, placed.binding().chassis(), network);
+        ClientAddresses.macs(row).forEach(mac -> emit(vm.with(mac), row, network, out));
+      }
       reportAddresses(row, network, out);
     }
   }
@@ -130,10 +133,10 @@ public final class Dhcp implements Feature {
   }
 
   /** The VM of a port that a chassis has. */
-  static Client client(UUID port, Reads network) {
+  static Client client(UUID port, UUID chassis, Reads network) {
     var placed = network.ask(new WhereaboutsOf(port)).placed().orElseThrow();
     return new Client(
-        new Layer.Host(placed.binding().chassis()),
+        new Layer.Host(chassis),
         Match.of(Field.DATAPATH, placed.port().datapath()).and(Field.INPORT, placed.port().key()),
         List.of(),
         network.ask(new PortShare(port)));

@@ -21,6 +21,7 @@ import io.heddle.pipeline.ProtocolLimit;
 import io.heddle.pipeline.ProtocolLimit.Protocol;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.ConnectedDatapaths.Home;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
@@ -70,7 +71,7 @@ public final class Relays implements Feature {
     for (var chassis : network.related(Topology.CHASSIS_OF, uuid)) {
       for (var port : network.related(Topology.PORTS_AT, new Site(uuid, chassis))) {
         if (!network.get(LogicalSwitchPort.class, port).orElseThrow().hasDhcpv4Options()) {
-          var client = Dhcp.client(port, network);
+          var client = Dhcp.client(port, chassis, network);
           client.emit(client.broadcast(), limit, network, out);
         }
       }

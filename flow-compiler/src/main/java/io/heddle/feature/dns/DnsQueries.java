@@ -24,6 +24,7 @@ import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
 import io.heddle.topology.Topology;
@@ -108,8 +109,8 @@ public final class DnsQueries implements Feature {
     var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
     var port = placed.port();
     var from = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
-    var layer = new Layer.Host(placed.binding().chassis());
-    emitClient(port, network.ask(new PortShare(uuid)), from, layer, network, out);
+    int share = network.ask(new PortShare(uuid));
+    placed.hosts().forEach(layer -> emitClient(port, share, from, layer, network, out));
   }
 
   /**

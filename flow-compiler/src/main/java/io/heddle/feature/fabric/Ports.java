@@ -20,6 +20,7 @@ import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.LocateBands;
+import io.heddle.model.AdditionalClaim;
 import io.heddle.model.PortClaims;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.Impact;
@@ -27,6 +28,7 @@ import io.heddle.model.schema.Row;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Topology;
@@ -42,6 +44,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Connects each VM's interface with its logical port: frames from the interface enter the switch
@@ -68,8 +71,13 @@ public final class Ports implements Feature {
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
     var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
-    emitEntrance(placed, network, out);
-    emitExit(placed, network, out);
+    for (var one : placed.each()) {
+      if (!one.binding().waiting()) {
+        emitEntrance(one, network, out);
+        emitExit(one, network, out);
+        emitOwnQueue(one, network, out);
+      }
+    }
     out.flow(
         new Layer.Datapath(placed.port().logicalSwitch()),
         Flow.of(
@@ -129,6 +137,30 @@ public final class Ports implements Feature {
     }
   }
 
+  /** The frames of a VM with a queue keep it where the localnet port has one too. */
+  private static void emitOwnQueue(Placed placed, Reads network, Emission.Sink out) {
+    var port = placed.port();
+    PortQueues.of(placed, network)
+        .flatMap(queue -> PortQueues.uplink(placed, network))
+        .filter(uplink -> uplink.queue() != 0)
+        .ifPresent(
+            uplink ->
+                out.flow(
+                    new Layer.Host(placed.binding().chassis()),
+                    Flow.of(
+                        Need.LEAVING.in(port.logicalSwitch(), network)
+                            ? Table.PORT_OUT
+                            : Table.PHYSICAL_OUT,
+                        ExitBands.PORTS.top(),
+                        Match.of(Field.DATAPATH, port.datapath())
+                            .and(Field.INPORT, port.key())
+                            .and(Field.OUTPORT, uplink.key()),
+                        Mirroring.output(
+                            network.ask(new PortOf(uplink.port())).orElseThrow(),
+                            uplink.ofport(),
+                            network))));
+  }
+
   /** Whether the interface belongs to several ports: that of a VM and those of its containers. */
   private static boolean shares(Port port, Reads network) {
     return port.tag() != 0
@@ -165,9 +197,8 @@ public final class Ports implements Feature {
     }
     var layer = new Layer.Host(placed.binding().chassis());
     var from = Match.of(Field.IN_PORT, placed.binding().ofport());
-    var actions = new ArrayList<Action>(PortQueues.of(port, network).stream().toList());
-    actions.addAll(entering(port, network));
-    var next = port.inVlans() ? Stage.VLAN_ARRIVAL : SecuredPorts.entrance(port, network);
+    var actions = new ArrayList<>(fromVm(placed, network));
+    var next = entrance(port, network);
     var known = known(placed, network);
     for (long mac : known) {
       out.flow(
@@ -184,6 +215,17 @@ public final class Ports implements Feature {
     }
     out.flow(
         layer, Flow.of(Table.PHYSICAL_IN, PhysicalInBands.INTERFACES, from, actions).then(next));
+  }
+
+  /** The actions for frames from a VM's interface, which then go to its {@link #entrance}. */
+  public static List<Action> fromVm(Placed placed, Reads network) {
+    return Stream.concat(
+            PortQueues.of(placed, network).stream(), entering(placed.port(), network).stream())
+        .toList();
+  }
+
+  public static Stage entrance(Port vm, Reads network) {
+    return vm.inVlans() ? Stage.VLAN_ARRIVAL : SecuredPorts.entrance(vm, network);
   }
 
   private static List<Action> entering(Port port, Reads network) {
@@ -251,8 +293,9 @@ public final class Ports implements Feature {
               + requested
               + "; change the option or remove the interface's iface-id");
     }
-    boolean moving = !port.requested().announcements().isEmpty();
-    if (claims.accepted().size() > 1 && !moving) {
+    int additional =
+        AdditionalClaim.of(port.name(), port.carrier(), port.requested(), network).size();
+    if (claims.accepted().size() > 1 + additional) {
       out.problem(
           Impact.DEGRADED,
           "LogicalSwitchPort",

@@ -20,6 +20,7 @@ import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.PortVlans.Passes;
 import io.heddle.topology.Segments;
@@ -162,9 +163,8 @@ public final class MacLearning implements Feature {
     var sent = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
     var memory = network.ask(new MemoryOf(port.logicalSwitch()));
     var learn = learn(port.name(), memory, new Spec.LoadField(Field.INPORT, Field.OUTPORT));
-    out.flow(
-        new Layer.Host(placed.binding().chassis()),
-        Flow.of(Table.SWITCH_IN_LEARN, 100, sent, learn).proceed());
+    var learning = Flow.of(Table.SWITCH_IN_LEARN, 100, sent, learn).proceed();
+    placed.hosts().forEach(layer -> out.flow(layer, learning));
     emitHeard(port, learn, network, out);
   }
 

@@ -13,6 +13,7 @@ import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.PortVlans;
 import io.heddle.topology.Topology;
@@ -57,7 +58,9 @@ public final class PortVlanTags implements Feature {
       network
           .ask(new WhereaboutsOf(uuid))
           .placed()
-          .ifPresent(
+          .map(Placed::each)
+          .orElse(List.of())
+          .forEach(
               placed -> {
                 emitEntrance(placed, vlans, network, out);
                 emitExit(placed, vlans, network, out);

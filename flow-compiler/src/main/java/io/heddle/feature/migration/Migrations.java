@@ -2,7 +2,7 @@ package io.heddle.feature.migration;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
-import io.heddle.engine.Relation;
+import io.heddle.feature.fabric.Ports;
 import io.heddle.flow.Action;
 import io.heddle.flow.ArrivalTables.PhysicalInBands;
 import io.heddle.flow.Field;
@@ -11,47 +11,49 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Table;
-import io.heddle.model.PortClaims;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
 import io.heddle.topology.Topology;
+import io.heddle.topology.Topology.Placed;
 import io.heddle.topology.Topology.Port;
-import io.heddle.topology.Topology.PortOf;
+import io.heddle.topology.Topology.WhereaboutsOf;
 import io.heddle.v1.LogicalSwitchPort;
-import io.heddle.v1.PortBinding;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
- * Moves a port to another host at the moment when its VM begins to run there. During a live
- * migration, both hosts have an interface for the port. Until the VM announces itself at the new
- * one, frames from there are dropped. The controller gets the announcement and moves the port.
+ * Serves a port on several requested chassis, as during a live migration. Each interface sends and
+ * receives the port's frames. With options:activation-strategy, a new interface is blocked until
+ * the VM announces itself there; the announcement itself passes.
  *
- * <p>Without options:activation-strategy, each kind of announcement counts that comes from a MAC
- * address of the port. Neutron leaves it out for VMs with DPDK.
+ * <p>Functions that need one place, such as floating addresses, follow the last announcement, which
+ * the controller writes down. Without a strategy, each kind of announcement counts that comes from
+ * a MAC address of the port. Neutron leaves the strategy out for VMs with DPDK.
  */
 public final class Migrations implements Feature {
+
+  private static final Match ARP = Match.of(Field.ETH_TYPE, 0x0806);
 
   /** The announcements by their names in options:activation-strategy. */
   private static final Map<String, Match> ANNOUNCEMENTS =
       Map.of(
           "rarp", Match.of(Field.ETH_TYPE, 0x8035),
-          "garp", Match.of(Field.ETH_TYPE, 0x0806),
+          "garp", ARP,
           "na",
               Match.of(Field.ETH_TYPE, 0x86dd).and(Field.IP_PROTO, 58).and(Field.ICMPV6_TYPE, 136));
 
   private static final List<String> ALL = List.of("rarp", "garp", "na");
-
-  @Override
-  public List<Relation<?, ?>> exports() {
-    return AwaitedPorts.RELATIONS;
-  }
 
   @Override
   public List<Rule<?>> rules() {
@@ -64,57 +66,86 @@ public final class Migrations implements Feature {
   }
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
-    var port = network.ask(new PortOf(uuid)).orElseThrow();
-    if (port.carrier().equals(port.name()) && port.requested().chassis().size() > 1) {
-      PortClaims.of(port.name(), port.carrier(), port.requested(), network).accepted().stream()
-          .skip(1)
-          .map(claim -> claim.as(PortBinding.class))
-          .filter(claim -> claim.getOfport() != 0)
-          .forEach(claim -> emit(claim, port, network, out));
+    var placed = network.ask(new WhereaboutsOf(uuid)).placed().filter(at -> !at.others().isEmpty());
+    if (placed.isEmpty()) {
+      return;
+    }
+    var port = placed.get().port();
+    PortCopies.emit(placed.get(), network, out);
+    if (port.carrier().equals(port.name())) {
+      report(port, out);
+      placed.get().each().stream().skip(1).forEach(other -> emit(other, network, out));
     }
   }
 
-  private static void emit(PortBinding waiting, Port port, Reads network, Emission.Sink out) {
-    if (port.requested().announcements().isEmpty()) {
-      for (long mac : macs(port, network)) {
-        ALL.forEach(
-            protocol ->
-                emit(ANNOUNCEMENTS.get(protocol).and(Field.ETH_SRC, mac), waiting, port, out));
-      }
-    }
+  private static void report(Port port, Emission.Sink out) {
     for (var protocol : port.requested().announcements()) {
-      var announcement = ANNOUNCEMENTS.get(protocol);
-      if (announcement == null) {
+      if (!ANNOUNCEMENTS.containsKey(protocol)) {
         out.problem(
             Impact.DEGRADED,
             "LogicalSwitchPort",
             port.name(),
             "options:activation-strategy: %s is not one of rarp, garp, na; set one of them"
                 .formatted(protocol));
-      } else {
-        emit(announcement, waiting, port, out);
       }
     }
   }
 
-  private static List<Long> macs(Port port, Reads network) {
+  private static void emit(Placed other, Reads network, Emission.Sink out) {
+    var port = other.port();
+    var protocols = port.requested().announcements();
     var row = network.get(LogicalSwitchPort.class, port.uuid()).orElseThrow();
-    return PortAddresses.of(row).stream()
-        .filter(PortAddresses.Known.class::isInstance)
-        .map(known -> ((PortAddresses.Known) known).mac())
-        .distinct()
-        .toList();
+    var addresses =
+        PortAddresses.of(row).stream()
+            .filter(PortAddresses.Known.class::isInstance)
+            .map(PortAddresses.Known.class::cast)
+            .toList();
+    var reported = new LinkedHashSet<Match>();
+    if (protocols.isEmpty()) {
+      addresses.forEach(
+          known ->
+              ALL.forEach(
+                  protocol ->
+                      reported.add(ANNOUNCEMENTS.get(protocol).and(Field.ETH_SRC, known.mac()))));
+    }
+    protocols.stream()
+        .filter(ANNOUNCEMENTS::containsKey)
+        .map(ANNOUNCEMENTS::get)
+        .forEach(reported::add);
+    var layer = new Layer.Host(other.binding().chassis());
+    if (other.binding().waiting() && reported.remove(ARP)) {
+      // Flows cannot compare two fields, so only the controller recognises all gratuitous ARP.
+      out.flow(
+          layer,
+          Flow.of(Table.PHYSICAL_IN, PhysicalInBands.INTERFACES, from(other, ARP), punt(other)));
+      addresses.stream().flatMap(Migrations::gratuitous).forEach(reported::add);
+    }
+    var actions = new ArrayList<>(List.of(punt(other)));
+    actions.addAll(Ports.fromVm(other, network));
+    for (var announcement : reported) {
+      out.flow(
+          layer,
+          Flow.of(Table.PHYSICAL_IN, PhysicalInBands.ARRIVALS, from(other, announcement), actions)
+              .then(Ports.entrance(port, network)));
+    }
   }
 
-  private static void emit(Match announcement, PortBinding waiting, Port port, Emission.Sink out) {
-    int ofport = waiting.getOfport();
-    var limit = Meter.ARRIVALS.limit(Meter.share(port.datapath(), port.key()));
-    out.flow(
-        new Layer.Host(UUID.fromString(waiting.getChassis())),
-        Flow.of(
-            Table.PHYSICAL_IN,
-            PhysicalInBands.INTERFACES,
-            announcement.and(Field.IN_PORT, ofport),
-            new Action.Punt(Punt.ARRIVED, limit, ofport)));
+  private static Stream<Match> gratuitous(PortAddresses.Known known) {
+    return known.ips().stream()
+        .filter(Address::isIpv4)
+        .map(
+            ip ->
+                ARP.and(Field.ETH_SRC, known.mac())
+                    .and(Field.ARP_SPA, ip.low())
+                    .and(Field.ARP_TPA, ip.low()));
+  }
+
+  private static Match from(Placed other, Match frames) {
+    return frames.and(Field.IN_PORT, other.binding().ofport());
+  }
+
+  private static Action punt(Placed other) {
+    var limit = Meter.ARRIVALS.limit(Meter.share(other.port().datapath(), other.port().key()));
+    return new Action.Punt(Punt.ARRIVED, limit, other.binding().ofport());
   }
 }

@@ -100,9 +100,11 @@ public final class Mirroring {
         : new Action.Clone(Stream.concat(copies.stream(), Stream.of(output)).toList());
   }
 
-  /** The same for the port that leads to a physical network. */
+  /** The same for the port that leads to a physical network, with its queue. */
   public static Action output(Uplinks.Uplink uplink, Reads network) {
-    return output(network.ask(new PortOf(uplink.port())).orElseThrow(), uplink.ofport(), network);
+    var output =
+        output(network.ask(new PortOf(uplink.port())).orElseThrow(), uplink.ofport(), network);
+    return uplink.queue() == 0 ? output : Action.clone(new Action.Queue(uplink.queue()), output);
   }
 
   /** Ports with mirrors, each mapped to itself. */

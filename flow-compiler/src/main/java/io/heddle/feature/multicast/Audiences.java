@@ -64,10 +64,14 @@ final class Audiences {
    * @param chassisKey the key of its chassis
    */
   private record Listener(Part part, int port, int chassisKey) {
-    static Listener of(Audience audience, Placed placed) {
-      var binding = placed.binding();
-      return new Listener(
-          new Part(audience, binding.chassis()), placed.port().key(), binding.chassisKey());
+    static List<Listener> of(Audience audience, Placed placed) {
+      return placed.each().stream()
+          .map(Placed::binding)
+          .map(
+              at ->
+                  new Listener(
+                      new Part(audience, at.chassis()), placed.port().key(), at.chassisKey()))
+          .toList();
     }
   }
 
@@ -84,8 +88,7 @@ final class Audiences {
               placed ->
                   audience(row.getAddress(), placed.port().logicalSwitch())
                       .map(audience -> Listener.of(audience, placed)))
-          .stream()
-          .toList();
+          .orElse(List.of());
     }
 
     private static Optional<Audience> audience(String address, UUID logicalSwitch) {
@@ -125,10 +128,10 @@ final class Audiences {
       }
       var found = new ArrayList<Listener>(2);
       if (Snooping.isTrue(options, "mcast_flood")) {
-        found.add(Listener.of(Audience.ofAllGroups(placed.port().logicalSwitch()), placed));
+        found.addAll(Listener.of(Audience.ofAllGroups(placed.port().logicalSwitch()), placed));
       }
       if (Snooping.isTrue(options, "mcast_flood_reports")) {
-        found.add(Listener.of(Audience.ofReports(placed.port().logicalSwitch()), placed));
+        found.addAll(Listener.of(Audience.ofReports(placed.port().logicalSwitch()), placed));
       }
       return List.copyOf(found);
     }

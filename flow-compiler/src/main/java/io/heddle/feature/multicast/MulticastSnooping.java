@@ -9,6 +9,7 @@ import io.heddle.feature.multicast.Groups.Range;
 import io.heddle.flow.Bits;
 import io.heddle.flow.EgressTables.DeliverBands;
 import io.heddle.flow.Field;
+import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.LookupTables.AskBands;
 import io.heddle.flow.LookupTables.LookupBands;
@@ -25,6 +26,7 @@ import io.heddle.pipeline.ProtocolLimit;
 import io.heddle.pipeline.ProtocolLimit.Protocol;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
 import io.heddle.topology.Topology;
@@ -133,7 +135,8 @@ public final class MulticastSnooping implements Feature {
   }
 
   private static Flow lookup(Priority priority, Match match, int outport, Stage next) {
-    var frames = match.and(Field.ETH_DST, GROUP_BIT, GROUP_BIT);
+    // Incomplete advertisements have a flow of their own, with a lower priority.
+    var frames = match.and(Field.ETH_DST, GROUP_BIT, GROUP_BIT).and(Flag.INCOMPLETE, false);
     return Flow.of(Table.SWITCH_IN_LOOKUP, priority, frames, load(Field.OUTPORT, outport))
         .then(next);
   }
@@ -165,9 +168,9 @@ public final class MulticastSnooping implements Feature {
   private static void emitPort(UUID uuid, Reads network, Emission.Sink out) {
     var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
     var port = placed.port();
-    var layer = new Layer.Host(placed.binding().chassis());
     int share = network.ask(new PortShare(uuid));
-    out.flow(layer, copy(port.datapath(), port.key(), share, port.logicalSwitch(), network));
+    var copy = copy(port.datapath(), port.key(), share, port.logicalSwitch(), network);
+    placed.hosts().forEach(layer -> out.flow(layer, copy));
   }
 
   /** Hosts of physical networks may ask VMs for their groups. */

@@ -3,11 +3,11 @@ package io.heddle.feature.qos;
 import io.heddle.engine.Reads;
 import io.heddle.flow.Action;
 import io.heddle.model.PortQueue;
-import io.heddle.pipeline.Zones.ZoneOf;
-import io.heddle.topology.Topology.Port;
+import io.heddle.pipeline.Zones;
+import io.heddle.topology.Topology.Placed;
 import io.heddle.topology.Topology.Site;
-import io.heddle.topology.Topology.WhereaboutsOf;
 import io.heddle.topology.Uplinks;
+import io.heddle.topology.Uplinks.Uplink;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.Optional;
 
@@ -18,24 +18,20 @@ import java.util.Optional;
 public final class PortQueues {
   private PortQueues() {}
 
-  /** The queue of a port, if it has one. */
-  public static Optional<Action> of(Port port, Reads network) {
-    return port.queued() && connected(port, network)
+  /** The queue of a VM's port at one of its interfaces, if it has one. */
+  public static Optional<Action> of(Placed placed, Reads network) {
+    return placed.port().queued() && uplink(placed, network).isPresent()
         ? network
-            .get(LogicalSwitchPort.class, port.uuid())
+            .get(LogicalSwitchPort.class, placed.port().uuid())
             .flatMap(PortQueue::of)
-            .flatMap(queue -> network.ask(new ZoneOf(port.uuid())))
+            .flatMap(queue -> Zones.at(placed))
             .map(zone -> new Action.Queue(zone.zone()))
         : Optional.empty();
   }
 
-  /** Whether a port's chassis connects its switch with a physical network. */
-  public static boolean connected(Port port, Reads network) {
-    return network
-        .ask(new WhereaboutsOf(port.uuid()))
-        .placed()
-        .map(placed -> new Site(port.logicalSwitch(), placed.binding().chassis()))
-        .flatMap(site -> network.first(Uplinks.UPLINKS, site))
-        .isPresent();
+  /** The link into the physical network of a port's switch, on the chassis of an interface. */
+  public static Optional<Uplink> uplink(Placed placed, Reads network) {
+    return network.first(
+        Uplinks.UPLINKS, new Site(placed.port().logicalSwitch(), placed.binding().chassis()));
   }
 }

@@ -12,9 +12,11 @@ import io.heddle.model.PortQueue;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.ChassisName;
+import io.heddle.topology.Topology.Placed;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Topology.WhereaboutsOf;
@@ -46,11 +48,18 @@ public final class Queues implements Feature {
     var port = network.ask(new PortOf(uuid)).orElseThrow();
     var row = network.get(LogicalSwitchPort.class, uuid).orElseThrow();
     var placed = network.ask(new WhereaboutsOf(uuid)).placed();
-    boolean drops = PortQueue.lacksLimit(row) && PortQueues.connected(port, network);
+    var connected =
+        placed.map(Placed::each).orElse(List.of()).stream()
+            .filter(one -> PortQueues.uplink(one, network).isPresent())
+            .toList();
+    boolean drops = PortQueue.lacksLimit(row) && !connected.isEmpty();
     if (drops) {
       var sent = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
-      var host = new Layer.Host(placed.orElseThrow().binding().chassis());
-      out.flow(host, Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.UNLIMITED, sent));
+      for (var one : connected) {
+        out.flow(
+            new Layer.Host(one.binding().chassis()),
+            Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.UNLIMITED, sent));
+      }
     }
     for (var fault : PortQueue.faults(row)) {
       if (drops) {
@@ -59,9 +68,7 @@ public final class Queues implements Feature {
         out.problem(Impact.DEGRADED, "LogicalSwitchPort", port.name(), fault);
       }
     }
-    if (PortQueue.of(row).isPresent()
-        && placed.isPresent()
-        && !PortQueues.connected(port, network)) {
+    if (PortQueue.of(row).isPresent() && placed.isPresent() && connected.isEmpty()) {
       out.problem(
           Impact.DEGRADED,
           "LogicalSwitchPort",

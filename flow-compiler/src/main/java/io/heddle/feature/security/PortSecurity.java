@@ -17,6 +17,7 @@ import io.heddle.flow.Table;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Topology.WhereaboutsOf;
@@ -171,8 +172,7 @@ public final class PortSecurity implements Feature {
     rules.stations().forEach(station -> addSent(station, sent, flows));
     rules.announcements().forEach(announcement -> addAnnounced(announcement, sent, flows));
     addReceived(rules.stations(), here.and(Field.OUTPORT, port.key()), flows);
-    var layer = new Layer.Host(placed.get().binding().chassis());
-    flows.forEach(flow -> out.flow(layer, flow));
+    placed.get().hosts().forEach(layer -> flows.forEach(flow -> out.flow(layer, flow)));
   }
 
   private static void addSent(Station station, Match sent, Set<Flow> flows) {

@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Computes the queues that a host needs for its ports with {@link PortQueue}: in the QoS row of the
@@ -117,13 +118,17 @@ record HostQueues(List<HostEdit> edits, List<String> faults) {
             .flatMap(row -> snapshot.get(LogicalSwitchPort.class, row).stream())
             .filter(PortQueue::isWanted)
             .filter(row -> !row.hasEnabled() || row.getEnabled())
-            .filter(
-                row ->
-                    PortClaims.of(row, snapshot)
-                        .holder()
-                        .filter(holder -> holder.uuid().equals(uuid))
-                        .isPresent())
+            .filter(row -> isInUse(uuid, row, snapshot))
             .findFirst();
+  }
+
+  /** Each host has an interface of a physical network, and so may each requested one of a VM. */
+  private static boolean isInUse(UUID claim, LogicalSwitchPort port, Snapshot snapshot) {
+    return port.getType().equals(ProviderPort.LOCALNET)
+        || Stream.concat(
+                PortClaims.of(port, snapshot).holder().stream(),
+                PortClaims.locations(port, snapshot).stream())
+            .anyMatch(row -> row.uuid().equals(claim));
   }
 
   /** The network card that connects a switch with its physical network. */

@@ -131,6 +131,21 @@ class HostQueuesTest {
   }
 
   @Test
+  void aLocalnetPortHasAQueueOnEachHost() {
+    var own = network.row("hv1").uuid();
+    for (var chassis : List.of(own, network.chassis("hv2", "192.0.2.2", "geneve").uuid())) {
+      var claim = PortBinding.newBuilder().setLogicalPort("ln").setInterface("patch").setOfport(9);
+      network.observe(Edit.put(claim.setChassis(chassis.toString()).build()));
+    }
+    limit("ln", Map.of("network_name", "phys", "qos_max_rate", "1000000"));
+    assertEquals(List.of(), converge());
+    assertEquals(List.of(Map.of("max-rate", "1000000")), List.copyOf(queues().values()));
+    limit("ln", Map.of("network_name", "phys"));
+    converge();
+    assertEquals(Map.of(), queues());
+  }
+
+  @Test
   void usesTheSpeedOfANetworkCard() {
     limit("a", Map.of("qos_min_rate", "1"));
     converge();
