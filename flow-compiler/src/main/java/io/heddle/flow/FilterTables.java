@@ -222,6 +222,9 @@ public sealed interface FilterTables permits Table {
      */
     Band TO_ITSELF = Band.of(100, 101);
 
+    /** The same for back ends that no port lists; below the flows of single ports. */
+    Band UNLISTED = Band.of(98, 99);
+
     /** Frames that a rule sends to a network function. */
     Band REDIRECTED = EgressTables.FunctionBands.REDIRECTED;
   }

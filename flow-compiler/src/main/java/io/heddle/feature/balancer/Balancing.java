@@ -74,6 +74,11 @@ enum Balancing {
     return this == SWITCH ? new Layer.Services(group) : new Layer.RouterServices(group);
   }
 
+  /** The layer with the flows of a back end. */
+  Layer layer(Services.Backend backend) {
+    return backend.chassis().<Layer>map(Layer.Host::new).orElseGet(() -> layer(backend.source()));
+  }
+
   /**
    * Answers the client of a service without back ends. A router does so as for its own addresses,
    * where no service listens either.

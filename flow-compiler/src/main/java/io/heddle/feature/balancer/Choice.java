@@ -33,6 +33,9 @@ final class Choice {
   /** In place of a service, for packets that clients send to a back end itself. */
   static final int DIRECT = REJECTING - 1;
 
+  /** The same for packets that may be replies of a back end to itself. */
+  static final int TO_ITSELF = DIRECT - 1;
+
   private static final Bits NUMBER = Bits.ones(Action.Select.WIDTH);
 
   private static final int SHARED = 50;

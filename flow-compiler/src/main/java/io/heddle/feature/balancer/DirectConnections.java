@@ -93,11 +93,7 @@ final class DirectConnections {
               ? to
               : to.and(Field.IP_PROTO, service.protocol()).and(service.port(false), use.port()));
     }
-    var layer =
-        backend
-            .chassis()
-            .<Layer>map(Layer.Host::new)
-            .orElseGet(() -> Balancing.SWITCH.layer(backend.source()));
+    var layer = Balancing.SWITCH.layer(backend);
     int priority = PRIORITY + (backend.chassis().isPresent() ? 1 : 0);
     var found = load(Field.SERVICE, Choice.DIRECT);
     packets.forEach(match -> out.flow(layer, Flow.of(Table.SERVICE_OF, priority, match, found)));

@@ -5,6 +5,7 @@ import static io.heddle.flow.Action.move;
 
 import io.heddle.engine.Reads;
 import io.heddle.feature.balancer.Services.Backend;
+import io.heddle.feature.balancer.Services.Source;
 import io.heddle.feature.balancer.Services.Use;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
@@ -25,7 +26,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Connections of a back end to its own service. The VM would not accept packets from its own
@@ -33,7 +36,8 @@ import java.util.UUID;
  * by the port that they came by.
  *
  * <p>This needs no second translation: the client's port keeps its number, and the client's own
- * connection shows whether a packet is a reply. {@link DatagramHairpins} are the exception.
+ * connection shows whether a packet is a reply. {@link DatagramHairpins} are the exception. These
+ * flows are on the chassis of the port that lists the address; see also {@link UnlistedHairpins}.
  */
 final class Hairpins {
   private static final int MAC_BITS = 48;
@@ -60,16 +64,43 @@ final class Hairpins {
         Action.mayReturn());
   }
 
+  /** Returns a request to its sender, from the address that {@link #keep} has saved. */
+  static List<Action> fromService(Family family) {
+    var actions = new ArrayList<Action>();
+    actions.add(new Action.Move(Field.HAIRPIN_ADDRESS, 0, family.source(), 0, family.width()));
+    actions.addAll(back());
+    return actions;
+  }
+
+  /** With its own address as the destination, a reply belongs to the connection to the service. */
+  static List<Action> findReply(Family family, List<Action> before) {
+    var actions = new ArrayList<>(before);
+    actions.addAll(List.of(keep(family), move(family.source(), family.destination()), ctClear()));
+    var next = Optional.of(Table.SWITCH_IN_OWN_REPLY);
+    actions.add(new Action.Ct(Action.Zone.In.REGISTER, false, next, Optional.empty(), List.of()));
+    return actions;
+  }
+
+  /** The sources of the services that a placed port can use. */
+  static Set<Source> sources(UUID port, Reads network) {
+    var placed = network.ask(new WhereaboutsOf(port)).placed().orElseThrow();
+    return network.related(Services.SOURCES_IN, placed.port().logicalSwitch());
+  }
+
+  static Stream<IpAddress> addresses(UUID port, Reads network) {
+    return network.ask(new AddressesOf(port)).held().stream()
+        .flatMap(held -> held.ips().stream())
+        .distinct();
+  }
+
   /** Emits the flows of a VM that is a back end of services in its own switch. */
   static void emit(UUID uuid, Reads network, Emission.Sink out) {
     var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
-    var sources = network.related(Services.SOURCES_IN, placed.port().logicalSwitch());
+    var sources = sources(uuid, network);
     if (sources.isEmpty()) {
       return;
     }
-    network.ask(new AddressesOf(uuid)).held().stream()
-        .flatMap(held -> held.ips().stream())
-        .distinct()
+    addresses(uuid, network)
         .forEach(
             ip -> {
               var uses = new LinkedHashSet<Use>();
@@ -95,25 +126,14 @@ final class Hairpins {
             family.source(),
             Match.of(Field.DATAPATH, placed.port().datapath())
                 .and(Field.INPORT, placed.port().key()));
-    var fromService = new ArrayList<Action>();
-    fromService.add(new Action.Move(Field.HAIRPIN_ADDRESS, 0, family.source(), 0, family.width()));
-    fromService.addAll(back());
     out.flow(
         layer,
         Flow.of(
                 Table.SWITCH_IN_HAIRPIN,
                 HairpinBands.TO_ITSELF,
                 here.and(family.destination(), ip.bits()),
-                fromService)
+                fromService(family))
             .then(Stage.AFTER_LOOKUP));
-    // With its own address as the destination, a reply belongs to the connection to the service.
-    var look =
-        new Action.Ct(
-            Action.Zone.In.REGISTER,
-            false,
-            Optional.of(Table.SWITCH_IN_OWN_REPLY),
-            Optional.empty(),
-            List.of());
     var replies = new LinkedHashSet<Match>();
     var datagrams = new LinkedHashSet<Flow>();
     for (var use : uses) {
@@ -129,15 +149,7 @@ final class Hairpins {
     datagrams.forEach(flow -> out.flow(layer, flow));
     for (var reply : replies) {
       out.flow(
-          layer,
-          Flow.of(
-              Table.SWITCH_IN_SERVICE_TRACK,
-              150,
-              reply,
-              keep(family),
-              move(family.source(), family.destination()),
-              ctClear(),
-              look));
+          layer, Flow.of(Table.SWITCH_IN_SERVICE_TRACK, 150, reply, findReply(family, List.of())));
     }
   }
 }

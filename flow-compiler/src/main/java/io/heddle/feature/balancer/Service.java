@@ -115,7 +115,12 @@ record Service(
 
   /** Matches packets whatever back end was chosen for them. */
   Match chosen() {
-    return packets.and(Field.SERVICE, Bits.of(number(0)), KEY);
+    return ofSource(key, packets);
+  }
+
+  /** Restricts a match to packets for the services of a source with this key. */
+  static Match ofSource(int key, Match packets) {
+    return packets.and(Field.SERVICE, Bits.of((long) key << Action.Select.WIDTH), KEY);
   }
 
   /** Matches new connections with this number of back ends to choose from. */

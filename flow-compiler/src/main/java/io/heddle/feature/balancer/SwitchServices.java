@@ -76,22 +76,29 @@ public final class SwitchServices implements Feature {
   }
 
   @Override
+  public List<Relation<?, ?>> relations() {
+    return UnlistedHairpins.RELATIONS;
+  }
+
+  @Override
   public List<Rule<?>> rules() {
-    return List.of(
-        Rule.forEach(new Domain.Once(), (once, network, out) -> emit(out)),
-        Rule.forEach(Domain.keys(Services.SOURCES_IN), SwitchServices::emitSwitch),
-        Rule.forEach(
-            Domain.keys(Services.SIZES),
-            (size, network, out) -> Choice.emit(size, Balancing.SWITCH, out)),
-        Rule.forEach(Domain.keys(Services.OFFERS), Backends::emit),
-        Rule.forEach(Domain.keys(Services.DATAGRAMS), LaterFragments::emit),
-        Rule.forEach(Domain.rows(Chassis.class), DirectConnections::emitChassis),
-        Rule.forEach(Domain.keys(Services.BACKENDS), DirectConnections::emit),
-        Rule.forEach(Domain.keys(Services.OFFERS), Reports::emitRivals),
-        Rule.forEach(Domain.keys(Topology.PLACED_PORTS), Hairpins::emit),
-        Rule.forEach(Domain.rows(LoadBalancer.class), Reports::emit),
-        Rule.forEach(Domain.keys(ServiceScopes.SCOPES), Reports::emitScope),
-        Rule.forEach(Domain.rows(LoadBalancerGroup.class), Reports::emitGroup));
+    var rules =
+        List.<Rule<?>>of(
+            Rule.forEach(new Domain.Once(), (once, network, out) -> emit(out)),
+            Rule.forEach(Domain.keys(Services.SOURCES_IN), SwitchServices::emitSwitch),
+            Rule.forEach(
+                Domain.keys(Services.SIZES),
+                (size, network, out) -> Choice.emit(size, Balancing.SWITCH, out)),
+            Rule.forEach(Domain.keys(Services.OFFERS), Backends::emit),
+            Rule.forEach(Domain.keys(Services.DATAGRAMS), LaterFragments::emit),
+            Rule.forEach(Domain.rows(Chassis.class), DirectConnections::emitChassis),
+            Rule.forEach(Domain.keys(Services.BACKENDS), DirectConnections::emit),
+            Rule.forEach(Domain.keys(Services.OFFERS), Reports::emitRivals),
+            Rule.forEach(Domain.keys(Topology.PLACED_PORTS), Hairpins::emit),
+            Rule.forEach(Domain.rows(LoadBalancer.class), Reports::emit),
+            Rule.forEach(Domain.keys(ServiceScopes.SCOPES), Reports::emitScope),
+            Rule.forEach(Domain.rows(LoadBalancerGroup.class), Reports::emitGroup));
+    return Stream.concat(rules.stream(), UnlistedHairpins.RULES.stream()).toList();
   }
 
   @Override

@@ -1,0 +1,160 @@
+package io.heddle.feature.balancer;
+
+import static io.heddle.flow.Action.load;
+
+import io.heddle.engine.Domain;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.balancer.Services.Backend;
+import io.heddle.feature.balancer.Services.KeyOf;
+import io.heddle.feature.balancer.Services.Source;
+import io.heddle.feature.balancer.Services.Use;
+import io.heddle.flow.Bits;
+import io.heddle.flow.Field;
+import io.heddle.flow.FilterTables.HairpinBands;
+import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress;
+import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.Match;
+import io.heddle.flow.Stage;
+import io.heddle.flow.Table;
+import io.heddle.plan.Emission;
+import io.heddle.plan.Feature.Rule;
+import io.heddle.plan.Layer;
+import io.heddle.topology.Topology;
+import io.heddle.topology.Topology.DatapathKey;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * {@link Hairpins} of back ends that no port lists, such as a shared address or that of a container
+ * in a VM. Any port may have such an address, so all chassis with the service get these flows.
+ */
+final class UnlistedHairpins {
+  /** Back ends for which the chassis of a port has the flows, for any chassis. */
+  private static final Relation<Backend, UUID> LISTED =
+      new Relation<>(
+          "LISTED_BACKENDS", Domain.keys(Topology.PLACED_PORTS), UnlistedHairpins::listed);
+
+  /**
+   * Requests of a back end to itself.
+   *
+   * @param logicalSwitch empty for the services of groups, whose packets only their source address
+   *     identifies
+   */
+  private record Loop(IpAddress backend, IpAddress client, Optional<UUID> logicalSwitch) {}
+
+  private static final Relation<Loop, Backend> LOOPS =
+      new Relation<>("UNLISTED_LOOPS", Domain.keys(Services.BACKENDS), UnlistedHairpins::loops);
+
+  static final List<Relation<?, ?>> RELATIONS = List.of(LISTED, LOOPS);
+
+  static final List<Rule<?>> RULES =
+      List.of(
+          Rule.forEach(new Domain.Once(), (once, network, out) -> emit(out)),
+          Rule.forEach(Domain.keys(LOOPS), UnlistedHairpins::emitRequests),
+          Rule.forEach(Domain.keys(Services.BACKENDS), UnlistedHairpins::emitReplies));
+
+  /** Below the services, because a request can have the ports of a reply. */
+  private static final int LOOK_UP = 60;
+
+  /** Below the flows of the back end's own port. */
+  private static final int REPLIES = 140;
+
+  private UnlistedHairpins() {}
+
+  private static List<Pair<Backend, UUID>> listed(UUID port, Reads network) {
+    var sources = Hairpins.sources(port, network);
+    return sources.isEmpty()
+        ? List.of()
+        : Hairpins.addresses(port, network)
+            .flatMap(
+                ip -> sources.stream().map(source -> new Backend(source, ip, Optional.empty())))
+            .map(backend -> new Pair<>(backend, port))
+            .toList();
+  }
+
+  /** The uses of a back end in switches, unless a port lists it. */
+  private static Set<Use> uses(Backend backend, Reads network) {
+    var anywhere = new Backend(backend.source(), backend.ip(), Optional.empty());
+    return backend.source() instanceof Source.OfRouter
+            || !network.related(LISTED, anywhere).isEmpty()
+        ? Set.of()
+        : network.related(Services.BACKENDS, backend);
+  }
+
+  private static List<Pair<Loop, Backend>> loops(Backend backend, Reads network) {
+    var in =
+        backend.source() instanceof Source.Own own
+            ? Optional.of(own.logicalSwitch())
+            : Optional.<UUID>empty();
+    return uses(backend, network).stream()
+        .map(use -> new Pair<>(new Loop(backend.ip(), use.client(), in), backend))
+        .distinct()
+        .toList();
+  }
+
+  private static void emitRequests(Loop loop, Reads network, Emission.Sink out) {
+    var ip = loop.backend();
+    var family = ip.family();
+    var in = loop.logicalSwitch();
+    var here = in.map(own -> Match.of(Field.DATAPATH, network.ask(new DatapathKey(own))));
+    var packets =
+        ip.in(family.source(), here.orElse(Match.ALL))
+            .and(family.destination(), ip.bits())
+            .and(Field.HAIRPIN_ADDRESS, loop.client().bits(), Bits.ones(family.width()));
+    out.flow(
+        in.<Layer>map(Layer.Datapath::new).orElseGet(Layer.Pipeline::new),
+        Flow.of(
+                Table.SWITCH_IN_HAIRPIN,
+                HairpinBands.UNLISTED.plus(in.isPresent() ? 1 : 0),
+                packets,
+                Hairpins.fromService(family))
+            .then(Stage.AFTER_LOOKUP));
+  }
+
+  private static void emit(Emission.Sink out) {
+    for (var family : Family.values()) {
+      var replies = family.packets().and(Field.SERVICE, Choice.TO_ITSELF);
+      var actions = Hairpins.findReply(family, List.of(load(Field.SERVICE, 0)));
+      out.flow(
+          new Layer.Pipeline(),
+          Flow.of(Table.SWITCH_IN_SERVICE_TRACK, REPLIES + 2, replies, actions));
+    }
+  }
+
+  private static void emitReplies(Backend backend, Reads network, Emission.Sink out) {
+    var uses = uses(backend, network);
+    if (uses.isEmpty()) {
+      return;
+    }
+    var source = backend.source();
+    var ip = backend.ip();
+    var family = ip.family();
+    int key = network.ask(new KeyOf(source));
+    int order = backend.chassis().isPresent() ? 1 : 0;
+    var sent = ip.in(family.source(), Service.here(source, network));
+    var balanced = Service.ofSource(key, sent);
+    var flows = new LinkedHashSet<Flow>();
+    for (var use : uses) {
+      if (use.service().protocol() == 0 && use.client().equals(use.service().endpoint().ip())) {
+        // Replies are packets for the service too, so the look-up has found that.
+        var actions = Hairpins.findReply(family, List.of());
+        flows.add(
+            Flow.of(
+                Table.SWITCH_IN_SERVICE_TRACK, REPLIES + order, use.replies(balanced), actions));
+      } else {
+        var replies = use.replies(sent).and(Field.SERVICE_SOURCE, key).and(Field.SERVICE, 0);
+        flows.add(
+            Flow.of(
+                Table.SERVICE_OF, LOOK_UP + order, replies, load(Field.SERVICE, Choice.TO_ITSELF)));
+      }
+    }
+    var layer = Balancing.SWITCH.layer(backend);
+    flows.forEach(flow -> out.flow(layer, flow));
+  }
+}
