@@ -97,6 +97,10 @@ public sealed interface ArrivalTables permits Table {
     Band ANSWERS = Band.at(90);
   }
 
+  /** Stores connections whose replies have to return to the gateway that they came by. */
+  Table TUNNEL_REQUESTS =
+      Table.at(Stage.ARRIVAL, 7).matching(DATAPATH, ETH_TYPE, IPV4_DST, IPV6_DST).otherwiseNext();
+
   /** Separates MAC addresses that stand for next hops from real ones of the same form. */
   Table TUNNEL_UNESCAPE =
       Table.at(Stage.ARRIVAL, 8).matching(FLAGS, ETH_DST).otherwise(Stage.TUNNEL_ARRIVAL);

@@ -114,9 +114,24 @@ public sealed interface RouterInTables permits Table {
     Band SERVICE_SOURCES = Band.at(139);
 
     /**
+     * Packets for a VM whose own chassis translates its addresses; above the other logical
+     * addresses.
+     */
+    Band FLOATING_ELSEWHERE = Band.at(20);
+
+    /**
      * Packets for logical addresses, whose connections are remembered; below external addresses.
      */
     Band INSIDE = Band.at(10);
+
+    /**
+     * Packets from inside for a service in a network of the router, which skip the checks for that
+     * address; below packets from outside. Services with a port come first.
+     */
+    Band INNER_SERVICES = Band.of(7, 8);
+
+    /** Packets of a VM whose replies may have to return to a gateway; below all destinations. */
+    Band RETURNING = Band.at(5);
 
     /** All other packets, which skip the next table. */
     Band UNTRANSLATED = Band.at(1);
@@ -128,7 +143,8 @@ public sealed interface RouterInTables permits Table {
    */
   Table ROUTER_IN_TRANSLATED =
       Table.at(Stage.ROUTER_ADMISSION, 12)
-          .matching(DATAPATH, INPORT, ETH_TYPE, IPV4_DST, IPV6_DST, CT_STATE, CT_MARK)
+          .matching(
+              DATAPATH, IPV4_SRC, IPV6_SRC, INPORT, ETH_TYPE, IPV4_DST, IPV6_DST, CT_STATE, CT_MARK)
           .otherwiseNext()
           .recirculating()
           .banded(RouterTranslatedBands.class);
@@ -152,6 +168,9 @@ public sealed interface RouterInTables permits Table {
 
     /** Replies, which keep their source; below the packets that were translated. */
     Band REPLIES = Band.at(90);
+
+    /** Replies that return to the gateway, which they do not enter the router by. */
+    Band RETURNING = Band.at(80);
   }
 
   /** Separates packets to the router itself, and drops those that no router may forward. */

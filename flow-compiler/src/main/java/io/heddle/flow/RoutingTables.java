@@ -13,9 +13,7 @@ import static io.heddle.flow.Field.ETH_TYPE;
 import static io.heddle.flow.Field.FLAGS;
 import static io.heddle.flow.Field.INPORT;
 import static io.heddle.flow.Field.IPV4_DST;
-import static io.heddle.flow.Field.IPV4_SRC;
 import static io.heddle.flow.Field.IPV6_DST;
-import static io.heddle.flow.Field.IPV6_SRC;
 import static io.heddle.flow.Field.NEXTHOP_IPV4;
 import static io.heddle.flow.Field.NEXTHOP_IPV6;
 import static io.heddle.flow.Field.OUTPORT;
@@ -27,17 +25,7 @@ public sealed interface RoutingTables permits Table {
   /** Finds the next hop and the output port, by destination or source address. */
   Table ROUTER_IN_ROUTING =
       Table.at(Stage.ROUTING, 0)
-          .matching(
-              DATAPATH,
-              INPORT,
-              ROUTE_TABLE,
-              CT_MARK,
-              CT_LABEL,
-              ETH_TYPE,
-              IPV4_SRC,
-              IPV4_DST,
-              IPV6_SRC,
-              IPV6_DST)
+          .matching(FieldSets.ENDS, ROUTE_TABLE, CT_MARK, CT_LABEL)
           .banded(RouteBands.class);
 
   /** The priorities of {@link Table#ROUTER_IN_ROUTING}, from the highest. */
@@ -46,10 +34,19 @@ public sealed interface RoutingTables permits Table {
     Band SYMMETRIC_REPLIES = Band.of(1000, 1128);
 
     /**
+     * Packets for a service that is in no network of a gateway port; above the routes for other
+     * packets to its address. Services with a port come first.
+     */
+    Band OUTLYING_SERVICES = Band.of(500, 501);
+
+    /**
      * The longest prefix wins. Of equal ones the network of a router port wins, then a route by
      * destination, then one by source. Addresses that the router holds are networks of one address.
      */
     Band ROUTES = Band.of(10, 399);
+
+    /** External addresses in no network of the router; below all routes, which may lead there. */
+    Band OUTLYING_ADDRESSES = Band.at(5);
 
     /** All other packets, which get an ICMP error. */
     Band NO_ROUTE = Band.at(0);
@@ -191,6 +188,9 @@ public sealed interface RoutingTables permits Table {
      */
     Band LOCAL_SERVICES = Band.at(80);
 
+    /** Packets of a port whose gateways do not exist; above all ways to a gateway. */
+    Band NO_GATEWAY = Band.at(70);
+
     /** Packets that reach their gateway by the physical network; above the ways by tunnel. */
     Band BY_PHYSICAL_NETWORK = Band.at(60);
 
@@ -259,6 +259,12 @@ public sealed interface RoutingTables permits Table {
     Band ERRORS = Band.of(160, 161);
 
     /**
+     * Packets from inside for a service that no route leads to; below rows, which may give them a
+     * source as well. Services with a port come first.
+     */
+    Band OUTLYING_SERVICES = Band.of(157, 158);
+
+    /**
      * Connections that are stored although no row translates them; above the flows that only apply
      * existing translations.
      */
@@ -280,13 +286,20 @@ public sealed interface RoutingTables permits Table {
   /** Finds the MAC address of the next hop, if this chassis knows it. */
   Table NEIGHBOUR =
       Table.at(Stage.NEXT_HOP, 8)
-          .matching(DATAPATH, INPORT, ETH_SRC, ETH_TYPE, NEXTHOP_IPV4, NEXTHOP_IPV6)
+          .matching(
+              DATAPATH, IPV4_DST, IPV6_DST, INPORT, ETH_SRC, ETH_TYPE, NEXTHOP_IPV4, NEXTHOP_IPV6)
           .banded(NeighbourBands.class);
 
   /** The priorities of {@link Table#NEIGHBOUR}, from the highest. */
   interface NeighbourBands {
     /** Replies whose connection has the MAC address; above all addresses of next hops. */
     Band SYMMETRIC_REPLIES = Band.at(500);
+
+    /**
+     * Packets of a router to its own external addresses; above the next hops that its routes have
+     * chosen.
+     */
+    Band OWN_EXTERNAL_ADDRESSES = Band.of(60, 63);
 
     /** Addresses of the switch's ports. */
     Band PORTS = Band.at(50);

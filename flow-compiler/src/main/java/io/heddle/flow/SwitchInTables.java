@@ -165,6 +165,12 @@ public sealed interface SwitchInTables permits Table {
 
     /** All other announcements, which are reported. */
     Band NEW_NEIGHBOURS = Band.at(50);
+
+    /**
+     * Packets from a VLAN whose replies have to return to a gateway; last, because they are only
+     * stored.
+     */
+    Band FROM_GATEWAYS = Band.at(10);
   }
 
   /** Learns the ports of unknown senders. */

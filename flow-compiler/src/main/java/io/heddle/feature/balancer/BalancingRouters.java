@@ -8,9 +8,13 @@ import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.balancer.Services.Source;
 import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.Gate.GatesOf;
+import io.heddle.feature.nat.GatewayConnections;
+import io.heddle.topology.Routing.RouterAddress;
 import io.heddle.v1.LogicalRouter;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** Routers whose load balancers have services. Their gateways balance the connections. */
 public final class BalancingRouters {
@@ -61,7 +65,22 @@ public final class BalancingRouters {
                               .map(source -> new Pair<>(chassis, source)))
                   .toList());
 
-  static final List<Relation<?, ?>> RELATIONS = List.of(SOURCES, ROUTERS, ALL, SOURCES_AT);
+  /** Floating addresses of back ends. */
+  private static final Relation<UUID, UUID> FLOATING =
+      GatewayConnections.of("FLOATING_BACKENDS", BalancingRouters::isBackend);
+
+  private static boolean isBackend(RouterAddress address, Reads network) {
+    var gateways = network.ask(new GatesOf(address.router())).stream().map(At::chassis).distinct();
+    return Stream.concat(Stream.of(Optional.<UUID>empty()), gateways.map(Optional::of))
+        .flatMap(
+            chassis ->
+                network.related(SOURCES, address.router()).stream()
+                    .map(source -> new Services.Backend(source, address.ip(), chassis)))
+        .anyMatch(backend -> !network.related(Services.BACKENDS, backend).isEmpty());
+  }
+
+  static final List<Relation<?, ?>> RELATIONS =
+      List.of(SOURCES, ROUTERS, ALL, SOURCES_AT, FLOATING);
 
   /** Whether any router has services. */
   public record Exist() implements Query<Boolean> {

@@ -60,7 +60,7 @@ public final class RouterServices implements Feature {
   public List<Relation<?, ?>> relations() {
     return Stream.of(
             ServiceAddresses.RELATIONS,
-            List.of(ServiceSources.HOLDERS, LongRequests.RECEIVERS),
+            List.of(ServiceSources.HOLDERS, LongRequests.RECEIVERS, OutlyingServices.FRONTENDS),
             LocalServices.RELATIONS,
             StatelessServices.RELATIONS)
         .<Relation<?, ?>>flatMap(List::stream)
@@ -79,7 +79,7 @@ public final class RouterServices implements Feature {
                 Rule.forEach(Domain.rows(LogicalRouter.class), ServiceSources::emit),
                 Rule.forEach(Domain.keys(ServiceSources.HOLDERS), ServiceSources::emitHolder)),
             ServiceAddresses.RULES,
-            List.of(LongRequests.RULE),
+            List.of(LongRequests.RULE, OutlyingServices.RULE),
             LocalServices.RULES,
             StatelessServices.RULES)
         .<Rule<?>>flatMap(List::stream)

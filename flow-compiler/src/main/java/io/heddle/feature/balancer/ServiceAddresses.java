@@ -162,7 +162,7 @@ final class ServiceAddresses {
         Set<Pair<Held, Need>> pairs,
         Reads network) {
       for (var ip : addresses) {
-        for (var place : at(ip, places, routed || mode.equals("all"))) {
+        for (var place : at(ip, places, mode.equals("all"), routed)) {
           boolean replies = mode.equals("all") || (!mode.equals("none") && place.contains(ip));
           if (replies || routed) {
             pairs.add(new Pair<>(new Held(place.port(), ip), new Need(replies, routed)));
@@ -177,10 +177,14 @@ final class ServiceAddresses {
   }
 
   /**
-   * The ports that have an address: in each router the one whose network contains it or, if there
-   * is none, all gateway ports. The addresses of ports themselves are reachable anyway.
+   * The ports that have an address: in each router the one whose network contains it. The addresses
+   * of ports themselves are reachable anyway.
+   *
+   * @param anywhere all gateway ports, if no network contains it
+   * @param everywhere all gateway ports in any case
    */
-  private static List<Place> at(IpAddress ip, List<Place> places, boolean anywhere) {
+  private static List<Place> at(
+      IpAddress ip, List<Place> places, boolean anywhere, boolean everywhere) {
     var found = new ArrayList<Place>();
     int next = 0;
     for (int i = 0; i < places.size(); i = next) {
@@ -196,10 +200,10 @@ final class ServiceAddresses {
           ofRouter.stream()
               .filter(place -> place.contains(ip))
               .max(Comparator.comparingInt(Place::length));
-      if (nearest.isPresent()) {
-        found.add(nearest.get());
-      } else if (anywhere) {
+      if (everywhere || (anywhere && nearest.isEmpty())) {
         found.addAll(ofRouter);
+      } else {
+        nearest.ifPresent(found::add);
       }
     }
     return found;

@@ -23,6 +23,7 @@ import io.heddle.flow.RoutingTables.ToGatewayBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.UplinkBands;
+import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -107,7 +108,7 @@ public final class GatewayPorts implements Feature {
       return;
     }
     GatewayFaults.report(port.get(), place, network, out);
-    if (place.chassis().isEmpty()) {
+    if (place.chassis().isEmpty() && !place.isGateway()) {
       return;
     }
     network
@@ -121,6 +122,16 @@ public final class GatewayPorts implements Feature {
       RouterPort port, Port at, List<UUID> gateways, Reads network, Emission.Sink out) {
     var leaving = Match.of(Field.DATAPATH, at.datapath()).and(Field.ETH_SRC, port.mac());
     var domain = network.ask(new RouterDomain(port.router()));
+    if (gateways.isEmpty()) {
+      // Only packets that the chassis of their VM translates can leave.
+      out.flow(
+          domain, chosen(ActiveGatewayBands.OTHER_HOSTS, leaving, List.of(load(Field.CHASSIS, 0))));
+      out.flow(
+          domain,
+          Flow.of(Table.TO_GATEWAY, ToGatewayBands.NO_GATEWAY, leaving),
+          Decision.of(port.uuid(), "has no gateway"));
+      return;
+    }
     out.flow(
         domain,
         chosen(ActiveGatewayBands.OTHER_HOSTS, leaving, ActiveGateway.of(gateways, network)));

@@ -89,7 +89,7 @@ public final class AddressTranslation implements Feature {
 
   @Override
   public List<Relation<?, ?>> exports() {
-    return Translations.RELATIONS;
+    return Relation.all(Translations.RELATIONS, GatewayConnections.RELATIONS);
   }
 
   @Override
@@ -108,6 +108,8 @@ public final class AddressTranslation implements Feature {
             GatewayRouters.RULES,
             QuotedPackets.RULES,
             FloatingAddresses.RULES,
+            FloatingDetours.RULES,
+            GatewayConnections.RULES,
             OwnSources.RULES,
             ErrorSources.RULES,
             SharedSources.RULES)
@@ -122,9 +124,10 @@ public final class AddressTranslation implements Feature {
     var faults = new LinkedHashSet<>(read.faults());
     for (var router : read.rule().isPresent() ? Nats.routers(uuid, network) : List.<UUID>of()) {
       var places = network.ask(new PlacesOf(uuid, router));
-      if (places.port().isEmpty()) {
+      boolean absent = places.scope() instanceof Scope.Gateways && places.all().isEmpty();
+      if (places.port().isEmpty() || absent) {
         faults.add(
-            row.hasGatewayPort()
+            row.hasGatewayPort() && !absent
                 ? "has no effect: its gateway_port is no gateway port of the router; set one that"
                     + " is"
                 : "has no effect: its router has no gateway; assign a chassis to one of its ports");
@@ -215,7 +218,7 @@ public final class AddressTranslation implements Feature {
               var nat =
                   leaving ? Nats.firstAt(gate.port(), nats, network) : Nats.first(nats, network);
               if (leaving && floating(nat, gate, network)) {
-                var match = GatewayRouters.leaving(gate, network).and(selected.packets());
+                var match = gate.leaving().and(Flag.KEEPS_SOURCE, false).and(selected.packets());
                 var stays = Flow.of(Table.TO_GATEWAY, selected.priority(), match);
                 out.flow(gate.layer(), stays.proceed());
               }

@@ -8,16 +8,19 @@ import io.heddle.feature.nat.NatKeys.External;
 import io.heddle.feature.nat.Nats.PlacesOf;
 import io.heddle.feature.nat.Translations.Scope;
 import io.heddle.flow.IpAddress;
+import io.heddle.flow.RoutingTables.RouteBands;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Address;
 import io.heddle.topology.Routing;
+import io.heddle.topology.Routing.RouterAddress;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.Port;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.List;
+import java.util.Optional;
 
 /** Makes external addresses reachable at gateway ports. */
 final class ExternalAddresses {
@@ -27,6 +30,11 @@ final class ExternalAddresses {
           Rule.forEach(
               Domain.keys(NatKeys.SHARED),
               (own, network, out) -> HeldAddress.emitShared(own, Reason.TRANSLATION, network, out)),
+          Rule.forEach(
+              Domain.keys(NatKeys.OUTLYING),
+              (to, network, out) ->
+                  HeldAddress.emitRoute(
+                      NatKeys.OUTLYING, to, RouteBands.OUTLYING_ADDRESSES, network, out)),
           Rule.forEach(
               Domain.keys(NatKeys.ROUTES),
               (to, network, out) ->
@@ -51,8 +59,11 @@ final class ExternalAddresses {
     var places = network.ask(new PlacesOf(nat, port.router()));
     long mac = places.scope() instanceof Scope.OfPort own ? own.mac() : port.mac();
     var chassis = places.all().stream().map(At::chassis).toList();
-    new HeldAddress(external.ip(), mac, port.router(), at, Reason.TRANSLATION)
-        .emit(chassis, network, out);
+    var held = new HeldAddress(external.ip(), mac, port.router(), at, Reason.TRANSLATION);
+    held.emit(chassis, network, out);
+    if (!network.related(NatKeys.OUTLYING, new RouterAddress(port.router(), held.ip())).isEmpty()) {
+      held.emitReturn(port, held.ip().family().destination(), network, out);
+    }
   }
 
   /** Reports a port of the switch that has the address, too, so that both reply for it. */
@@ -81,7 +92,10 @@ final class ExternalAddresses {
             .min(Routing.FIRST)
             .orElseThrow();
     boolean holds = first.uuid().equals(port.uuid());
-    if (!holds) {
+    // Routers on one chassis may share an address, if it is theirs in different networks.
+    var nat = Nats.first(network.related(NatKeys.EXTERNALS, external), network);
+    var own = network.ask(new PlacesOf(nat, port.router())).port();
+    if (!holds && own.equals(Optional.of(port.uuid()))) {
       out.problem(
           "LogicalRouterPort",
           port.name(),

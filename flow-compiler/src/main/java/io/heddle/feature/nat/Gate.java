@@ -134,6 +134,12 @@ public record Gate(RouterPort port, Port attached, Zone zone, UUID chassis, bool
                 UserspaceDatapath.isUsedBy(at.chassis(), network)));
   }
 
+  /** Whether a port names its gateways, and does not only follow its router or another port. */
+  public static boolean hasOwnGateway(UUID port, Reads network) {
+    var row = network.get(LogicalRouterPort.class, port).orElseThrow();
+    return GatewayChoice.of(port, row, network).isOfPort();
+  }
+
   public static Optional<Port> attached(RouterPort port, Reads network) {
     return network.ask(new Attachment(port.name())).flatMap(to -> network.ask(new PortOf(to)));
   }

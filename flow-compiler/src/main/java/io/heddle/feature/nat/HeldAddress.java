@@ -7,6 +7,7 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.feature.neighbour.NeighbourReply;
 import io.heddle.flow.Action;
+import io.heddle.flow.Band;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
@@ -14,6 +15,7 @@ import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.LookupTables.ReplyBands;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.flow.RouterInTables.RouterLocalBands;
 import io.heddle.flow.RoutingTables.NeighbourBands;
 import io.heddle.flow.RoutingTables.RouteBands;
@@ -31,6 +33,7 @@ import io.heddle.topology.Routing.OwnAddress;
 import io.heddle.topology.Routing.RouterAddress;
 import io.heddle.topology.Routing.RouterNetwork;
 import io.heddle.topology.Routing.RouterOf;
+import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.Site;
 import io.heddle.topology.Uplinks;
@@ -103,17 +106,32 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
   public void emitNextHop(Reads network, Emission.Sink out) {
     var here = Match.of(Field.DATAPATH, at.datapath());
     for (var match : MixedHops.to(ip, at.logicalSwitch(), here, network)) {
-      out.flow(
-          ConnectedDatapaths.layer(network, at),
-          Flow.of(
-                  Table.NEIGHBOUR,
-                  NeighbourBands.HELD_ADDRESSES.top().plus(-reason.ordinal()),
-                  match,
-                  load(Field.ETH_DST, mac),
-                  load(Field.OUTPORT, 0),
-                  Action.clear(Flag.FROM_TUNNEL))
-              .then(SwitchNeeds.afterRouters(at.logicalSwitch(), network)));
+      emitMac(NeighbourBands.HELD_ADDRESSES, match, network, out);
     }
+  }
+
+  /**
+   * Sends the router's own packets for the address back into it, also if it is in none of its
+   * networks.
+   *
+   * @param field has the address: the destination or the next hop
+   */
+  public void emitReturn(RouterPort port, Field field, Reads network, Emission.Sink out) {
+    var leaving = Match.of(Field.DATAPATH, at.datapath()).and(Field.ETH_SRC, port.mac());
+    emitMac(NeighbourBands.OWN_EXTERNAL_ADDRESSES, ip.in(field, leaving), network, out);
+  }
+
+  private void emitMac(Band band, Match packets, Reads network, Emission.Sink out) {
+    out.flow(
+        ConnectedDatapaths.layer(network, at),
+        Flow.of(
+                Table.NEIGHBOUR,
+                band.top().plus(-reason.ordinal()),
+                packets,
+                load(Field.ETH_DST, mac),
+                load(Field.OUTPORT, 0),
+                Action.clear(Flag.FROM_TUNNEL))
+            .then(SwitchNeeds.afterRouters(at.logicalSwitch(), network)));
   }
 
   /**
@@ -156,12 +174,24 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
         .isEmpty()) {
       return;
     }
+    emitRoute(
+        routes, to, RouteBands.connected(family.width()).plus(reason.ordinal()), network, out);
+  }
+
+  static void emitRoute(
+      Relation<RouterAddress, UUID> routes,
+      RouterAddress to,
+      Priority priority,
+      Reads network,
+      Emission.Sink out) {
+    var ip = to.ip();
+    var family = ip.family();
     var by = Routing.owner(network, routes, to, Conflicts.IGNORED);
     out.flow(
         network.ask(new RouterDomain(to.router())),
         Flow.of(
                 Table.ROUTER_IN_ROUTING,
-                RouteBands.connected(family.width()).plus(reason.ordinal()),
+                priority,
                 ip.in(family.destination(), Match.of(Field.DATAPATH, by.datapath())),
                 move(family.destination(), family.nexthop()),
                 load(Field.OUTPORT, by.key()),

@@ -5,6 +5,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.Nats.Places;
 import io.heddle.feature.nat.Nats.PlacesOf;
@@ -18,6 +19,7 @@ import io.heddle.topology.Addressing.Address;
 import io.heddle.topology.Addressing.Mac;
 import io.heddle.topology.Nodes;
 import io.heddle.topology.Routing.OwnAddress;
+import io.heddle.topology.Routing.PortTowards;
 import io.heddle.topology.Routing.RouterAddress;
 import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Routing.RouterPortOf;
@@ -74,7 +76,34 @@ public final class NatKeys {
       ofPlaces(
           "NAT_EXTERNALS",
           (uuid, places, rule, network) ->
-              places.all().stream().map(at -> new External(at.port(), rule.external())));
+              holders(uuid, places, rule, network).stream()
+                  .map(at -> new External(at.port(), rule.external())));
+
+  /**
+   * A router on one chassis translates destinations at all its ports. So all of them have an
+   * address that belongs to none of its networks, or to which its neighbours have a route.
+   */
+  private static List<At> holders(UUID nat, Places places, Rule rule, Reads network) {
+    if (places.ofRouter().isEmpty() || places.named() || rule.keepsAddress()) {
+      return places.all();
+    }
+    var port = network.ask(new RouterPortOf(places.ofRouter().get(0).port())).orElseThrow();
+    boolean outlying = network.ask(new PortTowards(port.router(), rule.external())).isEmpty();
+    return outlying || addsRoute(nat, network) ? places.ofRouter() : places.all();
+  }
+
+  /** External addresses of distributed routers that are in none of their networks. */
+  static final Relation<RouterAddress, UUID> OUTLYING =
+      new Relation<>(
+          "NAT_OUTLYING",
+          Domain.keys(EXTERNALS),
+          (external, network) ->
+              network.ask(new RouterPortOf(external.port())).stream()
+                  .filter(port -> network.ask(new Gate.OnOneChassis(port.router())).isEmpty())
+                  .map(port -> new RouterAddress(port.router(), external.ip()))
+                  .filter(to -> network.ask(new PortTowards(to.router(), to.ip())).isEmpty())
+                  .map(to -> new Pair<>(to, external.port()))
+                  .toList());
 
   /** The router ports that have an external address in a switch, normally one. */
   static final Relation<Address, UUID> HOLDERS =
@@ -141,7 +170,8 @@ public final class NatKeys {
       ofPlaces(
           "NAT_INSIDES",
           (uuid, places, rule, network) ->
-              central(places, places.ofRouter().isEmpty() ? places.all() : List.of())
+              places.all().stream()
+                  .filter(at -> places.ofRouter().isEmpty())
                   .filter(at -> rule.ofSources() && !rule.stateless())
                   .map(at -> new Inside(at, rule.logical(), rule.length())));
 
@@ -214,10 +244,34 @@ public final class NatKeys {
 
   /** Chassis that translate the addresses of their VMs. */
   static final Relation<At, UUID> FLOATING =
+      ofPlaces("NAT_FLOATING", (uuid, places, rule, network) -> floating(places));
+
+  /** Both addresses of these VMs, at the gateways that do not translate them. */
+  static final Relation<Entrance, UUID> DETOURS =
       ofPlaces(
-          "NAT_FLOATING",
+          "NAT_DETOURS",
           (uuid, places, rule, network) ->
-              places.all().stream().filter(at -> places.scope() instanceof Scope.OfPort));
+              floating(places)
+                  .flatMap(
+                      own ->
+                          network.ask(new PlaceOf(own.port())).chassis().stream()
+                              .filter(gateway -> !gateway.equals(own.chassis()))
+                              .map(gateway -> new At(own.port(), gateway)))
+                  .flatMap(
+                      at ->
+                          Stream.of(rule.external(), rule.logical())
+                              .limit(rule.stateless() ? 1 : 2)
+                              .map(ip -> new Entrance(at, ip))));
+
+  /** The logical addresses among them that also have {@link GatewayConnections}. */
+  static final Relation<RouterAddress, UUID> RETURNING =
+      ofPlaces(
+          "NAT_RETURNING",
+          (uuid, places, rule, network) ->
+              floating(places)
+                  .filter(at -> !network.related(GatewayConnections.ROWS, uuid).isEmpty())
+                  .flatMap(at -> network.ask(new RouterPortOf(at.port())).stream())
+                  .map(port -> new RouterAddress(port.router(), rule.logical())));
 
   /** Rows whose external address has a MAC address of its own in a switch. */
   static final Relation<Mac, UUID> MACS =
@@ -259,6 +313,7 @@ public final class NatKeys {
           CASES,
           ENTRANCES,
           EXTERNALS,
+          OUTLYING,
           HOLDERS,
           SHARED,
           ROUTES,
@@ -268,11 +323,17 @@ public final class NatKeys {
           OWN,
           GATEWAYS,
           FLOATING,
+          DETOURS,
+          RETURNING,
           MACS,
           SHARED_SOURCES);
 
   private static Stream<At> central(Places places, List<At> all) {
     return all.stream().filter(at -> places.scope() instanceof Scope.Gateways);
+  }
+
+  private static Stream<At> floating(Places places) {
+    return places.all().stream().filter(at -> places.scope() instanceof Scope.OfPort);
   }
 
   private interface Keys<K> {

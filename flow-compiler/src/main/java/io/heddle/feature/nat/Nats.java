@@ -63,6 +63,10 @@ public final class Nats {
       return external.equals(logical) && length == external.family().width() && ports.isEmpty();
     }
 
+    private Rule tracking() {
+      return new Rule(external, logical, length, ports, ofSources, ofDestinations, false);
+    }
+
     Translation source() {
       return to(Translation.Kind.SOURCE, external);
     }
@@ -79,7 +83,20 @@ public final class Nats {
   /** The translation of a row. If it has faults too, it only keeps its sources from leaving. */
   record Read(Optional<Rule> rule, List<String> faults) {}
 
+  /** The translation that applies: a stateless row may have to track connections. */
   record RuleOf(UUID nat) implements Query<Read> {
+    @Override
+    public Read answer(Reads network) {
+      var read = network.ask(new Written(nat));
+      boolean tracks =
+          read.rule().filter(Rule::stateless).isPresent()
+              && !network.related(GatewayConnections.ROWS, nat).isEmpty();
+      return tracks ? new Read(read.rule().map(Rule::tracking), read.faults()) : read;
+    }
+  }
+
+  /** The translation as the row has it. */
+  record Written(UUID nat) implements Query<Read> {
     @Override
     public Read answer(Reads network) {
       var row = network.get(Nat.class, nat).orElseThrow();

@@ -66,8 +66,7 @@ public final class Translations {
   }
 
   private static boolean isGateway(UUID port, Reads network) {
-    var place = network.ask(new PlaceOf(port));
-    return place.isGateway() && !place.chassis().isEmpty();
+    return network.ask(new PlaceOf(port)).isGateway();
   }
 
   /**
@@ -79,7 +78,7 @@ public final class Translations {
     @Override
     public Optional<UUID> answer(Reads network) {
       var all = network.index(LogicalRouterPort.class, "logical_router", router.toString());
-      var own = all.stream().filter(port -> hasOwnGateway(port, network)).toList();
+      var own = all.stream().filter(port -> Gate.hasOwnGateway(port, network)).toList();
       Collection<UUID> ports = own.isEmpty() ? all : own;
       return ports.stream()
           .filter(port -> isGateway(port, network))
@@ -89,11 +88,6 @@ public final class Translations {
                       port ->
                           network.get(LogicalRouterPort.class, port).orElseThrow().getTunnelKey()));
     }
-  }
-
-  private static boolean hasOwnGateway(UUID port, Reads network) {
-    var row = network.get(LogicalRouterPort.class, port).orElseThrow();
-    return GatewayChoice.of(port, row, network).isOfPort();
   }
 
   /** Whether a router's port leads into a switch with a physical network. */

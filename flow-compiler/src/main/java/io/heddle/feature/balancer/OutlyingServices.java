@@ -1,0 +1,138 @@
+package io.heddle.feature.balancer;
+
+import static io.heddle.flow.Action.load;
+import static io.heddle.flow.Action.move;
+
+import io.heddle.engine.Domain;
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.balancer.ServiceAddresses.Held;
+import io.heddle.feature.balancer.Services.Frontend;
+import io.heddle.feature.balancer.Services.Offer;
+import io.heddle.feature.balancer.Services.Source;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.nat.Gate;
+import io.heddle.feature.nat.Gate.At;
+import io.heddle.feature.nat.Gate.GatesOf;
+import io.heddle.feature.nat.HeldAddress;
+import io.heddle.feature.nat.HeldAddress.Reason;
+import io.heddle.flow.Action;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress;
+import io.heddle.flow.Match;
+import io.heddle.flow.RouterInTables.RouterNatBands;
+import io.heddle.flow.RoutingTables.GatewayBands;
+import io.heddle.flow.RoutingTables.RouteBands;
+import io.heddle.flow.Stage;
+import io.heddle.flow.Table;
+import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.plan.Emission;
+import io.heddle.plan.Feature.Rule;
+import io.heddle.topology.ConnectedDatapaths.RouterDomain;
+import io.heddle.topology.Routing.PortTowards;
+import io.heddle.topology.Routing.RouterPort;
+import io.heddle.topology.Routing.RouterPortOf;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Services of a distributed router whose address is in no network of its gateway ports. No route
+ * leads clients behind the router there, so their packets are sent out of a gateway port and enter
+ * it again. Other packets to the address follow the routes.
+ */
+final class OutlyingServices {
+  /** The services at each such address, with the gateway port that is used for them. */
+  static final Relation<Held, Frontend> FRONTENDS =
+      new Relation<>(
+          "OUTLYING_SERVICES", Domain.keys(Services.OFFERS), OutlyingServices::frontends);
+
+  static final Rule<?> RULE = Rule.forEach(Domain.keys(FRONTENDS), OutlyingServices::emit);
+
+  private OutlyingServices() {}
+
+  /** The routers with the services of a source that are not on one chassis. */
+  private record Distributed(Source source) implements Query<List<UUID>> {
+    @Override
+    public List<UUID> answer(Reads network) {
+      return network.related(BalancingRouters.ROUTERS, source).stream()
+          .filter(router -> GatewayChoice.ofRouter(router, network).isEmpty())
+          .sorted()
+          .toList();
+    }
+  }
+
+  private static List<Pair<Held, Frontend>> frontends(Offer offer, Reads network) {
+    var ip = offer.frontend().endpoint().ip();
+    return offer.chassis().isPresent()
+        ? List.of()
+        : network.ask(new Distributed(offer.source())).stream()
+            .flatMap(router -> port(router, ip, network).stream())
+            .map(port -> new Pair<>(new Held(port.uuid(), ip), offer.frontend()))
+            .toList();
+  }
+
+  /** Empty if the network of a gateway port contains the address. */
+  private static Optional<RouterPort> port(UUID router, IpAddress ip, Reads network) {
+    var ports = network.ask(new GatesOf(router)).stream().map(At::port).distinct().toList();
+    if (network.ask(new PortTowards(router, ip)).filter(ports::contains).isPresent()) {
+      return Optional.empty();
+    }
+    return ports.stream()
+        .flatMap(port -> network.ask(new RouterPortOf(port)).stream())
+        .filter(port -> Gate.attached(port, network).isPresent())
+        .filter(port -> ServiceSources.first(port, ip.family()).isPresent())
+        .min(
+            Comparator.comparing((RouterPort port) -> !Gate.hasOwnGateway(port.uuid(), network))
+                .thenComparing(RouterPort::name));
+  }
+
+  private static void emit(Held held, Reads network, Emission.Sink out) {
+    var port = network.ask(new RouterPortOf(held.port())).orElseThrow();
+    var at = Gate.attached(port, network).orElseThrow();
+    var family = held.ip().family();
+    var source = ServiceSources.first(port, family).orElseThrow();
+    var gates =
+        network.ask(new PlaceOf(held.port())).chassis().stream()
+            .flatMap(chassis -> Gate.of(new At(held.port(), chassis), network).stream())
+            .toList();
+    if (gates.isEmpty()) {
+      return;
+    }
+    new HeldAddress(held.ip(), port.mac(), port.router(), at, Reason.SERVICE)
+        .emitReturn(port, family.nexthop(), network, out);
+    var domain = network.ask(new RouterDomain(port.router()));
+    boolean inner = network.ask(new PortTowards(port.router(), held.ip())).isPresent();
+    for (var frontend : network.related(FRONTENDS, held)) {
+      int order = frontend.protocol() == 0 ? 0 : 1;
+      var packets = frontend.in(Match.of(Field.DATAPATH, port.datapath()));
+      if (inner) {
+        var priority = RouterNatBands.INNER_SERVICES.plus(order);
+        out.flow(domain, Flow.of(Table.ROUTER_IN_NAT, priority, packets).then(Table.ROUTER_IN_TTL));
+      }
+      out.flow(
+          domain,
+          Flow.of(
+                  Table.ROUTER_IN_ROUTING,
+                  RouteBands.OUTLYING_SERVICES.plus(order),
+                  packets,
+                  move(family.destination(), family.nexthop()),
+                  load(Field.OUTPORT, port.key()),
+                  Action.decTtl())
+              .then(Stage.AFTER_ROUTING));
+      for (var gate : gates) {
+        out.flow(
+            gate.layer(),
+            Flow.of(
+                Table.GATEWAY,
+                GatewayBands.OUTLYING_SERVICES.plus(order),
+                frontend.in(gate.leaving()),
+                gate.translateSource(source)));
+      }
+    }
+  }
+}

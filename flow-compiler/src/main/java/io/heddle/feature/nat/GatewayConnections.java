@@ -1,0 +1,159 @@
+package io.heddle.feature.nat;
+
+import static io.heddle.flow.Action.ctClear;
+import static io.heddle.flow.Action.load;
+import static io.heddle.flow.Action.set;
+
+import io.heddle.engine.Domain;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.nat.Nats.Written;
+import io.heddle.flow.Action;
+import io.heddle.flow.Bits;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flag;
+import io.heddle.flow.Flow;
+import io.heddle.flow.Match;
+import io.heddle.flow.RouterInTables.RouterNatBands;
+import io.heddle.flow.RouterInTables.RouterTranslatedBands;
+import io.heddle.flow.SwitchInTables.AdmissionBands;
+import io.heddle.flow.Table;
+import io.heddle.plan.Emission;
+import io.heddle.plan.Feature.Rule;
+import io.heddle.topology.Routing.RouterAddress;
+import io.heddle.topology.Topology.PortOf;
+import io.heddle.topology.Topology.Site;
+import io.heddle.topology.Uplinks;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Nat;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BiPredicate;
+
+/**
+ * Connections that a gateway translates to a VM with a floating address, because the VM is also the
+ * back end of a service or the target of another row. Only the gateway can translate their replies
+ * back, so the floating address must not apply to them:
+ *
+ * <ul>
+ *   <li>If the chassis of the VM translates the address, it stores the connections that arrive from
+ *       other chassis, and sends their replies to the gateway.
+ *   <li>If the row is stateless, it tracks connections nevertheless.
+ * </ul>
+ */
+public final class GatewayConnections {
+  /** The rows of such floating addresses, with the routers that have the other translation. */
+  static final Relation<UUID, UUID> ROWS = Relation.union("FLOATING_WITH_GATEWAY_CONNECTIONS");
+
+  /** Rows that translate the destinations of connections, by their logical address. */
+  private static final Relation<RouterAddress, UUID> TARGETS =
+      new Relation<>(
+          "NAT_TARGETS",
+          Nat.class,
+          (nat, network) ->
+              network
+                  .ask(new Written(nat))
+                  .rule()
+                  .filter(rule -> rule.ofDestinations() && !rule.stateless())
+                  .stream()
+                  .flatMap(
+                      rule ->
+                          Nats.routers(nat, network).stream()
+                              .map(router -> new RouterAddress(router, rule.logical())))
+                  .map(target -> new Pair<>(target, nat))
+                  .toList());
+
+  static final List<Relation<?, ?>> RELATIONS =
+      List.of(
+          TARGETS,
+          ROWS.part(
+              new Relation<>(
+                  "FLOATING_WITH_OTHER_ROWS",
+                  Nat.class,
+                  (nat, network) ->
+                      routers(nat, (target, reads) -> hasOther(target, nat, reads), network))));
+
+  static final List<Rule<?>> RULES =
+      List.of(Rule.forEach(Domain.keys(NatKeys.RETURNING), GatewayConnections::emit));
+
+  /** The bit in the mark of these connections. Services use the two below it. */
+  private static final int MARK = 2;
+
+  private GatewayConnections() {}
+
+  /**
+   * Creates the relation by which another topic names its own translations. Its feature must export
+   * it.
+   *
+   * @param translated whether the router translates connections to the address
+   */
+  public static Relation<UUID, UUID> of(String name, BiPredicate<RouterAddress, Reads> translated) {
+    return ROWS.part(
+        new Relation<>(name, Nat.class, (nat, network) -> routers(nat, translated, network)));
+  }
+
+  private static List<Pair<UUID, UUID>> routers(
+      UUID nat, BiPredicate<RouterAddress, Reads> translated, Reads network) {
+    boolean distributed = network.get(Nat.class, nat).orElseThrow().hasExternalMac();
+    return network.ask(new Written(nat)).rule().stream()
+        .filter(rule -> rule.stateless() || distributed)
+        .flatMap(
+            rule ->
+                Nats.routers(nat, network).stream()
+                    .filter(
+                        router ->
+                            translated.test(new RouterAddress(router, rule.logical()), network)))
+        .map(router -> new Pair<>(nat, router))
+        .toList();
+  }
+
+  private static boolean hasOther(RouterAddress target, UUID nat, Reads network) {
+    return network.related(TARGETS, target).stream().anyMatch(other -> !other.equals(nat));
+  }
+
+  private static void emit(RouterAddress vm, Reads network, Emission.Sink out) {
+    var nat = Nats.first(network.related(NatKeys.RETURNING, vm), network);
+    var name = network.get(Nat.class, nat).orElseThrow().getLogicalPort();
+    var port =
+        network.index(LogicalSwitchPort.class, "name", name).stream()
+            .flatMap(uuid -> network.ask(new PortOf(uuid)).stream())
+            .findFirst()
+            .orElseThrow();
+    var found = Gate.of(network.ask(new Nats.PlacesOf(nat, vm.router())).all().get(0), network);
+    if (found.isEmpty()) {
+      return;
+    }
+    var gate = found.get();
+    var ip = vm.ip();
+    var zone = new Action.Zone.Number(gate.zone().number());
+    var mark = List.<Action>of(load(Field.CT_MARK, MARK, 1, 1));
+    var store = new ArrayList<Action>(gate.zone().owner().stream().toList());
+    store.add(new Action.Ct(zone, true, Optional.empty(), Optional.empty(), mark));
+    store.add(ctClear());
+    var requests = ip.in(ip.family().destination(), Match.of(Field.DATAPATH, port.datapath()));
+    out.flow(gate.layer(), Flow.of(Table.TUNNEL_REQUESTS, 100, requests, store).proceed());
+    network
+        .first(Uplinks.UPLINKS, new Site(port.logicalSwitch(), gate.chassis()))
+        .map(uplink -> requests.and(Field.INPORT, uplink.key()))
+        .map(
+            match -> Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.FROM_GATEWAYS, match, store))
+        .ifPresent(flow -> out.flow(gate.layer(), flow.proceed()));
+
+    var sent = ip.in(ip.family().source(), Match.of(Field.DATAPATH, gate.port().datapath()));
+    var next = Optional.of(Table.ROUTER_IN_TRANSLATED);
+    var lookUp = new Action.Ct(zone, false, next, Optional.empty(), List.of());
+    out.flow(gate.layer(), Flow.of(Table.ROUTER_IN_NAT, RouterNatBands.RETURNING, sent, lookUp));
+    var bit = Bits.of(1 << MARK);
+    out.flow(
+        gate.layer(),
+        Flow.of(
+                Table.ROUTER_IN_TRANSLATED,
+                RouterTranslatedBands.RETURNING,
+                sent.and(Field.CT_MARK, bit, bit),
+                set(Flag.KEEPS_SOURCE))
+            .proceed());
+  }
+}
