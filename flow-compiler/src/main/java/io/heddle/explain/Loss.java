@@ -111,6 +111,7 @@ final class Loss {
             Table.ROUTER_IN_LOCAL, () -> routers.unserved(drop, Probe.destination(packet)),
             Table.ROUTER_IN_POLICY, () -> routers.refused(drop, registers),
             Table.ROUTER_OUT, () -> routers.closed(drop, registers),
+            Table.TO_GATEWAY, () -> routers.withoutGateway(drop, registers),
             Table.LOCATE_NETWORK, () -> routers.nowhere(drop, registers),
             Table.LOCATE, () -> absent(registers));
     return causes.containsKey(table)

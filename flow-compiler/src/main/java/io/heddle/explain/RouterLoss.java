@@ -141,6 +141,12 @@ final class RouterLoss {
 
   /** No host has the addresses of the switch into which the router sends the packet. */
   Optional<String> nowhere(Drop drop, Map<Field, Bits> registers) {
+    return withoutGateway(drop, registers)
+        .or(() -> places.datapath(registers).map(in -> refusals.on("dropped", drop.host()) + ": " + empty(in)));
+  }
+
+  /** None of the gateways exists by which the packet would leave the router. */
+  Optional<String> withoutGateway(Drop drop, Map<Field, Bits> registers) {
     var port =
         places
             .port(registers, Field.INPORT)
@@ -150,11 +156,9 @@ final class RouterLoss {
         port.map(row -> GatewayChoice.of(row.uuid(), row.as(LogicalRouterPort.class), snapshot))
             .filter(gateways -> !gateways.candidates().isEmpty())
             .filter(gateways -> gateways.active(snapshot).isEmpty());
-    return (choice.isPresent()
-            ? Optional.of(
-                "the gateway port %s has no host, because there is no host %s"
-                    .formatted(port.get().name(), String.join(" or ", choice.get().candidates())))
-            : places.datapath(registers).map(this::empty))
+    return choice
+        .map(gateways -> "the gateway port %s has no host, because there is no host %s"
+                    .formatted(port.orElseThrow().name(), String.join(" or ", gateways.candidates())))
         .map(why -> refusals.on("dropped", drop.host()) + ": " + why);
   }
 

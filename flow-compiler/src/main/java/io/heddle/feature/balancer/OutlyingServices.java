@@ -1,5 +1,6 @@
 package io.heddle.feature.balancer;
 
+import io.heddle.topology.Routing.OwnAddress;
 import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.move;
 
@@ -41,7 +42,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Services of a distributed router whose address is in no network of its gateway ports. No route
+ * Services of a distributed router whose address is its own, or in no network of its gateway ports. No route
  * leads clients behind the router there, so their packets are sent out of a gateway port and enter
  * it again. Other packets to the address follow the routes.
  */
@@ -76,13 +77,14 @@ final class OutlyingServices {
             .toList();
   }
 
-  /** Empty if the network of a gateway port contains the address. */
+  /** Empty if a gateway port holds the address for the service ({@link ServiceAddresses}). */
   private static Optional<RouterPort> port(UUID router, IpAddress ip, Reads network) {
     var ports = network.ask(new GatesOf(router)).stream().map(At::port).distinct().toList();
-    if (network.ask(new PortTowards(router, ip)).filter(ports::contains).isPresent()) {
+    var towards = network.ask(new PortTowards(router, ip)).filter(ports::contains);
+    if (towards.isPresent() && !network.ask(new OwnAddress(router, ip))) {
       return Optional.empty();
     }
-    return ports.stream()
+    return towards.map(List::of).orElse(ports).stream()
         .flatMap(port -> network.ask(new RouterPortOf(port)).stream())
         .filter(port -> Gate.attached(port, network).isPresent())
         .filter(port -> ServiceSources.first(port, ip.family()).isPresent())
