@@ -142,7 +142,11 @@ final class RouterLoss {
   /** No host has the addresses of the switch into which the router sends the packet. */
   Optional<String> nowhere(Drop drop, Map<Field, Bits> registers) {
     return withoutGateway(drop, registers)
-        .or(() -> places.datapath(registers).map(in -> refusals.on("dropped", drop.host()) + ": " + empty(in)));
+        .or(
+            () ->
+                places
+                    .datapath(registers)
+                    .map(in -> refusals.on("dropped", drop.host()) + ": " + empty(in)));
   }
 
   /** None of the gateways exists by which the packet would leave the router. */
@@ -157,8 +161,11 @@ final class RouterLoss {
             .filter(gateways -> !gateways.candidates().isEmpty())
             .filter(gateways -> gateways.active(snapshot).isEmpty());
     return choice
-        .map(gateways -> "the gateway port %s has no host, because there is no host %s"
-                    .formatted(port.orElseThrow().name(), String.join(" or ", gateways.candidates())))
+        .map(
+            gateways ->
+                "the gateway port %s has no host, because there is no host %s"
+                    .formatted(
+                        port.orElseThrow().name(), String.join(" or ", gateways.candidates())))
         .map(why -> refusals.on("dropped", drop.host()) + ": " + why);
   }
 

@@ -95,7 +95,12 @@ final class Hairpins {
 
   /** Emits the flows of a VM that is a back end of services in its own switch. */
   static void emit(UUID uuid, Reads network, Emission.Sink out) {
-    var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
+    for (var placed : network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow().each()) {
+      emit(uuid, placed, network, out);
+    }
+  }
+
+  private static void emit(UUID uuid, Placed placed, Reads network, Emission.Sink out) {
     var sources = sources(uuid, network);
     if (sources.isEmpty()) {
       return;

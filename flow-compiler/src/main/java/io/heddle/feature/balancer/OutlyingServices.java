@@ -1,6 +1,5 @@
 package io.heddle.feature.balancer;
 
-import io.heddle.topology.Routing.OwnAddress;
 import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.move;
 
@@ -33,6 +32,7 @@ import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
+import io.heddle.topology.Routing.OwnAddress;
 import io.heddle.topology.Routing.PortTowards;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
@@ -42,9 +42,9 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Services of a distributed router whose address is its own, or in no network of its gateway ports. No route
- * leads clients behind the router there, so their packets are sent out of a gateway port and enter
- * it again. Other packets to the address follow the routes.
+ * Services of a distributed router whose address is its own, or in no network of its gateway ports.
+ * No route leads clients behind the router there, so their packets are sent out of a gateway port
+ * and enter it again. Other packets to the address follow the routes.
  */
 final class OutlyingServices {
   /** The services at each such address, with the gateway port that is used for them. */
