@@ -1,6 +1,7 @@
 package io.heddle.launcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -140,6 +141,17 @@ class SettingsFilesTest {
             "the setting grpc.prot is unknown and has no effect",
             "the variable HEDDLE_GRPC_PROT is unknown and has no effect"),
         settings.unknown());
+  }
+
+  @Test
+  void namesThatDifferOnlyInCaseDoNotReachTheContainer() throws Exception {
+    var capitals = "Southbound.Port = 7642\n".getBytes(StandardCharsets.UTF_8);
+    var failure = assertThrows(StartFailure.class, () -> read(capitals, Map.of()));
+    assertTrue(
+        failure.getMessage().matches("Southbound.Port in .* write southbound.port"),
+        failure::getMessage);
+    var unknown = read("mine = 1\nMine = 2\n".getBytes(StandardCharsets.UTF_8), Map.of());
+    assertFalse(new String(unknown.forContainer(), StandardCharsets.UTF_8).contains("ine="));
   }
 
   @Test

@@ -35,10 +35,19 @@ class SouthboundIT {
       sbctl = Nbctl.southbound(running.ports().southbound());
       // Installation guides contain these commands.
       var listen = "--inactivity-probe=60000 set-connection ptcp:6642:127.0.0.1 pssl:6643";
-      for (var line : List.of(listen, listen, "set-ssl key cert ca", "del-connection", "del-ssl")) {
+      for (var line :
+          List.of(
+              listen,
+              listen,
+              "set-ssl key cert ca",
+              "del-ssl",
+              "set-connection ptcp:16642",
+              "set connection . inactivity_probe=7000")) {
         assertEquals("", told(sbctl, line));
-        assertEquals("", told(sbctl, "get-connection"));
       }
+      assertEquals("7000\n", told(sbctl, "get connection . inactivity_probe"));
+      assertEquals("", told(sbctl, "del-connection"));
+      assertEquals("", told(sbctl, "get-connection"));
       assertEquals("", told(nbctl, "ls-add s1 -- lsp-add s1 p1 -- lsp-set-addresses p1 unknown"));
       var hv1 = lab.host("hv1", "192.0.2.1");
       var hv2 = lab.host("hv2", "192.0.2.2");

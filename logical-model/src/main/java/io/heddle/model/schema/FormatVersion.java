@@ -126,6 +126,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, port bindings have {@code iface_id_ver}. */
   public static final int INTERFACE_VERSIONS = 7;
 
+  /** From this version on, the southbound database keeps its tables Connection and SSL. */
+  public static final int STORED_LISTENERS = 7;
+
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
 

@@ -9,7 +9,9 @@ import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.NbGlobal;
+import io.heddle.v1.SbConnection;
 import io.heddle.v1.SbGlobal;
+import io.heddle.v1.SbSsl;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +47,11 @@ final class GlobalTable implements RowDerivation {
               kept(snapshot)
                   .map(kept -> kept.as(SbGlobal.class).getExternalIdsMap())
                   .orElse(Map.of()));
-      default -> Optional.empty();
+      default ->
+          ListenerTable.ALL.stream()
+              .filter(table -> table.column().equals(column))
+              .findFirst()
+              .flatMap(table -> SouthboundData.rows(table.rows(snapshot)));
     };
   }
 
@@ -55,7 +61,7 @@ final class GlobalTable implements RowDerivation {
 
   @Override
   public List<Class<? extends Message>> sources() {
-    return List.of(SbGlobal.class);
+    return List.of(SbGlobal.class, SbConnection.class, SbSsl.class);
   }
 
   @Override

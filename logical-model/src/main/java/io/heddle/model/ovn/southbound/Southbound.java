@@ -64,7 +64,9 @@ public final class Southbound {
           new MacBindingTable(),
           new ServiceMonitorTable(),
           new ControllerEventTable(),
-          new IgmpGroupTable());
+          new IgmpGroupTable(),
+          ListenerTable.ALL.get(0),
+          ListenerTable.ALL.get(1));
 
   private static final Map<String, List<RowDerivation>> BY_TABLE = new HashMap<>();
   private static final Map<Kind, Set<RowDerivation>> BY_KIND = new HashMap<>();
@@ -84,10 +86,7 @@ public final class Southbound {
   /** Tables in whose rows clients can write only data of agents on the hosts. */
   private static final Set<String> AGENTS = Set.of("Chassis", "Chassis_Private");
 
-  /**
-   * Tables about the listeners of ovsdb-server. Installation scripts write them with "ovn-sbctl
-   * set-connection" and "set-ssl". Such rows have no effect and are not kept.
-   */
+  /** See {@link ListenerTable}. */
   private static final Set<String> LISTENERS = Set.of("Connection", "SSL");
 
   private record Id(String table, UUID uuid) {}
@@ -257,16 +256,21 @@ public final class Southbound {
 
   /** See {@link io.heddle.model.ovn.OvnDatabase#writes}. */
   public static List<Write> writes(Snapshot before, List<RowChange> changes) {
-    return changes.stream()
-        .filter(change -> !LISTENERS.contains(change.table()))
-        .flatMap(
-            change -> {
-              var derivation = derivation(change.table()).orElseThrow();
-              return change
-                  .after()
-                  .map(row -> Stream.of(derivation.write(row, before)))
-                  .orElseGet(() -> derivation.delete(change.uuid(), before));
-            })
-        .toList();
+    var listeners =
+        FormatVersion.of(before) < FormatVersion.STORED_LISTENERS
+            ? Stream.<Write>of()
+            : ListenerTable.ALL.stream().flatMap(table -> table.writes(before, changes));
+    var others =
+        changes.stream()
+            .filter(change -> !LISTENERS.contains(change.table()))
+            .flatMap(
+                change -> {
+                  var derivation = derivation(change.table()).orElseThrow();
+                  return change
+                      .after()
+                      .map(row -> Stream.of(derivation.write(row, before)))
+                      .orElseGet(() -> derivation.delete(change.uuid(), before));
+                });
+    return Stream.concat(listeners, others).toList();
   }
 }

@@ -30,6 +30,7 @@ import io.heddle.v1.PortBinding;
 import io.vavr.collection.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -221,23 +222,32 @@ class SouthboundTest extends SouthboundDatabase {
 
   /** As "ovn-sbctl set-connection ptcp:6642" does, which installation guides contain. */
   @Test
-  void listenersOfOvsdbServerHaveNoEffect() {
+  void listenersOfOvsdbServerCanBeReadBack() {
     host();
-    var uuid = new UUID(1, 2);
-    var target = HashMap.of("target", Datum.of(Atom.of("ptcp:6642")));
+    var target =
+        HashMap.of("target", Datum.of(Atom.of("ptcp:6642")), "other_config", pair("a", "b"));
     for (int i = 0; i < 2; i++) {
+      // Clients leave the former row to the server.
+      var uuid = new UUID(1, i);
       assertEquals(
-          List.of(
-              new OperationResult.Counted(0),
-              new OperationResult.Inserted(uuid),
-              new OperationResult.Counted(1)),
+          List.of(new OperationResult.Inserted(uuid), new OperationResult.Counted(1)),
           transact(
-              new Operation.Delete("Connection", List.of()),
               new Operation.Insert("Connection", uuid, target),
               set("SB_Global", "connections", Datum.of(Atom.of(uuid)))));
-      assertEquals(0, count("Connection"));
-      assertEquals(0, only("SB_Global").get("connections").size());
+      assertEquals(uuid, only("Connection").uuid());
+      assertEquals(Optional.of(Atom.of(uuid)), only("SB_Global").get("connections").only());
     }
+    assertEquals(0, only("Connection").get("inactivity_probe").size());
+    transact(set("Connection", "inactivity_probe", Datum.of(Atom.of(60_000))));
+    assertEquals(Datum.of(Atom.of(60_000)), only("Connection").get("inactivity_probe"));
+    target.forEach((column, value) -> assertEquals(value, only("Connection").get(column)));
+    var tls = new UUID(2, 0);
+    transact(
+        new Operation.Insert("SSL", tls, HashMap.of("bootstrap_ca_cert", Datum.of(Atom.of(true)))),
+        set("SB_Global", "ssl", Datum.of(Atom.of(tls))));
+    assertEquals(Datum.of(Atom.of(true)), only("SSL").get("bootstrap_ca_cert"));
+    transact(set("SB_Global", "connections", SouthboundData.rows(List.of()).orElseThrow()));
+    assertEquals(List.of(0L, 1L), List.of(count("Connection"), count("SSL")));
   }
 
   @Test
