@@ -86,10 +86,22 @@ final class LauncherSettings {
     } catch (IOException | IllegalArgumentException e) {
       throw new StartFailure("the configuration " + file + " cannot be read: " + e.getMessage());
     }
+    settings.checkSpelling();
     for (var later : LATER.entrySet()) {
       settings.complete(later.getKey(), later.getValue());
     }
     return settings;
+  }
+
+  /** The container ignores the case of names, and fails if two differ only in that. */
+  private void checkSpelling() throws StartFailure {
+    for (var key : new TreeSet<>(properties.stringPropertyNames())) {
+      var lower = key.toLowerCase(Locale.ROOT);
+      if (!key.equals(lower) && UnknownSettings.SETTINGS.contains(lower)) {
+        throw new StartFailure(
+            "%s in %s has capital letters; write %s".formatted(key, file, lower));
+      }
+    }
   }
 
   /**
@@ -134,7 +146,7 @@ final class LauncherSettings {
 
   /**
    * A file with the values that this class has read. The container would read "true " as "false",
-   * keep quotation marks, and misread characters beyond ASCII.
+   * keep quotation marks, and misread characters beyond ASCII. Unknown settings are left out.
    */
   byte[] forContainer() throws IOException {
     var values = new Properties();
@@ -143,6 +155,7 @@ final class LauncherSettings {
           var value = SUBSTITUTED.matcher(value((String) written)).replaceAll("\\\\$0");
           values.setProperty((String) key, value);
         });
+    values.keySet().retainAll(UnknownSettings.SETTINGS);
     var out = new ByteArrayOutputStream();
     values.store(out, null);
     return out.toByteArray();
