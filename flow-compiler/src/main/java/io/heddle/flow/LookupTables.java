@@ -261,6 +261,9 @@ public sealed interface LookupTables permits Table {
    */
   Table FORWARDING = Table.at(Stage.LOOKUP, 2).matching(DATAPATH, ETH_DST, FORWARDING_MEMBER);
 
+  /** Delivers to the next of these ports if the host of the chosen one does not answer. */
+  Table FORWARDING_LIVE = Table.at(Stage.LOOKUP, 3).matching(DATAPATH, ETH_DST, FORWARDING_MEMBER);
+
   /** Flows that each switch learns by itself; the controller writes none here. */
   Table LEARNED = Table.at(Stage.LOOKUP, 4).matching(DATAPATH, ETH_DST, VLAN_TCI).filledBySwitch();
 

@@ -132,7 +132,7 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
   private static Lifetime borrowed(Field scratch) {
     var life =
         switch (scratch) {
-          case FORWARDING_MEMBER -> Lifetime.of(Table.SWITCH_IN_LOOKUP, Table.FORWARDING);
+          case FORWARDING_MEMBER -> Lifetime.of(Table.SWITCH_IN_LOOKUP, Table.FORWARDING_LIVE);
           case GATEWAY_STATE -> Lifetime.of(Table.PHYSICAL_IN, Table.REPLACED);
           case ANNOUNCER -> Lifetime.of(Table.SWITCH_IN_ADMISSION, Table.RETURN);
           case SWAP_IPV4 ->

@@ -20,6 +20,7 @@ import io.heddle.flow.RoutingTables.NeighbourBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.net.AddressText;
+import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.MixedHops;
 import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.plan.Emission;
@@ -29,6 +30,7 @@ import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Address;
 import io.heddle.topology.Addressing.Mac;
 import io.heddle.topology.ConnectedDatapaths.Routed;
+import io.heddle.topology.Topology.ChassisName;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
@@ -149,6 +151,10 @@ public final class ForwardingGroups implements Feature {
         layer,
         Flow.of(Table.SWITCH_IN_LOOKUP, LookupBands.FORWARDING_GROUPS, frames, choice)
             .then(Table.FORWARDING));
+    if (network.get(ForwardingGroup.class, group).orElseThrow().getLiveness()) {
+      new LiveMembers(frames, ports).emit(layer, network, out);
+      return;
+    }
     for (int i = 0; i < ports.size(); i++) {
       var chosen = frames.and(Field.FORWARDING_MEMBER, i);
       var to = load(Field.OUTPORT, ports.get(i).key());
@@ -199,5 +205,21 @@ public final class ForwardingGroups implements Feature {
     }
     var name = row.getName().isEmpty() ? uuid.toString() : row.getName();
     faults.stream().distinct().forEach(fault -> out.problem("ForwardingGroup", name, fault));
+    if (row.getLiveness()) {
+      row.getSwitchesList().stream()
+          .flatMap(to -> ports(uuid, UUID.fromString(to), network).stream())
+          .flatMap(port -> LiveMembers.unwatched(port, network).stream())
+          .distinct()
+          .map(host -> network.ask(new ChassisName(host)))
+          .forEach(
+              host ->
+                  out.problem(
+                      Impact.DEGRADED,
+                      "ForwardingGroup",
+                      name,
+                      "liveness has no effect for the ports on "
+                          + host
+                          + ", which no host watches; add it to any HA chassis group"));
+    }
   }
 }

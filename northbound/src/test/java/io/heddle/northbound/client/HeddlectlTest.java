@@ -223,7 +223,7 @@ class HeddlectlTest {
             """
             - {kind: LogicalSwitchPort, name: vm1, logical_switch: blue}
             - {kind: LogicalRouter, name: web, options: {ic-zone: z}}
-            - {kind: ForwardingGroup, switches: [blue], vip: 10.0.0.9, vmac: "02:00:00:00:00:09", liveness: true}
+            - {kind: StaticRoute, logical_router: web, ip_prefix: 10.0.0.9, nexthop: discard, options: {origin: static}}
             """);
     served.problems.replace("x", List.of(new Problem("LogicalSwitchPort", "vm1", "is odd")));
     var ran = ok("apply", path);
@@ -237,8 +237,8 @@ class HeddlectlTest {
             "warning: " + why,
             "warning: "
                 + path
-                + " row 3 (ForwardingGroup): liveness: no effect: Heddle does not watch the hosts"
-                + " of these ports yet; remove it if you set it yourself"),
+                + " row 3 (StaticRoute): options[origin]: no effect: Heddle does not connect OVN's"
+                + " availability zones yet; remove it if you set it yourself"),
         ran.err().lines().toList());
     assertTrue(ok("apply", path, "--json").err().contains(why), "each time");
   }
