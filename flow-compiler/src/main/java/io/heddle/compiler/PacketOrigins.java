@@ -98,7 +98,7 @@ final class PacketOrigins {
     long datapath = packet.register(Field.DATAPATH).low();
     var whole = Optional.ofNullable(origins.get(new Entrance(datapath, 0)));
     return switch (packet.why().reason()) {
-      case NEIGHBOUR_HEARD_ARP, NEIGHBOUR_HEARD_ND, BFD ->
+      case NEIGHBOUR_HEARD_ARP, NEIGHBOUR_HEARD_ND, BFD, PREFIX_DELEGATION ->
           Optional.of(new Entrance(datapath, packet.register(Field.INPORT).low()))
               .filter(entrance -> entrance.port() != 0)
               .map(origins::get)

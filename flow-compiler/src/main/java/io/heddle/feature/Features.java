@@ -8,6 +8,7 @@ import io.heddle.feature.announcement.AddressAnnouncements;
 import io.heddle.feature.balancer.RouterServices;
 import io.heddle.feature.balancer.SwitchServices;
 import io.heddle.feature.bfd.WatchedNextHops;
+import io.heddle.feature.delegation.PrefixDelegation;
 import io.heddle.feature.dhcp.Dhcp;
 import io.heddle.feature.dhcp.MachineClients;
 import io.heddle.feature.dhcp.Relays;
@@ -116,6 +117,7 @@ public final class Features {
           new Dhcp(),
           new MachineClients(),
           new Relays(),
+          new PrefixDelegation(),
           new DnsQueries(),
           new MachineQueries(),
           new RoutedQueries(),

@@ -148,7 +148,9 @@ public enum Punt {
    * A copy of the message by which a VM announces an address that it shares with others. {@link
    * Field#INPORT} is its port. The subject is the key of the port that stands for the address.
    */
-  SHARED_ADDRESS(37, Meter.SHARED_ADDRESSES, Set.of(Field.DATAPATH, Field.INPORT));
+  SHARED_ADDRESS(37, Meter.SHARED_ADDRESSES, Set.of(Field.DATAPATH, Field.INPORT)),
+  /** A DHCPv6 server answers a router that requests prefixes (RFC 8415). */
+  PREFIX_DELEGATION(38, Meter.DHCP, Set.of(Field.DATAPATH, Field.INPORT));
 
   private final int number;
   private final Meter meter;

@@ -276,7 +276,7 @@ public sealed interface RouterInTables permits Table {
     /** DHCP messages for a relay; above the refusal of UDP. */
     Band DHCP_RELAY = Band.of(110, 111);
 
-    /** Pings, and BFD packets of a watched neighbour. */
+    /** Pings, BFD packets of a watched neighbour, and delegated prefixes. */
     Band ANSWERED = Band.at(100);
 
     /** Other BFD packets, which are dropped without an error; below those of neighbours. */

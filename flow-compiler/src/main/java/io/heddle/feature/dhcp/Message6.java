@@ -11,34 +11,36 @@ import java.util.Optional;
  *
  * @param transaction 3 bytes
  */
-record Message6(int type, byte[] transaction, List<Option> options) {
-  static final int SOLICIT = 1;
-  static final int ADVERTISE = 2;
-  static final int REQUEST = 3;
-  static final int CONFIRM = 4;
-  static final int RENEW = 5;
-  static final int REBIND = 6;
-  static final int REPLY = 7;
-  static final int RELEASE = 8;
-  static final int DECLINE = 9;
-  static final int INFORMATION_REQUEST = 11;
+public record Message6(int type, byte[] transaction, List<Option> options) {
+  public static final int SOLICIT = 1;
+  public static final int ADVERTISE = 2;
+  public static final int REQUEST = 3;
+  public static final int CONFIRM = 4;
+  public static final int RENEW = 5;
+  public static final int REBIND = 6;
+  public static final int REPLY = 7;
+  public static final int RELEASE = 8;
+  public static final int DECLINE = 9;
+  public static final int INFORMATION_REQUEST = 11;
 
   // Options that rows do not contain.
-  static final int CLIENT_ID = 1;
-  static final int SERVER_ID = 2;
-  static final int ADDRESSES = 3;
-  static final int ADDRESS = 5;
-  static final int STATUS = 13;
-  static final int RAPID_COMMIT = 14;
-  static final int USER_CLASS = 15;
-  static final int PREFIXES = 25;
+  public static final int CLIENT_ID = 1;
+  public static final int SERVER_ID = 2;
+  public static final int ADDRESSES = 3;
+  public static final int ADDRESS = 5;
+  public static final int ELAPSED_TIME = 8;
+  public static final int STATUS = 13;
+  public static final int RAPID_COMMIT = 14;
+  public static final int USER_CLASS = 15;
+  public static final int PREFIXES = 25;
+  public static final int PREFIX = 26;
 
   private static final int HEADER = 4;
 
   /** An option with its data. */
-  record Option(int code, byte[] data) {
+  public record Option(int code, byte[] data) {
     /** Data that consists of parts. */
-    static Option of(int code, byte[]... parts) {
+    public static Option of(int code, byte[]... parts) {
       int length = 0;
       for (var part : parts) {
         length += part.length;
@@ -50,7 +52,7 @@ record Message6(int type, byte[] transaction, List<Option> options) {
       return new Option(code, data.array());
     }
 
-    byte[] bytes() {
+    public byte[] bytes() {
       return ByteBuffer.allocate(HEADER + data.length)
           .putShort((short) code)
           .putShort((short) data.length)
@@ -59,8 +61,8 @@ record Message6(int type, byte[] transaction, List<Option> options) {
     }
   }
 
-  /** Reads a client's message; empty if it is malformed. */
-  static Optional<Message6> read(byte[] payload) {
+  /** Reads a message; empty if it is malformed. */
+  public static Optional<Message6> read(byte[] payload) {
     if (payload.length < HEADER) {
       return Optional.empty();
     }
@@ -72,7 +74,7 @@ record Message6(int type, byte[] transaction, List<Option> options) {
   }
 
   /** Reads options up to the end; empty if one is cut off. */
-  static Optional<List<Option>> options(ByteBuffer in) {
+  public static Optional<List<Option>> options(ByteBuffer in) {
     var options = new ArrayList<Option>();
     while (in.hasRemaining()) {
       if (in.remaining() < HEADER) {
@@ -90,7 +92,7 @@ record Message6(int type, byte[] transaction, List<Option> options) {
     return Optional.of(List.copyOf(options));
   }
 
-  Optional<byte[]> option(int code) {
+  public Optional<byte[]> option(int code) {
     return options.stream().filter(o -> o.code() == code).map(Option::data).findFirst();
   }
 
@@ -98,6 +100,10 @@ record Message6(int type, byte[] transaction, List<Option> options) {
     return option(USER_CLASS)
         .filter(data -> new String(data, StandardCharsets.ISO_8859_1).contains("iPXE"))
         .isPresent();
+  }
+
+  public byte[] bytes() {
+    return reply(type, options);
   }
 
   /** Builds a reply with the same transaction. */

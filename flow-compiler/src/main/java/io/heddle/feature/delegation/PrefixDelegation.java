@@ -1,0 +1,70 @@
+package io.heddle.feature.delegation;
+
+import io.heddle.engine.Domain;
+import io.heddle.engine.Reads;
+import io.heddle.flow.Action;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress;
+import io.heddle.flow.Match;
+import io.heddle.flow.Meter;
+import io.heddle.flow.Punt;
+import io.heddle.flow.RouterInTables.RouterOwnBands;
+import io.heddle.flow.Table;
+import io.heddle.model.problem.Impact;
+import io.heddle.plan.Emission;
+import io.heddle.plan.Feature;
+import io.heddle.punt.PacketIns;
+import io.heddle.topology.ConnectedDatapaths.EntryLayer;
+import io.heddle.topology.Routing.RouterPort;
+import io.heddle.topology.Routing.RouterPortOf;
+import io.heddle.v1.LogicalRouterPort;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * Lets a router request IPv6 prefixes for its ports from a DHCPv6 server (RFC 8415 section 6.3).
+ * The server's answers go to the controller, where {@link PrefixRequests} is the client.
+ */
+public final class PrefixDelegation implements Feature {
+  static final int CLIENT_PORT = 546;
+  static final int SERVER_PORT = 547;
+
+  private static final int UDP = 17;
+
+  private static final String NO_UPLINK =
+      "options:prefix has no effect, because no port of the router has options:prefix_delegation and a gateway; set both on the port that leads to the DHCPv6 server";
+
+  @Override
+  public List<Rule<?>> rules() {
+    return List.of(Rule.forEach(Domain.rows(LogicalRouterPort.class), PrefixDelegation::emit));
+  }
+
+  @Override
+  public List<PacketIns> packetIns() {
+    return List.of(PacketIns.handled(Set.of(Punt.PREFIX_DELEGATION), PrefixRequests::new));
+  }
+
+  private static void emit(UUID uuid, Reads network, Emission.Sink out) {
+    var row = network.get(LogicalRouterPort.class, uuid).orElseThrow();
+    if (DelegationPorts.receives(row)
+        && DelegationPorts.uplink(row.getLogicalRouter(), network).isEmpty()) {
+      out.problem(Impact.DEGRADED, "LogicalRouterPort", row.getName(), NO_UPLINK);
+    }
+    if (DelegationPorts.requests(row)) {
+      network
+          .ask(new RouterPortOf(uuid))
+          .ifPresent(port -> out.flow(network.ask(new EntryLayer(uuid)), answers(port)));
+    }
+  }
+
+  private static Flow answers(RouterPort port) {
+    var here = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
+    return Flow.of(
+        Table.ROUTER_IN_OWN,
+        RouterOwnBands.ANSWERED,
+        IpAddress.Family.IPV6.of(here).and(Field.IP_PROTO, UDP).and(Field.UDP_DST, CLIENT_PORT),
+        Action.punt(Punt.PREFIX_DELEGATION, Meter.share(port.datapath(), port.key())));
+  }
+}

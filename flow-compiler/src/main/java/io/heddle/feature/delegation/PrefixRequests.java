@@ -1,0 +1,252 @@
+package io.heddle.feature.delegation;
+
+import inet.ipaddr.mac.MACAddress;
+import io.heddle.feature.dhcp.Message6;
+import io.heddle.feature.neighbour.Links;
+import io.heddle.feature.neighbour.Links.Link;
+import io.heddle.flow.Bits;
+import io.heddle.flow.Field;
+import io.heddle.flow.Stage;
+import io.heddle.model.BackgroundTasks;
+import io.heddle.model.Edit;
+import io.heddle.model.Store;
+import io.heddle.model.net.PortAddresses;
+import io.heddle.model.net.Prefix;
+import io.heddle.model.problem.Impact;
+import io.heddle.model.problem.Problem;
+import io.heddle.model.problem.Problems;
+import io.heddle.model.schema.Row;
+import io.heddle.model.state.Change;
+import io.heddle.model.state.Snapshot;
+import io.heddle.packet.Datagram;
+import io.heddle.punt.ConnectedSwitches;
+import io.heddle.punt.Injection;
+import io.heddle.punt.Injector;
+import io.heddle.punt.PacketInHandler;
+import io.heddle.punt.PacketInServices;
+import io.heddle.punt.PuntedPacket;
+import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.Operation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Requests and renews the prefixes of router ports, and writes them to {@code ipv6_prefix}. The
+ * member that owns the active gateway of the router's uplink does so. As in OVN, the column keeps
+ * its prefix if the lease expires.
+ */
+final class PrefixRequests implements PacketInHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(PrefixRequests.class);
+
+  private static final String SOURCE = "prefixes";
+  private static final long TICK_MILLIS = 250;
+
+  /** All DHCP relays and servers of a link, ff02::1:2 (RFC 8415 section 7.1). */
+  private static final Bits SERVERS = new Bits(0xff02_0000_0000_0000L, 0x1_0002);
+
+  private static final long SERVERS_MAC = 0x3333_0001_0002L;
+  private static final int MAC_BYTES = 6;
+  private static final int IPV6_BYTES = 16;
+
+  /** A port that gets a prefix, with all that its lease depends on. */
+  private record Client(UUID port, String name, long mac, String uplink) {}
+
+  /** The place where a client's messages enter a switch. */
+  private record Exit(Link link, UUID chassis) {}
+
+  private final Store store;
+  private final Problems problems;
+  private final ConnectedSwitches switches;
+  private final Store.Subscription subscription;
+  private final ScheduledExecutorService clock = PacketInServices.clock(SOURCE);
+
+  // Guarded by this.
+  private final Links links = new Links();
+  private final Set<UUID> receivers = new HashSet<>();
+  private final Map<Client, Exit> exits = new HashMap<>();
+  private final Map<Client, Lease> leases = new HashMap<>();
+  private Snapshot snapshot;
+  private boolean changed = true;
+  private boolean writing;
+
+  PrefixRequests(PacketInServices services) {
+    this.store = services.store();
+    this.problems = services.problems();
+    this.switches = services.switches();
+    synchronized (this) {
+      this.subscription = store.valid().subscribe(this::committed);
+      this.snapshot = subscription.from();
+      links.begin(snapshot);
+      snapshot.rows(LogicalRouterPort.class).values().forEach(this::add);
+    }
+    BackgroundTasks.repeat(clock, this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  private static long now() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+  }
+
+  private void add(Row port) {
+    if (DelegationPorts.receives(port.as(LogicalRouterPort.class))) {
+      receivers.add(port.uuid());
+    }
+  }
+
+  private synchronized void committed(Snapshot after, List<Change> changes) {
+    snapshot = after;
+    changed = true;
+    for (var change : changes) {
+      links.follow(change);
+      if (change.kind().type() == LogicalRouterPort.class) {
+        receivers.remove(change.uuid());
+        change.after().ifPresent(this::add);
+      }
+    }
+  }
+
+  @Override
+  public synchronized void punted(UUID chassis, PuntedPacket packet, Injector back) {
+    long router = packet.register(Field.DATAPATH).low();
+    long port = packet.register(Field.INPORT).low();
+    Datagram.of(packet.packet())
+        .flatMap(datagram -> Message6.read(datagram.payload()))
+        .ifPresent(
+            message ->
+                leases.forEach(
+                    (client, lease) -> {
+                      var link = exits.get(client).link();
+                      if (link.routerDatapath() == router && link.routerPort() == port) {
+                        lease.heard(message, now());
+                      }
+                    }));
+  }
+
+  private void tick() {
+    try {
+      var edits = step(now());
+      if (!edits.isEmpty()) {
+        BackgroundTasks.whenComplete(
+            store.commit(Edit.observation(edits)), (outcome, fault) -> written());
+      }
+    } catch (RuntimeException fault) {
+      LOG.error("could not request prefixes", fault);
+    }
+  }
+
+  /** Sends the messages that are due, and returns the edits to commit. */
+  private synchronized List<Operation> step(long now) {
+    if (changed) {
+      changed = false;
+      exits.clear();
+      receivers.forEach(this::findExit);
+    }
+    leases
+        .keySet()
+        .removeIf(
+            client -> !exits.containsKey(client) || !switches.reaches(exits.get(client).chassis()));
+    var edits = new ArrayList<Operation>();
+    var overdue = new ArrayList<Problem>();
+    exits.forEach(
+        (client, exit) -> {
+          if (switches.reaches(exit.chassis())) {
+            var row = snapshot.get(LogicalRouterPort.class, client.port()).orElseThrow();
+            var lease = leases.computeIfAbsent(client, absent -> lease(client, row, now));
+            lease.tick(now).ifPresent(message -> send(message, exit));
+            lease
+                .grant()
+                .map(Grant::text)
+                .filter(prefix -> !writing && !row.getIpv6PrefixList().equals(List.of(prefix)))
+                .ifPresent(prefix -> edits.add(edit(client, prefix)));
+            if (lease.isOverdue(now)) {
+              overdue.add(problem(client));
+            }
+          }
+        });
+    overdue.sort(Problem.ORDER);
+    problems.replace(SOURCE, overdue);
+    writing |= !edits.isEmpty();
+    return edits;
+  }
+
+  /** The next tick repeats a write that has failed. */
+  private synchronized void written() {
+    writing = false;
+  }
+
+  private void findExit(UUID port) {
+    var row = snapshot.get(LogicalRouterPort.class, port).orElseThrow();
+    DelegationPorts.uplink(row.getLogicalRouter(), snapshot)
+        .ifPresent(
+            uplink -> {
+              var client =
+                  new Client(
+                      port, row.getName(), PortAddresses.macBits(row.getMac()), uplink.name());
+              DelegationPorts.gateways(uplink, snapshot)
+                  .active(snapshot)
+                  .flatMap(
+                      chassis ->
+                          links.named(snapshot, uplink.name()).map(link -> new Exit(link, chassis)))
+                  .ifPresent(exit -> exits.put(client, exit));
+            });
+  }
+
+  /** Ports of a router may share a MAC address, so the name identifies the association. */
+  private static Lease lease(Client client, LogicalRouterPort row, long now) {
+    var former =
+        row.getIpv6PrefixList().stream()
+            .map(Prefix::of)
+            .filter(prefix -> prefix.address().isIPv6())
+            .findFirst();
+    return new Lease(client.mac(), client.name().hashCode(), former, now);
+  }
+
+  private void send(Message6 message, Exit exit) {
+    var link = exit.link();
+    var datagram =
+        new Datagram(
+            Bits.of(link.mac()).bytes(MAC_BYTES),
+            Bits.of(SERVERS_MAC).bytes(MAC_BYTES),
+            new MACAddress(link.mac()).toLinkLocalIPv6().getBytes(),
+            SERVERS.bytes(IPV6_BYTES),
+            PrefixDelegation.CLIENT_PORT,
+            PrefixDelegation.SERVER_PORT,
+            message.bytes());
+    var registers =
+        Map.of(
+            Field.DATAPATH,
+            Bits.of(link.switchDatapath()),
+            Field.INPORT,
+            Bits.of(link.switchPort()));
+    switches.inject(exit.chassis(), new Injection(datagram.packet(), registers, Stage.LOOKUP));
+  }
+
+  private static Operation edit(Client client, String prefix) {
+    return Edit.update(
+        client.port(), LogicalRouterPort.newBuilder().addIpv6Prefix(prefix).build(), "ipv6_prefix");
+  }
+
+  private static Problem problem(Client client) {
+    return new Problem(
+        Impact.DEGRADED,
+        "LogicalRouterPort",
+        client.name(),
+        "no DHCPv6 server has granted it a prefix; check the server behind port "
+            + client.uplink());
+  }
+
+  @Override
+  public void close() {
+    clock.shutdown();
+    subscription.close();
+    problems.replace(SOURCE, List.of());
+  }
+}
