@@ -64,7 +64,7 @@ public final class Zones {
    * The owner is derived from the port's name, as in OVN, so that a port that is deleted and
    * created again in one step keeps its connections.
    */
-  private static Action.ZoneOwner owned(int zone, String port) {
+  public static Action.ZoneOwner owned(int zone, String port) {
     long owner = Hashing.farmHashFingerprint64().hashUnencodedChars("port " + port).asLong();
     return new Action.ZoneOwner(zone, owner);
   }

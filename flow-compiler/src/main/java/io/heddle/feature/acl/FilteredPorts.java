@@ -221,6 +221,7 @@ final class FilteredPorts {
     if (!port.router()) {
       return;
     }
+    RouterPortZones.report(uuid, network, out);
     if (!filter.has(Need.ENTERING) && !filter.has(Need.LEAVING)) {
       return;
     }
@@ -231,7 +232,7 @@ final class FilteredPorts {
     }
     emitSender(port, filter, layer, network, out);
     if (filter.has(Need.ENTERING)) {
-      var known = new ArrayList<Action>(ofLink(port));
+      var known = new ArrayList<Action>(ofLink(port, filter, network));
       known.add(inport(port));
       Addressing.macs(port, network)
           .map(mac -> classified(filter, false, ExitBands.PORTS, unknown(port, mac), known))
@@ -239,17 +240,32 @@ final class FilteredPorts {
     }
   }
 
-  private static List<Action> ofLink(Port port) {
-    return List.of(load(Field.CLASS, port.groupSet()));
+  private static List<Action> ofLink(Port port, Filter filter, Reads network) {
+    var actions = new ArrayList<Action>(List.of(load(Field.CLASS, port.groupSet())));
+    zoneOfLink(port, filter, network)
+        .ifPresent(owned -> actions.addAll(List.of(owned, zone(owned.zone()))));
+    return actions;
   }
 
-  /** Emits the groups of a port that leads to a router, another switch or a physical network. */
+  private static Optional<Action.ZoneOwner> zoneOfLink(Port port, Filter filter, Reads network) {
+    return port.router() && filter.has(Need.TRACKING)
+        ? network.ask(new RouterPortZones.ZoneOf(port.uuid()))
+        : Optional.empty();
+  }
+
+  /**
+   * Emits the groups and the zone of a port that leads to a router, another switch or a physical
+   * network.
+   */
   static void emitLink(UUID uuid, Reads network, Emission.Sink out) {
     var port = network.ask(new PortOf(uuid)).orElseThrow();
-    if (!port.groups().isEmpty()) {
-      var filter = network.ask(new FilterOf(port.logicalSwitch()));
+    if (port.groups().isEmpty() && !port.router()) {
+      return;
+    }
+    var filter = network.ask(new FilterOf(port.logicalSwitch()));
+    if (!port.groups().isEmpty() || zoneOfLink(port, filter, network).isPresent()) {
       var layer = ConnectedDatapaths.ofFrames(port.logicalSwitch(), network);
-      emitPort(port, filter, ExitBands.PORTS, ofLink(port), layer, out);
+      emitPort(port, filter, ExitBands.PORTS, ofLink(port, filter, network), layer, out);
     }
   }
 
