@@ -1,6 +1,7 @@
 package io.heddle.ovsdb;
 
 import io.heddle.model.Ownership;
+import io.heddle.model.PortClaims;
 import io.heddle.model.ProviderPort;
 import io.heddle.model.TunnelPlan;
 import io.heddle.model.gateway.WatchTimers;
@@ -9,6 +10,7 @@ import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.MirrorTunnels;
 import io.heddle.ovsdb.host.OtherConfig;
+import io.heddle.ovsdb.host.ZoneLimits;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
@@ -60,7 +62,9 @@ record ConcernedHosts(Set<UUID> chassis, boolean all) {
 
   private static boolean concernsAll(Change change) {
     var type = change.kind().type();
-    if (type.equals(Chassis.class)) {
+    if (ZoneLimits.dependOn(change)) {
+      return true;
+    } else if (type.equals(Chassis.class)) {
       return !OtherConfig.isAllOf(change);
     } else if (type.equals(NbGlobal.class)) {
       // The row also has counters.
@@ -97,10 +101,18 @@ record ConcernedHosts(Set<UUID> chassis, boolean all) {
     return UUID.fromString(binding.getChassis());
   }
 
-  /** The hosts that have an interface of the port, and the host on which it needs one. */
+  /**
+   * The hosts that have an interface of the port or of its parent, and the host on which it needs
+   * one.
+   */
   private static Stream<UUID> ofPort(Row port, Snapshot snapshot) {
     var bound =
-        snapshot.index(PortBinding.class, "logical_port", port.name()).stream()
+        snapshot
+            .index(
+                PortBinding.class,
+                "logical_port",
+                PortClaims.carrier(port.as(LogicalSwitchPort.class)))
+            .stream()
             .flatMap(uuid -> snapshot.get(PortBinding.class, uuid).stream())
             .map(ConcernedHosts::of);
     var host = port.as(LogicalSwitchPort.class).getHost();

@@ -22,11 +22,13 @@ final class OvsHost implements AutoCloseable {
 
   private final String name;
   private final Path folder;
+  private final String program;
   private final List<String> remotes;
   private Optional<Process> database = Optional.empty();
   private Optional<Process> vswitch = Optional.empty();
 
-  private OvsHost(String name, Path folder, List<String> remotes) {
+  private OvsHost(String name, Path folder, List<String> remotes, String program) {
+    this.program = program;
     this.name = name;
     this.folder = folder;
     this.remotes = remotes;
@@ -36,9 +38,23 @@ final class OvsHost implements AutoCloseable {
    * @param remotes further addresses where the database listens, such as "ptcp:PORT:127.0.0.1"
    */
   static OvsHost start(String name, String... remotes) {
+    return start(name, SCHEMA, "ovs-vswitchd", remotes);
+  }
+
+  /** A host with the ovs-vswitchd and the schema of Debian 13, whatever this machine has. */
+  static OvsHost recent(String name) {
+    var unpacked = Path.of("../.run/oracle").toAbsolutePath();
+    return start(
+        name,
+        unpacked.resolve("schemas/vswitch.ovsschema"),
+        unpacked.resolve("bin/ovs-vswitchd").toString());
+  }
+
+  private static OvsHost start(String name, Path schema, String program, String... remotes) {
     try {
-      var host = new OvsHost(name, Files.createTempDirectory("ovs-" + name), List.of(remotes));
-      host.run("ovsdb-tool", "create", host.path("conf.db"), SCHEMA.toString());
+      var host =
+          new OvsHost(name, Files.createTempDirectory("ovs-" + name), List.of(remotes), program);
+      host.run("ovsdb-tool", "create", host.path("conf.db"), schema.toString());
       host.startDatabase();
       host.vsctl("--no-wait", "init");
       host.startVswitch();
@@ -80,7 +96,7 @@ final class OvsHost implements AutoCloseable {
         Optional.of(
             spawn(
                 List.of(
-                    "ovs-vswitchd",
+                    program,
                     "unix:" + path("db.sock"),
                     "--enable-dummy=override",
                     "--disable-system",
@@ -142,6 +158,11 @@ final class OvsHost implements AutoCloseable {
             List.of("ovs-vsctl", "--retry", "--timeout=60", "--db=unix:" + path("db.sock")));
     command.addAll(List.of(arguments));
     return run(command.toArray(String[]::new));
+  }
+
+  /** Runs a command in ovs-vswitchd. */
+  String appctl(String command) {
+    return run("ovs-appctl", "-t", path("vswitchd.ctl"), command);
   }
 
   /** Joins the host with the one command from the manual. */

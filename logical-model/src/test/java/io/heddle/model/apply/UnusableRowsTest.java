@@ -248,10 +248,11 @@ class UnusableRowsTest {
 
   @Test
   void reportsUnsupportedFeaturesWhileTheyAreUsed() {
-    var limited = new Datum.Pairs(TreeMap.of(Atom.of("ct-zone-limit"), Atom.of("1")));
+    var limited = new Datum.Pairs(TreeMap.of(Atom.of("requested-encap-ip"), Atom.of("1")));
     port(HashMap.of("name", texts("p"), "options", limited));
-    var none = "no effect: Heddle does not limit connections yet; remove it if you set it yourself";
-    assertEquals(List.of("p options[ct-zone-limit]: " + none), told);
+    var none =
+        "no effect: Heddle does not support several tunnel addresses of a host yet; remove it if you set it yourself";
+    assertEquals(List.of("p options[requested-encap-ip]: " + none), told);
     ovsdb(shared(0));
     assertEquals(2, told.size());
     var options =

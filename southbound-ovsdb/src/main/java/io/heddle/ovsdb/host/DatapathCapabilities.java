@@ -44,7 +44,7 @@ final class DatapathCapabilities {
         .map(rows -> new HostEdit.AddDatapath(root.uuid(), type(bridge)));
   }
 
-  private static String type(Bridge bridge) {
+  static String type(Bridge bridge) {
     return bridge.datapathType().isEmpty() ? KERNEL : bridge.datapathType();
   }
 }

@@ -34,8 +34,9 @@ import java.util.TreeSet;
  * integration bridges; interfaces of the host in logical switches; ports that OVN marks as
  * connections to physical networks, also in the bridges of these networks; patch ports by which it
  * watches other hosts; ports for mirrors; other_config:vlan-limit; queues that OVN marks with
- * external_ids:ovn_port, and their QoS rows; external_ids:ovn-installed of interfaces. It adds a
- * missing row of table Datapath for the bridge's datapath type. It changes nothing else.
+ * external_ids:ovn_port, and their QoS rows; external_ids:ovn-installed of interfaces; limits of
+ * connection tracking zones. It adds a missing row of table Datapath for the bridge's datapath
+ * type. It changes nothing else.
  *
  * @param edits changes, in this order
  * @param unsettled settings that Open vSwitch has not applied; a problem only if that lasts
@@ -148,6 +149,9 @@ public record HostConfiguration(
     var queues = HostQueues.of(chassis, request, host, snapshot);
     edits.addAll(queues.edits());
     faults.addAll(queues.faults());
+    var limits = ZoneLimits.of(chassis, host, bridge.get(), snapshot);
+    edits.addAll(limits.edits());
+    faults.addAll(limits.faults());
     edits.addAll(GatewayWatch.edits(chassis, host, bridge.get(), snapshot));
     var interfaces = HostInterfaces.of(chassis, host, bridge.get(), snapshot);
     edits.addAll(interfaces.edits());

@@ -251,6 +251,32 @@ public sealed interface HostEdit {
     }
   }
 
+  /** Adds the settings of a connection tracking zone to a datapath. */
+  record AddZone(UUID datapath, long zone, RowValues columns) implements OfPorts {
+    @Override
+    public List<RowEdit> operations(int number) {
+      var row = new NewRow("zone" + number);
+      return List.of(
+          new Insert("CT_Zone", row, columns),
+          new RowEdit.Put("Datapath", datapath, "ct_zones", Map.of(zone, row)));
+    }
+  }
+
+  record SetZone(UUID row, RowValues columns) implements OfPorts {
+    @Override
+    public List<RowEdit> operations(int number) {
+      return List.of(new Update("CT_Zone", row, columns));
+    }
+  }
+
+  /** Removes the settings of a zone. The database deletes a row without references. */
+  record RemoveZone(UUID datapath, long zone) implements OfPorts {
+    @Override
+    public List<RowEdit> operations(int number) {
+      return List.of(new Exclude("Datapath", datapath, "ct_zones", Set.of(zone)));
+    }
+  }
+
   /**
    * Inserts a row together with a reference to it; without one the database would delete it at
    * once.

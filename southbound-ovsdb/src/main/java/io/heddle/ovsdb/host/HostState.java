@@ -23,63 +23,69 @@ public record HostState(
     Map<UUID, ManagerRow> managers,
     Map<UUID, Datapath> datapaths,
     Map<UUID, Shaping> shapings,
-    Map<UUID, Queue> queues) {
+    Map<UUID, Queue> queues,
+    Map<UUID, Zone> zones) {
   /** Monitored columns by table. */
   public static final java.util.Map<String, Set<String>> COLUMNS =
       java.util.Map.of(
           "Open_vSwitch",
-              Set.of(
-                  "external_ids",
-                  "other_config",
-                  "datapath_types",
-                  "iface_types",
-                  "ovs_version",
-                  "manager_options",
-                  "next_cfg",
-                  "cur_cfg",
-                  "datapaths"),
+          Set.of(
+              "external_ids",
+              "other_config",
+              "datapath_types",
+              "iface_types",
+              "ovs_version",
+              "manager_options",
+              "next_cfg",
+              "cur_cfg",
+              "datapaths"),
           "Bridge",
-              Set.of(
-                  "name",
-                  "ports",
-                  "controller",
-                  "protocols",
-                  "fail_mode",
-                  "datapath_type",
-                  "datapath_id",
-                  "other_config"),
+          Set.of(
+              "name",
+              "ports",
+              "controller",
+              "protocols",
+              "fail_mode",
+              "datapath_type",
+              "datapath_id",
+              "other_config"),
           "Port",
-              Set.of(
-                  "name", "interfaces", "external_ids", "tag", "vlan_mode", "other_config", "qos"),
+          Set.of("name", "interfaces", "external_ids", "tag", "vlan_mode", "other_config", "qos"),
           "Interface",
-              Set.of(
-                  "name",
-                  "type",
-                  "options",
-                  "external_ids",
-                  "ofport",
-                  "ofport_request",
-                  "bfd",
-                  "bfd_status",
-                  "error",
-                  "mac",
-                  "mtu_request",
-                  "mtu",
-                  "status",
-                  "admin_state",
-                  "link_speed"),
+          Set.of(
+              "name",
+              "type",
+              "options",
+              "external_ids",
+              "ofport",
+              "ofport_request",
+              "bfd",
+              "bfd_status",
+              "error",
+              "mac",
+              "mtu_request",
+              "mtu",
+              "status",
+              "admin_state",
+              "link_speed"),
           "Controller",
-              Set.of(
-                  "target",
-                  "inactivity_probe",
-                  "max_backoff",
-                  "controller_rate_limit",
-                  "controller_burst_limit",
-                  "external_ids"),
-          "Manager", Set.of("target", "inactivity_probe", "max_backoff", "external_ids"),
-          "Datapath", Set.of("capabilities"),
-          "QoS", Set.of("queues", "other_config", "external_ids"),
-          "Queue", Set.of("other_config", "external_ids"));
+          Set.of(
+              "target",
+              "inactivity_probe",
+              "max_backoff",
+              "controller_rate_limit",
+              "controller_burst_limit",
+              "external_ids"),
+          "Manager",
+          Set.of("target", "inactivity_probe", "max_backoff", "external_ids"),
+          "Datapath",
+          Set.of("capabilities", "ct_zones", "ct_zone_default_limit"),
+          "CT_Zone",
+          Set.of("limit", "timeout_policy", "external_ids"),
+          "QoS",
+          Set.of("queues", "other_config", "external_ids"),
+          "Queue",
+          Set.of("other_config", "external_ids"));
 
   /**
    * The database's root row.
@@ -276,10 +282,38 @@ public record HostState(
     }
   }
 
-  /** What Open vSwitch reports about one datapath type, once it runs a bridge of that type. */
-  public record Datapath(java.util.Map<String, String> capabilities) {
+  /**
+   * What Open vSwitch reports about one datapath type, once it runs a bridge of that type.
+   *
+   * @param zones UUIDs of CT_Zone rows by connection tracking zone
+   * @param limitsZones whether these rows have the column limit
+   */
+  public record Datapath(
+      UUID uuid,
+      java.util.Map<String, String> capabilities,
+      java.util.Map<String, String> zones,
+      boolean limitsZones) {
     static Datapath of(UUID uuid, RowValues row) {
-      return new Datapath(row.map("capabilities"));
+      return new Datapath(
+          uuid,
+          row.map("capabilities"),
+          row.map("ct_zones"),
+          row.columns().containsKey("ct_zone_default_limit"));
+    }
+  }
+
+  /** A row of table CT_Zone. */
+  public record Zone(
+      UUID uuid,
+      OptionalLong limit,
+      boolean hasTimeouts,
+      java.util.Map<String, String> externalIds) {
+    static Zone of(UUID uuid, RowValues row) {
+      return new Zone(
+          uuid,
+          row.number("limit"),
+          !row.references("timeout_policy").isEmpty(),
+          row.map("external_ids"));
     }
   }
 
@@ -325,6 +359,7 @@ public record HostState(
         HashMap.empty(),
         HashMap.empty(),
         HashMap.empty(),
+        HashMap.empty(),
         HashMap.empty());
   }
 
@@ -338,7 +373,8 @@ public record HostState(
         after(managers, changes, "Manager", ManagerRow::of),
         after(datapaths, changes, "Datapath", Datapath::of),
         after(shapings, changes, "QoS", Shaping::of),
-        after(queues, changes, "Queue", Queue::of));
+        after(queues, changes, "Queue", Queue::of),
+        after(zones, changes, "CT_Zone", Zone::of));
   }
 
   private static <T> Map<UUID, T> after(

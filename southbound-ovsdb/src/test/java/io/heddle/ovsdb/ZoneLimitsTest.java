@@ -1,0 +1,83 @@
+package io.heddle.ovsdb;
+
+import static io.heddle.model.Eventually.becomes;
+import static io.heddle.model.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.heddle.model.Edit;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.LogicalRouter;
+import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Limits of connection tracking zones, as a real ovs-vswitchd applies them. */
+class ZoneLimitsTest {
+  private static final String OPTION = "ct-zone-limit";
+
+  private final ControllerSide control = new ControllerSide();
+  private final OvsHost hv1 = OvsHost.recent("hv1");
+
+  @AfterEach
+  void close() {
+    hv1.close();
+    control.close();
+  }
+
+  private static LogicalSwitchPort.Builder port(String name) {
+    return LogicalSwitchPort.newBuilder().setName(name).setLogicalSwitch("s");
+  }
+
+  private List<Integer> limits() {
+    return Pattern.compile("zone=\\d+,limit=(\\d+)")
+        .matcher(hv1.appctl("dpctl/ct-get-limits"))
+        .results()
+        .map(found -> Integer.valueOf(found.group(1)))
+        .sorted()
+        .toList();
+  }
+
+  private void limitSwitch(String limit) {
+    control.commit(
+        Edit.put(LogicalSwitch.newBuilder().setName("s").putOtherConfig(OPTION, limit).build()));
+  }
+
+  @Test
+  void portsContainersAndRoutersHaveTheirLimits() {
+    hv1.join(control.port(), "geneve", "192.0.2.1");
+    eventually("there is a bridge", () -> hv1.vsctl("list-br").contains("br-int"));
+    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
+    control.store.commit(Edit.observation(Edit.put(version))).join();
+    hv1.plug("tap1", "a");
+    hv1.plug("tap2", "b");
+    limitSwitch("10");
+    control.commit(
+        Edit.put(port("a").build()),
+        Edit.put(port("b").putOptions(OPTION, "20").build()),
+        Edit.put(port("unbound").putOptions(OPTION, "99").build()));
+    becomes(List.of(10, 20), this::limits);
+
+    control.commit(
+        Edit.put(port("c").setParentName("a").setTag(5).putOptions(OPTION, "30").build()));
+    becomes(List.of(10, 20, 30), this::limits);
+    control.commit(
+        Edit.put(LogicalRouter.newBuilder().setName("r").putOptions(OPTION, "40").build()),
+        Edit.put(
+            LogicalRouter.newBuilder()
+                .setName("far")
+                .putOptions(OPTION, "99")
+                .putOptions("chassis", "hv2")
+                .build()));
+    becomes(List.of(10, 20, 30, 40), this::limits);
+    limitSwitch("11");
+    becomes(List.of(11, 20, 30, 40), this::limits);
+
+    control.commit(Edit.delete(LogicalRouter.class, "r"), Edit.delete(LogicalSwitch.class, "s"));
+    becomes(List.of(), this::limits);
+    assertEquals("", hv1.vsctl("list", "CT_Zone").strip());
+  }
+}
