@@ -13,6 +13,8 @@ import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.l3.Routes.Hop;
 import io.heddle.feature.l3.Routes.HopOf;
+import io.heddle.feature.neighbour.MonitoredNextHops;
+import io.heddle.feature.neighbour.NeighbourMacs;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
@@ -31,6 +33,7 @@ import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
+import io.heddle.topology.GlobalOptions;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
@@ -260,27 +263,53 @@ public final class SymmetricReplies implements Feature {
       actions.add(load(Field.OUTPORT, port.key()));
       actions.add(Action.decTtl());
       var match = key.network().in(field, key.length(), here.and(Field.CT_MARK, port.key()));
-      out.flow(
-          layer.get(),
-          Flow.of(
-                  Table.ROUTER_IN_ROUTING,
-                  RouteBands.SYMMETRIC_REPLIES.plus(key.length()),
-                  match,
-                  actions)
-              .then(Stage.ROUTER_EGRESS));
+      for (var from : senders(key, port, match, network)) {
+        out.flow(
+            layer.get(),
+            Flow.of(
+                    Table.ROUTER_IN_ROUTING,
+                    RouteBands.SYMMETRIC_REPLIES.plus(key.length()),
+                    from,
+                    actions)
+                .then(Stage.ROUTER_EGRESS));
+      }
     }
+  }
+
+  /**
+   * Restricts a match to connections from the present next hops, if these are monitored and all
+   * their MAC addresses are known. So the connections of a former next hop take the other routes.
+   */
+  private static List<Match> senders(Routes.Key key, RouterPort port, Match match, Reads network) {
+    if (!GlobalOptions.isTrue(MonitoredNextHops.OPTION, false, network)) {
+      return List.of(match);
+    }
+    var macs =
+        hops(key, port, network).stream()
+            .map(hop -> NeighbourMacs.known(new NeighbourMacs.Neighbour(port.name(), hop), network))
+            .toList();
+    return macs.isEmpty() || macs.contains(List.<Long>of())
+        ? List.of(match)
+        : macs.stream()
+            .flatMap(List::stream)
+            .distinct()
+            .map(mac -> match.and(Field.CT_LABEL, Bits.of(mac), Bits.ones(MAC)))
+            .toList();
+  }
+
+  /** The next hops of the symmetric routes that leave by a port. */
+  private static List<IpAddress> hops(Routes.Key key, RouterPort port, Reads network) {
+    return network.related(Routes.ROUTES, key).stream()
+        .filter(route -> network.ask(new WayOf(route)).port().equals(Optional.of(port)))
+        .flatMap(route -> ((Hop.Out) network.ask(new HopOf(route))).nexthop().stream())
+        .distinct()
+        .toList();
   }
 
   /** Later packets of connections from inside have the same next hop, as long as it has a route. */
   private static void emitNextHops(
       Routes.Key key, RouterPort port, Match match, Layer layer, Reads network, Emission.Sink out) {
-    var hops =
-        network.related(Routes.ROUTES, key).stream()
-            .filter(route -> network.ask(new WayOf(route)).port().equals(Optional.of(port)))
-            .flatMap(route -> ((Hop.Out) network.ask(new HopOf(route))).nexthop().stream())
-            .distinct()
-            .toList();
-    for (var hop : hops) {
+    for (var hop : hops(key, port, network)) {
       var actions = new ArrayList<>(MixedHops.set(hop, key.network().family()));
       actions.add(load(Field.OUTPORT, port.key()));
       actions.add(Action.decTtl());

@@ -66,6 +66,9 @@ public final class NeighbourDiscovery implements PacketInHandler {
   private final NeighbourTable table = new NeighbourTable(this::age);
   private final ReconnectedChassis reconnected = new ReconnectedChassis();
 
+  /** The time of the last search for monitored next hops. */
+  private long searched = System.nanoTime();
+
   /** The snapshot after the last change. */
   private Snapshot snapshot;
 
@@ -158,6 +161,11 @@ public final class NeighbourDiscovery implements PacketInHandler {
       synchronized (this) {
         long now = System.nanoTime();
         reconnected.take(snapshot, links).forEach(neighbour -> table.verify(neighbour, now));
+        if (now - searched >= NeighbourLimits.MONITORING.toNanos()) {
+          searched = now;
+          MonitoredNextHops.forEach(
+              snapshot, links, (router, hop) -> perform(table.seek(router, hop, now)));
+        }
         perform(table.tick(now));
         reportProblems();
       }

@@ -51,5 +51,8 @@ public final class NeighbourLimits {
   /** Addresses learned or forgotten with one commit. */
   public static final int EDITS_PER_COMMIT = 256;
 
+  /** Time between two searches for monitored next hops whose MAC address is unknown. */
+  static final Duration MONITORING = Duration.ofSeconds(2);
+
   private NeighbourLimits() {}
 }

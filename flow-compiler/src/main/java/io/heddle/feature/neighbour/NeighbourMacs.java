@@ -21,6 +21,7 @@ import io.heddle.v1.MacBinding;
 import io.heddle.v1.StaticMacBinding;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /** Queries about the MAC addresses that a router's port has configured or learned. */
@@ -84,6 +85,25 @@ public final class NeighbourMacs {
         .filter(port -> network.ask(new RouterPortBehind(port)).isPresent())
         .flatMap(port -> network.ask(new PortOf(port)))
         .map(port -> new Address(port.logicalSwitch(), neighbour.ip()));
+  }
+
+  /**
+   * The MAC addresses that a neighbour has as a port, or by static and learned bindings; sorted.
+   */
+  public static List<Long> known(Neighbour neighbour, Reads network) {
+    var macs = new TreeSet<Long>();
+    addressIn(neighbour, network)
+        .ifPresent(
+            address -> {
+              Addressing.owner(network, Addressing.PORTS_WITH_IP, address)
+                  .ifPresent(port -> macs.add(Addressing.mac(network, port, address.ip())));
+              network.related(LEARNED_IN, address).forEach(learned -> macs.add(learned.mac()));
+            });
+    for (var uuid : network.related(STATIC_BINDINGS, neighbour)) {
+      macs.add(
+          PortAddresses.macBits(network.get(StaticMacBinding.class, uuid).orElseThrow().getMac()));
+    }
+    return List.copyOf(macs);
   }
 
   static final List<Relation<?, ?>> RELATIONS = List.of(STATIC_BINDINGS, LEARNED_IN);

@@ -111,6 +111,16 @@ final class NeighbourTable {
     return List.of(new Ask(neighbour, Optional.empty(), Optional.of(packet.chassis())));
   }
 
+  /** Asks for an unknown neighbour although no packet waits for it. */
+  List<NeighbourAction> seek(UUID router, Neighbour neighbour, long now) {
+    if (knows(neighbour)) {
+      return List.of();
+    }
+    var share = shares.computeIfAbsent(router, RouterShare::new);
+    share.sought.add(neighbour);
+    return askForSought(neighbour, new Sought(share, new ArrayList<>(), 0), now);
+  }
+
   private boolean hasRoom(RouterShare share) {
     return share.packets < NeighbourLimits.PACKETS_PER_ROUTER && packets < NeighbourLimits.PACKETS;
   }
@@ -275,8 +285,8 @@ final class NeighbourTable {
     int asked = sought.asked() + 1;
     states.put(neighbour, new Sought(sought.share(), sought.held(), asked));
     deadlines.set(neighbour, now + timeout(asked));
-    var last = sought.held().get(sought.held().size() - 1);
-    return List.of(new Ask(neighbour, Optional.empty(), Optional.of(last.chassis())));
+    var last = sought.held().stream().reduce((earlier, later) -> later).map(Held::chassis);
+    return List.of(new Ask(neighbour, Optional.empty(), last));
   }
 
   /**

@@ -28,6 +28,8 @@ import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.MacBinding;
+import io.heddle.v1.NbGlobal;
+import io.heddle.v1.StaticRoute;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -188,6 +190,22 @@ class NeighbourDiscoveryTest {
     var error = injection().packet().toString();
     assertTrue(
         error.contains("ip 10.0.0.1 > 10.9.9.9") && error.contains("icmp type 3 code 1"), error);
+  }
+
+  @Test
+  void resolvesMonitoredNextHopsWithoutAPacket() throws Exception {
+    host.commit(
+        Edit.put(NbGlobal.newBuilder().putOptions(MonitoredNextHops.OPTION, "true").build()),
+        Edit.put(
+            StaticRoute.newBuilder()
+                .setLogicalRouter("r1")
+                .setIpPrefix("0.0.0.0/0")
+                .setNexthop("10.0.0.99")
+                .putOptions("ecmp_symmetric_reply", "true")
+                .build()));
+    assertEquals(text(Table.SWITCH_IN_LOOKUP, QUESTION), next());
+    answer("10.0.0.99", "0c:99");
+    eventually("the row", () -> rows().size() == 1);
   }
 
   @Test
