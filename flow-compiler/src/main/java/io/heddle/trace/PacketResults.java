@@ -1,5 +1,6 @@
 package io.heddle.trace;
 
+import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Stage;
@@ -190,7 +191,9 @@ final class PacketResults {
   private static boolean ended(Looked last, Optional<Table> resubmitted) {
     return resubmitted.isEmpty()
         || enforces(last)
-        || last.hit().map(h -> h.actions().isEmpty()).orElse(!searched(last.table()));
+        || last.hit()
+            .map(h -> h.actions().stream().allMatch(Action.Sample.class::isInstance))
+            .orElse(!searched(last.table()));
   }
 
   /** Whether packets go on if they match no flow of the table. */

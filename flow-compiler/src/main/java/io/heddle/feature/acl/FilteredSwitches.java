@@ -17,6 +17,7 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.DropSamples;
 import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Decision;
@@ -41,7 +42,8 @@ import java.util.UUID;
  * <p>If any rule is stateful, or load balancers have services in the switch, it tracks the
  * connections of all its VMs' ports, each port in its own zone. If it has services, it does so for
  * hosts in its physical network as well. Frames from and to routers and linked switches are not
- * tracked, because replies may pass on another chassis; see {@link Answers}.
+ * tracked, because replies may pass on another chassis; see {@link Answers} and {@link
+ * RouterPortZones}.
  */
 public final class FilteredSwitches implements Feature {
   /** Priority above all rules. */
@@ -149,11 +151,12 @@ public final class FilteredSwitches implements Feature {
       var flow = Flow.of(Tables.first(leaving), Sessions.NEIGHBOURS, here.and(match));
       out.flow(layer, Tables.passed(flow, leaving), Decision.without(ALWAYS));
     }
-    Sessions.emitDrops(here, leaving, layer, out);
+    var drops = DropSamples.of((int) here.get(Field.DATAPATH).orElseThrow().value().low(), network);
+    Sessions.emitDrops(here, leaving, drops, layer, out);
     if (filter.has(Need.TRACKING)) {
       Sessions.emitTracking(here, leaving, filter.has(Need.SERVICES), layer, out);
       boolean dropsInvalid = !filter.tracksAll() && network.ask(new DropsInvalid());
-      Sessions.emitSwitch(here, leaving, dropsInvalid, layer, out);
+      Sessions.emitSwitch(here, leaving, dropsInvalid, drops, layer, out);
       if (filter.tracksAll()) {
         out.flow(layer, Flow.of(Tables.stateless(leaving), StatelessBands.TRACKED, here).proceed());
       }

@@ -14,9 +14,11 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Register;
 import io.heddle.flow.Table;
 import io.heddle.flow.Translation;
+import io.heddle.pipeline.DropSamples;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -199,21 +201,33 @@ final class Sessions {
   }
 
   /** Drops refused packets. */
-  static void emitDrops(Match here, boolean leaving, Layer layer, Emission.Sink out) {
+  static void emitDrops(
+      Match here, boolean leaving, DropSamples drops, Layer layer, Emission.Sink out) {
     var refused = here.and(Tables.rule(leaving), Tables.REFUSED);
-    out.flow(layer, Flow.of(Tables.session(leaving), SessionBands.REFUSED, refused));
+    var table = Tables.session(leaving);
+    out.flow(layer, Flow.of(table, SessionBands.REFUSED, refused, drops.in(table)));
   }
 
   /** Emits what all connections of a switch need, in one direction. */
   static void emitSwitch(
-      Match here, boolean leaving, boolean dropsInvalid, Layer layer, Emission.Sink out) {
+      Match here,
+      boolean leaving,
+      boolean dropsInvalid,
+      DropSamples drops,
+      Layer layer,
+      Emission.Sink out) {
     var first = Tables.first(leaving);
     if (dropsInvalid) {
       var invalid = state(here, Set.of(ConnectionState.TRACKED, ConnectionState.INVALID), Set.of());
-      out.flow(layer, Flow.of(first, INVALID, invalid), Decision.without(NO_CONNECTION));
+      out.flow(
+          layer,
+          Flow.of(first, INVALID, invalid, drops.in(first)),
+          Decision.without(NO_CONNECTION));
     }
     out.flow(
-        layer, Flow.of(first, OTHER_REPLIES, replies(here)), Decision.without(REFUSED_CONNECTION));
+        layer,
+        Flow.of(first, OTHER_REPLIES, replies(here), drops.in(first)),
+        Decision.without(REFUSED_CONNECTION));
     var errors = errors(here);
     // Either side of a connection may report an error.
     for (boolean to : List.of(false, true)) {
@@ -227,7 +241,7 @@ final class Sessions {
         layer,
         Tables.answered(Flow.of(first, ERRORS, errors), leaving),
         Decision.answer("related to a connection"));
-    emitStoring(here, leaving, layer, out);
+    emitStoring(here, leaving, drops, layer, out);
   }
 
   /**
@@ -262,16 +276,22 @@ final class Sessions {
     }
   }
 
-  private static void emitStoring(Match here, boolean leaving, Layer layer, Emission.Sink out) {
+  private static void emitStoring(
+      Match here, boolean leaving, DropSamples drops, Layer layer, Emission.Sink out) {
     var table = Tables.session(leaving);
     var refused = here.and(Tables.rule(leaving), Tables.REFUSED);
     out.flow(
         layer,
-        Flow.of(table, SessionBands.ENDING.top(), storedWith(Tables.REFUSED, leaving, refused)));
+        Flow.of(
+            table,
+            SessionBands.ENDING.top(),
+            storedWith(Tables.REFUSED, leaving, refused),
+            drops.in(table)));
     var begun = Set.of(ConnectionState.TRACKED, ConnectionState.ESTABLISHED);
     var valid = Set.of(ConnectionState.TRACKED);
     for (var family : IpAddress.Family.values()) {
-      var end = store(leaving, Tables.REFUSED);
+      var end = new ArrayList<>(drops.in(table));
+      end.add(store(leaving, Tables.REFUSED));
       out.flow(
           layer,
           Flow.of(table, SessionBands.ENDING, state(family.of(refused), begun, Set.of()), end));

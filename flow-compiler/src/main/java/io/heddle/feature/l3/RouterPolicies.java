@@ -12,6 +12,7 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Priority;
 import io.heddle.model.problem.Impact;
+import io.heddle.pipeline.DropSamples;
 import io.heddle.plan.AddressSource;
 import io.heddle.plan.Conjunctions;
 import io.heddle.plan.Conjunctions.Clause;
@@ -116,7 +117,7 @@ public final class RouterPolicies implements Feature {
     for (var policy : Policies.all(uuid, network)) {
       var matches = decided(uuid, policy, network, out);
       var layer = RulePlaces.layer(policy.chassis(), domain);
-      emit(policy, router.datapath(), matches, layer, out);
+      emit(policy, router.datapath(), matches, layer, network, out);
     }
   }
 
@@ -159,7 +160,12 @@ public final class RouterPolicies implements Feature {
   }
 
   private static void emit(
-      Policy policy, int datapath, List<Match> matches, Layer layer, Emission.Sink out) {
+      Policy policy,
+      int datapath,
+      List<Match> matches,
+      Layer layer,
+      Reads network,
+      Emission.Sink out) {
     var priority = Priority.of(LEAST + policy.priority());
     var place = policy.place();
     var table = place.table();
@@ -181,7 +187,8 @@ public final class RouterPolicies implements Feature {
       } else if (policy.verdict() instanceof Verdict.Allow) {
         out.flow(layer, Flow.of(table, priority, match, mark).proceed());
       } else {
-        out.flow(layer, Flow.of(table, priority, match));
+        out.flow(
+            layer, Flow.of(table, priority, match, DropSamples.of(datapath, network).in(table)));
       }
     }
   }

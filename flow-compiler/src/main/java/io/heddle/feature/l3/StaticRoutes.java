@@ -12,6 +12,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Register;
 import io.heddle.flow.RoutingTables.RouteBands;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.DropSamples;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
@@ -83,7 +84,8 @@ public final class StaticRoutes implements Feature {
             .sorted(Comparator.comparingInt(Hop.Out::key))
             .toList();
     if (outs.isEmpty()) {
-      out.flow(layer, Flow.of(Table.ROUTER_IN_ROUTING, priority, match));
+      var samples = DropSamples.of(router.datapath(), network).in(Table.ROUTER_IN_ROUTING);
+      out.flow(layer, Flow.of(Table.ROUTER_IN_ROUTING, priority, match, samples));
     } else {
       var group = new NextHops.Group(router.datapath(), outs.get(0).key(), Set.of(family), outs);
       boolean symmetric = !SymmetricReplies.ports(key, network).isEmpty();

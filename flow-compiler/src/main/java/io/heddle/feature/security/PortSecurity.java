@@ -15,6 +15,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.pipeline.DropSamples;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -97,6 +98,24 @@ public final class PortSecurity implements Feature {
     return icmp6(packets, type).and(Field.ICMPV6_CODE, 0);
   }
 
+  private static List<Match> announcements() {
+    return List.of(Match.arp(), icmp6(Match.ALL, SOLICITATION), icmp6(Match.ALL, ADVERTISEMENT));
+  }
+
+  /** Samples the frames that the shared flows would drop. */
+  private static void addSampled(Match sent, DropSamples drops, Set<Flow> flows) {
+    if (drops.collectors() == 0) {
+      return;
+    }
+    for (var table : List.of(Table.PORT_SECURITY, Table.PORT_SECURITY_IP)) {
+      flows.add(Flow.of(table, 1, sent, drops.in(table)));
+    }
+    var table = Table.PORT_SECURITY_ND;
+    announcements()
+        .forEach(
+            message -> flows.add(Flow.of(table, OTHERS + 1, sent.and(message), drops.in(table))));
+  }
+
   private static void emitShared(Emission.Sink out) {
     var flows = new ArrayList<Flow>();
     flows.add(Flow.of(Table.PORT_SECURITY, 0, Match.ALL));
@@ -128,8 +147,7 @@ public final class PortSecurity implements Feature {
     var solicitation = discovery(Match.ALL, SOLICITATION);
     flows.add(
         Flow.of(Table.PORT_SECURITY_ND, OWN, solicitation.and(Field.ND_SLL, NO_MAC)).proceed());
-    for (var message :
-        List.of(Match.arp(), icmp6(Match.ALL, SOLICITATION), icmp6(Match.ALL, ADVERTISEMENT))) {
+    for (var message : announcements()) {
       flows.add(Flow.of(Table.PORT_SECURITY_ND, OTHERS, message));
     }
 
@@ -171,7 +189,9 @@ public final class PortSecurity implements Feature {
     var sent = here.and(Field.INPORT, port.key());
     rules.stations().forEach(station -> addSent(station, sent, flows));
     rules.announcements().forEach(announcement -> addAnnounced(announcement, sent, flows));
-    addReceived(rules.stations(), here.and(Field.OUTPORT, port.key()), flows);
+    var drops = DropSamples.of(port.datapath(), network);
+    addSampled(sent, drops, flows);
+    addReceived(rules.stations(), here.and(Field.OUTPORT, port.key()), drops, flows);
     placed.get().hosts().forEach(layer -> flows.forEach(flow -> out.flow(layer, flow)));
   }
 
@@ -241,7 +261,8 @@ public final class PortSecurity implements Feature {
   }
 
   /** Accepts packets by their IP addresses; Ports accepts frames by their MAC addresses. */
-  private static void addReceived(List<Station> stations, Match received, Set<Flow> flows) {
+  private static void addReceived(
+      List<Station> stations, Match received, DropSamples drops, Set<Flow> flows) {
     if (stations.stream().allMatch(Station::free)) {
       return;
     }
@@ -264,7 +285,12 @@ public final class PortSecurity implements Feature {
     for (var family : Family.values()) {
       boolean used = stations.stream().anyMatch(station -> station.uses(family));
       var rest = family.of(received);
-      flows.add(Flow.of(Table.SWITCH_OUT_SECURITY, used ? OTHERS : UNUSED, rest));
+      flows.add(
+          Flow.of(
+              Table.SWITCH_OUT_SECURITY,
+              used ? OTHERS : UNUSED,
+              rest,
+              drops.in(Table.SWITCH_OUT_SECURITY)));
     }
   }
 }
