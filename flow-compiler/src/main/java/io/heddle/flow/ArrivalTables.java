@@ -151,6 +151,11 @@ public sealed interface ArrivalTables permits Table {
     Band FOR_ROUTERS = Band.at(160);
 
     /**
+     * Copies of frames whose own port is here too; above learning, which would only deliver them.
+     */
+    Band CLONED = Band.at(155);
+
+    /**
      * Frames whose sender is learned and whose destination is looked up again; above those that are
      * only learned from.
      */

@@ -237,6 +237,9 @@ public sealed interface LookupTables permits Table {
     /** MAC addresses of floating addresses; above the port that leads to their router. */
     Band FLOATING_ADDRESSES = Band.of(54, 55);
 
+    /** Frames for a port of this chassis that are copied here; above their flow for all chassis. */
+    Band CLONED = Band.at(51);
+
     /** MAC addresses of the switch's ports. */
     Band PORTS = Band.at(50);
 

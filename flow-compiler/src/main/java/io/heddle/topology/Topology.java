@@ -58,6 +58,16 @@ public final class Topology {
     }
   }
 
+  /** What a switch does with frames for the MAC addresses in a port's row. */
+  public enum Lookup {
+    /** It sends them to the port. */
+    PORT,
+    /** It treats them like frames for unknown addresses ({@code force_fdb_lookup}). */
+    LEARNED,
+    /** It also sends copies to the ports for unknown addresses ({@code pkt_clone_type}). */
+    CLONED
+  }
+
   /**
    * The fields of a switch port that flows need.
    *
@@ -93,6 +103,7 @@ public final class Topology {
       boolean ofRouter,
       boolean ofFunction,
       boolean learns,
+      Lookup lookup,
       Behind behind,
       boolean secured,
       String carrier,
@@ -164,7 +175,10 @@ public final class Topology {
                     !function && !row.getOptionsOrDefault(FLOODED, "").equalsIgnoreCase("false"),
                     behind == Behind.ROUTER || row.getAddressesList().contains("router"),
                     function,
-                    !function && !row.getOptionsOrDefault(LEARNS, "").equalsIgnoreCase("false"),
+                    !function
+                        && !row.getOptionsOrDefault(LEARNS, "").equalsIgnoreCase("false")
+                        && !row.getOptionsOrDefault("lsp_learn_mac", "").equalsIgnoreCase("false"),
+                    lookup(row),
                     behind,
                     row.getPortSecurityCount() > 0,
                     PortClaims.carrier(row),
@@ -178,6 +192,19 @@ public final class Topology {
                     row.getSenderKey(),
                     row.getContainerZone());
               });
+    }
+
+    private static Lookup lookup(LogicalSwitchPort row) {
+      if (row.getOptionsCount() == 0 || !row.getType().isEmpty()) {
+        return Lookup.PORT;
+      }
+      if (row.getOptionsOrDefault("force_fdb_lookup", "").equalsIgnoreCase("true")
+          && PortAddresses.takesUnknown(row)) {
+        return Lookup.LEARNED;
+      }
+      return row.getOptionsOrDefault("pkt_clone_type", "").equalsIgnoreCase("mc_unknown")
+          ? Lookup.CLONED
+          : Lookup.PORT;
     }
 
     private static List<UUID> mirrors(LogicalSwitchPort row) {

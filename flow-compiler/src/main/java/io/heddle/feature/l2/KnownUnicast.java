@@ -5,10 +5,13 @@ import static io.heddle.flow.Action.load;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.neighbour.SecondMac;
+import io.heddle.flow.Action;
+import io.heddle.flow.ArrivalTables.TunnelInBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.LookupTables.LookupBands;
 import io.heddle.flow.Match;
+import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
@@ -19,8 +22,11 @@ import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Mac;
 import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.DuplicateAddresses;
+import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.DatapathKey;
+import io.heddle.topology.Topology.Lookup;
 import io.heddle.topology.Topology.Port;
+import io.heddle.topology.Topology.WhereaboutsOf;
 import java.util.List;
 
 /**
@@ -47,10 +53,57 @@ public final class KnownUnicast implements Feature {
             out::problem);
     int datapath = network.ask(new DatapathKey(mac.logicalSwitch()));
     var layer = ConnectedDatapaths.layer(network, owner);
-    out.flow(layer, to(owner, datapath, mac.address()));
+    if (owner.lookup() == Lookup.PORT) {
+      out.flow(layer, to(owner, datapath, mac.address()));
+    } else if (owner.lookup() == Lookup.CLONED) {
+      emitCloned(owner, mac.address(), layer, network, out);
+    }
     if (owner.router()) {
       emitSecond(mac, owner, datapath, layer, network, out);
     }
+  }
+
+  /**
+   * Each other chassis gets one frame, because VXLAN does not tell the port's frame from the copy.
+   * So a chassis that has the port and others for unknown addresses makes the copy itself.
+   */
+  private static void emitCloned(
+      Port owner, long mac, Layer layer, Reads network, Emission.Sink out) {
+    var frames = Match.of(Field.DATAPATH, owner.datapath()).and(Field.ETH_DST, mac);
+    var toPort =
+        Action.clone(load(Field.OUTPORT, owner.key()), Action.resubmit(Stage.AFTER_LOOKUP));
+    var toOthers = load(Field.OUTPORT, ReservedPorts.UNKNOWN);
+    var shared =
+        network
+            .ask(new WhereaboutsOf(owner.uuid()))
+            .placed()
+            .map(placed -> placed.binding().chassis())
+            .filter(network.related(Topology.UNKNOWN_CHASSIS_OF, owner.logicalSwitch())::contains);
+    var both = List.of(toPort, toOthers);
+    out.flow(
+        layer,
+        Flow.of(
+                Table.SWITCH_IN_LOOKUP,
+                LookupBands.PORTS,
+                frames,
+                shared.isPresent() ? List.of(toOthers) : both)
+            .then(Stage.AFTER_LOOKUP));
+    shared
+        .map(Layer.Host::new)
+        .ifPresent(
+            host -> {
+              out.flow(
+                  host,
+                  Flow.of(Table.SWITCH_IN_LOOKUP, LookupBands.CLONED, frames, both)
+                      .then(Stage.AFTER_LOOKUP));
+              out.flow(
+                  host,
+                  Flow.of(
+                          Table.TUNNEL_IN,
+                          TunnelInBands.CLONED,
+                          frames.and(Field.OUTPORT, ReservedPorts.UNKNOWN))
+                      .then(Stage.LOOKUP));
+            });
   }
 
   private static void emitSecond(

@@ -50,9 +50,9 @@ import java.util.UUID;
  * the network at the sending chassis, which therefore knows where the address is. Frames that cross
  * the link on this chassis are learned at the link's port.
  *
- * <p>No address is learned at ports with lsp_learn_fdb=false or is-nf=true. Switches with the
- * option vlan-passthru learn the addresses of each VLAN separately. Addresses in a physical network
- * are learned only with localnet_learn_fdb=true.
+ * <p>No address is learned at ports with lsp_learn_fdb=false, lsp_learn_mac=false or is-nf=true.
+ * Switches with the option vlan-passthru learn the addresses of each VLAN separately. Addresses in
+ * a physical network are learned only with localnet_learn_fdb=true.
  */
 public final class MacLearning implements Feature {
   /** Ports of network functions, each mapped to itself. */

@@ -26,6 +26,7 @@ import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
+import io.heddle.topology.GlobalOptions;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.ChassisName;
@@ -131,9 +132,11 @@ public final class ProviderNetworks implements Feature {
       // The chassis of the receiver applies the rules, because it knows the port's connections.
       actions.add(Action.set(Flag.ANSWER));
     }
-    out.flow(
-        layer,
-        Flow.of(Table.UPLINK, UplinkBands.PHYSICAL_NETWORK, here, actions).then(Stage.EGRESS));
+    if (!GlobalOptions.isTrue("always_tunnel", false, network)) {
+      out.flow(
+          layer,
+          Flow.of(Table.UPLINK, UplinkBands.PHYSICAL_NETWORK, here, actions).then(Stage.EGRESS));
+    }
   }
 
   private static void report(UUID logicalSwitch, Reads network, Emission.Sink out) {
