@@ -3,6 +3,7 @@ package io.heddle.ovsdb;
 import static io.heddle.model.Eventually.becomes;
 import static io.heddle.model.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.heddle.model.Edit;
 import io.heddle.model.schema.FormatVersion;
@@ -10,6 +11,8 @@ import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -47,11 +50,28 @@ class ZoneLimitsTest {
   }
 
   @Test
-  void portsContainersAndRoutersHaveTheirLimits() {
-    hv1.join(control.port(), "geneve", "192.0.2.1");
-    eventually("there is a bridge", () -> hv1.vsctl("list-br").contains("br-int"));
+  void anOlderHostHasAProblem() throws IOException {
+    assumeFalse(Files.readString(OvsHost.SCHEMA).contains("ct_zone_default_limit"));
+    try (var old = OvsHost.start("old")) {
+      join(old);
+      control.commit(
+          Edit.put(LogicalRouter.newBuilder().setName("r").putOptions(OPTION, "40").build()));
+      eventually(
+          "the problem",
+          () -> control.problems.own().toString().contains("ct-zone-limit has no effect here"));
+    }
+  }
+
+  private void join(OvsHost host) {
+    host.join(control.port(), "geneve", "192.0.2.1");
+    eventually("there is a bridge", () -> host.vsctl("list-br").contains("br-int"));
     var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
     control.store.commit(Edit.observation(Edit.put(version))).join();
+  }
+
+  @Test
+  void portsContainersAndRoutersHaveTheirLimits() {
+    join(hv1);
     hv1.plug("tap1", "a");
     hv1.plug("tap2", "b");
     limitSwitch("10");
