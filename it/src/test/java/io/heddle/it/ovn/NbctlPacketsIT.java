@@ -7,6 +7,7 @@ import com.google.common.collect.Sets;
 import io.heddle.compiler.Network;
 import io.heddle.feature.Features;
 import io.heddle.flow.Flow;
+import io.heddle.it.packets.PacketFiles;
 import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.schema.FormatVersion;
@@ -18,7 +19,6 @@ import io.heddle.packets.Script;
 import io.heddle.packets.TestScene;
 import io.heddle.v1.Chassis;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Map;
@@ -36,8 +36,6 @@ import org.junit.jupiter.api.TestFactory;
  * are delivered as it says.
  */
 class NbctlPacketsIT {
-  private static final Path FOLDER = Path.of("..", "flow-compiler").resolve(Script.FOLDER);
-
   /**
    * These use columns, values or tables that ovn-nbctl of OVN 23.03 does not have, a meter without
    * a band, which OVN refuses, or flows that contain the UUID of a row. In balancer-templates, a
@@ -87,8 +85,20 @@ class NbctlPacketsIT {
           "router-selection.packets",
           "virtual-addresses.packets");
 
-  /** Beginning of the names of the files to run, as in {@code PacketsIT}. */
-  private static final String FILES = System.getProperty("packets.files", "");
+  /**
+   * A fifth of the files, which use most of the columns and options that occur in any. {@link
+   * NbctlPacketsSoak} plays all. The dots end the names.
+   */
+  private static final String USUAL =
+      "acl-cases-gateways.,acl-odd-values.,acl-without-effect.,balancer-health.,"
+          + "balancer-ports.,balancer-stateless.,balancer-stateless-rules.,balancer-userspace.,"
+          + "deleted-owners.,dhcp.,dhcp-cases.,dhcp-machines.,dns.,encapsulation-direct.,"
+          + "explanations-causes.,flooding.,forwarding-groups.,gateway-mtu.,gateway-problems.,"
+          + "isolation.,local-ports.,migration.,multicast-relay.,nat-conditions.,"
+          + "provider-l2gateway.,qos-queues.,qos-templates.,requested-keys.,"
+          + "router-advertisements.,router-bindings.,router-marks.,router-problems.,"
+          + "router-symmetric.,router-watched.,senders.,switch-options.,transit-switch.,"
+          + "virtual-ports.,vlan-stacks.";
 
   /** Rows created by ovn-nbctl have random UUIDs. */
   private static final Pattern UUID =
@@ -107,14 +117,21 @@ class NbctlPacketsIT {
 
   @TestFactory
   Stream<DynamicTest> files() throws IOException {
-    return Script.all(FOLDER).stream()
-        .filter(file -> file.getFileName().toString().startsWith(FILES))
-        .filter(file -> !OTHERS.contains(file.getFileName().toString()))
-        .map(file -> DynamicTest.dynamicTest(file.getFileName().toString(), () -> play(file)));
+    return tests(USUAL);
   }
 
-  private static void play(Path file) throws Exception {
-    var script = Script.read(file);
+  /**
+   * @param usual as for {@link PacketFiles#named}
+   */
+  static Stream<DynamicTest> tests(String usual) throws IOException {
+    var files =
+        PacketFiles.named(usual).stream()
+            .filter(file -> !OTHERS.contains(file.getFileName().toString()));
+    return PacketFiles.tests(files.toList(), NbctlPacketsIT::play);
+  }
+
+  private static void play(Script script) throws Exception {
+    var file = script.path();
     var byRows = new ByRows();
     try (var store = new NbctlStore()) {
       var byCommands = new TestScene(store.valid(), TestScene.Witness.NOBODY);
