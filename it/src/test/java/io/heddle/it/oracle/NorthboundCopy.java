@@ -3,7 +3,6 @@ package io.heddle.it.oracle;
 import static io.heddle.it.oracle.OracleCentral.NORTHBOUND;
 import static io.heddle.it.oracle.Rpc.json;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -18,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,6 +27,9 @@ import java.util.stream.Stream;
  * copy goes one way, so what ovn-northd writes cannot change what Heddle does, and the reverse.
  */
 final class NorthboundCopy implements AutoCloseable {
+  /** The source of OVN's health checks. It would be random. */
+  static final String MONITOR_MAC = "0e:fd:68:65:61:6c";
+
   private static final String GLOBAL = "NB_Global";
 
   /** Columns that ovn-northd fills itself. */
@@ -35,6 +38,7 @@ final class NorthboundCopy implements AutoCloseable {
           "_uuid",
           "_version",
           "up",
+          "status",
           "tag",
           "dynamic_addresses",
           "nb_cfg",
@@ -135,6 +139,9 @@ final class NorthboundCopy implements AutoCloseable {
         }
       }
     }
+    if (rows.keySet().stream().noneMatch(key -> key.table().equals(GLOBAL))) {
+      rows.put(new Key(GLOBAL, ""), knownColumns(GLOBAL, json("{options: [map, []]}")));
+    }
     return rows;
   }
 
@@ -152,7 +159,14 @@ final class NorthboundCopy implements AutoCloseable {
       }
     }
     if (table.equals(GLOBAL)) {
-      addPatientBfd(kept.getAsJsonArray("options").get(1).getAsJsonArray());
+      // Packets pass between the hosts only while a test sends some.
+      setOptions(kept, Map.of("bfd-min-rx", "1000", "bfd-min-tx", "1000", "bfd-mult", "255"));
+      if (!kept.get("options").toString().contains("svc_monitor_mac")) {
+        setOptions(kept, Map.of("svc_monitor_mac", MONITOR_MAC));
+      }
+    } else if (table.equals("Load_Balancer_Health_Check")) {
+      // No back end answers, and packet files write the states.
+      setOptions(kept, Map.of("timeout", "1000000"));
     }
     // Rows that name only a tag have it as requested.
     if (row.has("tag") && DEFAULTS.contains(row.get("tag_request"))) {
@@ -161,14 +175,15 @@ final class NorthboundCopy implements AutoCloseable {
     return kept;
   }
 
-  /** Packets pass between the hosts only while a test sends some. */
-  private static void addPatientBfd(JsonArray options) {
+  private static void setOptions(JsonObject row, Map<String, String> values) {
+    var options = row.getAsJsonArray("options").get(1).getAsJsonArray();
     options
         .asList()
-        .removeIf(pair -> pair.getAsJsonArray().get(0).getAsString().startsWith("bfd-"));
-    options.addAll(
-        JsonParser.parseString("[[bfd-min-rx, '1000'], [bfd-min-tx, '1000'], [bfd-mult, '255']]")
-            .getAsJsonArray());
+        .removeIf(pair -> values.containsKey(pair.getAsJsonArray().get(0).getAsString()));
+    new TreeMap<>(values)
+        .forEach(
+            (key, value) ->
+                options.add(JsonParser.parseString("['%s', '%s']".formatted(key, value))));
   }
 
   @Override

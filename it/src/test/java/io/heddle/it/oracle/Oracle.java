@@ -23,13 +23,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * OVN's own programs and real switches, with the rows and hosts of a scene. Packets that leave the
  * switches are lines as in packet files.
  */
 public final class Oracle implements TestScene.Witness, AutoCloseable {
-  private record Sent(String host, String port, Packet packet) {}
+  record Sent(String host, String port, String logicalPort, Packet packet) {}
 
   private final Path folder = Files.createTempDirectory("heddle-oracle-");
   private final MemoryStore store = new MemoryStore();
@@ -69,10 +70,18 @@ public final class Oracle implements TestScene.Witness, AutoCloseable {
     return switches.send(scene, from.orElseThrow().chassis(), port, packet);
   }
 
-  /** Sends the packet that the scene has sent last. */
-  List<String> repeat() {
-    var sent = last.orElseThrow();
-    return send(sent.host(), sent.port(), sent.packet());
+  /** The packet that the scene has sent last. */
+  Sent last() {
+    return last.orElseThrow();
+  }
+
+  OracleCentral central() {
+    return central;
+  }
+
+  /** Runs an action for the switch of each host. */
+  void switches(Consumer<DummySwitch> action) {
+    hosts.keySet().stream().map(switches::at).forEach(action);
   }
 
   /** Waits until all hosts know what an ovn-controller has learned from packets. */
@@ -84,7 +93,7 @@ public final class Oracle implements TestScene.Witness, AutoCloseable {
   /** Forgets the MAC addresses that routers and the bridges to physical networks have learned. */
   public void forget() {
     central.southbound(json("{op: delete, table: MAC_Binding, where: []}"));
-    hosts.keySet().forEach(chassis -> switches.at(chassis).forgetMacs());
+    switches(DummySwitch::forgetMacs);
     sync(1);
   }
 
@@ -92,7 +101,7 @@ public final class Oracle implements TestScene.Witness, AutoCloseable {
   public void sent(
       TestScene scene, TracedNetwork.Host from, int ofport, Packet packet, Trace trace) {
     var wire = (TracedNetwork.Wire.Interface) from.wires().get(ofport);
-    last = Optional.of(new Sent(from.name(), wire.name(), packet));
+    last = Optional.of(new Sent(from.name(), wire.name(), wire.logicalPort(), packet));
   }
 
   /** Gives OVN the scene's rows and hosts. */
@@ -155,7 +164,7 @@ public final class Oracle implements TestScene.Witness, AutoCloseable {
 
   private void sync(int rounds) {
     for (int round = 0; round < rounds; round++) {
-      central.sync(hosts.values().stream().map(OracleHost::name).toList());
+      central.sync(hosts.values());
     }
   }
 

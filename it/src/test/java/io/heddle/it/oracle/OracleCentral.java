@@ -12,6 +12,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -23,6 +24,15 @@ final class OracleCentral implements AutoCloseable {
   static final String SOUTHBOUND = "OVN_Southbound";
 
   private static final Path ORACLE = Path.of("../.run/oracle").toAbsolutePath().normalize();
+
+  private static final Duration LIFE_CHECK = Duration.ofMillis(250);
+
+  /** One of OVN's programs has not survived the rows. */
+  static final class CrashedException extends RuntimeException {
+    CrashedException(String program) {
+      super(program + " has crashed");
+    }
+  }
 
   private final Path folder;
   private final List<Process> daemons = new ArrayList<>();
@@ -85,21 +95,40 @@ final class OracleCentral implements AutoCloseable {
     return databases;
   }
 
-  /** Waits until these chassis have the flows for all rows, as {@code ovn-nbctl --wait=hv} does. */
-  void sync(Collection<String> chassis) {
+  /**
+   * Waits until these hosts have the flows for all rows, as {@code ovn-nbctl --wait=hv} does.
+   *
+   * @throws CrashedException if one of OVN's programs has ended
+   */
+  void sync(Collection<OracleHost> hosts) {
     version++;
     databases.transact(
         NORTHBOUND,
         List.of(json("{op: update, table: NB_Global, where: [], row: {nb_cfg: %d}}", version)));
     var waits = new ArrayList<JsonObject>();
     waits.add(await("SB_Global", "[nb_cfg, '==', %d]".formatted(version)));
-    chassis.forEach(
-        name ->
+    hosts.forEach(
+        host ->
             waits.add(
                 await(
                     "Chassis_Private",
-                    "[name, '==', '%s'], [nb_cfg, '==', %d]".formatted(name, version))));
-    databases.transact(SOUTHBOUND, waits);
+                    "[name, '==', '%s'], [nb_cfg, '==', %d]".formatted(host.name(), version))));
+    waits.forEach(wait -> wait.addProperty("timeout", LIFE_CHECK.toMillis()));
+    long deadline = System.nanoTime() + Rpc.PATIENCE.toNanos();
+    while (true) {
+      try {
+        databases.transact(SOUTHBOUND, waits);
+        return;
+      } catch (Rpc.RefusedException e) {
+        if (!daemons.stream().allMatch(Process::isAlive)) {
+          throw new CrashedException("ovn-northd");
+        } else if (!hosts.stream().allMatch(OracleHost::isAlive)) {
+          throw new CrashedException("ovn-controller");
+        } else if (System.nanoTime() > deadline) {
+          throw new IllegalStateException("OVN's hosts do not get their flows", e);
+        }
+      }
+    }
   }
 
   /** An operation that waits until a table has such a row. */

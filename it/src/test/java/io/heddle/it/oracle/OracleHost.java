@@ -9,11 +9,14 @@ import io.heddle.trace.TracedNetwork;
 import io.heddle.trace.TracedNetwork.Wire;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.MirrorPort;
+import io.heddle.v1.PortBinding;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -62,6 +65,10 @@ final class OracleHost implements AutoCloseable {
     return name;
   }
 
+  boolean isAlive() {
+    return controller.isAlive();
+  }
+
   /** Gives the switch the host's interfaces and settings, and returns whether any has changed. */
   boolean configure(TestScene scene, TracedNetwork.Host host) {
     var wanted = new TreeMap<String, List<String>>();
@@ -78,9 +85,7 @@ final class OracleHost implements AutoCloseable {
           uplinks.put(one.name(), new DummySwitch.Uplink(bridge, localnet.get().getTag()));
           mappings.add(network + ":" + bridge);
         } else {
-          wanted.put(
-              one.name(),
-              List.of("type=dummy", "external_ids:iface-id=\"" + one.logicalPort() + '"'));
+          wanted.put(one.name(), columns(scene, host, one));
         }
       }
     }
@@ -89,6 +94,7 @@ final class OracleHost implements AutoCloseable {
         Map.of(
             "ovn-encap-ip",
                 ConnectedSwitches.addresses(scene, host.chassis()).values().iterator().next(),
+            "hostname", chassis.getHostname().isEmpty() ? name : chassis.getHostname(),
             "ovn-bridge-mappings", String.join(",", mappings),
             "ovn-chassis-mac-mappings",
                 chassis.getOtherConfigOrDefault("ovn-chassis-mac-mappings", ""));
@@ -105,10 +111,33 @@ final class OracleHost implements AutoCloseable {
     return changed;
   }
 
+  private static List<String> columns(
+      TestScene scene, TracedNetwork.Host host, Wire.Interface wire) {
+    var ids = new TreeMap<String, String>();
+    var chassis = host.chassis().toString();
+    for (var binding : SouthboundFacts.all(scene.snapshot(), PortBinding.class)) {
+      if (binding.getChassis().equals(chassis) && binding.getInterface().equals(wire.name())) {
+        ids.put("iface-id", binding.getLogicalPort());
+        if (binding.hasIfaceIdVer()) {
+          ids.put("iface-id-ver", binding.getIfaceIdVer());
+        }
+      }
+    }
+    for (var sink : SouthboundFacts.all(scene.snapshot(), MirrorPort.class)) {
+      if (sink.getChassis().equals(chassis) && sink.getInterface().equals(wire.name())) {
+        ids.put("mirror-id", sink.getMirrorId());
+      }
+    }
+    var columns = new ArrayList<>(List.of("type=dummy"));
+    ids.forEach((key, value) -> columns.add("external_ids:" + key + "=\"" + value + '"'));
+    return columns;
+  }
+
+  /** The port of an interface that leads to a physical network. */
   private static Optional<LogicalSwitchPort> localnet(TestScene scene, Wire.Interface wire) {
     return scene.snapshot().index(LogicalSwitchPort.class, "name", wire.logicalPort()).stream()
         .flatMap(uuid -> scene.snapshot().get(LogicalSwitchPort.class, uuid).stream())
-        .filter(row -> row.getType().equals("localnet"))
+        .filter(row -> Set.of("localnet", "l2gateway").contains(row.getType()))
         .findFirst();
   }
 

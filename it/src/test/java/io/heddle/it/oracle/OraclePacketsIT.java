@@ -6,7 +6,6 @@ import io.heddle.it.packets.PacketFiles;
 import io.heddle.it.packets.SwitchPool;
 import io.heddle.packets.Script;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -14,12 +13,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** Plays packet files under OVN, which must deliver the same packets. */
+/**
+ * Plays the packet files under OVN, which must deliver the same packets unless a comment or a
+ * {@link GeneralRule} gives a reason.
+ */
 class OraclePacketsIT {
-  private static final String FILES =
-      "acl-cases-exceptions,acl-local-ports,acl-port-security,acl-switches,acl-vlans,conjunctions,"
-          + "senders,transit-switch,unicast,virtual-ports";
-
   private static SwitchPool pool;
 
   @BeforeAll
@@ -34,26 +32,68 @@ class OraclePacketsIT {
 
   @TestFactory
   Stream<DynamicTest> files() throws IOException {
-    return PacketFiles.tests(PacketFiles.named(FILES), OraclePacketsIT::play);
+    return PacketFiles.tests(PacketFiles.named(""), OraclePacketsIT::play);
   }
 
+  /** Heddle's results never vary, but OVN's timers run on while a busy machine stalls. */
   private static void play(Script script) throws Exception {
-    try (var oracle = new Oracle(pool)) {
-      for (var entry : script.entries()) {
-        var answer = script.play(entry, oracle.scene()).expected();
-        if (entry.command().startsWith("send")) {
-          var came = new ArrayList<>(oracle.repeat());
-          came.addAll(oracle.late());
-          if (answer.stream().anyMatch(line -> line.contains(" to controller "))) {
-            came.addAll(oracle.learn());
-          }
-          assertEquals(deliveries(came), deliveries(answer), script.path() + ":" + entry.number());
-        }
-      }
+    if (!faults(script).isEmpty()) {
+      assertEquals("", String.join("\n", faults(script)));
     }
   }
 
-  private static List<String> deliveries(List<String> lines) {
-    return lines.stream().filter(line -> line.matches("\\S+ \\S+: (eth|hex) .*")).sorted().toList();
+  private static List<String> faults(Script script) throws Exception {
+    var reasons = new Reasons(script.path().getFileName().toString());
+    int lastSend =
+        script.entries().stream()
+            .filter(OraclePacketsIT::sends)
+            .mapToInt(Script.Entry::number)
+            .max()
+            .orElse(0);
+    if (lastSend == 0) {
+      script.entries().forEach(reasons::read);
+      return reasons.finish();
+    }
+    try (var oracle = new Oracle(pool)) {
+      var replay = new Replay(oracle);
+      boolean playing = true;
+      for (var entry : script.entries()) {
+        reasons.read(entry);
+        if (playing && !reasons.isExcused() && entry.number() <= lastSend) {
+          try {
+            playing = play(script, entry, oracle, replay, reasons);
+          } catch (AssertionError e) {
+            if (!(e.getCause() instanceof Rpc.RefusedException
+                || e.getCause() instanceof OracleCentral.CrashedException)) {
+              throw e;
+            }
+            reasons.stops(entry, e.getCause().getMessage());
+            playing = false;
+          }
+        }
+      }
+    }
+    return reasons.finish();
+  }
+
+  /** Returns whether the next line can be played too. */
+  private static boolean play(
+      Script script, Script.Entry entry, Oracle oracle, Replay replay, Reasons reasons) {
+    if (entry.command().startsWith("fail ")) {
+      reasons.stops(entry, "OVN's hosts cannot be made to fail");
+      return false;
+    }
+    if (sends(entry)) {
+      var exchange = replay.repeat(script.play(entry, oracle.scene()).expected());
+      var lacking = oracle.newer().isEmpty() ? "" : "\n  OVN lacks " + oracle.newer();
+      exchange.difference().ifPresent(difference -> reasons.differs(entry, difference + lacking));
+    } else if (!entry.asks()) {
+      script.play(entry, oracle.scene());
+    }
+    return true;
+  }
+
+  private static boolean sends(Script.Entry entry) {
+    return entry.command().startsWith("send ");
   }
 }
