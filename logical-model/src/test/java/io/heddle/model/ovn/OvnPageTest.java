@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * docs/ovn.md lists the support for all tables and columns of OVN, as annotated in rows.proto, with
- * the links and caveats of {@link OvnNotes}.
+ * the links and caveats of {@link OvnNotes} and the lists of {@link OvnDifferences}.
  */
 class OvnPageTest {
   private final GeneratedPage page =
@@ -46,7 +46,8 @@ class OvnPageTest {
         Heddle stores all %d tables of `%s` %s (OVN 26.03). This page lists the state of each column and option.
         `heddlectl problems` lists the rows that contain something without effect, except for options that need none or
         are switched off. `external_ids` belong to the clients: any key is stored. See also the [limits](limits.md), and
-        how the [database](ovsdb.md) differs.
+        how the [database](ovsdb.md) differs. Where packets fare differently, that is listed under
+        [deliberate differences](#deliberate-differences) or [known faults](#known-faults).
         """
             .formatted(tables.size(), OvnSchema.NAME, OvnSchema.VERSION));
     page.columns("state", "meaning");
@@ -68,6 +69,7 @@ class OvnPageTest {
       }
     }
     used.forEach(this::columns);
+    new OvnDifferences().write(page);
     assertEquals(Set.of(), notes.unused(), "notes about nothing that OVN has");
     page.check("ovn.md");
   }

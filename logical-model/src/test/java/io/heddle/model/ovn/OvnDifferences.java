@@ -1,0 +1,64 @@
+package io.heddle.model.ovn;
+
+import io.heddle.model.GeneratedPage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** The sections of docs/ovn.md that list the reasons from the comparisons with OVN. */
+final class OvnDifferences {
+  private static final Path PACKETS = Path.of("../flow-compiler/src/test/resources/packets");
+  private static final Path GENERAL = Path.of("../it/src/test/resources/oracle/general-rules.txt");
+  private static final Path RANDOM = Path.of("../it/src/test/resources/compare/differences.txt");
+
+  /** The places of each reason, in the order of their first appearance. */
+  private final Map<OvnReason, Set<String>> places = new LinkedHashMap<>();
+
+  OvnDifferences() throws IOException {
+    read(GENERAL, "many");
+    try (var files = Files.list(PACKETS)) {
+      for (var file : files.sorted().toList()) {
+        read(file, "`" + file.getFileName().toString().replace(".packets", "") + "`");
+      }
+    }
+    if (Files.exists(RANDOM)) {
+      read(RANDOM, "random networks");
+    }
+  }
+
+  private void read(Path file, String place) throws IOException {
+    for (var line : Files.readAllLines(file)) {
+      OvnReason.parse(line)
+          .map(reason -> new OvnReason(reason.kind(), reason.text(), /* toEnd= */ false))
+          .ifPresent(
+              reason -> places.computeIfAbsent(reason, key -> new LinkedHashSet<>()).add(place));
+    }
+  }
+
+  void write(GeneratedPage page) {
+    page.heading("Deliberate differences");
+    page.paragraph(
+        """
+        Tests send the same packets through Heddle and through OVN 25.03. In these cases the results differ on purpose. The
+        second column names the files in `flow-compiler/src/test/resources/packets` that show the case.
+        """);
+    table(page, OvnReason.Kind.DELIBERATE);
+    page.heading("Known faults");
+    page.paragraph("In these cases OVN is right, and Heddle is not repaired yet.");
+    table(page, OvnReason.Kind.OPEN);
+  }
+
+  private void table(GeneratedPage page, OvnReason.Kind kind) {
+    page.columns("difference", "packet files");
+    places.forEach(
+        (reason, files) -> {
+          if (reason.kind() == kind) {
+            page.row(reason.text(), String.join(", ", files));
+          }
+        });
+  }
+}
