@@ -32,6 +32,7 @@ import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Uplinks;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Sends frames that enter or leave a switch through its rules, if it has any. Neighbour discovery
@@ -155,7 +156,9 @@ public final class FilteredSwitches implements Feature {
     Sessions.emitDrops(here, leaving, drops, layer, out);
     if (filter.has(Need.TRACKING)) {
       Sessions.emitTracking(here, leaving, filter.has(Need.SERVICES), layer, out);
-      boolean dropsInvalid = !filter.tracksAll() && network.ask(new DropsInvalid());
+      // As in OVN, load balancers alone drop nothing: a switch may see only one direction.
+      boolean rules = Stream.of(RuleSet.values()).anyMatch(set -> filter.tiers(set) > 0);
+      boolean dropsInvalid = rules && !filter.tracksAll() && network.ask(new DropsInvalid());
       Sessions.emitSwitch(here, leaving, dropsInvalid, drops, layer, out);
       if (filter.tracksAll()) {
         out.flow(layer, Flow.of(Tables.stateless(leaving), StatelessBands.TRACKED, here).proceed());
