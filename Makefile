@@ -2,7 +2,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-down run build package image check test kernel neutron bench soak fuzz setup
+.PHONY: help demo demo-down run build package image check test kernel compare neutron bench soak fuzz setup
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -40,6 +40,12 @@ kernel: setup ## all packet files and real traffic on the kernel datapaths of De
 	  LAB_DEBIAN=$$release it/lab/emulated/prepare && LAB_DEBIAN=$$release it/test -pl it -am -Dtest=None \
 	    -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='Kernel*IT' -Dkernel.all=true $(ARGS) || exit; \
 	done
+
+compare: setup ## random networks in Heddle and in OVN; NETWORKS=500 sets their number, SEED the first one
+	@it/setup test
+	@seed=$(or $(SEED),$$((RANDOM * 32768 + RANDOM))); echo "The first seed is $$seed."; \
+	  it/test -pl it -am -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dit.test=CompareIT -Dcompare.shrinks=true \
+	  -Dcompare.seed="$$seed" -Dcompare.networks=$(or $(NETWORKS),100) $(ARGS)
 
 neutron: build ## OpenStack's Neutron with ML2/OVN on Heddle: networks, VMs, agents; PEER=ovn puts OVN in Heddle's place
 	@it/setup neutron

@@ -1,0 +1,123 @@
+package io.heddle.it.compare;
+
+import io.heddle.it.oracle.Oracle;
+import io.heddle.it.packets.SwitchPool;
+import io.heddle.model.MemoryStore;
+import io.heddle.northbound.CannotListenException;
+import io.heddle.packet.Packet;
+import io.heddle.packets.TestScene;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+
+/**
+ * Plays a trial three times: under OVN, under Heddle, and under Heddle with the rows in another
+ * order, which gives them other UUIDs and keys.
+ */
+final class Comparison {
+  /**
+   * @param commands those of each round that were run, in the order that their references allow
+   * @param refused the other commands
+   */
+  record Result(List<Difference> differences, List<List<String>> commands, List<String> refused) {}
+
+  private final Oracle oracle;
+  private final TracedHosts hosts;
+  private final TracedHosts shuffled =
+      new TracedHosts(new TestScene(new MemoryStore(), TestScene.Witness.NOBODY));
+  private final Surroundings ovn;
+  private final Surroundings heddle;
+  private final Surroundings reordered;
+
+  private Comparison(Oracle oracle, List<Machine> machines) {
+    this.oracle = oracle;
+    this.hosts = new TracedHosts(oracle.scene());
+    this.ovn = new Surroundings(new OvnHosts(), machines);
+    this.heddle = new Surroundings(hosts, machines);
+    this.reordered = new Surroundings(shuffled, machines);
+  }
+
+  static Result of(Trial trial, SwitchPool switches) throws IOException, CannotListenException {
+    try (var oracle = new Oracle(switches)) {
+      return new Comparison(oracle, trial.machines()).play(trial);
+    }
+  }
+
+  private Result play(Trial trial) {
+    var differences = new ArrayList<Difference>();
+    var commands = new ArrayList<List<String>>();
+    var refused = new ArrayList<String>();
+    for (int i = 0; i < trial.rounds().size(); i++) {
+      var round = trial.rounds().get(i);
+      hosts.lines().clear();
+      refused.addAll(hosts.change(round.commands()));
+      commands.add(List.copyOf(hosts.lines()));
+      shuffled.change(i == 0 ? shuffle(round.commands()) : round.commands());
+      if (i > 0) {
+        oracle.forget();
+      }
+      List.of(ovn, heddle, reordered).forEach(Surroundings::forget);
+      for (var conversation : round.conversations()) {
+        compare(i, conversation).ifPresent(differences::add);
+      }
+    }
+    return new Result(differences, commands, refused);
+  }
+
+  /** The format version stays first. Other commands keep their order if some are left out. */
+  private static List<String> shuffle(List<String> commands) {
+    var others = new ArrayList<>(commands);
+    others.sort(
+        Comparator.comparing((String command) -> !command.contains("ClusterVersion"))
+            .thenComparing(command -> new Random(command.hashCode()).nextLong()));
+    return others;
+  }
+
+  private Optional<Difference> compare(int round, Conversation first) {
+    hosts.lines().clear();
+    var course = heddle.hold(first);
+    var other = reordered.hold(first);
+    if (!other.equals(course)) {
+      return Optional.of(
+          new Difference(round, first, true, other, course, List.copyOf(hosts.lines())));
+    }
+    if (ovn.hold(first).equals(course)) {
+      return Optional.empty();
+    }
+    // OVN's routers may have had to learn a MAC address, for the request and then for the reply.
+    var conversation = first;
+    var expected = course;
+    for (int attempt = 0; attempt < 2; attempt++) {
+      oracle.learn();
+      conversation = conversation.again();
+      hosts.lines().clear();
+      course = heddle.hold(conversation);
+      expected = ovn.hold(conversation);
+      if (expected.equals(course)) {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(
+        new Difference(round, conversation, false, expected, course, List.copyOf(hosts.lines())));
+  }
+
+  private final class OvnHosts implements Surroundings.Hosts {
+    @Override
+    public List<String> with(String port) {
+      return hosts.with(port);
+    }
+
+    @Override
+    public List<String> send(String host, String port, Packet packet) {
+      return oracle.send(host, port, packet);
+    }
+
+    @Override
+    public List<String> late() {
+      return oracle.late();
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.heddle.it.compare;
+
+import static io.heddle.it.compare.Trait.ADDED_ROUTE;
+import static io.heddle.it.compare.Trait.BACK_END_OUTSIDE;
+import static io.heddle.it.compare.Trait.CLIENT_DISTRIBUTED;
+import static io.heddle.it.compare.Trait.CLIENT_FLOATING;
+import static io.heddle.it.compare.Trait.CLIENT_SNAT;
+import static io.heddle.it.compare.Trait.FROM_OTHER_TENANT;
+import static io.heddle.it.compare.Trait.FROM_SAME_SWITCH;
+import static io.heddle.it.compare.Trait.FROM_SAME_TENANT;
+import static io.heddle.it.compare.Trait.GATEWAY_PORT;
+import static io.heddle.it.compare.Trait.NO_GATEWAY;
+import static io.heddle.it.compare.Trait.RESIDENT;
+import static io.heddle.it.compare.Trait.SERVER_DISTRIBUTED;
+import static io.heddle.it.compare.Trait.SERVER_FLOATING;
+import static io.heddle.it.compare.Trait.SERVER_SNAT;
+import static io.heddle.it.compare.Trait.SERVICE_OF_ROUTER;
+import static io.heddle.it.compare.Trait.TO_DNAT;
+import static io.heddle.it.compare.Trait.TO_FLOATING;
+import static io.heddle.it.compare.Trait.TO_SERVICE;
+
+import io.heddle.flow.IpAddress.Family;
+import io.heddle.it.compare.Conversation.Arrival;
+import io.heddle.it.compare.Conversation.Course;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The differences from OVN that have a reason, which {@code compare/differences.txt} states. None
+ * of them excuses a conversation that succeeds in OVN and fails in Heddle.
+ */
+enum KnownDifferences {
+  FLOODED_ROUTERS(
+      d ->
+          has(d, NO_GATEWAY)
+              && d.expected().arrivals().stream()
+                  .distinct()
+                  .toList()
+                  .equals(d.heddle().arrivals())),
+  SERVICES_FROM_INSIDE(
+      d -> has(d, SERVICE_OF_ROUTER) && has(d, GATEWAY_PORT) && has(d, FROM_SAME_TENANT)),
+  CLIENTS_BESIDE_BACK_ENDS(
+      d ->
+          has(d, SERVICE_OF_ROUTER)
+              && has(d, FROM_SAME_SWITCH, BACK_END_OUTSIDE)
+              && receivers(d.expected()).equals(receivers(d.heddle()))),
+  RESIDENT_PORTS(d -> has(d, RESIDENT) && has(d, CLIENT_DISTRIBUTED, SERVER_DISTRIBUTED)),
+  OWN_EXTERNAL_ADDRESSES(
+      d ->
+          has(d, TO_FLOATING, TO_DNAT)
+              && has(d, GATEWAY_PORT)
+              && has(d, FROM_SAME_TENANT)
+              && !d.succeedsInOvn()),
+  ADDED_IPV6_ROUTES(
+      d ->
+          has(d, ADDED_ROUTE)
+              && has(d, FROM_OTHER_TENANT)
+              && Subnet.family(d.conversation().request().source()) == Family.IPV6),
+  TRANSLATED_REPLIES(
+      d -> translated(d) && sameRequests(d) && !d.succeedsInOvn() && d.succeedsInHeddle()),
+  UNSOLICITED_REPLIES(
+      d ->
+          has(d, SERVER_SNAT, SERVER_FLOATING)
+              && sameRequests(d)
+              && !d.succeedsInOvn()
+              && d.heddle().arrivals().equals(d.heddle().requests()));
+
+  private final Predicate<Difference> condition;
+
+  KnownDifferences(Predicate<Difference> condition) {
+    this.condition = condition;
+  }
+
+  static Optional<KnownDifferences> reason(Difference difference) {
+    if (difference.reordered() || (difference.succeedsInOvn() && !difference.succeedsInHeddle())) {
+      return Optional.empty();
+    }
+    return Stream.of(values()).filter(known -> known.condition.test(difference)).findFirst();
+  }
+
+  /** Whether the conversation has any of these traits. */
+  private static boolean has(Difference difference, Trait... any) {
+    return Stream.of(any).anyMatch(difference.conversation().traits()::contains);
+  }
+
+  private static boolean translated(Difference d) {
+    return has(d, TO_SERVICE, TO_FLOATING, TO_DNAT)
+        || has(d, CLIENT_SNAT, CLIENT_FLOATING, SERVER_SNAT, SERVER_FLOATING);
+  }
+
+  private static boolean sameRequests(Difference difference) {
+    return difference.expected().requests().equals(difference.heddle().requests());
+  }
+
+  private static List<String> receivers(Course course) {
+    return course.requests().stream().map(Arrival::machine).toList();
+  }
+}

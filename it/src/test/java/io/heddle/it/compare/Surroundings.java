@@ -1,0 +1,233 @@
+package io.heddle.it.compare;
+
+import io.heddle.flow.Field;
+import io.heddle.flow.IpAddress;
+import io.heddle.flow.IpAddress.Family;
+import io.heddle.it.compare.Conversation.Arrival;
+import io.heddle.it.compare.Conversation.Course;
+import io.heddle.model.net.Prefix;
+import io.heddle.packet.Packet;
+import io.heddle.packet.ReceivedPacket;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The machines around the hosts of one implementation, and the learning switches of the physical
+ * networks between them. Machines ask for the MAC addresses of next hops, answer such questions and
+ * reply to requests.
+ */
+final class Surroundings {
+  /** The hosts of one implementation. Packets that leave them are lines of packet files. */
+  interface Hosts {
+    /** The names of those that have this interface. */
+    List<String> with(String port);
+
+    List<String> send(String host, String port, Packet packet);
+
+    /** What leaves when the implementation's controllers have handled all packets. */
+    List<String> late();
+  }
+
+  private static final Pattern LEFT = Pattern.compile("(\\S+) (\\S+): ((?:eth|hex) .*)");
+  private static final String BROADCAST = "ff:ff:ff:ff:ff:ff";
+
+  /** More frames in one conversation are a loop. */
+  private static final int FRAMES = 200;
+
+  /**
+   * A frame at an interface.
+   *
+   * @param host empty for a machine in the physical network
+   */
+  private record Frame(Optional<String> host, String port, Packet packet) {}
+
+  private final Hosts hosts;
+  private final List<Machine> machines;
+  private final Deque<Frame> underway = new ArrayDeque<>();
+  private final Deque<Arrival> arrived = new ArrayDeque<>();
+
+  /** By physical network and MAC address. */
+  private final Map<List<String>, Optional<String>> senders = new HashMap<>();
+
+  /** By machine and IP address. */
+  private final Map<List<String>, String> neighbours = new HashMap<>();
+
+  private int frames;
+
+  Surroundings(Hosts hosts, List<Machine> machines) {
+    this.hosts = hosts;
+    this.machines = machines;
+  }
+
+  /** Forgets all MAC addresses, as machines and switches do after a while. */
+  void forget() {
+    senders.clear();
+    neighbours.clear();
+  }
+
+  Course hold(Conversation conversation) {
+    frames = 0;
+    var arrivals = new ArrayList<Arrival>();
+    send(conversation.client(), conversation.request());
+    while (!arrived.isEmpty()) {
+      var arrival = arrived.removeFirst();
+      arrivals.add(arrival);
+      var datagram = arrival.datagram();
+      machines.stream()
+          .filter(machine -> machine.name().equals(arrival.machine()))
+          .filter(machine -> !datagram.reply())
+          .filter(machine -> machine.addresses().contains(datagram.destination()))
+          .forEach(machine -> send(machine, datagram.answer()));
+    }
+    return new Course(arrivals);
+  }
+
+  private void send(Machine from, Datagram datagram) {
+    var mac = from.nextHop(datagram.destination()).flatMap(next -> resolve(from, next));
+    if (mac.isPresent()) {
+      int before = arrived.size();
+      transmit(from, mac.get(), datagram.text());
+      carry();
+      if (arrived.size() == before) {
+        leave(hosts.late());
+        carry();
+      }
+    }
+  }
+
+  private Optional<String> resolve(Machine from, String ip) {
+    var key = List.of(from.name(), ip);
+    if (from.macs().containsKey(ip)) {
+      return Optional.of(from.macs().get(ip));
+    }
+    if (!neighbours.containsKey(key)) {
+      ask(from, ip);
+      carry();
+    }
+    if (!neighbours.containsKey(key)) {
+      leave(hosts.late());
+      carry();
+    }
+    return Optional.ofNullable(neighbours.get(key));
+  }
+
+  private void ask(Machine from, String ip) {
+    var own = from.address(Subnet.family(ip));
+    if (Subnet.family(ip) == Family.IPV4) {
+      transmit(from, BROADCAST, "arp request who-has " + ip + " tell " + own);
+      return;
+    }
+    var last = HexFormat.of().formatHex(Prefix.of(ip).address().getBytes(), 13, 16);
+    var group = "ff02::1:ff" + last.substring(0, 2) + ":" + last.substring(2);
+    var mac = "33:33:ff" + last.replaceAll("..", ":$0");
+    transmit(from, mac, "ip6 " + own + " > " + group + " icmp solicit " + ip);
+  }
+
+  private void transmit(Machine from, String to, String payload) {
+    var packet = Packet.parse("eth " + from.mac() + " > " + to + " " + payload);
+    if (from.isOutside()) {
+      underway.add(new Frame(Optional.empty(), from.port(), packet));
+    } else {
+      hosts.with(from.port()).forEach(host -> leave(hosts.send(host, from.port(), packet)));
+    }
+  }
+
+  private void leave(List<String> lines) {
+    for (var line : lines) {
+      var left = LEFT.matcher(line);
+      if (left.matches()) {
+        var packet = Packet.parse(left.group(3));
+        underway.add(new Frame(Optional.of(left.group(1)), left.group(2), packet));
+      }
+    }
+  }
+
+  /** Carries frames until none is left. */
+  private void carry() {
+    while (!underway.isEmpty() && frames++ < FRAMES) {
+      var frame = underway.removeFirst();
+      boolean physical = frame.port().startsWith(Machine.UPLINK);
+      if (physical) {
+        forward(frame);
+      }
+      if (frame.host().isPresent()) {
+        machines.stream()
+            .filter(machine -> machine.port().equals(frame.port()))
+            .forEach(machine -> receive(machine, frame.packet()));
+      }
+    }
+    underway.clear();
+  }
+
+  /** Passes a frame to the hosts in its physical network. */
+  private void forward(Frame frame) {
+    var packet = frame.packet();
+    senders.put(List.of(frame.port(), mac(packet, Field.ETH_SRC)), frame.host());
+    var to = mac(packet, Field.ETH_DST);
+    if (machines.stream().anyMatch(m -> m.port().equals(frame.port()) && m.mac().equals(to))) {
+      return;
+    }
+    var known = senders.getOrDefault(List.of(frame.port(), to), Optional.empty());
+    for (var host : hosts.with(frame.port())) {
+      if (!frame.host().equals(Optional.of(host)) && known.orElse(host).equals(host)) {
+        leave(hosts.send(host, frame.port(), packet));
+      }
+    }
+  }
+
+  private void receive(Machine machine, Packet packet) {
+    var to = mac(packet, Field.ETH_DST);
+    boolean own = to.equals(machine.mac());
+    if (!(own || to.equals(BROADCAST) || to.startsWith("33:33"))) {
+      return;
+    }
+    if (packet.get(Field.ARP_OP).isPresent()) {
+      receiveArp(machine, packet, own);
+    } else if (packet.get(Field.ND_TARGET).isPresent()) {
+      receiveDiscovery(machine, packet, own);
+    } else if (own) {
+      Datagram.in(packet).ifPresent(datagram -> arrived.add(new Arrival(machine.name(), datagram)));
+    }
+  }
+
+  private void receiveArp(Machine machine, Packet packet, boolean own) {
+    var sender = ip(packet, Field.ARP_SPA, Family.IPV4);
+    var target = ip(packet, Field.ARP_TPA, Family.IPV4);
+    var mac = mac(packet, Field.ARP_SHA);
+    if (packet.get(Field.ARP_OP).orElseThrow().low() != 1) {
+      if (own) {
+        neighbours.put(List.of(machine.name(), sender), mac);
+      }
+    } else if (target.equals(machine.address(Family.IPV4))) {
+      transmit(machine, mac, "arp reply " + target + " is-at " + machine.mac() + " to " + sender);
+    }
+  }
+
+  private void receiveDiscovery(Machine machine, Packet packet, boolean own) {
+    var target = ip(packet, Field.ND_TARGET, Family.IPV6);
+    if (packet.get(Field.ICMPV6_TYPE).orElseThrow().low() != 135) {
+      if (own) {
+        neighbours.put(List.of(machine.name(), target), mac(packet, Field.ND_TLL));
+      }
+    } else if (target.equals(machine.address(Family.IPV6))) {
+      var sender = IpAddress.of(new ReceivedPacket(packet).source()).text();
+      var advertisement = "ip6 " + target + " > " + sender + " icmp advertise " + target;
+      transmit(machine, mac(packet, Field.ETH_SRC), advertisement);
+    }
+  }
+
+  private static String ip(Packet packet, Field field, Family family) {
+    return new IpAddress(family, packet.get(field).orElseThrow()).text();
+  }
+
+  private static String mac(Packet packet, Field field) {
+    return HexFormat.ofDelimiter(":").formatHex(packet.get(field).orElseThrow().bytes(6));
+  }
+}

@@ -1,0 +1,55 @@
+package io.heddle.it.compare;
+
+/** Facts about a conversation. */
+enum Trait {
+  // The client.
+  FROM_OUTSIDE,
+  FROM_PROVIDER_VM,
+  FROM_ITSELF,
+  FROM_SAME_SWITCH,
+  FROM_SAME_TENANT,
+  FROM_OTHER_TENANT,
+  CLIENT_SNAT,
+  CLIENT_FLOATING,
+  CLIENT_DISTRIBUTED,
+  CLIENT_STATELESS,
+  CLIENT_VLAN,
+
+  // The destination address.
+  TO_OUTSIDE,
+  TO_VM,
+  TO_ROUTER,
+  TO_FLOATING,
+  TO_DNAT,
+  TO_SERVICE,
+  /** It is in no network of the router. */
+  ROUTED,
+  /** Neighbouring routers get a route to it. */
+  ADDED_ROUTE,
+  /** A service has the address of the router or of a NAT rule. */
+  SHARED_ADDRESS,
+  SERVICE_OF_ROUTER,
+  SERVICE_OF_SWITCH,
+  BACK_END_OUTSIDE,
+
+  // The VM that should get the request.
+  SERVER_SNAT,
+  SERVER_FLOATING,
+  SERVER_DISTRIBUTED,
+  SERVER_STATELESS,
+  SERVER_VLAN,
+
+  // The routers of either end.
+  GATEWAY_ROUTER,
+  GATEWAY_PORT,
+  GATEWAY_ABSENT,
+  NO_GATEWAY,
+  /** Its only way out is the router of another tenant. */
+  NO_PROVIDER,
+  BEHIND_SWITCH,
+  BEHIND_PEER,
+  TWO_PROVIDERS,
+  /** Its port into a VLAN of VMs is on the gateway chassis. */
+  RESIDENT,
+  SINGLE_ADDRESS
+}
