@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * A disabled router port keeps its networks and the routes that leave by it, as in OVN. Their
  * packets are dropped unless a policy reroutes them, so they do not escape by a default route.
  */
-final class DisabledPorts {
+public final class DisabledPorts {
   private static final Comparator<RouterPort> BY_KEY = Comparator.comparingInt(RouterPort::key);
 
   private static final Relation<UUID, RouterPort> OF_ROUTER =
@@ -60,6 +60,12 @@ final class DisabledPorts {
         .filter(port -> networks(port).anyMatch(own -> contains(own, ip)))
         .min(BY_KEY)
         .map(RouterPort::uuid);
+  }
+
+  /** Whether a router has this network at any port, enabled or not. */
+  public static boolean isConnected(RouterNetwork to, Reads network) {
+    return !network.related(Routing.ROUTER_NETWORKS, to).isEmpty()
+        || !network.related(NETWORKS, to).isEmpty();
   }
 
   static void emit(RouterNetwork to, Reads network, Emission.Sink out) {

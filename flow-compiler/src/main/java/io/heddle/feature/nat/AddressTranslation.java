@@ -79,7 +79,7 @@ public final class AddressTranslation implements Feature {
 
   @Override
   public List<Relation<?, ?>> relations() {
-    return NatKeys.RELATIONS;
+    return Relation.all(NatKeys.RELATIONS, List.of(GatewayConnections.RECEIVERS));
   }
 
   @Override

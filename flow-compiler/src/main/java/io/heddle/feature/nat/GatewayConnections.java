@@ -14,6 +14,7 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
 import io.heddle.flow.RouterInTables.RouterNatBands;
 import io.heddle.flow.RouterInTables.RouterTranslatedBands;
@@ -21,13 +22,16 @@ import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
+import io.heddle.plan.Layer;
 import io.heddle.topology.Routing.RouterAddress;
+import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Topology.Site;
 import io.heddle.topology.Uplinks;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -76,8 +80,18 @@ public final class GatewayConnections {
                   (nat, network) ->
                       routers(nat, (target, reads) -> hasOther(target, nat, reads), network))));
 
+  /** The address of such a VM in its switch, on its chassis. */
+  record Receiver(Site site, IpAddress ip) {}
+
+  /** The zones that store its connections, one for each router. */
+  static final Relation<Receiver, Gate.Zone> RECEIVERS =
+      new Relation<>(
+          "FLOATING_RECEIVERS", Domain.keys(NatKeys.RETURNING), GatewayConnections::receivers);
+
   static final List<Rule<?>> RULES =
-      List.of(Rule.forEach(Domain.keys(NatKeys.RETURNING), GatewayConnections::emit));
+      List.of(
+          Rule.forEach(Domain.keys(RECEIVERS), GatewayConnections::emitRequests),
+          Rule.forEach(Domain.keys(NatKeys.RETURNING), GatewayConnections::emitReplies));
 
   /** The bit in the mark of these connections. Services use the two below it. */
   private static final int MARK = 2;
@@ -114,34 +128,59 @@ public final class GatewayConnections {
     return network.related(TARGETS, target).stream().anyMatch(other -> !other.equals(nat));
   }
 
-  private static void emit(RouterAddress vm, Reads network, Emission.Sink out) {
+  /** The gate on the chassis of the VM. */
+  private static Optional<Gate> gate(RouterAddress vm, Reads network) {
+    var nat = Nats.first(network.related(NatKeys.RETURNING, vm), network);
+    return Gate.of(network.ask(new Nats.PlacesOf(nat, vm.router())).all().get(0), network);
+  }
+
+  private static List<Pair<Receiver, Gate.Zone>> receivers(RouterAddress vm, Reads network) {
     var nat = Nats.first(network.related(NatKeys.RETURNING, vm), network);
     var name = network.get(Nat.class, nat).orElseThrow().getLogicalPort();
-    var port =
-        network.index(LogicalSwitchPort.class, "name", name).stream()
-            .flatMap(uuid -> network.ask(new PortOf(uuid)).stream())
-            .findFirst()
-            .orElseThrow();
-    var found = Gate.of(network.ask(new Nats.PlacesOf(nat, vm.router())).all().get(0), network);
-    if (found.isEmpty()) {
-      return;
-    }
-    var gate = found.get();
-    var ip = vm.ip();
-    var zone = new Action.Zone.Number(gate.zone().number());
+    return network.index(LogicalSwitchPort.class, "name", name).stream()
+        .flatMap(uuid -> network.ask(new PortOf(uuid)).stream())
+        .flatMap(
+            port ->
+                gate(vm, network).stream()
+                    .map(
+                        gate ->
+                            new Pair<>(
+                                new Receiver(
+                                    new Site(port.logicalSwitch(), gate.chassis()), vm.ip()),
+                                gate.zone())))
+        .toList();
+  }
+
+  private static void emitRequests(Receiver vm, Reads network, Emission.Sink out) {
     var mark = List.<Action>of(load(Field.CT_MARK, MARK, 1, 1));
-    var store = new ArrayList<Action>(gate.zone().owner().stream().toList());
-    store.add(new Action.Ct(zone, true, Optional.empty(), Optional.empty(), mark));
+    var store = new ArrayList<Action>();
+    network.related(RECEIVERS, vm).stream()
+        .sorted(Comparator.comparingInt(Gate.Zone::number))
+        .forEach(
+            zone -> {
+              zone.owner().ifPresent(store::add);
+              var number = new Action.Zone.Number(zone.number());
+              store.add(new Action.Ct(number, true, Optional.empty(), Optional.empty(), mark));
+            });
     store.add(ctClear());
-    var requests = ip.in(ip.family().destination(), Match.of(Field.DATAPATH, port.datapath()));
-    out.flow(gate.layer(), Flow.of(Table.TUNNEL_REQUESTS, 100, requests, store).proceed());
+    var layer = new Layer.Host(vm.site().chassis());
+    var here = Match.of(Field.DATAPATH, network.ask(new DatapathKey(vm.site().logicalSwitch())));
+    var requests = vm.ip().in(vm.ip().family().destination(), here);
+    out.flow(layer, Flow.of(Table.TUNNEL_REQUESTS, 100, requests, store).proceed());
     network
-        .first(Uplinks.UPLINKS, new Site(port.logicalSwitch(), gate.chassis()))
+        .first(Uplinks.UPLINKS, vm.site())
         .map(uplink -> requests.and(Field.INPORT, uplink.key()))
         .map(
             match -> Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.FROM_GATEWAYS, match, store))
-        .ifPresent(flow -> out.flow(gate.layer(), flow.proceed()));
+        .ifPresent(flow -> out.flow(layer, flow.proceed()));
+  }
 
+  private static void emitReplies(RouterAddress vm, Reads network, Emission.Sink out) {
+    gate(vm, network).ifPresent(gate -> emitReplies(vm.ip(), gate, out));
+  }
+
+  private static void emitReplies(IpAddress ip, Gate gate, Emission.Sink out) {
+    var zone = new Action.Zone.Number(gate.zone().number());
     var sent = ip.in(ip.family().source(), Match.of(Field.DATAPATH, gate.port().datapath()));
     var next = Optional.of(Table.ROUTER_IN_TRANSLATED);
     var lookUp = new Action.Ct(zone, false, next, Optional.empty(), List.of());

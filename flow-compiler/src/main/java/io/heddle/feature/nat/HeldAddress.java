@@ -5,6 +5,7 @@ import static io.heddle.flow.Action.move;
 
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
+import io.heddle.feature.l3.DisabledPorts;
 import io.heddle.feature.neighbour.NeighbourReply;
 import io.heddle.flow.Action;
 import io.heddle.flow.Band;
@@ -169,9 +170,7 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
       Emission.Sink out) {
     var ip = to.ip();
     var family = ip.family();
-    if (!network
-        .related(Routing.ROUTER_NETWORKS, new RouterNetwork(to.router(), ip, family.width()))
-        .isEmpty()) {
+    if (DisabledPorts.isConnected(new RouterNetwork(to.router(), ip, family.width()), network)) {
       return;
     }
     emitRoute(
