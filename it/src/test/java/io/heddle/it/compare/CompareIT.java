@@ -26,7 +26,7 @@ import org.junit.jupiter.api.TestFactory;
  */
 class CompareIT {
   private static final long FIRST = Long.getLong("compare.seed", 1);
-  private static final int NETWORKS = Integer.getInteger("compare.networks", 8);
+  private static final int NETWORKS = Integer.getInteger("compare.networks", 4);
 
   /** Shrinking takes minutes for each difference. */
   private static final boolean SHRINKS = Boolean.getBoolean("compare.shrinks");

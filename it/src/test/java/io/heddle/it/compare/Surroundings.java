@@ -16,6 +16,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /**
@@ -94,11 +95,7 @@ final class Surroundings {
     if (mac.isPresent()) {
       int before = arrived.size();
       transmit(from, mac.get(), datagram.text());
-      carry();
-      if (arrived.size() == before) {
-        leave(hosts.late());
-        carry();
-      }
+      carryUntil(() -> arrived.size() > before);
     }
   }
 
@@ -109,11 +106,7 @@ final class Surroundings {
     }
     if (!neighbours.containsKey(key)) {
       ask(from, ip);
-      carry();
-    }
-    if (!neighbours.containsKey(key)) {
-      leave(hosts.late());
-      carry();
+      carryUntil(() -> neighbours.containsKey(key));
     }
     return Optional.ofNullable(neighbours.get(key));
   }
@@ -149,6 +142,17 @@ final class Surroundings {
     }
   }
 
+  /** Waits for the controllers only while the result is missing and they still send frames. */
+  private void carryUntil(BooleanSupplier done) {
+    do {
+      carry();
+      if (!done.getAsBoolean()) {
+        leave(hosts.late());
+      }
+    } while (!underway.isEmpty() && frames < FRAMES);
+    underway.clear();
+  }
+
   /** Carries frames until none is left. */
   private void carry() {
     while (!underway.isEmpty() && frames++ < FRAMES) {
@@ -163,7 +167,6 @@ final class Surroundings {
             .forEach(machine -> receive(machine, frame.packet()));
       }
     }
-    underway.clear();
   }
 
   /** Passes a frame to the hosts in its physical network. */
