@@ -39,7 +39,7 @@ final class NbctlStore implements Store {
               + "|Same routing policy already existed"
               + "|Nexthop is required when action is reroute"
               + "|not in the same addr family"
-              + "|bad IPv4 nexthop argument"
+              + "|bad IPv[46] nexthop argument"
               + "|duplicate nexthop for the same ECMP route"
               + "|have identical values \\(");
 
