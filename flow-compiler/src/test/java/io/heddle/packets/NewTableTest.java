@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A new table changes no flow of other tables, so an upgrade does not replace them. */
 class NewTableTest {
   private static final String PLACE = "permits Table {";
-  private static final String ADDED = "Table ADDED = Table.at(Stage.LOOKUP, 3).matching(DATAPATH);";
+  private static final String ADDED = "Table ADDED = Table.at(Stage.LOOKUP, 7).matching(DATAPATH);";
 
   /** The cookies of all flows of a network with routers. */
   public static final class Cookies implements Supplier<Set<Long>> {
