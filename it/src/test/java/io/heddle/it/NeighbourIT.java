@@ -209,7 +209,8 @@ class NeighbourIT extends LabTest {
     hv2.run("sh", "-c", answers.toString());
     long heard =
         hv2.flows("br-int").stream()
-            .filter(flow -> flow.contains("arp_spa=10.0.2.0/24"))
+            .filter(flow -> flow.contains(" table=" + Table.ROUTER_IN_LOCAL.number() + ","))
+            .filter(flow -> flow.contains(",arp,") && flow.contains("controller("))
             .mapToLong(flow -> Long.parseLong(flow.replaceAll(".*n_packets=(\\d+).*", "$1")))
             .sum();
     assertTrue(heard >= storm, "the router heard only " + heard);
