@@ -32,7 +32,9 @@ class OraclePacketsIT {
 
   @TestFactory
   Stream<DynamicTest> files() throws IOException {
-    return PacketFiles.tests(PacketFiles.named(""), OraclePacketsIT::play);
+    var files = PacketFiles.named("");
+    boolean all = Boolean.getBoolean("oracle.all") || System.getProperty("packets.files") != null;
+    return PacketFiles.tests(all ? files : PlayedFiles.due(files), OraclePacketsIT::play);
   }
 
   /** Heddle's results never vary, but OVN's timers run on while a busy machine stalls. */
