@@ -5,6 +5,7 @@ import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.PortAddresses.Known;
 import io.heddle.model.net.Prefix;
+import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
@@ -104,10 +105,9 @@ public record HostInterface(LogicalSwitchPort port, String name) {
   /** Returns the router ports that are connected to the port's switch. */
   private List<LogicalRouterPort> routerPorts(Snapshot snapshot) {
     return snapshot
-        .index(LogicalSwitchPort.class, "logical_switch", port.getLogicalSwitch())
+        .index(LogicalSwitchPort.class, DerivedIndexes.ROUTER_LINKS, port.getLogicalSwitch())
         .stream()
         .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
-        .filter(other -> other.getType().equals("router"))
         .map(other -> other.getOptionsOrDefault("router-port", ""))
         .sorted()
         .flatMap(

@@ -60,7 +60,7 @@ public final class Mtu {
 
   /** Returns the MTU that fits between all chassis. Empty if there are no tunnels. */
   public static OptionalInt carried(Snapshot snapshot) {
-    var wanted = TunnelPlan.of(snapshot).wanted();
+    var wanted = TunnelPlan.wanted(snapshot);
     return snapshot.rows(Encap.class).values().stream()
         .mapToInt(row -> carried(row.as(Encap.class), wanted))
         .min();
@@ -71,7 +71,7 @@ public final class Mtu {
    * smaller one of two chassis applies between them.
    */
   public static OptionalInt carried(Snapshot snapshot, UUID chassis) {
-    return carried(snapshot, chassis, TunnelPlan.of(snapshot).wanted());
+    return carried(snapshot, chassis, TunnelPlan.wanted(snapshot));
   }
 
   /** The same, for callers that ask about many chassis. */

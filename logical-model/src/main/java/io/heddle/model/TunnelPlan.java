@@ -48,11 +48,8 @@ public final class TunnelPlan {
   private long inUseSince = Long.MAX_VALUE;
 
   private TunnelPlan(Snapshot snapshot) {
-    this.encrypted =
-        snapshot.rows(NbGlobal.class).values().stream()
-            .anyMatch(row -> row.as(NbGlobal.class).getIpsec());
-    boolean ignored = encrypted || FormatVersion.of(snapshot) < FormatVersion.SHARED_TUNNELS;
-    var text = ignored ? "" : option(snapshot);
+    this.encrypted = isEncrypted(snapshot);
+    var text = option(snapshot);
     this.wanted = TunnelProtocol.parse(text);
     this.valid = text.isEmpty() || wanted.isPresent();
     for (var row : snapshot.rows(SharedTunnel.class).values()) {
@@ -73,7 +70,21 @@ public final class TunnelPlan {
     return new TunnelPlan(snapshot);
   }
 
+  /** Returns {@link #wanted()} without reading the rows of all hosts. */
+  static Optional<TunnelProtocol> wanted(Snapshot snapshot) {
+    return TunnelProtocol.parse(option(snapshot));
+  }
+
+  private static boolean isEncrypted(Snapshot snapshot) {
+    return snapshot.rows(NbGlobal.class).values().stream()
+        .anyMatch(row -> row.as(NbGlobal.class).getIpsec());
+  }
+
+  /** Returns the option; empty if it is not set or has no effect. */
   private static String option(Snapshot snapshot) {
+    if (isEncrypted(snapshot) || FormatVersion.of(snapshot) < FormatVersion.SHARED_TUNNELS) {
+      return "";
+    }
     return snapshot.rows(NbGlobal.class).values().stream()
         .findFirst()
         .map(row -> row.as(NbGlobal.class).getOptionsOrDefault(OPTION, ""))

@@ -3,7 +3,6 @@ package io.heddle.model;
 import io.heddle.model.net.WatchPort;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
-import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.GatewayChassis;
@@ -47,22 +46,19 @@ public record WatchedHosts(List<Row> byTunnel, List<Row> overLinks) {
     return new WatchedHosts(byTunnel, others);
   }
 
-  /** The chassis that rows of type GatewayChassis or HaChassis name, ordered by key. */
+  /** Whether a row of type GatewayChassis or HaChassis names the chassis. */
+  public static boolean isGateway(String chassis, Snapshot snapshot) {
+    return !snapshot.index(GatewayChassis.class, "chassis_name", chassis).isEmpty()
+        || !snapshot.index(HaChassis.class, "chassis_name", chassis).isEmpty();
+  }
+
+  /** The gateways, ordered by key. */
   private static List<Row> gateways(Snapshot snapshot) {
     if (FormatVersion.of(snapshot) < FormatVersion.GATEWAYS) {
       return List.of();
     }
-    var named =
-        Stream.concat(
-            snapshot.rows(GatewayChassis.class).values().stream()
-                .map(row -> row.as(GatewayChassis.class).getChassisName()),
-            snapshot.rows(HaChassis.class).values().stream()
-                .map(row -> row.as(HaChassis.class).getChassisName()));
-    var kind = Schema.rows().kind(Chassis.class);
-    return named
-        .distinct()
-        .flatMap(name -> snapshot.named(kind, name).stream())
-        .flatMap(uuid -> snapshot.row(kind, uuid).stream())
+    return snapshot.rows(Chassis.class).values().stream()
+        .filter(row -> isGateway(row.name(), snapshot))
         .filter(row -> key(row) <= WatchPort.MOST)
         .sorted((a, b) -> Integer.compare(key(a), key(b)))
         .toList();

@@ -59,6 +59,9 @@ public record Index(
   }
 
   private Set<IndexKey> keys(List<String> values) {
+    if (values.isEmpty()) {
+      return Set.of();
+    }
     var keys = new LinkedHashSet<IndexKey>();
     values.forEach(value -> keys.add(key(value)));
     return keys;

@@ -6,7 +6,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.heddle.v1.KindOptions;
-import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.SchemaProto;
 import java.util.Arrays;
 import java.util.Collections;
@@ -70,9 +69,7 @@ public final class Kind {
             .toList();
     columns.stream().filter(Kind::indexed).forEach(c -> index(c.name(), List.of(c)));
     unique.forEach(group -> index(groupName(group), group));
-    if (prototype instanceof LogicalSwitchPort) {
-      indexes.put(RequestedChassis.INDEX, RequestedChassis.index(this));
-    }
+    DerivedIndexes.of(this).forEach(index -> indexes.put(index.name(), index));
     this.everyIndex = List.copyOf(indexes.values());
     this.uniqueIndexes = unique.stream().map(group -> indexes.get(groupName(group))).toList();
   }
@@ -208,7 +205,7 @@ public final class Kind {
 
   /**
    * Returns the index names for {@link AllRows#index}: column names, several joined by commas, and
-   * {@link RequestedChassis#INDEX}.
+   * those of {@link DerivedIndexes}.
    */
   public Set<String> indexes() {
     return Collections.unmodifiableSet(indexes.keySet());
