@@ -2,8 +2,8 @@ package io.heddle.ovsdb;
 
 import io.heddle.model.BackgroundTasks;
 import io.heddle.ovsdb.host.HostEdit;
+import io.heddle.ovsdb.host.HostRows.OpenVSwitch;
 import io.heddle.ovsdb.host.HostState;
-import io.heddle.ovsdb.host.HostState.OpenVSwitch;
 import io.heddle.ovsdb.wire.ConnectionEnd;
 import io.heddle.ovsdb.wire.OvsdbConnection;
 import io.heddle.ovsdb.wire.RowEdit;

@@ -3,8 +3,10 @@ package io.heddle.ovsdb;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.ovsdb.host.HostComparison;
 import io.heddle.ovsdb.host.HostConfiguration;
 import io.heddle.ovsdb.host.HostEdit;
+import io.heddle.ovsdb.host.HostRows;
 import io.heddle.ovsdb.host.HostState;
 import io.heddle.ovsdb.host.HostText;
 import io.heddle.ovsdb.host.JoinRequest;
@@ -32,8 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The session of one connected host. Keeps a copy of its tables and, whenever they or the store
- * change, compares both completely and applies the differences. Runs on the host's own executor, so
- * that hosts do not wait for each other.
+ * change, compares what has changed and applies the differences. Runs on the host's own executor,
+ * so that hosts do not wait for each other.
  */
 final class HostSession implements OvsdbConnection.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(HostSession.class);
@@ -54,7 +56,11 @@ final class HostSession implements OvsdbConnection.Listener {
   private final HostProbe hostProbe;
   private final HostAdmission admission;
   private final ControllerTarget target;
-  private HostState host = HostState.empty();
+  private final HostComparison comparison = new HostComparison(HostState.empty());
+
+  /** The chassis under which the session is in {@link SessionContext#byChassis}. */
+  private Optional<UUID> registered = Optional.empty();
+
   private Optional<String> claimed = Optional.empty();
 
   /** Whether the host has sent its tables. */
@@ -91,7 +97,7 @@ final class HostSession implements OvsdbConnection.Listener {
     context.sessions().add(this);
     var timing = context.settings().timing();
     connection
-        .monitor(HostState.COLUMNS, this)
+        .monitor(HostRows.COLUMNS, this)
         .exceptionally(
             failure -> {
               connection.close(ConnectionEnd.fault(cause(failure)));
@@ -141,10 +147,10 @@ final class HostSession implements OvsdbConnection.Listener {
 
   @Override
   public void changed(TableChanges changes) {
-    host = host.after(changes);
+    comparison.hostChanged(changes);
     tablesReceived = true;
     facts.retryRefused();
-    configurator.changed(host);
+    configurator.changed(comparison.host());
     changedAfter = Math.min(changedAfter, context.store().snapshot().revision());
     check();
   }
@@ -195,19 +201,25 @@ final class HostSession implements OvsdbConnection.Listener {
     if (!open || !tablesReceived) {
       return;
     }
-    if (host.root().isEmpty()) {
+    var root = comparison.host().root();
+    if (root.isEmpty()) {
+      comparison.forget();
       var empty = "its database is empty: Open vSwitch has never run there; start it";
       publish(new HostProblems().add(Impact.OUTAGE, List.of(empty)));
       return;
     }
-    var request = JoinRequest.of(host.root().get());
-    var snapshot = context.store().snapshot();
+    var request = JoinRequest.of(root.get());
     claim(request.systemId());
+    // Before the snapshot, which must contain these changes.
+    var changes = registered.map(context.changes()::take);
+    changes.ifPresent(taken -> comparison.outdate(taken.outdated()));
+    var snapshot = context.store().snapshot();
     var objection = admission.objection(claimed, snapshot);
     if (objection.isEmpty()) {
-      work(request, snapshot);
+      work(request, snapshot, changes.map(StoreChanges.Taken::revision).orElse(0L));
       return;
     }
+    comparison.forget();
     shown = describe(claimed.orElse(""), objection.get().state(), 0);
     if (open) {
       publish(
@@ -221,7 +233,7 @@ final class HostSession implements OvsdbConnection.Listener {
   private void claim(Optional<String> name) {
     if (!claimed.equals(name)) {
       claimed.ifPresent(old -> context.assignment().release(old, this));
-      if (context.byChassis().containsValue(this)) {
+      if (registered.isPresent()) {
         identity = identity.after(claimed);
       }
       forgetChassis();
@@ -229,14 +241,19 @@ final class HostSession implements OvsdbConnection.Listener {
     }
   }
 
-  private void work(JoinRequest request, Snapshot snapshot) {
+  /**
+   * @param covered the newest revision whose changes the comparison knows of
+   */
+  private void work(JoinRequest request, Snapshot snapshot, long covered) {
     var name = claimed.orElseThrow();
     identity = identity.at(request.encap().map(Encapsulation::ip));
     var ownership = context.ownership().apply(snapshot);
     var members = MemberTargets.of(snapshot, ownership.self(), target.text());
-    Observation.chassis(snapshot, name).map(Row::uuid).ifPresent(this::register);
-    if (ownership.owns(name)) {
-      own(name, request, snapshot, members, ownership.self());
+    var chassis = Observation.chassis(snapshot, name).map(Row::uuid);
+    if (chassis.isPresent() && !chassis.equals(registered)) {
+      register(chassis.get());
+    } else if (ownership.owns(name)) {
+      own(name, request, snapshot, covered, members, ownership.self());
     } else {
       standBy(name, members, ownership.owner(name));
     }
@@ -247,8 +264,9 @@ final class HostSession implements OvsdbConnection.Listener {
    * managers if it is missing.
    */
   private void standBy(String name, MemberTargets members, Optional<String> owner) {
+    comparison.forget();
     if (dialled.isEmpty()) {
-      owner.ifPresent(o -> configurator.apply(Managers.owner(host, members, o)));
+      owner.ifPresent(o -> configurator.apply(Managers.owner(comparison.host(), members, o)));
     }
     changedAfter = Long.MAX_VALUE;
     shown = describe(name, OvsdbHost.State.STANDBY, 0);
@@ -256,8 +274,13 @@ final class HostSession implements OvsdbConnection.Listener {
   }
 
   private void own(
-      String name, JoinRequest request, Snapshot snapshot, MemberTargets members, String self) {
-    var observation = Observation.of(name, request, host, snapshot);
+      String name,
+      JoinRequest request,
+      Snapshot snapshot,
+      long covered,
+      MemberTargets members,
+      String self) {
+    var observation = comparison.observe(name, request, snapshot);
     boolean known = facts.write(observation);
     boolean complete = request.encap().isPresent() && request.bridge().isPresent();
     var problems =
@@ -270,15 +293,16 @@ final class HostSession implements OvsdbConnection.Listener {
     int tunnels = shown.tunnels();
     boolean agrees = false;
     if (chassis.isPresent() && known) {
-      var edits = dialled.isEmpty() ? Managers.all(host, members, self) : List.<HostEdit>of();
+      var edits =
+          dialled.isEmpty() ? Managers.all(comparison.host(), members, self) : List.<HostEdit>of();
       var configuration = configure(chassis.get(), request, snapshot, members, edits, problems);
       tunnels = configuration.tunnels();
       agrees = configuration.isComplete() && configurator.isApplied();
     }
     if (agrees) {
-      context.pending().agrees(chassis.get().uuid(), snapshot.revision());
+      context.pending().agrees(chassis.get().uuid(), covered, snapshot.revision());
     } else if (chassis.isPresent()) {
-      long since = Math.min(changedAfter, snapshot.revision()) + 1;
+      long since = Math.min(changedAfter, covered) + 1;
       context.pending().differs(chassis.get().uuid(), since);
     }
     changedAfter = Long.MAX_VALUE;
@@ -286,18 +310,21 @@ final class HostSession implements OvsdbConnection.Listener {
     publish(problems);
   }
 
+  /** Makes commits known to the session, and begins the comparison again with a later snapshot. */
   private void register(UUID chassis) {
-    if (context.byChassis().put(chassis, this) != this) {
-      forgetChassis();
-      context.byChassis().put(chassis, this);
-      context.pending().connected(chassis);
-      // Commits since this comparison's snapshot did not know the session.
-      check();
-    }
+    forgetChassis();
+    registered = Optional.of(chassis);
+    context.byChassis().put(chassis, this);
+    context.pending().connected(chassis);
+    check();
   }
 
   private void forgetChassis() {
-    context.byChassis().values().removeIf(this::equals);
+    registered
+        .filter(chassis -> context.byChassis().remove(chassis, this))
+        .ifPresent(context.changes()::forget);
+    registered = Optional.empty();
+    comparison.forget();
   }
 
   private HostConfiguration configure(
@@ -308,7 +335,7 @@ final class HostSession implements OvsdbConnection.Listener {
       List<HostEdit> managers,
       HostProblems problems) {
     var configuration =
-        HostConfiguration.of(chassis, request, host, snapshot, members.controllers().values());
+        comparison.configure(chassis, request, snapshot, members.controllers().values());
     var edits = new ArrayList<>(managers);
     edits.addAll(configuration.edits());
     configurator.apply(edits);
@@ -351,7 +378,7 @@ final class HostSession implements OvsdbConnection.Listener {
         SocketAddresses.text(connection.local()),
         since,
         tunnels,
-        host.root().map(HostState.OpenVSwitch::version).orElse(""));
+        comparison.host().root().map(HostRows.OpenVSwitch::version).orElse(""));
   }
 
   private void requireTables() {

@@ -9,6 +9,7 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.ovsdb.host.ConcernedHosts;
 import io.heddle.ovsdb.wire.OvsdbConnection;
 import io.heddle.ovsdb.wire.OvsdbTransport;
 import io.heddle.ovsdb.wire.SocketAddresses;
@@ -130,6 +131,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     private final Store.Subscription subscription;
     private final AtomicBoolean gathering = new AtomicBoolean();
     private final Map<UUID, Long> absentSince = new HashMap<>();
+    private Snapshot newest;
 
     Running(
         Store store,
@@ -146,9 +148,12 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
       dialer = new Dialer(context, this);
       conflicts = new AddressConflicts(context);
       address = listen(settings);
-      subscription = store.subscribe(this::committed);
-      var first = store.snapshot();
-      context.pending().unknown(first.revision(), first.rows(Chassis.class).keySet());
+      synchronized (this) {
+        subscription = store.subscribe(this::committed);
+        newest = subscription.from();
+        context.changes().committed(newest.revision(), Map.of());
+        context.pending().unknown(newest.revision(), newest.rows(Chassis.class).keySet());
+      }
       checkAll();
       dialer.reconcile();
       BackgroundTasks.repeat(
@@ -230,17 +235,19 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     }
 
     /** Runs on the store's thread, so it only schedules work. */
-    private void committed(Snapshot after, List<Change> changes) {
-      var concerned = ConcernedHosts.of(after, changes);
+    private synchronized void committed(Snapshot after, List<Change> changes) {
+      var concerned = ConcernedHosts.of(newest, after, changes);
+      newest = after;
+      context.changes().committed(after.revision(), concerned.parts());
       if (changes.stream().anyMatch(change -> Ownership.dependsOn(change.kind()))) {
-        context.pending().unknown(after.revision(), concerned.chassis());
+        context.pending().unknown(after.revision(), concerned.parts().keySet());
       } else {
-        context.pending().committed(after.revision(), concerned.chassis());
+        context.pending().committed(after.revision(), concerned.parts().keySet());
       }
       if (concerned.all()) {
         checkAll();
       } else {
-        concerned.chassis().stream()
+        concerned.parts().keySet().stream()
             .flatMap(chassis -> Optional.ofNullable(context.byChassis().get(chassis)).stream())
             .forEach(HostSession::storeChanged);
       }

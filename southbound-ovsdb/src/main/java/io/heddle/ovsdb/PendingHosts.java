@@ -100,8 +100,12 @@ final class PendingHosts {
     hosts.get(chassis).differed = true;
   }
 
-  /** Records that a host and this revision agree. */
-  synchronized void agrees(UUID chassis, long revision) {
+  /**
+   * Records that a host and this revision agree.
+   *
+   * @param facts a revision that has all facts about the host
+   */
+  synchronized void agrees(UUID chassis, long revision, long facts) {
     var pending = hosts.remove(chassis);
     if (pending == null) {
       return;
@@ -113,7 +117,7 @@ final class PendingHosts {
       hosts.put(chassis, rest);
       next = OptionalLong.of(rest.since);
     }
-    configured(chassis, pending.differed ? revision : 0, next);
+    configured(chassis, pending.differed ? facts : 0, next);
   }
 
   /**

@@ -25,6 +25,7 @@ record SessionContext(
     HostAssignment assignment,
     DroppedConnections drops,
     PendingHosts pending,
+    StoreChanges changes,
     Set<HostSession> sessions,
     Map<UUID, HostSession> byChassis) {
   static SessionContext of(
@@ -43,6 +44,7 @@ record SessionContext(
         new HostAssignment(),
         new DroppedConnections(),
         pending,
+        new StoreChanges(),
         ConcurrentHashMap.newKeySet(),
         new ConcurrentHashMap<>());
   }

@@ -1,16 +1,14 @@
-package io.heddle.ovsdb;
+package io.heddle.ovsdb.host;
 
 import io.heddle.model.Ownership;
 import io.heddle.model.PortClaims;
 import io.heddle.model.ProviderPort;
 import io.heddle.model.TunnelPlan;
+import io.heddle.model.WatchedHosts;
 import io.heddle.model.gateway.WatchTimers;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
-import io.heddle.ovsdb.host.MirrorTunnels;
-import io.heddle.ovsdb.host.OtherConfig;
-import io.heddle.ovsdb.host.ZoneLimits;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
@@ -18,51 +16,126 @@ import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.HaChassis;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.LostGateway;
+import io.heddle.v1.MirrorPort;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.PortBinding;
 import io.heddle.v1.SharedTunnel;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The hosts whose configuration a commit may change.
+ * The hosts whose comparison with the store a commit makes invalid.
  *
- * @param all whether it concerns every host
+ * @param parts what is invalid, by chassis
+ * @param all whether it concerns the infrastructure of every host
  */
-record ConcernedHosts(Set<UUID> chassis, boolean all) {
+public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
   /** Kinds of row that the configuration of every host depends on. */
   private static final Set<Class<?>> OF_ALL =
-      Set.of(
-          Encap.class,
-          SharedTunnel.class,
-          GatewayChassis.class,
-          HaChassis.class,
-          ClusterVersion.class);
+      Set.of(Encap.class, SharedTunnel.class, ClusterVersion.class);
 
-  static ConcernedHosts of(Snapshot after, List<Change> changes) {
-    var chassis = new HashSet<UUID>();
-    for (var change : changes) {
-      var type = change.kind().type();
-      if (concernsAll(change)) {
-        return new ConcernedHosts(after.rows(Chassis.class).keySet(), true);
-      } else if (type.equals(Chassis.class)) {
-        chassis.add(change.uuid());
-      } else if (type.equals(PortBinding.class)) {
-        rows(change).forEach(row -> chassis.add(of(row.as(PortBinding.class))));
-      } else if (type.equals(LogicalSwitchPort.class)) {
-        rows(change).flatMap(row -> ofPort(row, after)).forEach(chassis::add);
-      }
+  public static ConcernedHosts of(Snapshot before, Snapshot after, List<Change> changes) {
+    boolean all =
+        changes.stream()
+            .anyMatch(
+                change -> concernsAll(change, after) || changesGateways(change, before, after));
+    var hosts = new ConcernedHosts(new HashMap<>(), all);
+    changes.forEach(change -> hosts.add(change, after));
+    if (all) {
+      after.rows(Chassis.class).keySet().forEach(chassis -> hosts.of(chassis).addInfrastructure());
     }
-    return new ConcernedHosts(chassis, false);
+    return hosts;
   }
 
-  private static boolean concernsAll(Change change) {
+  private Outdated of(UUID chassis) {
+    return parts.computeIfAbsent(chassis, c -> new Outdated());
+  }
+
+  private void add(Change change, Snapshot after) {
     var type = change.kind().type();
-    if (ZoneLimits.dependOn(change)) {
+    if (type == Chassis.class) {
+      of(change.uuid()).addInfrastructure();
+      PortClaims.moved(after, change).forEach(port -> addRivals(port, after));
+    } else if (type == PortBinding.class) {
+      for (var binding : rows(change).map(row -> row.as(PortBinding.class)).toList()) {
+        addInterface(binding);
+        addRivals(binding.getLogicalPort(), after);
+      }
+    } else if (type == LogicalSwitchPort.class) {
+      rows(change).forEach(row -> addPort(row.as(LogicalSwitchPort.class), after));
+    } else if (type == LostGateway.class || type == MirrorPort.class) {
+      var chassis = change.kind().column("chassis");
+      rows(change)
+          .forEach(row -> of(UUID.fromString(chassis.text(row.value()))).addInfrastructure());
+    } else if (ZoneLimits.changesSwitch(change)) {
+      ports("logical_switch", change.uuid().toString(), after)
+          .forEach(port -> addPort(port, after));
+    }
+  }
+
+  private void addInterface(PortBinding binding) {
+    of(UUID.fromString(binding.getChassis())).addInterface(binding.getInterface());
+  }
+
+  private void addClaims(String port, Snapshot snapshot) {
+    for (var uuid : snapshot.index(PortBinding.class, "logical_port", port)) {
+      snapshot.get(PortBinding.class, uuid).ifPresent(this::addInterface);
+    }
+  }
+
+  /**
+   * Adds the interfaces that claim a port, because another one may have it now. The claims of a
+   * physical network's port, one from each host, do not compete.
+   */
+  private void addRivals(String name, Snapshot snapshot) {
+    if (ports("name", name, snapshot)
+        .anyMatch(port -> !port.getType().equals(ProviderPort.LOCALNET))) {
+      addClaims(name, snapshot);
+    }
+  }
+
+  /** Adds the interfaces of the port or of its parent, and the host on which it needs one. */
+  private void addPort(LogicalSwitchPort port, Snapshot snapshot) {
+    addClaims(port.getName(), snapshot);
+    if (!port.getParentName().isEmpty()) {
+      addClaims(port.getParentName(), snapshot);
+    }
+    if (!port.getHost().isEmpty()) {
+      for (var index : List.of("name", "hostname")) {
+        snapshot.index(Chassis.class, index, port.getHost()).forEach(this::of);
+      }
+    }
+  }
+
+  private static Stream<LogicalSwitchPort> ports(String index, String value, Snapshot snapshot) {
+    return snapshot.index(LogicalSwitchPort.class, index, value).stream()
+        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream());
+  }
+
+  /** Whether a chassis becomes a gateway or stops being one. All hosts watch the gateways. */
+  private static boolean changesGateways(Change change, Snapshot before, Snapshot after) {
+    var type = change.kind().type();
+    return (type == GatewayChassis.class || type == HaChassis.class)
+        && rows(change)
+            .map(
+                row ->
+                    row.value() instanceof HaChassis member
+                        ? member.getChassisName()
+                        : row.as(GatewayChassis.class).getChassisName())
+            .anyMatch(
+                name ->
+                    WatchedHosts.isGateway(name, before) != WatchedHosts.isGateway(name, after));
+  }
+
+  private static boolean concernsAll(Change change, Snapshot after) {
+    var type = change.kind().type();
+    if (ZoneLimits.concernsAllHosts(change, after)) {
       return true;
     } else if (type.equals(Chassis.class)) {
       return !OtherConfig.isAllOf(change);
@@ -75,7 +148,7 @@ record ConcernedHosts(Set<UUID> chassis, boolean all) {
     }
     return (type.equals(LogicalSwitchPort.class)
             && rows(change).anyMatch(row -> ProviderPort.is(row.as(LogicalSwitchPort.class))))
-        || MirrorTunnels.dependOn(change)
+        || MirrorTunnels.concernsAllHosts(change)
         || OF_ALL.contains(type)
         || Ownership.dependsOn(change.kind());
   }
@@ -95,34 +168,5 @@ record ConcernedHosts(Set<UUID> chassis, boolean all) {
 
   private static Stream<Row> rows(Change change) {
     return Stream.concat(change.before().stream(), change.after().stream());
-  }
-
-  private static UUID of(PortBinding binding) {
-    return UUID.fromString(binding.getChassis());
-  }
-
-  /**
-   * The hosts that have an interface of the port or of its parent, and the host on which it needs
-   * one.
-   */
-  private static Stream<UUID> ofPort(Row port, Snapshot snapshot) {
-    var bound =
-        snapshot
-            .index(
-                PortBinding.class,
-                "logical_port",
-                PortClaims.carrier(port.as(LogicalSwitchPort.class)))
-            .stream()
-            .flatMap(uuid -> snapshot.get(PortBinding.class, uuid).stream())
-            .map(ConcernedHosts::of);
-    var host = port.as(LogicalSwitchPort.class).getHost();
-    if (host.isEmpty()) {
-      return bound;
-    }
-    return Stream.concat(
-        bound,
-        snapshot.rows(Chassis.class).values().stream()
-            .filter(c -> host.equals(c.name()) || host.equals(c.as(Chassis.class).getHostname()))
-            .map(Row::uuid));
   }
 }

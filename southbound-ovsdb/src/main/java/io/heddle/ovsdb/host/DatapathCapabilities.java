@@ -1,8 +1,8 @@
 package io.heddle.ovsdb.host;
 
 import io.heddle.model.net.DatapathCapability;
-import io.heddle.ovsdb.host.HostState.Bridge;
-import io.heddle.ovsdb.host.HostState.OpenVSwitch;
+import io.heddle.ovsdb.host.HostRows.Bridge;
+import io.heddle.ovsdb.host.HostRows.OpenVSwitch;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -23,7 +23,7 @@ final class DatapathCapabilities {
    */
   static Map<String, String> of(Bridge bridge, HostState host) {
     var reported =
-        host.datapath(type(bridge)).map(HostState.Datapath::capabilities).orElse(Map.of());
+        host.datapath(type(bridge)).map(HostRows.Datapath::capabilities).orElse(Map.of());
     var known = new TreeMap<String, String>();
     for (var capability : DatapathCapability.values()) {
       var value = reported.get(capability.key());

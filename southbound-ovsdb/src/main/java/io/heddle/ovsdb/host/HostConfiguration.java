@@ -3,9 +3,9 @@ package io.heddle.ovsdb.host;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
-import io.heddle.ovsdb.host.HostState.Bridge;
-import io.heddle.ovsdb.host.HostState.Controller;
-import io.heddle.ovsdb.host.HostState.OpenVSwitch;
+import io.heddle.ovsdb.host.HostRows.Bridge;
+import io.heddle.ovsdb.host.HostRows.Controller;
+import io.heddle.ovsdb.host.HostRows.OpenVSwitch;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.ovsdb.wire.SocketAddresses;
 import java.nio.ByteBuffer;
@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Computes the edits that a host's configuration needs, as a pure function of the host's state and
@@ -98,7 +99,17 @@ public record HostConfiguration(
    *
    * @param targets controller targets of all members, at least one
    */
-  public static HostConfiguration of(
+  static HostConfiguration of(
+      Row chassis,
+      JoinRequest request,
+      HostState host,
+      Snapshot snapshot,
+      Collection<String> targets) {
+    return new HostComparison(host).configure(chassis, request, snapshot, targets);
+  }
+
+  /** The same without what depends on VMs, which {@link PortSettings} computes. */
+  static HostConfiguration ofInfrastructure(
       Row chassis,
       JoinRequest request,
       HostState host,
@@ -146,32 +157,32 @@ public record HostConfiguration(
     var patches = ProviderPatches.of(chassis, request, host, bridge.get(), snapshot);
     edits.addAll(patches.edits());
     faults.addAll(patches.faults());
-    var queues = HostQueues.of(chassis, request, host, snapshot);
-    edits.addAll(queues.edits());
-    faults.addAll(queues.faults());
-    var limits = ZoneLimits.of(chassis, host, bridge.get(), snapshot);
-    edits.addAll(limits.edits());
-    faults.addAll(limits.faults());
     edits.addAll(GatewayWatch.edits(chassis, host, bridge.get(), snapshot));
-    var interfaces = HostInterfaces.of(chassis, host, bridge.get(), snapshot);
-    edits.addAll(interfaces.edits());
-    faults.addAll(interfaces.faults());
-    var mirrors = MirrorTunnels.of(chassis, host, bridge.get(), snapshot);
-    edits.addAll(mirrors.edits());
-    edits.addAll(WorkingPorts.edits(chassis, host, bridge.get(), snapshot));
     unsettled.addAll(mesh.unsettled());
     unsettled.addAll(shared.unsettled());
-    var outages = Set.copyOf(unsettled);
-    unsettled.addAll(interfaces.unsettled());
-    unsettled.addAll(mirrors.unsettled());
-    unsettled.addAll(StrayInterfaces.of(host, bridge.get(), snapshot));
     return new HostConfiguration(
         List.copyOf(edits),
         List.copyOf(unsettled),
-        outages,
+        Set.copyOf(unsettled),
         List.copyOf(faults),
         mesh.working() + shared.working(),
         shared.unused());
+  }
+
+  /** Returns this configuration with further edits and problems, none of the whole host. */
+  HostConfiguration and(
+      List<HostEdit> moreEdits, Collection<String> moreUnsettled, Collection<String> moreFaults) {
+    return new HostConfiguration(
+        joined(edits, moreEdits),
+        joined(unsettled, moreUnsettled),
+        outages,
+        joined(faults, moreFaults),
+        tunnels,
+        unused);
+  }
+
+  private static <T> List<T> joined(List<T> first, Collection<T> second) {
+    return second.isEmpty() ? first : Stream.concat(first.stream(), second.stream()).toList();
   }
 
   /** Whether nothing is left to do that packets depend on. */
@@ -315,7 +326,7 @@ public record HostConfiguration(
   private static void formerBridges(Bridge current, HostState host, List<HostEdit> edits) {
     for (var bridge : host.bridges().values()) {
       if (!bridge.uuid().equals(current.uuid())) {
-        host.portsOf(bridge).stream()
+        host.infrastructureOf(bridge).stream()
             .filter(port -> port.externalIds().containsKey(MARK))
             .map(port -> new HostEdit.RemovePort(bridge.uuid(), port.uuid()))
             .forEach(edits::add);

@@ -4,12 +4,11 @@ import io.heddle.model.HostInterface;
 import io.heddle.model.Mtu;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
-import io.heddle.ovsdb.host.HostState.Bridge;
-import io.heddle.ovsdb.host.HostState.Interface;
+import io.heddle.ovsdb.host.HostRows.Bridge;
+import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.ovsdb.wire.RowValues;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,23 +27,18 @@ record HostInterfaces(List<HostEdit> edits, List<String> unsettled, List<String>
   static HostInterfaces of(Row chassis, HostState host, Bridge bridge, Snapshot snapshot) {
     var result = new HostInterfaces(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     var missing = result.wanted(HostInterface.of(chassis, snapshot));
-    var mtu = Mtu.carried(snapshot, chassis.uuid());
-    var others = new HashSet<String>();
-    host.interfaces().values().forEach(row -> others.add(row.name()));
-    host.ports().values().forEach(port -> others.add(port.name()));
-    for (var port : host.portsOf(bridge)) {
-      if (MARK_VALUE.equals(port.externalIds().get(HostConfiguration.MARK))) {
-        var rows = host.interfacesOf(port);
-        var wanted = Optional.ofNullable(missing.remove(port.name())).filter(w -> rows.size() == 1);
-        if (wanted.isPresent()) {
-          result.keep(wanted.get(), rows.get(0), mtu, snapshot);
-        } else {
-          result.edits.add(new HostEdit.RemovePort(bridge.uuid(), port.uuid()));
-        }
+    var mtu = missing.isEmpty() ? OptionalInt.empty() : Mtu.carried(snapshot, chassis.uuid());
+    for (var port : host.marked(bridge, MARK_VALUE)) {
+      var rows = host.interfacesOf(port);
+      var wanted = Optional.ofNullable(missing.remove(port.name())).filter(w -> rows.size() == 1);
+      if (wanted.isPresent()) {
+        result.keep(wanted.get(), rows.get(0), mtu, snapshot);
+      } else {
+        result.edits.add(new HostEdit.RemovePort(bridge.uuid(), port.uuid()));
       }
     }
     for (var wanted : missing.values()) {
-      if (others.contains(wanted.name())) {
+      if (host.isTaken(wanted.name())) {
         result.faults.add(
             described(wanted)
                 + " cannot be created: Open vSwitch already has a port of that name; remove it or"

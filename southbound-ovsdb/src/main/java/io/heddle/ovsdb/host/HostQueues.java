@@ -5,9 +5,9 @@ import io.heddle.model.PortQueue;
 import io.heddle.model.ProviderPort;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
-import io.heddle.ovsdb.host.HostState.Interface;
-import io.heddle.ovsdb.host.HostState.Port;
-import io.heddle.ovsdb.host.HostState.Shaping;
+import io.heddle.ovsdb.host.HostRows.Interface;
+import io.heddle.ovsdb.host.HostRows.Port;
+import io.heddle.ovsdb.host.HostRows.Shaping;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
@@ -55,8 +55,27 @@ record HostQueues(List<HostEdit> edits, List<String> faults) {
   /** The queues of one network card by ID. */
   private record Card(Port port, Map<Long, RowValues> queues) {}
 
-  static HostQueues of(Row chassis, JoinRequest request, HostState host, Snapshot snapshot) {
-    var cards = cards(chassis, request, host, snapshot);
+  /** The queue that a port needs on its host. */
+  record Wanted(String logicalSwitch, long id, RowValues columns) {}
+
+  /** Returns the queue for the port of a binding; empty if it needs none. */
+  static Optional<Wanted> wanted(Row claim, Snapshot snapshot) {
+    var binding = claim.as(PortBinding.class);
+    return port(binding, claim.uuid(), snapshot)
+        .flatMap(
+            port ->
+                PortQueue.of(port)
+                    .map(
+                        queue ->
+                            new Wanted(
+                                port.getLogicalSwitch(),
+                                binding.getCtZone(),
+                                columns(queue, port))));
+  }
+
+  static HostQueues of(
+      List<Wanted> wanted, JoinRequest request, HostState host, Snapshot snapshot) {
+    var cards = cards(wanted, request, host, snapshot);
     var edits = new ArrayList<HostEdit>();
     var faults = new ArrayList<String>();
     var kept = new TreeSet<UUID>();
@@ -87,24 +106,14 @@ record HostQueues(List<HostEdit> edits, List<String> faults) {
 
   /** Network cards that need queues, by name. */
   private static Map<String, Card> cards(
-      Row chassis, JoinRequest request, HostState host, Snapshot snapshot) {
+      List<Wanted> wanted, JoinRequest request, HostState host, Snapshot snapshot) {
     var cards = new TreeMap<String, Card>();
     var networks = new HashMap<String, Optional<Port>>();
-    for (var uuid : snapshot.index(PortBinding.class, "chassis", chassis.uuid().toString())) {
-      var binding = snapshot.get(PortBinding.class, uuid).orElseThrow();
-      var port = port(binding, uuid, snapshot);
-      var queue = port.flatMap(PortQueue::of);
-      if (queue.isPresent()) {
-        networks
-            .computeIfAbsent(
-                port.get().getLogicalSwitch(), owner -> card(owner, request, host, snapshot))
-            .ifPresent(
-                card ->
-                    cards
-                        .computeIfAbsent(card.name(), name -> new Card(card, new TreeMap<>()))
-                        .queues()
-                        .put((long) binding.getCtZone(), columns(queue.get(), port.get())));
-      }
+    for (var queue : wanted) {
+      networks
+          .computeIfAbsent(queue.logicalSwitch(), owner -> card(owner, request, host, snapshot))
+          .map(port -> cards.computeIfAbsent(port.name(), name -> new Card(port, new TreeMap<>())))
+          .ifPresent(card -> card.queues().put(queue.id(), queue.columns()));
     }
     return cards;
   }
@@ -145,7 +154,7 @@ record HostQueues(List<HostEdit> edits, List<String> faults) {
         .findFirst()
         .flatMap(
             bridge ->
-                host.portsOf(bridge).stream()
+                host.infrastructureOf(bridge).stream()
                     .filter(port -> host.interfacesOf(port).stream().anyMatch(HostQueues::isCard))
                     .min(Comparator.comparing(port -> !isMarked(port, host))));
   }
@@ -220,21 +229,28 @@ record HostQueues(List<HostEdit> edits, List<String> faults) {
             .filter(card -> card.port().shaping().isPresent())
             .collect(
                 Collectors.toMap(card -> card.port().shaping().get(), Card::queues, (a, b) -> a));
+    var uses = new HashMap<String, Map<UUID, Set<Long>>>();
+    for (var shaping : host.shapings().values()) {
+      shaping
+          .queues()
+          .forEach(
+              (id, queue) ->
+                  uses.computeIfAbsent(queue, q -> new HashMap<>())
+                      .computeIfAbsent(shaping.uuid(), s -> new TreeSet<>())
+                      .add(Long.valueOf(id)));
+    }
     for (var queue : host.queues().values()) {
-      var uses = new HashMap<UUID, Set<Long>>();
-      boolean right = false;
-      for (var shaping : host.shapings().values()) {
-        for (var entry : shaping.queues().entrySet()) {
-          if (entry.getValue().equals(queue.uuid().toString())) {
-            long id = Long.parseLong(entry.getKey());
-            uses.computeIfAbsent(shaping.uuid(), row -> new TreeSet<>()).add(id);
-            var columns = needed.getOrDefault(shaping.uuid(), Map.of()).get(id);
-            right |= columns != null && columns.map("external_ids").equals(queue.externalIds());
-          }
-        }
-      }
+      var ids = uses.getOrDefault(queue.uuid().toString(), Map.of());
+      boolean right =
+          ids.entrySet().stream()
+              .flatMap(
+                  use ->
+                      use.getValue().stream().map(needed.getOrDefault(use.getKey(), Map.of())::get))
+              .anyMatch(
+                  columns ->
+                      columns != null && columns.map("external_ids").equals(queue.externalIds()));
       if (queue.externalIds().containsKey(QUEUE) && !right) {
-        edits.add(new HostEdit.RemoveQueue(queue.uuid(), uses));
+        edits.add(new HostEdit.RemoveQueue(queue.uuid(), ids));
       }
     }
   }

@@ -3,8 +3,8 @@ package io.heddle.ovsdb.host;
 import io.heddle.model.TunnelPlan;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
-import io.heddle.ovsdb.host.HostState.Bridge;
-import io.heddle.ovsdb.host.HostState.Port;
+import io.heddle.ovsdb.host.HostRows.Bridge;
+import io.heddle.ovsdb.host.HostRows.Port;
 import io.heddle.v1.Chassis;
 import java.util.HashMap;
 import java.util.List;
@@ -54,7 +54,7 @@ final class Ipsec {
       return Optional.empty();
     }
     var reached =
-        host.portsOf(bridge).stream()
+        host.infrastructureOf(bridge).stream()
             .filter(port -> encrypts(port, host))
             .flatMap(port -> TunnelMesh.remote(host, port).stream())
             .collect(Collectors.toSet());

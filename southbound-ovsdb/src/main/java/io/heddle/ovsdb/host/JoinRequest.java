@@ -6,7 +6,7 @@ import io.heddle.model.net.AddressText;
 import io.heddle.model.net.BridgeMappings;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.schema.Schema;
-import io.heddle.ovsdb.host.HostState.OpenVSwitch;
+import io.heddle.ovsdb.host.HostRows.OpenVSwitch;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import java.util.ArrayList;

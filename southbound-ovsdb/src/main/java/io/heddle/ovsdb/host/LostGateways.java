@@ -4,8 +4,8 @@ import io.heddle.model.Edit;
 import io.heddle.model.net.WatchPort;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
-import io.heddle.ovsdb.host.HostState.Bridge;
-import io.heddle.ovsdb.host.HostState.Interface;
+import io.heddle.ovsdb.host.HostRows.Bridge;
+import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LostGateway;
 import io.heddle.v1.Operation;
@@ -48,7 +48,7 @@ final class LostGateways {
 
   private static Set<UUID> lost(HostState host, Bridge bridge, Snapshot snapshot) {
     var sessions =
-        host.portsOf(bridge).stream()
+        host.infrastructureOf(bridge).stream()
             .flatMap(port -> host.interfacesOf(port).stream())
             .filter(row -> row.type().equals("patch") && !row.bfdStatus().isEmpty())
             .toList();

@@ -1,7 +1,7 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.ovsdb.host.HostState.ManagerRow;
-import io.heddle.ovsdb.host.HostState.OpenVSwitch;
+import io.heddle.ovsdb.host.HostRows.ManagerRow;
+import io.heddle.ovsdb.host.HostRows.OpenVSwitch;
 import io.heddle.ovsdb.wire.RowValues;
 import java.util.ArrayList;
 import java.util.HashMap;

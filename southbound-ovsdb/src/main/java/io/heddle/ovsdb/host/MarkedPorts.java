@@ -1,7 +1,7 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.ovsdb.host.HostState.Bridge;
-import io.heddle.ovsdb.host.HostState.Interface;
+import io.heddle.ovsdb.host.HostRows.Bridge;
+import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.ovsdb.wire.RowValues;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,17 +35,15 @@ final class MarkedPorts {
       BiConsumer<T, Interface> unchanged) {
     var missing = new TreeMap<>(wanted);
     var edits = new ArrayList<HostEdit>();
-    for (var port : host.portsOf(bridge)) {
-      if (mark.equals(port.externalIds().get(HostConfiguration.MARK))) {
-        var end = missing.remove(port.name());
-        var rows = host.interfacesOf(port);
-        if (end == null || rows.size() != 1) {
-          edits.add(new HostEdit.RemovePort(bridge.uuid(), port.uuid()));
-        } else if (end.is(rows.get(0))) {
-          unchanged.accept(end, rows.get(0));
-        } else {
-          edits.add(new HostEdit.SetInterface(rows.get(0).uuid(), end.columns()));
-        }
+    for (var port : host.marked(bridge, mark)) {
+      var end = missing.remove(port.name());
+      var rows = host.interfacesOf(port);
+      if (end == null || rows.size() != 1) {
+        edits.add(new HostEdit.RemovePort(bridge.uuid(), port.uuid()));
+      } else if (end.is(rows.get(0))) {
+        unchanged.accept(end, rows.get(0));
+      } else {
+        edits.add(new HostEdit.SetInterface(rows.get(0).uuid(), end.columns()));
       }
     }
     var marks = RowValues.of().with("external_ids", Map.of(HostConfiguration.MARK, mark));

@@ -4,8 +4,8 @@ import io.heddle.model.Edit;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
-import io.heddle.ovsdb.host.HostState.Bridge;
-import io.heddle.ovsdb.host.HostState.Interface;
+import io.heddle.ovsdb.host.HostRows.Bridge;
+import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.v1.MirrorPort;
 import io.heddle.v1.Operation;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ record MirrorInterfaces(List<Operation> operations, List<String> faults) {
   private static Map<String, Interface> interfaces(
       HostState host, Bridge bridge, List<String> faults) {
     var found = new TreeMap<String, Interface>();
-    host.portsOf(bridge).stream()
+    host.infrastructureOf(bridge).stream()
         .flatMap(port -> host.interfacesOf(port).stream())
         .filter(one -> !one.externalIds().getOrDefault(ID, "").isEmpty())
         .filter(one -> one.ofport().isPresent())

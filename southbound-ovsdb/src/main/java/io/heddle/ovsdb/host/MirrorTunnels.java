@@ -4,20 +4,19 @@ import io.heddle.model.MirrorTunnel;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
-import io.heddle.ovsdb.host.HostState.Bridge;
-import io.heddle.ovsdb.host.HostState.Interface;
+import io.heddle.ovsdb.host.HostRows.Bridge;
+import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Mirror;
 import io.heddle.v1.PortBinding;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -27,7 +26,7 @@ import java.util.stream.Stream;
  *
  * @param unsettled ports that Open vSwitch has not created; a problem only if that lasts
  */
-public record MirrorTunnels(List<HostEdit> edits, List<String> unsettled) {
+record MirrorTunnels(List<HostEdit> edits, List<String> unsettled) {
   private static final String MARK_VALUE = "mirror";
   private static final Set<String> LINKS = Set.of("router", "switch");
 
@@ -52,28 +51,43 @@ public record MirrorTunnels(List<HostEdit> edits, List<String> unsettled) {
     }
   }
 
-  /** Whether hosts may need other ports after a change. */
-  public static boolean dependOn(Change change) {
+  /** Whether hosts that have no interface of the row may need other ports after a change. */
+  static boolean concernsAllHosts(Change change) {
     if (change.kind().type().equals(LogicalSwitchPort.class)) {
       return !change
           .before()
-          .map(MirrorTunnels::mirrors)
+          .map(MirrorTunnels::ofLink)
           .orElse(List.of())
-          .equals(change.after().map(MirrorTunnels::mirrors).orElse(List.of()));
+          .equals(change.after().map(MirrorTunnels::ofLink).orElse(List.of()));
     }
     return change.kind().type().equals(Mirror.class);
   }
 
-  private static List<String> mirrors(Row port) {
-    return port.as(LogicalSwitchPort.class).getMirrorRulesList();
+  private static List<String> ofLink(Row row) {
+    var port = row.as(LogicalSwitchPort.class);
+    return LINKS.contains(port.getType()) ? port.getMirrorRulesList() : List.of();
   }
 
-  static MirrorTunnels of(Row chassis, HostState host, Bridge bridge, Snapshot snapshot) {
+  /** Returns the mirrors of the port of a binding, and of the containers behind it. */
+  static Set<String> mirrors(PortBinding binding, Snapshot snapshot) {
+    return Stream.of("name", "parent_name")
+        .flatMap(
+            index ->
+                snapshot.index(LogicalSwitchPort.class, index, binding.getLogicalPort()).stream())
+        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+        .flatMap(port -> port.getMirrorRulesList().stream())
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * @param here the mirrors of the ports whose interfaces the host has
+   */
+  static MirrorTunnels of(Set<String> here, HostState host, Bridge bridge, Snapshot snapshot) {
     var unsettled = new ArrayList<String>();
     var edits =
         MarkedPorts.edits(
             MARK_VALUE,
-            wanted(chassis, snapshot),
+            wanted(here, snapshot),
             host,
             bridge,
             (end, row) -> {
@@ -95,44 +109,18 @@ public record MirrorTunnels(List<HostEdit> edits, List<String> unsettled) {
   }
 
   /** The ports that the host should have, by name. */
-  private static Map<String, End> wanted(Row chassis, Snapshot snapshot) {
-    var tunnels = new HashMap<UUID, End>();
+  private static Map<String, End> wanted(Set<String> here, Snapshot snapshot) {
+    var wanted = new TreeMap<String, End>();
     for (var row : snapshot.rows(Mirror.class).values()) {
       var mirror = row.as(Mirror.class);
       if (mirror.getMirrorKey() != 0) {
         MirrorTunnel.of(mirror)
+            .filter(tunnel -> here.contains(row.uuid().toString()) || ofLinks(row.uuid(), snapshot))
             .map(tunnel -> new End(MirrorTunnel.name(mirror), tunnel))
-            .ifPresent(end -> tunnels.put(row.uuid(), end));
+            .ifPresent(end -> wanted.put(end.name(), end));
       }
     }
-    var wanted = new TreeMap<String, End>();
-    if (!tunnels.isEmpty()) {
-      var here = ofPorts(chassis, snapshot);
-      tunnels.forEach(
-          (uuid, end) -> {
-            if (here.contains(uuid.toString()) || ofLinks(uuid, snapshot)) {
-              wanted.put(end.name(), end);
-            }
-          });
-    }
     return wanted;
-  }
-
-  /** The mirrors of the ports whose interfaces the host has. */
-  private static Set<String> ofPorts(Row chassis, Snapshot snapshot) {
-    var mirrors = new HashSet<String>();
-    snapshot.index(PortBinding.class, "chassis", chassis.uuid().toString()).stream()
-        .flatMap(uuid -> snapshot.get(PortBinding.class, uuid).stream())
-        .map(PortBinding::getLogicalPort)
-        .flatMap(
-            name ->
-                // Containers share the interface of their VM.
-                Stream.concat(
-                    snapshot.index(LogicalSwitchPort.class, "name", name).stream(),
-                    snapshot.index(LogicalSwitchPort.class, "parent_name", name).stream()))
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
-        .forEach(port -> mirrors.addAll(port.getMirrorRulesList()));
-    return mirrors;
   }
 
   private static boolean ofLinks(UUID mirror, Snapshot snapshot) {

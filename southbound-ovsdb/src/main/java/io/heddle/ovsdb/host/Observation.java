@@ -2,30 +2,26 @@ package io.heddle.ovsdb.host;
 
 import io.heddle.model.Edit;
 import io.heddle.model.Mtu;
-import io.heddle.model.PortClaims;
-import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
-import io.heddle.ovsdb.host.HostState.Interface;
 import io.heddle.ovsdb.host.JoinRequest.Encapsulation;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.Operation;
-import io.heddle.v1.PortBinding;
 import io.heddle.v1.Precondition;
 import io.heddle.v1.RowRef;
 import io.heddle.v1.RowVersion;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The difference between a host's state and its rows in the store, as a pure function. Correct rows
@@ -43,10 +39,25 @@ public record Observation(
   /** Limit on operations per transaction; the rest follows in the next one. */
   static final int OPERATIONS_PER_TRANSACTION = 2_000;
 
-  /** Computes the difference for the host with this chassis name. */
-  public static Observation of(
+  /** Computes the whole difference for the host with this chassis name. */
+  static Observation of(String name, JoinRequest request, HostState host, Snapshot snapshot) {
+    return new HostComparison(host).observe(name, request, snapshot);
+  }
+
+  /** Returns both differences, as far as one transaction may contain them. */
+  Observation and(Observation more) {
+    return new Observation(
+        preconditions,
+        Stream.concat(operations.stream(), more.operations.stream())
+            .limit(OPERATIONS_PER_TRANSACTION)
+            .toList(),
+        Stream.concat(faults.stream(), more.faults.stream()).toList());
+  }
+
+  /** Computes the difference without that of the host's {@link Bindings}. */
+  static Observation ofInfrastructure(
       String name, JoinRequest request, HostState host, Snapshot snapshot) {
-    var datapathId = request.bridge().flatMap(host::bridge).flatMap(HostState.Bridge::datapathId);
+    var datapathId = request.bridge().flatMap(host::bridge).flatMap(HostRows.Bridge::datapathId);
     var row = chassis(snapshot, name);
     if (row.isEmpty()) {
       return new Observation(
@@ -67,7 +78,7 @@ public record Observation(
           .ifPresent(bridge -> comparison.capabilities(DatapathCapabilities.of(bridge, host)));
     }
     request.encap().ifPresent(encap -> comparison.encaps(encap, request.invalidOptions(), host));
-    request.bridge().ifPresent(bridge -> comparison.bindings(claims(bridge, host)));
+
     request
         .bridge()
         .flatMap(host::bridge)
@@ -92,9 +103,7 @@ public record Observation(
               });
     }
     return new Observation(
-        List.of(),
-        comparison.operations.stream().limit(OPERATIONS_PER_TRANSACTION).toList(),
-        List.copyOf(comparison.faults));
+        List.of(), List.copyOf(comparison.operations), List.copyOf(comparison.faults));
   }
 
   public static Optional<Row> chassis(Snapshot snapshot, String name) {
@@ -116,15 +125,6 @@ public record Observation(
     return Chassis.newBuilder()
         .setHostname(request.hostname())
         .setDatapathId(datapathId.map(String::toLowerCase).orElse(""));
-  }
-
-  private static List<Interface> claims(String bridge, HostState host) {
-    return host.bridge(bridge).stream()
-        .flatMap(b -> host.portsOf(b).stream())
-        .flatMap(port -> host.interfacesOf(port).stream())
-        .filter(i -> i.ofport().isPresent())
-        .filter(i -> !i.externalIds().getOrDefault("iface-id", "").isEmpty())
-        .toList();
   }
 
   private static final class Comparison {
@@ -196,7 +196,9 @@ public record Observation(
         return;
       }
       var stored = new TreeMap<String, Row>();
-      ownRows(Encap.class).forEach(row -> stored.put(row.as(Encap.class).getType(), row));
+      snapshot.index(Encap.class, "chassis", chassis.uuid().toString()).stream()
+          .flatMap(uuid -> snapshot.row(Encap.class, uuid).stream())
+          .forEach(row -> stored.put(row.as(Encap.class).getType(), row));
       var options =
           stored.values().stream().findFirst().map(row -> row.as(Encap.class).getOptionsMap());
       var underlay =
@@ -260,103 +262,6 @@ public record Observation(
       } else if (!stored.get().value().equals(observed)) {
         operations.add(Edit.put(stored.get().uuid(), observed));
       }
-    }
-
-    void bindings(List<Interface> claims) {
-      Map<String, Row> stored = new HashMap<>();
-      ownRows(PortBinding.class)
-          .forEach(row -> stored.put(row.as(PortBinding.class).getInterface(), row));
-      if (claims.size() > BINDINGS_PER_HOST) {
-        faults.add(
-            "it claims "
-                + claims.size()
-                + " ports; only "
-                + BINDINGS_PER_HOST
-                + " are bound; move VMs to other hosts");
-      }
-      claims.stream()
-          .limit(BINDINGS_PER_HOST)
-          .filter(this::isValid)
-          .forEach(claim -> binding(Optional.ofNullable(stored.remove(claim.name())), claim));
-      stored.values().stream()
-          .map(row -> Edit.delete(PortBinding.class, row.uuid()))
-          .forEach(operations::add);
-    }
-
-    private boolean isValid(Interface claim) {
-      var kind = Schema.rows().kind(PortBinding.class);
-      var id = claim.externalIds().get("iface-id");
-      var fault =
-          HostText.fault(kind.column("interface"), claim.name())
-              .map(why -> "the interface name " + HostText.quote(claim.name()) + " " + why)
-              .or(
-                  () ->
-                      HostText.fault(kind.column("logical_port"), id)
-                          .map(
-                              why ->
-                                  "external_ids:iface-id of interface "
-                                      + HostText.quote(claim.name())
-                                      + ", "
-                                      + HostText.quote(id)
-                                      + ", "
-                                      + why));
-      fault.ifPresent(why -> faults.add(why + "; correct it"));
-      return fault.isEmpty();
-    }
-
-    /** A binding for another logical port is a new claim, with a new age. */
-    private void binding(Optional<Row> stored, Interface claim) {
-      var port = claim.externalIds().get("iface-id");
-      var same = stored.filter(row -> row.as(PortBinding.class).getLogicalPort().equals(port));
-      var known =
-          same.map(row -> row.as(PortBinding.class)).orElse(PortBinding.getDefaultInstance());
-      var observed =
-          versioned(claim)
-              .setLogicalPort(port)
-              .setChassis(chassis.uuid().toString())
-              .setInterface(claim.name())
-              .setOfport(claim.ofport().orElseThrow())
-              .setAttachedMac(attachedMac(claim))
-              // These fields do not come from the host's database.
-              .setSeenMac(known.getSeenMac())
-              .setArrival(known.getArrival())
-              .setCtZone(known.getCtZone())
-              .build();
-      if (same.isEmpty()) {
-        stored.ifPresent(row -> operations.add(Edit.delete(PortBinding.class, row.uuid())));
-        operations.add(Edit.put(observed));
-      } else if (!same.get().value().equals(observed)) {
-        operations.add(Edit.put(same.get().uuid(), observed));
-      }
-    }
-
-    /** A version that the store cannot hold counts as none. */
-    private PortBinding.Builder versioned(Interface claim) {
-      if (FormatVersion.of(snapshot) < FormatVersion.INTERFACE_VERSIONS) {
-        return PortBinding.newBuilder();
-      }
-      var column = Schema.rows().kind(PortBinding.class).column("iface_id_ver");
-      var version = claim.externalIds().getOrDefault(PortClaims.VERSION, "");
-      return PortBinding.newBuilder()
-          .setIfaceIdVer(HostText.fault(column, version).isEmpty() ? version : "");
-    }
-
-    /** The VM's MAC address; empty if the host has none or an invalid one. */
-    private String attachedMac(Interface claim) {
-      var mac = claim.externalIds().getOrDefault("attached-mac", "");
-      boolean taken = FormatVersion.of(snapshot) >= FormatVersion.ATTACHED_MAC;
-      return taken
-              && PortAddresses.macFault(mac).isEmpty()
-              && FormatVersion.allowsMac(FormatVersion.of(snapshot), PortAddresses.macBits(mac))
-          ? mac
-          : "";
-    }
-
-    private <T extends com.google.protobuf.Message> List<Row> ownRows(Class<T> type) {
-      var kind = Schema.rows().kind(type);
-      return snapshot.index(type, "chassis", chassis.uuid().toString()).stream()
-          .flatMap(uuid -> snapshot.row(kind, uuid).stream())
-          .toList();
     }
   }
 }

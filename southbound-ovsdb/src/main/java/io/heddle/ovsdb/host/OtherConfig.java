@@ -4,7 +4,7 @@ import io.heddle.model.gateway.AnnouncementPeriod;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
-import io.heddle.ovsdb.host.HostState.Bridge;
+import io.heddle.ovsdb.host.HostRows.Bridge;
 import io.heddle.v1.Chassis;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,7 @@ import java.util.TreeSet;
  * @param entries by the keys of ovn-sb(5)
  * @param faults problems of the values, worded for operators
  */
-public record OtherConfig(Map<String, String> entries, List<String> faults) {
+record OtherConfig(Map<String, String> entries, List<String> faults) {
   /** Keys of Open_vSwitch.external_ids that are copied unchanged. */
   private static final List<String> PASSED_ON =
       List.of(
@@ -73,7 +73,7 @@ public record OtherConfig(Map<String, String> entries, List<String> faults) {
    * those need not be compared. With a thousand hosts, comparing one takes milliseconds and
    * comparing all takes seconds.
    */
-  public static boolean isAllOf(Change change) {
+  static boolean isAllOf(Change change) {
     return change.before().map(OtherConfig::beside).equals(change.after().map(OtherConfig::beside));
   }
 

@@ -3,9 +3,9 @@ package io.heddle.ovsdb.host;
 import io.heddle.model.ProviderPort;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
-import io.heddle.ovsdb.host.HostState.Bridge;
-import io.heddle.ovsdb.host.HostState.Interface;
-import io.heddle.ovsdb.host.HostState.Port;
+import io.heddle.ovsdb.host.HostRows.Bridge;
+import io.heddle.ovsdb.host.HostRows.Interface;
+import io.heddle.ovsdb.host.HostRows.Port;
 import io.heddle.ovsdb.wire.RowValues;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -109,7 +109,7 @@ record ProviderPatches(List<HostEdit> edits, List<String> faults) {
     var edits = new ArrayList<HostEdit>();
     var missing = new TreeMap<>(wanted);
     for (var bridge : host.bridges().values()) {
-      for (var port : host.portsOf(bridge)) {
+      for (var port : host.infrastructureOf(bridge)) {
         if (ProviderPort.MARKS.stream().anyMatch(port.externalIds()::containsKey)) {
           var end =
               Optional.ofNullable(missing.get(port.name()))

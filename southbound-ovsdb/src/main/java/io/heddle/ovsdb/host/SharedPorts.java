@@ -8,9 +8,9 @@ import io.heddle.model.net.TunnelUse;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
-import io.heddle.ovsdb.host.HostState.Bridge;
-import io.heddle.ovsdb.host.HostState.Interface;
-import io.heddle.ovsdb.host.HostState.Port;
+import io.heddle.ovsdb.host.HostRows.Bridge;
+import io.heddle.ovsdb.host.HostRows.Interface;
+import io.heddle.ovsdb.host.HostRows.Port;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
@@ -92,8 +92,7 @@ final class SharedPorts {
   }
 
   private List<Existing> existing() {
-    return host.portsOf(bridge).stream()
-        .filter(port -> MARK_VALUE.equals(port.externalIds().get(HostConfiguration.MARK)))
+    return host.marked(bridge, MARK_VALUE).stream()
         .flatMap(port -> host.interfacesOf(port).stream().map(row -> new Existing(port, row)))
         .toList();
   }

@@ -6,21 +6,19 @@ import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
-import io.heddle.ovsdb.host.HostState.Bridge;
-import io.heddle.ovsdb.host.HostState.Interface;
-import io.heddle.ovsdb.host.HostState.Port;
+import io.heddle.ovsdb.host.HostRows.Bridge;
+import io.heddle.ovsdb.host.HostRows.Interface;
+import io.heddle.ovsdb.host.HostRows.Port;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -61,8 +59,8 @@ final class TunnelMesh {
     }
   }
 
+  private final HostState host;
   private final Bridge bridge;
-  private final Set<String> names = new HashSet<>();
   private final Map<String, Integer> firstFree = new HashMap<>();
   private final List<HostEdit> edits = new ArrayList<>();
   private final List<String> unsettled = new ArrayList<>();
@@ -70,15 +68,14 @@ final class TunnelMesh {
 
   private TunnelMesh(HostState host, Bridge bridge) {
     this.bridge = bridge;
-    host.ports().values().forEach(port -> names.add(port.name()));
-    host.interfaces().values().forEach(i -> names.add(i.name()));
+    this.host = host;
   }
 
   static TunnelMesh of(
       Row chassis, JoinRequest request, HostState host, Bridge bridge, Snapshot snapshot) {
     var mesh = new TunnelMesh(host, bridge);
     var plan = TunnelPlan.of(snapshot);
-    mesh.compare(host, wanted(chassis, request, plan, snapshot), plan.encrypted());
+    mesh.compare(wanted(chassis, request, plan, snapshot), plan.encrypted());
     return mesh;
   }
 
@@ -143,9 +140,9 @@ final class TunnelMesh {
         needed);
   }
 
-  private void compare(HostState host, Map<End, Tunnel> wanted, boolean ipsec) {
+  private void compare(Map<End, Tunnel> wanted, boolean ipsec) {
     var missing = new TreeMap<>(wanted);
-    for (var port : candidates(host, wanted)) {
+    for (var port : candidates(wanted)) {
       boolean encrypted = Ipsec.encrypts(port, host);
       var tunnel = end(host, port).filter(end -> encrypted || !ipsec).map(missing::remove);
       if (tunnel.isPresent()) {
@@ -175,8 +172,8 @@ final class TunnelMesh {
    * Marked ports. If several match the same tunnel, an encrypted port comes first, and then one
    * with the right addresses: on a host with several addresses, OVN creates one port for each.
    */
-  private List<Port> candidates(HostState host, Map<End, Tunnel> wanted) {
-    return host.portsOf(bridge).stream()
+  private List<Port> candidates(Map<End, Tunnel> wanted) {
+    return host.infrastructureOf(bridge).stream()
         .filter(port -> port.externalIds().containsKey(CHASSIS_MARK))
         .sorted(
             Comparator.<Port, Boolean>comparing(port -> !Ipsec.encrypts(port, host))
@@ -272,7 +269,7 @@ final class TunnelMesh {
     var part = chassis.codePoints().limit(NAME_PART).mapToObj(TunnelMesh::plain).toList();
     var start = "ovn-" + String.join("", part) + "-";
     int n = firstFree.getOrDefault(start, 0);
-    while (!names.add(start + Integer.toHexString(n))) {
+    while (host.isTaken(start + Integer.toHexString(n))) {
       n++;
     }
     firstFree.put(start, n + 1);

@@ -1,12 +1,12 @@
 package io.heddle.ovsdb.host;
 
 import io.heddle.model.Mtu;
-import io.heddle.ovsdb.host.HostState.Interface;
+import io.heddle.ovsdb.host.HostRows.Interface;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -20,6 +20,8 @@ final class UnderlayInterface {
    */
   private static final String OPTION = "mtu_interface";
 
+  private static final Pattern NAME = Pattern.compile("[\\w.-]{1,64}");
+
   private UnderlayInterface() {}
 
   /**
@@ -29,21 +31,24 @@ final class UnderlayInterface {
    * @param stored the options that these rows have
    */
   static Map<String, String> options(HostState host, Map<String, String> stored) {
-    var mtus = new HashMap<String, Integer>();
-    host.interfaces().values().forEach(row -> row.mtu().ifPresent(n -> mtus.put(row.name(), n)));
     Function<String, Integer> mtu =
         name ->
             Math.max(
                 Mtu.LEAST_UNDERLAY,
-                Math.min(Mtu.LARGEST, mtus.getOrDefault(name, Mtu.USUAL_UNDERLAY)));
+                Math.min(
+                    Mtu.LARGEST,
+                    host.interfaceNamed(name)
+                        .map(row -> row.mtu().orElse(Mtu.USUAL_UNDERLAY))
+                        .orElse(Mtu.USUAL_UNDERLAY)));
     var tunnels =
-        host.ports()
+        host.bridges()
             .values()
             .toJavaStream()
+            .flatMap(bridge -> host.infrastructureOf(bridge).stream())
             .filter(port -> port.externalIds().containsKey(TunnelMesh.CHASSIS_MARK))
             .flatMap(port -> host.interfacesOf(port).stream())
             .map(Interface::egress)
-            .filter(name -> name.matches("[\\w.-]{1,64}"))
+            .filter(name -> NAME.matcher(name).matches())
             .collect(Collectors.groupingBy(name -> name, Collectors.counting()));
     return tunnels.keySet().stream()
         .max(

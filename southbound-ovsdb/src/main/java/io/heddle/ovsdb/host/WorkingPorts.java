@@ -3,8 +3,7 @@ package io.heddle.ovsdb.host;
 import io.heddle.model.PortClaims;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
-import io.heddle.ovsdb.host.HostState.Bridge;
-import io.heddle.ovsdb.host.HostState.Interface;
+import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
 import java.util.List;
@@ -22,12 +21,9 @@ final class WorkingPorts {
 
   private WorkingPorts() {}
 
-  /** Edits that add missing marks and remove outdated ones. */
-  static List<HostEdit> edits(Row chassis, HostState host, Bridge bridge, Snapshot snapshot) {
-    return host.portsOf(bridge).stream()
-        .flatMap(port -> host.interfacesOf(port).stream())
-        .flatMap(one -> edit(one, works(chassis, one, snapshot)))
-        .toList();
+  /** Returns the edits that add a missing mark to an interface, or remove an outdated one. */
+  static List<HostEdit> edits(Row chassis, Interface one, Snapshot snapshot) {
+    return edit(one, works(chassis, one, snapshot)).toList();
   }
 
   private static Stream<HostEdit> edit(Interface one, boolean works) {
@@ -38,7 +34,7 @@ final class WorkingPorts {
   }
 
   private static boolean works(Row chassis, Interface one, Snapshot snapshot) {
-    var port = one.externalIds().getOrDefault("iface-id", "");
+    var port = one.logicalPort();
     return !port.isEmpty()
         && snapshot.index(LogicalSwitchPort.class, "name", port).stream()
             .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())

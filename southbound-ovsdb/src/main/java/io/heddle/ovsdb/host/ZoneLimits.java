@@ -1,11 +1,12 @@
 package io.heddle.ovsdb.host;
 
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
-import io.heddle.ovsdb.host.HostState.Bridge;
-import io.heddle.ovsdb.host.HostState.Datapath;
+import io.heddle.ovsdb.host.HostRows.Bridge;
+import io.heddle.ovsdb.host.HostRows.Datapath;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
  * ports, switches and routers (ovn-nb(5)). They are rows of the host's table CT_Zone. Heddle marks
  * the rows whose limit it has set, and changes no other column.
  */
-public final class ZoneLimits {
+final class ZoneLimits {
   private static final String OPTION = "ct-zone-limit";
   private static final long HIGHEST = 0xffff_ffffL;
 
@@ -44,16 +45,61 @@ public final class ZoneLimits {
     this.snapshot = snapshot;
   }
 
-  static ZoneLimits of(Row chassis, HostState host, Bridge bridge, Snapshot snapshot) {
-    var limits = new ZoneLimits(snapshot);
-    limits.addPorts(chassis);
-    limits.addRouters(chassis);
-    host.datapath(DatapathCapabilities.type(bridge)).ifPresent(row -> limits.compare(row, host));
-    return limits;
+  /**
+   * The limits that some rows require.
+   *
+   * @param limits by zone
+   * @param faults invalid options, worded for operators
+   */
+  record Wanted(Map<Long, Long> limits, Set<String> faults) {
+    static final Wanted NONE = new Wanted(Map.of(), Set.of());
   }
 
-  /** Whether a change may affect hosts that have no interface of the row itself. */
-  public static boolean dependOn(Change change) {
+  /** Returns the limits of the port of a binding, and of the containers behind it. */
+  static Wanted wanted(PortBinding binding, Snapshot snapshot) {
+    var found = new ZoneLimits(snapshot);
+    found
+        .ports("name", binding.getLogicalPort())
+        .forEach(port -> found.add(port, binding.getCtZone()));
+    found
+        .ports("parent_name", binding.getLogicalPort())
+        .forEach(container -> found.add(container, container.getContainerZone()));
+    return new Wanted(found.limits, found.faults);
+  }
+
+  /** Compares the host's zones with the limits of its ports and with those of routers. */
+  static ZoneLimits of(
+      List<Wanted> ofPorts, Row chassis, HostState host, Bridge bridge, Snapshot snapshot) {
+    var all = new ZoneLimits(snapshot);
+    for (var wanted : ofPorts) {
+      all.limits.putAll(wanted.limits());
+      all.faults.addAll(wanted.faults());
+    }
+    all.ports(DerivedIndexes.ROUTER_ZONES, "").forEach(port -> all.add(port, port.getRouterZone()));
+    all.addRouters(chassis);
+    host.datapath(DatapathCapabilities.type(bridge)).ifPresent(row -> all.compare(row, host));
+    return all;
+  }
+
+  /** Whether a change affects the limits of routers or their ports, which any host may have. */
+  static boolean concernsAllHosts(Change change, Snapshot after) {
+    if (change.kind().type() == LogicalSwitch.class) {
+      return changesSwitch(change)
+          && after
+              .index(LogicalSwitchPort.class, DerivedIndexes.ROUTER_LINKS, change.uuid().toString())
+              .stream()
+              .anyMatch(
+                  after.index(LogicalSwitchPort.class, DerivedIndexes.ROUTER_ZONES, "")::contains);
+    }
+    return changesInputs(change);
+  }
+
+  /** Whether a change affects the limits of all ports of a switch. */
+  static boolean changesSwitch(Change change) {
+    return change.kind().type() == LogicalSwitch.class && changesInputs(change);
+  }
+
+  private static boolean changesInputs(Change change) {
     return !change
         .before()
         .map(ZoneLimits::inputs)
@@ -63,12 +109,12 @@ public final class ZoneLimits {
 
   private static List<Object> inputs(Row row) {
     if (row.value() instanceof LogicalSwitch one && one.containsOtherConfig(OPTION)) {
-      return List.of(one.getOtherConfigOrThrow(OPTION));
+      return List.of(one.getOtherConfigOrThrow(OPTION), one.getName());
     } else if (row.value() instanceof LogicalRouter one && one.containsOptions(OPTION)) {
-      return List.of(one.getOptionsMap(), zones(one));
+      return List.of(one.getOptionsMap(), zones(one), one.getName());
     }
     return row.value() instanceof LogicalSwitchPort one && one.getRouterZone() != 0
-        ? List.of(one.getOptionsMap(), one.getRouterZone(), one.getLogicalSwitch())
+        ? List.of(one.getOptionsMap(), one.getRouterZone(), one.getLogicalSwitch(), one.getName())
         : List.of();
   }
 
@@ -79,16 +125,6 @@ public final class ZoneLimits {
   /** Worded for operators. */
   Set<String> faults() {
     return faults;
-  }
-
-  private void addPorts(Row chassis) {
-    for (var uuid : snapshot.index(PortBinding.class, "chassis", chassis.uuid().toString())) {
-      var binding = snapshot.get(PortBinding.class, uuid).orElseThrow();
-      ports("name", binding.getLogicalPort()).forEach(port -> add(port, binding.getCtZone()));
-      ports("parent_name", binding.getLogicalPort())
-          .forEach(container -> add(container, container.getContainerZone()));
-    }
-    ports("type", "router").forEach(port -> add(port, port.getRouterZone()));
   }
 
   private Stream<LogicalSwitchPort> ports(String index, String value) {
@@ -110,11 +146,9 @@ public final class ZoneLimits {
 
   /** Distributed routers may track connections on any host. */
   private void addRouters(Row chassis) {
-    for (var row : snapshot.rows(LogicalRouter.class).values()) {
-      var router = row.as(LogicalRouter.class);
-      if (router.containsOptions(OPTION)
-          && GatewayChoice.ofRouter(row.uuid(), snapshot).stream()
-              .allMatch(chassis.name()::equals)) {
+    for (var uuid : snapshot.index(LogicalRouter.class, DerivedIndexes.ZONE_LIMITS, "")) {
+      var router = snapshot.get(LogicalRouter.class, uuid).orElseThrow();
+      if (GatewayChoice.ofRouter(uuid, snapshot).stream().allMatch(chassis.name()::equals)) {
         limit(router.getOptionsMap(), "router", router.getName())
             .ifPresent(
                 limit -> zones(router).forEach(zone -> limits.merge(zone, limit, Math::min)));
@@ -165,7 +199,7 @@ public final class ZoneLimits {
             edits.add(new HostEdit.AddZone(datapath.uuid(), zone, columns(limit, Map.of()))));
   }
 
-  private void compare(Datapath datapath, long zone, HostState.Zone row, Optional<Long> limit) {
+  private void compare(Datapath datapath, long zone, HostRows.Zone row, Optional<Long> limit) {
     var others = new HashMap<>(row.externalIds());
     boolean marked = others.remove(HostConfiguration.MARK) != null;
     if (limit.isPresent()) {

@@ -59,7 +59,7 @@ class GatewayWatchTest {
         .interfaces()
         .values()
         .filter(row -> row.name().matches("heddle-gw\\d+"))
-        .sortBy(HostState.Interface::name)
+        .sortBy(HostRows.Interface::name)
         .map(
             row ->
                 row.bfd().get("min_rx")

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.ovsdb.host.HostConfiguration.ControllerAddress;
-import io.heddle.ovsdb.host.HostState.Bridge;
-import io.heddle.ovsdb.host.HostState.Controller;
+import io.heddle.ovsdb.host.HostRows.Bridge;
+import io.heddle.ovsdb.host.HostRows.Controller;
 import io.heddle.ovsdb.wire.RowValues;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +39,7 @@ class HostConfigurationTest {
     assertTrue(bridge.otherConfig().get("datapath-id").matches("[0-9a-f]{16}"));
     assertEquals(List.of("tcp:192.0.2.100:6653"), targets(bridge));
     assertEquals(
-        List.of("br-int"),
-        host.state().portsOf(bridge).stream().map(HostState.Port::name).toList());
+        List.of("br-int"), host.portsOf(bridge).stream().map(HostRows.Port::name).toList());
   }
 
   @Test
@@ -92,7 +91,7 @@ class HostConfigurationTest {
         bridge().otherConfig());
     assertEquals(
         List.of("br-int", "tap1", "vx-mine"),
-        host.state().portsOf(bridge()).stream().map(HostState.Port::name).toList());
+        host.portsOf(bridge()).stream().map(HostRows.Port::name).toList());
   }
 
   @Test
@@ -110,7 +109,7 @@ class HostConfigurationTest {
     var before = host.state().bridge("br-ex");
     converge();
     assertEquals(before, host.state().bridge("br-ex"));
-    assertEquals(2, host.state().portsOf(before.orElseThrow()).size());
+    assertEquals(2, host.portsOf(before.orElseThrow()).size());
     assertEquals(List.of("tcp:198.51.100.1:6653"), targets(before.orElseThrow()));
   }
 
@@ -125,11 +124,10 @@ class HostConfigurationTest {
     var old = host.state().bridge("br-old").orElseThrow();
     assertEquals(List.of(), targets(old));
     assertEquals(
-        List.of("br-old", "tap1"),
-        host.state().portsOf(old).stream().map(HostState.Port::name).toList());
+        List.of("br-old", "tap1"), host.portsOf(old).stream().map(HostRows.Port::name).toList());
     assertEquals(
         List.of("br-int", "ovn-hv2-1"),
-        host.state().portsOf(bridge()).stream().map(HostState.Port::name).toList());
+        host.portsOf(bridge()).stream().map(HostRows.Port::name).toList());
   }
 
   @Test

@@ -58,12 +58,12 @@ class HostInterfacesTest {
     return configuration;
   }
 
-  private HostState.Interface row(String name) {
+  private HostRows.Interface row(String name) {
     return host.state().interfaces().values().find(row -> row.name().equals(name)).get();
   }
 
   private boolean has(String name) {
-    return host.state().portsOf(host.state().bridge("br-int").get()).stream()
+    return host.portsOf(host.state().bridge("br-int").get()).stream()
         .anyMatch(port -> port.name().equals(name));
   }
 

@@ -1,16 +1,21 @@
 package io.heddle.ovsdb.host;
 
+import com.google.common.collect.Sets;
+import io.heddle.ovsdb.host.HostRows.Bridge;
+import io.heddle.ovsdb.host.HostRows.Port;
 import io.heddle.ovsdb.wire.RowEdit;
 import io.heddle.ovsdb.wire.RowEdit.NewRow;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.ovsdb.wire.TableChanges;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -23,6 +28,9 @@ final class InMemoryHost {
   private final Map<String, Map<UUID, RowValues>> tables = new LinkedHashMap<>();
   private final UUID root;
   private int rows;
+
+  /** The rows as of the last {@link #update}. */
+  private final Map<String, Map<UUID, RowValues>> sent = new HashMap<>();
 
   InMemoryHost(Map<String, String> externalIds) {
     root = insert("Open_vSwitch", RowValues.of().with("external_ids", externalIds));
@@ -98,6 +106,37 @@ final class InMemoryHost {
     return HostState.empty().after(new TableChanges(changes));
   }
 
+  /** Returns the rows that have changed since the last call, as a monitor would. */
+  TableChanges update() {
+    var changes = new HashMap<String, Map<UUID, Optional<RowValues>>>();
+    tables.forEach(
+        (table, now) -> {
+          var before = sent.getOrDefault(table, Map.of());
+          var changed = new LinkedHashMap<UUID, Optional<RowValues>>();
+          Sets.union(before.keySet(), now.keySet()).stream()
+              .filter(uuid -> !Objects.equals(before.get(uuid), now.get(uuid)))
+              .forEach(uuid -> changed.put(uuid, Optional.ofNullable(now.get(uuid))));
+          changes.put(table, changed);
+          sent.put(table, new HashMap<>(now));
+        });
+    return new TableChanges(changes);
+  }
+
+  /** Removes a port together with its interfaces. */
+  void unplug(UUID bridge, UUID port) {
+    tables.get("Port").get(port).references("interfaces").forEach(tables.get("Interface")::remove);
+    carryOut(List.of(new HostEdit.RemovePort(bridge, port)));
+  }
+
+  /** The bridge's ports, ordered by name. */
+  List<Port> portsOf(Bridge bridge) {
+    var ports = state().ports();
+    return bridge.ports().stream()
+        .flatMap(uuid -> ports.get(uuid).toJavaStream())
+        .sorted(Comparator.comparing(Port::name))
+        .toList();
+  }
+
   JoinRequest request() {
     return JoinRequest.of(state().root().orElseThrow());
   }
@@ -143,7 +182,8 @@ final class InMemoryHost {
     } else if (operation instanceof RowEdit.Delete delete) {
       tables.get(delete.table()).remove(delete.row());
     } else if (operation instanceof RowEdit.Exclude exclude
-        && Set.of("queues", "other_config").contains(exclude.column())) {
+        && Set.of("queues", "other_config", "external_ids", "ct_zones")
+            .contains(exclude.column())) {
       var rest =
           new HashMap<Object, Object>(
               tables.get(exclude.table()).get(exclude.row()).map(exclude.column()));

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.ovsdb.host.HostState.OpenVSwitch;
+import io.heddle.ovsdb.host.HostRows.OpenVSwitch;
 import io.heddle.ovsdb.host.JoinRequest.Encapsulation;
 import java.util.HashMap;
 import java.util.List;

@@ -159,7 +159,7 @@ class MirrorTunnelsTest {
 
   /** The bridge's ports for mirrors. The database deletes their interfaces later. */
   private List<String> mirrorPorts() {
-    return host.state().portsOf(host.state().bridge("br-int").orElseThrow()).stream()
+    return host.portsOf(host.state().bridge("br-int").orElseThrow()).stream()
         .map(port -> port.name())
         .filter(name -> name.startsWith("mirror-"))
         .toList();

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.model.Edit;
 import io.heddle.model.schema.FormatVersion;
-import io.heddle.ovsdb.host.HostState.Port;
+import io.heddle.ovsdb.host.HostRows.Port;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
@@ -69,7 +69,7 @@ class ProviderPatchesTest {
         .toJavaStream()
         .flatMap(
             bridge ->
-                state.portsOf(bridge).stream()
+                host.portsOf(bridge).stream()
                     .filter(p -> state.interfacesOf(p).get(0).type().equals("patch"))
                     .map(p -> bridge.name() + " " + text(state, p)))
         .sorted()

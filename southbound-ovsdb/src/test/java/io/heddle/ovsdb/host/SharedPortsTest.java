@@ -9,7 +9,7 @@ import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.ovsdb.host.HostConfiguration.ControllerAddress;
-import io.heddle.ovsdb.host.HostState.Interface;
+import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
@@ -69,7 +69,7 @@ class SharedPortsTest {
 
   private List<Interface> tunnels() {
     var state = host.state();
-    return state.portsOf(state.bridge("br-int").orElseThrow()).stream()
+    return host.portsOf(state.bridge("br-int").orElseThrow()).stream()
         .flatMap(port -> state.interfacesOf(port).stream())
         .filter(row -> row.options().containsKey("remote_ip"))
         .toList();

@@ -35,7 +35,11 @@ class StrayInterfacesTest {
 
   private List<String> found() {
     var state = host.state();
-    return StrayInterfaces.of(state, state.bridge("br-int").orElseThrow(), network.snapshot());
+    var strays = new StrayInterfaces();
+    for (var row : state.interfaces().values()) {
+      strays.update(row.name(), state, state.bridge("br-int").orElseThrow());
+    }
+    return strays.messages(network.snapshot());
   }
 
   @Test

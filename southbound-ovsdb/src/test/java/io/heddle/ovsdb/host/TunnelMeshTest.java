@@ -9,7 +9,7 @@ import io.heddle.model.net.TunnelType;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.ovsdb.host.HostConfiguration.ControllerAddress;
-import io.heddle.ovsdb.host.HostState.Interface;
+import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
@@ -286,7 +286,7 @@ class TunnelMeshTest {
   /** "NAME TYPE REMOTE-IP OFPORT" of each marked port of the bridge, sorted. */
   private List<String> tunnels() {
     var state = host.state();
-    return state.portsOf(state.bridge("br-int").orElseThrow()).stream()
+    return host.portsOf(state.bridge("br-int").orElseThrow()).stream()
         .filter(p -> p.externalIds().containsKey("ovn-chassis-id"))
         .flatMap(p -> state.interfacesOf(p).stream())
         .map(

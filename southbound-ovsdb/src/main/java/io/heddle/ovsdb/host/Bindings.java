@@ -1,0 +1,178 @@
+package io.heddle.ovsdb.host;
+
+import io.heddle.model.Edit;
+import io.heddle.model.PortClaims;
+import io.heddle.model.net.PortAddresses;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.schema.Row;
+import io.heddle.model.schema.Schema;
+import io.heddle.model.state.Snapshot;
+import io.heddle.ovsdb.host.HostRows.Bridge;
+import io.heddle.ovsdb.host.HostRows.Interface;
+import io.heddle.v1.Operation;
+import io.heddle.v1.PortBinding;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Compares the interfaces that claim logical ports with the host's {@link PortBinding} rows. */
+final class Bindings {
+  private final UUID chassis;
+
+  /** The names of the interfaces that claim a port. */
+  private final NavigableSet<String> claims = new TreeSet<>();
+
+  /** The name of the first interface that exceeds {@link Observation#BINDINGS_PER_HOST}. */
+  private Optional<String> firstUnbound = Optional.empty();
+
+  /** Why an interface cannot be bound, by its name. */
+  private final Map<String, String> faults = new TreeMap<>();
+
+  /** The interfaces that differed last time. The store may have refused their changes. */
+  private Set<String> differing = Set.of();
+
+  Bindings(UUID chassis) {
+    this.chassis = chassis;
+  }
+
+  /** Returns the binding of an interface. */
+  static Optional<Row> stored(UUID chassis, String name, Snapshot snapshot) {
+    return snapshot.index(PortBinding.class, "chassis,interface", chassis + "," + name).stream()
+        .findFirst()
+        .flatMap(uuid -> snapshot.row(PortBinding.class, uuid));
+  }
+
+  /**
+   * Returns the difference for all interfaces.
+   *
+   * @param changed the interfaces that may have changed since the last call, here or in the store
+   * @param bridge the integration bridge; empty if it does not exist
+   */
+  Observation compare(
+      Set<String> changed, HostState host, Optional<Bridge> bridge, Snapshot snapshot) {
+    Function<String, Optional<Interface>> claim =
+        name ->
+            bridge
+                .flatMap(b -> host.interfaceOf(b, name))
+                .filter(row -> row.ofport().isPresent() && !row.logicalPort().isEmpty());
+    changed.forEach(claims::remove);
+    changed.stream().filter(name -> claim.apply(name).isPresent()).forEach(claims::add);
+    var names = new TreeSet<>(changed);
+    names.addAll(differing);
+    if (moveLimit()) {
+      names.addAll(claims);
+    }
+    differing = new HashSet<>();
+    var operations = new ArrayList<Operation>();
+    for (var name : names) {
+      boolean allowed = firstUnbound.filter(first -> first.compareTo(name) <= 0).isEmpty();
+      faults.remove(name);
+      var valid = claim.apply(name).filter(row -> allowed && isValid(row));
+      if (operations.addAll(operations(valid, stored(chassis, name, snapshot), snapshot))) {
+        differing.add(name);
+      }
+    }
+    var excess =
+        firstUnbound.map(
+            first ->
+                "it claims "
+                    + claims.size()
+                    + " ports; only "
+                    + Observation.BINDINGS_PER_HOST
+                    + " are bound; move VMs to other hosts");
+    return new Observation(
+        List.of(), operations, Stream.concat(excess.stream(), faults.values().stream()).toList());
+  }
+
+  /** Updates {@link #firstUnbound}, and returns whether it has changed. */
+  private boolean moveLimit() {
+    var before = firstUnbound;
+    firstUnbound =
+        claims.size() > Observation.BINDINGS_PER_HOST
+            ? claims.stream().skip(Observation.BINDINGS_PER_HOST).findFirst()
+            : Optional.empty();
+    return !firstUnbound.equals(before);
+  }
+
+  private boolean isValid(Interface claim) {
+    var kind = Schema.rows().kind(PortBinding.class);
+    var name = claim.name();
+    var id = claim.logicalPort();
+    var fault =
+        HostText.fault(kind.column("interface"), name)
+            .map(why -> "the interface name " + HostText.quote(name) + " " + why)
+            .or(
+                () ->
+                    HostText.fault(kind.column("logical_port"), id)
+                        .map(
+                            why ->
+                                "external_ids:iface-id of interface %s, %s, %s"
+                                    .formatted(HostText.quote(name), HostText.quote(id), why)));
+    fault.ifPresent(why -> faults.put(name, why + "; correct it"));
+    return fault.isEmpty();
+  }
+
+  /** A binding for another logical port is a new claim, with a new age. */
+  private List<Operation> operations(
+      Optional<Interface> claim, Optional<Row> stored, Snapshot snapshot) {
+    var port = claim.map(Interface::logicalPort);
+    var same =
+        stored.filter(row -> port.equals(Optional.of(row.as(PortBinding.class).getLogicalPort())));
+    if (same.isPresent()) {
+      var known = same.get().as(PortBinding.class);
+      var observed = observed(claim.orElseThrow(), known, snapshot);
+      return observed.equals(known) ? List.of() : List.of(Edit.put(same.get().uuid(), observed));
+    }
+    var operations = new ArrayList<Operation>(2);
+    stored.ifPresent(row -> operations.add(Edit.delete(PortBinding.class, row.uuid())));
+    claim
+        .map(row -> observed(row, PortBinding.getDefaultInstance(), snapshot))
+        .ifPresent(observed -> operations.add(Edit.put(observed)));
+    return operations;
+  }
+
+  private PortBinding observed(Interface claim, PortBinding known, Snapshot snapshot) {
+    return versioned(claim, snapshot)
+        .setLogicalPort(claim.logicalPort())
+        .setChassis(chassis.toString())
+        .setInterface(claim.name())
+        .setOfport(claim.ofport().orElseThrow())
+        .setAttachedMac(attachedMac(claim, snapshot))
+        // These fields do not come from the host's database.
+        .setSeenMac(known.getSeenMac())
+        .setArrival(known.getArrival())
+        .setCtZone(known.getCtZone())
+        .build();
+  }
+
+  /** A version that the store cannot hold counts as none. */
+  private static PortBinding.Builder versioned(Interface claim, Snapshot snapshot) {
+    if (FormatVersion.of(snapshot) < FormatVersion.INTERFACE_VERSIONS) {
+      return PortBinding.newBuilder();
+    }
+    var column = Schema.rows().kind(PortBinding.class).column("iface_id_ver");
+    var version = claim.externalIds().getOrDefault(PortClaims.VERSION, "");
+    return PortBinding.newBuilder()
+        .setIfaceIdVer(HostText.fault(column, version).isEmpty() ? version : "");
+  }
+
+  /** The VM's MAC address; empty if the host has none or an invalid one. */
+  private static String attachedMac(Interface claim, Snapshot snapshot) {
+    var mac = claim.externalIds().getOrDefault("attached-mac", "");
+    boolean taken = FormatVersion.of(snapshot) >= FormatVersion.ATTACHED_MAC;
+    return taken
+            && PortAddresses.macFault(mac).isEmpty()
+            && FormatVersion.allowsMac(FormatVersion.of(snapshot), PortAddresses.macBits(mac))
+        ? mac
+        : "";
+  }
+}
