@@ -1,0 +1,220 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"net"
+	"strings"
+	"testing"
+	"time"
+
+	"heddle.io/cni/internal/linux"
+)
+
+const (
+	both   = "tcp udp"
+	pod    = "10.244.1.5"
+	client = "198.51.100.7"
+)
+
+// entries returns a note with one entry for TCP and one for UDP.
+func entries(address string, port int, to string, toPort int, more string) string {
+	one := fmt.Sprintf(`{"address":%q,"port":%d,"to":%q,"toPort":%d,"insidePort":80%s,"protocol":`, address, port, to, toPort, more)
+	return "[" + one + `"tcp"},` + one + `"udp"},` + one + `"sctp"}]`
+}
+
+func TestPodsNodeAndOutsideReachEachOther(t *testing.T) {
+	forBothVersions(t, func(t *testing.T, c *cluster) {
+		c.serve(c.pods, "10.244.1.5:80", "10.244.2.5:80", "10.96.0.2:80")
+		c.serve(c.outside, "198.51.100.7:80")
+		c.serve(c.machine, "192.0.2.11:6443")
+		c.expect(c.machine, both, "", "10.244.1.5:80", "80 sees 10.244.1.2")
+		c.expect(c.machine, both, "", "10.244.2.5:80", "80 sees 10.244.1.2")
+		c.expect(c.machine, both, "192.0.2.11", "10.244.2.5:80", "80 sees 10.244.1.3")
+		c.expect(c.pods, both, pod, "198.51.100.7:80", "80 sees 192.0.2.11")
+		c.expect(c.pods, both, pod, "192.0.2.11:6443", "6443 sees 10.244.1.5")
+		c.expect(c.outside, both, client, "10.244.1.5:80", "80 sees 198.51.100.7")
+
+		c.expect(c.machine, both, "", "10.96.0.2:80", "80 sees 10.244.1.3")
+		c.expect(c.outside, both, client, "10.96.0.2:80", "80 sees 10.244.1.4")
+		c.expect(c.machine, "tcp", "", "10.96.0.1:443", "6443 sees 10.244.1.3")
+		c.expect(c.pods, "tcp", pod, "10.96.0.1:443", "6443 sees 10.244.1.5")
+
+		c.expect(c.pods, both, pod, "10.96.0.9:80", "refused")
+		c.expect(c.machine, both, "", "10.96.0.9:80", "refused")
+		c.expect(c.outside, both, client, "10.96.0.9:80", "refused")
+	})
+}
+
+func TestEntriesTranslateEachKindOfClient(t *testing.T) {
+	forBothVersions(t, func(t *testing.T, c *cluster) {
+		c.serve(c.pods, "10.96.0.2:80", "10.96.0.2:1001", "10.96.0.2:1002", "10.244.1.5:80", "10.244.1.5:8080")
+		c.note("entry:a", entries("", 30001, "10.96.0.2", 1001, ""),
+			"entry:b", entries("", 30002, "10.96.0.2", 1002, `,"keepClient":true`),
+			"entry:c", entries("203.0.113.9", 443, "10.96.0.2", 1001, `,"sources":["198.51.100.7/32","10.244.1.0/24","10.244.1.5/32"]`),
+			"entry:d", entries("", 30003, "10.96.0.2", 1001, `,"sources":[]`),
+			"entry:e", entries("", 30001, "10.96.0.2", 1002, ""),
+			"entry:f", entries("", 8000, "10.244.1.5", 8080, `,"keepClient":true`),
+			"entry:g", entries("", 443, "10.96.0.1", 443, ""))
+		c.awaitReply(c.outside, "tcp", client, "192.0.2.11:30001", "1001 sees 10.244.1.4")
+		c.expect(c.outside, "udp", client, "192.0.2.11:30001", "1001 sees 10.244.1.4")
+		c.expect(c.outside, both, client, "192.0.2.11:30002", "1002 sees 198.51.100.7")
+		c.expect(c.pods, both, pod, "192.0.2.11:30002", "80 sees 10.244.1.4")
+		c.expect(c.machine, both, "", "192.0.2.11:30002", "80 sees 10.244.1.3")
+		c.expect(c.machine, both, "", "127.0.0.1:30002", "refused")
+		c.expect(c.pods, both, pod, "192.0.2.1:30002", "refused")
+
+		c.expect(c.outside, both, client, "203.0.113.9:443", "1001 sees 10.244.1.4")
+		c.expect(c.pods, both, pod, "203.0.113.9:443", "80 sees 10.244.1.4")
+		c.expect(c.outside, both, "198.51.100.8", "203.0.113.9:443", "silent")
+		c.expect(c.outside, both, client, "192.0.2.11:30003", "silent")
+
+		c.expect(c.outside, both, client, "192.0.2.11:8000", "8080 sees 198.51.100.7")
+		c.expect(c.pods, both, pod, "192.0.2.11:8000", "80 sees 10.244.1.4")
+		c.expect(c.machine, both, "", "192.0.2.11:8000", "80 sees 10.244.1.3")
+
+		c.serve(c.machine, "192.0.2.11:6443")
+		c.expect(c.outside, "tcp", client, "192.0.2.11:443", "6443 sees 10.244.1.4")
+		has(t, c.sh("%s", c.of("nft -n list table ip heddle")), c.of("132 . 30001 : 10.96.0.2 . 1001"))
+	})
+}
+
+func TestForgedPacketsAreDropped(t *testing.T) {
+	forBothVersions(t, func(t *testing.T, c *cluster) {
+		c.serve(c.outside, "192.0.2.1:6081", "192.0.2.1:4899")
+		c.serve(c.machine, "192.0.2.11:6081")
+		c.expect(c.pods, "tcp", pod, "192.0.2.1:6081", "6081 sees 192.0.2.11")
+		c.expect(c.pods, "udp", pod, "192.0.2.1:6081", "silent")
+		c.expect(c.pods, "udp", pod, "192.0.2.11:6081", "silent")
+		c.expect(c.pods, "udp", pod, "192.0.2.1:4899", "4899 sees 192.0.2.11")
+		c.vsctl("add-port", "br-int", "t", "--", "set", "Interface", "t", "type=vxlan", "options:dst_port=4899")
+		c.awaitReply(c.pods, "udp", pod, "192.0.2.1:4899", "silent")
+
+		c.note("entry:a", entries("", 6081, "10.96.0.2", 1001, ""))
+		await(t, "tunnels use UDP port 6081", func() string { return c.file("log") })
+		c.expect(c.outside, "udp", client, "192.0.2.11:6081", "6081 sees 198.51.100.7")
+
+		equal(t, "GRE from the node arrives", c.arrives(c.machine, "192.0.2.11", c.outside, "192.0.2.1", 47), true)
+		equal(t, "another protocol from a pod arrives", c.arrives(c.pods, pod, c.outside, "192.0.2.1", 253), true)
+		equal(t, "GRE from a pod arrives", c.arrives(c.pods, pod, c.machine, "192.0.2.11", 47), false)
+
+		c.sh("sysctl -q net.ipv4.conf.all.rp_filter=0")
+		c.outside.sh("%s", c.of("ip address add 10.244.2.9/32 dev lo"))
+		equal(t, "a packet from outside arrives", c.arrives(c.outside, client, c.pods, pod, 253), true)
+		equal(t, "a packet from outside with a pod's address arrives", c.arrives(c.outside, "10.244.2.9", c.pods, pod, 253), false)
+
+		c.sh("ip link set eth0 down; ip link set eth0 name hdl-1 up; %s", c.of("ip address replace 192.0.2.11/24 dev hdl-1"))
+		c.expect(c.outside, "udp", "192.0.2.1", "192.0.2.11:6081", "silent")
+	})
+}
+
+// arrives sends one packet of an IP protocol.
+func (c *cluster) arrives(sender *machine, from string, receiver *machine, to string, protocol int) bool {
+	open := func(m *machine, address string) (socket net.PacketConn) {
+		await(c.t, "<nil>", func() string {
+			return fmt.Sprint(linux.Inside(m.namespace, func() (err error) {
+				socket, err = net.ListenPacket(fmt.Sprint("ip:", protocol), c.of(address))
+				return err
+			}))
+		})
+		c.t.Cleanup(func() { socket.Close() })
+		return socket
+	}
+	socket := open(receiver, to)
+	_, err := open(sender, from).WriteTo(make([]byte, 20), &net.IPAddr{IP: net.ParseIP(c.of(to))})
+	must(c.t, err)
+	must(c.t, socket.SetDeadline(time.Now().Add(500*time.Millisecond)))
+	_, _, err = socket.ReadFrom(make([]byte, 99))
+	return err == nil
+}
+
+func TestUDPClientsFollowTheirEntry(t *testing.T) {
+	forBothVersions(t, func(t *testing.T, c *cluster) {
+		c.serve(c.pods, "10.96.0.2:1001", "10.96.0.2:1002")
+		c.serve(c.machine, "192.0.2.11:53")
+		connection, err := c.dial(c.outside, "udp", client, "192.0.2.11:53", time.Second)
+		reply := func() string { return exchange(connection, err, 150*time.Millisecond) }
+		await(t, "53 sees", reply)
+		c.note("entry:a", entries("", 53, "10.96.0.2", 1001, ""))
+		await(t, "1001 sees", reply)
+		c.note("entry:a", entries("", 53, "10.96.0.2", 1002, ""))
+		await(t, "1002 sees", reply)
+		kill(c.daemon)
+		c.unmark("heddle0", "heddle-host:entry:a")
+		c.startDaemon("--controllers", "tcp:192.0.2.11:6640")
+		await(t, "53 sees", reply)
+	})
+}
+
+func TestRestartsInterruptNothing(t *testing.T) {
+	forBothVersions(t, func(t *testing.T, c *cluster) {
+		c.serve(c.pods, "10.96.0.2:1001")
+		c.note("entry:a", entries("", 30001, "10.96.0.2", 1001, ""))
+		c.awaitReply(c.outside, "tcp", client, "192.0.2.11:30001", "1001 sees 10.244.1.4")
+		connection, err := c.dial(c.outside, "tcp", client, "192.0.2.11:30001", time.Second)
+		c.expect(c.outside, "udp", client, "192.0.2.11:30001", "1001 sees 10.244.1.4")
+		tracked := func() string {
+			return c.sh(`grep -c 'udp.*dport=30001' /proc/thread-self/net/nf_conntrack || true`)
+		}
+		equal(t, "the number of UDP connections", tracked(), "1")
+		kill(c.daemon)
+		c.startDaemon("--controllers", "tcp:192.0.2.11:6640")
+		for end := time.Now().Add(patience); c.file("ready") != "ready\n" && time.Now().Before(end); time.Sleep(time.Millisecond) {
+			c.expect(c.outside, "tcp", client, "192.0.2.11:30001", "1001 sees 10.244.1.4")
+		}
+		equal(t, "the old connection's reply", exchange(connection, err, time.Second), c.of("1001 sees 10.244.1.4"))
+		equal(t, "the number of UDP connections", tracked(), "1")
+
+		// Open vSwitch restarts with a new interface, and a firewall has flushed all rules meanwhile.
+		kill(c.server)
+		c.awaitState("check that Open vSwitch runs")
+		c.expect(c.outside, "tcp", client, "192.0.2.11:30001", "1001 sees 10.244.1.4")
+		c.sh("nft flush ruleset")
+		c.startDatabase()
+		c.awaitState("ready")
+		c.sh("ip link delete heddle0")
+		c.plug()
+		c.awaitReply(c.outside, "tcp", client, "192.0.2.11:30001", "1001 sees 10.244.1.4")
+	})
+}
+
+// The rules are those that kube-proxy's nftables mode has for a node port and for unknown ports of a ClusterIP.
+func TestKubeProxyServesItsOwnPorts(t *testing.T) {
+	forBothVersions(t, func(t *testing.T, c *cluster) {
+		c.serve(c.pods, "10.244.1.5:80", "10.96.0.2:1001")
+		c.note("entry:a", entries("", 30001, "10.96.0.2", 1001, ""))
+		c.awaitReply(c.outside, "tcp", client, "192.0.2.11:30001", "1001 sees")
+		c.sh("%s", strings.ReplaceAll(c.of(`nft 'table ip kube-proxy {
+			chain service { tcp dport 30001 meta mark set meta mark | 0x4000 dnat to POD; }
+			chain nat-prerouting { type nat hook prerouting priority -100; jump service; }
+			chain nat-output { type nat hook output priority -100; jump service; }
+			chain nat-postrouting { type nat hook postrouting priority 100; meta mark & 0x4000 != 0 masquerade; }
+			chain filter-forward { type filter hook forward priority 0; ct state new ip daddr 10.96.0.2 reject; }
+		}'`), "POD", c.at("10.244.1.5:80").String()))
+		c.expect(c.outside, "tcp", client, "192.0.2.11:30001", "80 sees 10.244.1.4")
+		c.expect(c.pods, "tcp", pod, "192.0.2.11:30001", "80 sees 10.244.1.4")
+		c.expect(c.machine, "tcp", "", "192.0.2.11:30001", "80 sees 10.244.1.3")
+	})
+}
+
+func TestHealthChecksCountLocalEndpoints(t *testing.T) {
+	forBothVersions(t, func(t *testing.T, c *cluster) {
+		reply := func() string {
+			connection, err := c.dial(c.outside, "tcp", client, "192.0.2.11:31000", time.Second)
+			if err != nil {
+				return err.Error()
+			}
+			fmt.Fprint(connection, "GET /healthz HTTP/1.0\r\n\r\n")
+			text, _ := io.ReadAll(connection)
+			return string(text)
+		}
+		c.note("health:shop/web", "31000")
+		await(t, "503 Service Unavailable", reply)
+		c.note("local:shop/web", "2")
+		await(t, "200 OK", reply)
+		has(t, reply(), "X-Load-Balancing-Endpoint-Weight: 2", "application/json",
+			`{"service":{"namespace":"shop","name":"web"},"localEndpoints":2,"serviceProxyHealthy":true}`)
+		c.unmark("heddle0", "heddle-host:health:shop/web")
+		await(t, "refused", reply)
+	})
+}

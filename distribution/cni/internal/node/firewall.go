@@ -1,0 +1,102 @@
+package node
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os/exec"
+	"sort"
+	"strconv"
+	"strings"
+
+	"heddle.io/cni/internal/ovsdb"
+)
+
+var defaultPorts = map[string]uint16{"geneve": 6081, "vxlan": 4789}
+
+// firewall keeps the nftables tables equal to the notes.
+type firewall struct {
+	script string            // as last applied
+	udp    map[udpEntry]bool // the entries that conntrack agrees with; nil after a start
+}
+
+func (f *firewall) apply(n notes, tunnelPorts []uint16) error {
+	script, err := rules(n, tunnelPorts)
+	if err != nil || script == f.script {
+		return err
+	}
+	if f.udp == nil {
+		f.udp = installedUDPEntries()
+	}
+	if _, err := nft(script, "-f", "-"); err != nil {
+		return err
+	}
+	udp := udpEntries(n)
+	if err := flushUDP(f.udp, udp); err != nil {
+		return err
+	}
+	f.script, f.udp = script, udp
+	return nil
+}
+
+// inspect notices that another program has removed the tables, so that the next apply restores them. It returns warnings
+// about chains that drop forwarded packets, because no other table can overrule those.
+func (f *firewall) inspect(n notes) []string {
+	var listing struct {
+		Nftables []struct {
+			Chain struct{ Family, Table, Name, Hook, Policy string }
+		}
+	}
+	output, err := nft("", "-j", "list", "chains")
+	if err == nil {
+		err = json.Unmarshal(output, &listing)
+	}
+	if err != nil {
+		return []string{err.Error()}
+	}
+	var warnings []string
+	present := map[string]bool{}
+	for _, object := range listing.Nftables {
+		chain := object.Chain
+		if chain.Table == "heddle" {
+			present[chain.Family] = true
+		} else if chain.Hook == "forward" && chain.Policy == "drop" && chain.Family != "bridge" {
+			warnings = append(warnings, fmt.Sprintf("the chain %s of table %s %s drops forwarded packets by default;"+
+				" it must accept those from and to heddle0 (see kubernetes-nodes.md in Heddle's manual)", chain.Name, chain.Family, chain.Table))
+		}
+	}
+	for _, own := range n.networks {
+		if !present[family(own.Gateway)] {
+			f.script, f.udp = "", nil
+		}
+	}
+	return warnings
+}
+
+// tunnelPorts returns the UDP ports on which this node receives tunnel packets, or soon will.
+func tunnelPorts(interfaces []ovsdb.Row, encapsulation string) []uint16 {
+	ports := []uint16{defaultPorts[encapsulation]}
+	seen := map[uint16]bool{0: true, ports[0]: true}
+	for _, row := range interfaces {
+		port := defaultPorts[row.String("type")]
+		if chosen, err := strconv.ParseUint(row.Map("options")["dst_port"], 10, 16); err == nil {
+			port = uint16(chosen)
+		}
+		if !seen[port] {
+			ports, seen[port] = append(ports, port), true
+		}
+	}
+	sort.Slice(ports, func(i, j int) bool { return ports[i] < ports[j] })
+	return ports
+}
+
+func nft(input string, arguments ...string) ([]byte, error) {
+	var complaint bytes.Buffer
+	command := exec.Command("nft", arguments...)
+	command.Stdin, command.Stderr = strings.NewReader(input), &complaint
+	output, err := command.Output()
+	if err != nil {
+		return nil, fmt.Errorf("nft %s: %w: %.500s", strings.Join(arguments, " "), err, strings.TrimSpace(complaint.String()))
+	}
+	return output, nil
+}

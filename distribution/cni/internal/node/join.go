@@ -1,0 +1,191 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"heddle.io/cni/internal/linux"
+	"heddle.io/cni/internal/ovsdb"
+	"heddle.io/cni/internal/podport"
+)
+
+const (
+	rootTable = "Open_vSwitch"
+	// ownPrefix begins the keys that record the values which this program has set. Other values are the administrator's.
+	ownPrefix = "heddle-cni:"
+
+	cmsOptionsKey, cmsOption   = "ovn-cms-options", "heddle-kubernetes"
+	mappingsKey, mappingPrefix = "ovn-bridge-mappings", "k8s-"
+)
+
+// join points Open vSwitch to the controllers. Parts whose input is missing stay as they are, and are reported as errors.
+func join(db *ovsdb.Client, o options) error {
+	roots := db.Rows(rootTable)
+	if len(roots) == 0 {
+		return errors.New("the database of Open vSwitch is empty; run `ovs-vsctl init`")
+	}
+	present := roots[0].Map("external_ids")
+	wanted, settingsErr := settings(present, o)
+	operations := changeSettings(present, wanted)
+	targets, err := o.targets()
+	if err == nil {
+		var tls []ovsdb.Operation
+		if tls, err = changeTLS(db.Rows("SSL"), o.tls); err == nil {
+			operations = append(append(operations, tls...), changeManagers(db.Rows("Manager"), targets)...)
+		}
+	}
+	if len(operations) != 0 {
+		if _, err := db.Transact(operations...); err != nil {
+			return err
+		}
+	}
+	return first(err, settingsErr)
+}
+
+// settings returns the wanted values of Open_vSwitch.external_ids. An empty value removes its key.
+func settings(present map[string]string, o options) (map[string]string, error) {
+	wanted := map[string]string{cmsOptionsKey: withElement(present[cmsOptionsKey], cmsOption, cmsOption)}
+	set := func(key, value string) {
+		if present[key] != value {
+			wanted[key], wanted[ownPrefix+key] = value, value
+		}
+	}
+	set("system-id", o.node)
+	set("hostname", o.node)
+	set("ovn-encap-type", o.encapsulation)
+	for key, value := range map[string]string{"ovn-encap-ip": o.tunnelAddress.String(), "ovn-bridge-datapath-type": o.datapathType} {
+		if present[key] == "" || present[key] == present[ownPrefix+key] {
+			set(key, value)
+		}
+	}
+	mapping, err := directMapping(o)
+	if err == nil {
+		wanted[mappingsKey] = withElement(present[mappingsKey], mappingPrefix, mapping)
+	}
+	return wanted, err
+}
+
+// directMapping names the provider network after the bridge's IP network, so that nodes in one network agree on the name.
+func directMapping(o options) (string, error) {
+	if o.directBridge == "" {
+		return "", nil
+	}
+	link, err := linux.Link(o.directBridge)
+	if link == nil {
+		return "", first(err, fmt.Errorf("the bridge %s of --direct-bridge does not exist; create it with the node's network card", o.directBridge))
+	}
+	addresses, err := linux.Addresses(link)
+	name := ""
+	for _, address := range addresses {
+		if !address.IsSingleIP() && (name == "" || address.Addr() == o.tunnelAddress) {
+			name = strings.NewReplacer(":", "-", "/", "-").Replace(address.Masked().String())
+		}
+	}
+	if err != nil || name == "" {
+		return "", first(err, fmt.Errorf("the bridge %s of --direct-bridge has no IP network; give it the node's address", o.directBridge))
+	}
+	return mappingPrefix + name + ":" + o.directBridge, nil
+}
+
+// withElement replaces the elements with a prefix in a list that is separated by commas. An empty element removes them.
+func withElement(list, prefix, element string) string {
+	var kept []string
+	for _, one := range strings.Split(list, ",") {
+		if strings.HasPrefix(strings.TrimSpace(one), prefix) {
+			one, element = element, ""
+		}
+		if one != "" {
+			kept = append(kept, one)
+		}
+	}
+	if element != "" {
+		kept = append(kept, element)
+	}
+	return strings.Join(kept, ",")
+}
+
+func changeSettings(present, wanted map[string]string) []ovsdb.Operation {
+	var keys []any
+	values := map[string]string{}
+	for key, value := range wanted {
+		if present[key] != value {
+			keys = append(keys, key)
+			if value != "" {
+				values[key] = value
+			}
+		}
+	}
+	if len(keys) == 0 {
+		return nil
+	}
+	return []ovsdb.Operation{
+		ovsdb.Remove(rootTable, ovsdb.All, "external_ids", ovsdb.Set(keys...)),
+		ovsdb.Add(rootTable, ovsdb.All, "external_ids", ovsdb.Map(values)),
+	}
+}
+
+// changeTLS sets only the paths. Open vSwitch itself reads renewed files.
+func changeTLS(present []ovsdb.Row, folder string) ([]ovsdb.Operation, error) {
+	if folder == "" {
+		if len(present) != 0 && isOwn(present[0]) {
+			return []ovsdb.Operation{ovsdb.Update(rootTable, ovsdb.All, ovsdb.Columns{"ssl": ovsdb.Set()})}, nil
+		}
+		return nil, nil
+	}
+	row := ovsdb.Columns{"external_ids": ovsdb.Map(map[string]string{podport.Mark: "ssl"})}
+	same := len(present) != 0
+	for _, file := range [][2]string{{"private_key", "key.pem"}, {"certificate", "certificate.pem"}, {"ca_cert", "authority.pem"}} {
+		column, path := file[0], filepath.Join(folder, file[1])
+		if _, err := os.Stat(path); err != nil {
+			return nil, fmt.Errorf("waiting for the node's certificate: %w", err)
+		}
+		row[column] = path
+		same = same && present[0].String(column) == path
+	}
+	if same {
+		return nil, nil
+	}
+	return []ovsdb.Operation{
+		ovsdb.Insert("SSL", "ssl", row),
+		ovsdb.Update(rootTable, ovsdb.All, ovsdb.Columns{"ssl": ovsdb.Inserted("ssl")}),
+	}, nil
+}
+
+// changeManagers leaves the managers of the controller and of the administrator alone.
+func changeManagers(present []ovsdb.Row, targets []string) []ovsdb.Operation {
+	var operations []ovsdb.Operation
+	missing := map[string]bool{}
+	for _, target := range targets {
+		missing[target] = true
+	}
+	for _, row := range present {
+		if isOwn(row) && !missing[row.String("target")] {
+			operations = append(operations, ovsdb.Remove(rootTable, ovsdb.All, "manager_options", ovsdb.UUID(row.UUID())))
+		}
+		delete(missing, row.String("target"))
+	}
+	for target := range missing {
+		name := fmt.Sprint("manager", len(operations))
+		operations = append(operations,
+			// By default Open vSwitch waits up to eight seconds before it connects again, and new pods wait with it.
+			ovsdb.Insert("Manager", name, ovsdb.Columns{
+				"target": target, "max_backoff": 1000, "external_ids": ovsdb.Map(map[string]string{podport.Mark: "manager"}),
+			}),
+			ovsdb.Add(rootTable, ovsdb.All, "manager_options", ovsdb.Inserted(name)))
+	}
+	return operations
+}
+
+func isOwn(row ovsdb.Row) bool { return row.Map("external_ids")[podport.Mark] != "" }
+
+func first(errs ...error) error {
+	for _, err := range errs {
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,185 @@
+// Package node is the command `heddle-cni node`. It joins the node's Open vSwitch to Heddle, and applies the controller's notes
+// to Linux: addresses, routes and nftables rules, which OVSDB cannot set.
+//
+// Each round compares everything with the wanted state. Nothing is undone when the command ends, so traffic continues while it
+// restarts.
+package node
+
+import (
+	"errors"
+	"fmt"
+	"log"
+	"os"
+	"os/signal"
+	"strings"
+	"time"
+
+	"github.com/vishvananda/netlink"
+	"golang.org/x/sys/unix"
+
+	"heddle.io/cni/internal/ovsdb"
+	"heddle.io/cni/internal/podport"
+)
+
+const (
+	retryInterval = 500 * time.Millisecond
+	// Changes of files, routes and rules by other programs cause no event, and are found within this time.
+	inspectionInterval = 10 * time.Second
+
+	readyState = "ready"
+)
+
+// watches leaves out the pods' interfaces, so a new pod causes no work here.
+var watches = map[string]ovsdb.Watch{
+	rootTable: {Columns: []string{"external_ids"}},
+	"Manager": {Columns: []string{"target", "external_ids"}},
+	"SSL":     {Columns: []string{"private_key", "certificate", "ca_cert", "external_ids"}},
+	"Interface": {Columns: []string{"name", "type", "options", "external_ids"}, Where: []ovsdb.Condition{
+		ovsdb.Equal("name", podport.NodeInterface), ovsdb.Equal("type", "geneve"), ovsdb.Equal("type", "vxlan"),
+	}},
+}
+
+type daemon struct {
+	options
+	firewall  firewall
+	health    healthServers
+	wake      chan struct{}
+	installed bool
+
+	inspected time.Time
+	findings  []string        // of the last inspection
+	logged    map[string]bool // messages of the last round
+}
+
+// Run is the command node. Without --remove it returns only if its flags are invalid.
+func Run(arguments []string) error {
+	o, err := parseOptions("node", arguments)
+	if err == nil && o.remove {
+		return remove(o)
+	}
+	if err = first(err, o.validate()); err != nil {
+		return err
+	}
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, unix.SIGTERM, unix.SIGINT)
+	go func() {
+		<-signals
+		os.Exit(0)
+	}()
+	d := &daemon{options: o, health: healthServers{}, wake: make(chan struct{}, 1)}
+	d.report(errors.New("starting"), nil)
+	go d.watchInterface()
+	for {
+		d.report(fmt.Errorf("%w; check that Open vSwitch runs", d.session()), nil)
+		time.Sleep(retryInterval)
+	}
+}
+
+// Ready is the command ready. Its error is the reason why the node is not set up.
+func Ready(arguments []string) error {
+	o, err := parseOptions("ready", arguments)
+	if err != nil {
+		return err
+	}
+	if o.readyFile == "" {
+		return errors.New("--ready-file is missing")
+	}
+	content, err := os.ReadFile(o.readyFile)
+	if state := strings.TrimSpace(string(content)); err == nil && state != readyState {
+		return errors.New(state)
+	}
+	return err
+}
+
+// session converges until the connection to the database fails.
+func (d *daemon) session() error {
+	db, err := ovsdb.Dial(d.socket)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	d.inspected = time.Time{}
+	for err = db.Monitor(watches); err == nil; {
+		joinErr := join(db, d.options)
+		warnings, applyErr := d.apply(db)
+		problem := first(joinErr, applyErr)
+		if problem == nil && !(d.installed && isInstalled(d.options)) {
+			problem = install(d.options)
+			d.installed = problem == nil
+		}
+		d.report(problem, warnings)
+		pause := inspectionInterval
+		if problem != nil {
+			pause = retryInterval
+		}
+		err = db.Await(d.wake, pause)
+	}
+	return err
+}
+
+// apply makes Linux agree with the notes. It also runs while the node cannot join, because the notes outlast a reboot.
+func (d *daemon) apply(db *ovsdb.Client) (warnings []string, err error) {
+	interfaces := db.Rows("Interface")
+	var ids map[string]string
+	for _, row := range interfaces {
+		if row.String("name") == podport.NodeInterface {
+			ids = row.Map("external_ids")
+		}
+	}
+	ports := tunnelPorts(interfaces, d.encapsulation)
+	n, err := parseNotes(ids, ports)
+	if err != nil {
+		return nil, err
+	}
+	if time.Since(d.inspected) >= inspectionInterval {
+		d.inspected, d.findings = time.Now(), d.firewall.inspect(n)
+		stale, err := podport.RemoveStale(db)
+		if err != nil {
+			d.findings = append(d.findings, "cannot remove stale ports: "+err.Error())
+		} else if len(stale) != 0 {
+			log.Print("removed the ports of pods that are gone: ", strings.Join(stale, " "))
+		}
+	}
+	warnings = append(append(n.faults, d.findings...), d.health.serve(n.checks)...)
+	// The rules come first, so that no packet is forwarded without them.
+	if err := d.firewall.apply(n, ports); err != nil {
+		return warnings, err
+	}
+	return warnings, configureInterface(n)
+}
+
+// watchInterface starts a round when the node's interface changes, because a restart of Open vSwitch may recreate it.
+func (d *daemon) watchInterface() {
+	for ; ; time.Sleep(retryInterval) {
+		updates, done := make(chan netlink.LinkUpdate), make(chan struct{})
+		if netlink.LinkSubscribe(updates, done) == nil {
+			for update := range updates {
+				if update.Attrs().Name == podport.NodeInterface && len(d.wake) == 0 {
+					d.wake <- struct{}{}
+				}
+			}
+		}
+		close(done)
+	}
+}
+
+// report writes the state for the command ready, and logs each message once while it applies.
+func (d *daemon) report(problem error, warnings []string) {
+	state := readyState
+	if problem != nil {
+		state = problem.Error()
+	}
+	if d.readyFile != "" {
+		if err := replaceFile(d.readyFile, []byte(state+"\n"), 0o644); err != nil {
+			warnings = append(warnings, "cannot write --ready-file: "+err.Error())
+		}
+	}
+	current := map[string]bool{}
+	for _, message := range append(warnings, state) {
+		if !d.logged[message] {
+			log.Print(message)
+		}
+		current[message] = true
+	}
+	d.logged = current
+}

@@ -1,0 +1,114 @@
+package node
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"strings"
+
+	"heddle.io/cni/internal/ovsdb"
+	"heddle.io/cni/internal/podport"
+)
+
+// controllerMarks are the keys of external_ids by which the controller marks the managers and ports that it creates.
+var controllerMarks = []string{"heddle", "ovn-chassis-id", "ovn-localnet-port", "ovn-l2gateway-port"}
+
+// remove undoes the set-up as far as it can, and returns the first error. Forwarding stays on, because other programs may need it.
+func remove(o options) error {
+	var result error
+	for _, path := range []string{o.configuration(), o.binary(), o.readyFile} {
+		if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
+			result = first(result, err)
+		}
+	}
+	db, err := ovsdb.Dial(o.socket)
+	if err == nil {
+		defer db.Close()
+		err = leave(db)
+	}
+	_, nftErr := nft(deleteTables, "-f", "-")
+	return first(result, err, nftErr)
+}
+
+func leave(db *ovsdb.Client) error {
+	found, err := db.Transact(
+		ovsdb.Select(rootTable, ovsdb.All, "external_ids"),
+		ovsdb.Select("SSL", ovsdb.All, "external_ids"),
+		ovsdb.Select("Manager", ovsdb.All, "_uuid", "external_ids"),
+		podport.Select(nil))
+	if err != nil || len(found[0]) == 0 {
+		return err
+	}
+	present, ssl, managers, pods := found[0][0].Map("external_ids"), found[1], found[2], found[3]
+	// The managers go first, or the controller would restore its ports.
+	operations, _ := changeTLS(ssl, "")
+	for _, row := range managers {
+		if isOwn(row) || isControllers(row) {
+			operations = append(operations, ovsdb.Remove(rootTable, ovsdb.All, "manager_options", ovsdb.UUID(row.UUID())))
+		}
+	}
+	if _, err := db.Transact(append(operations, changeSettings(present, withoutOwnSettings(present))...)...); err != nil {
+		return err
+	}
+	for _, row := range pods {
+		if err := podport.Remove(db, row.String("name")); err != nil {
+			return err
+		}
+	}
+	return removeBridge(db, podport.Bridge(present))
+}
+
+func withoutOwnSettings(present map[string]string) map[string]string {
+	wanted := map[string]string{
+		cmsOptionsKey: withElement(present[cmsOptionsKey], cmsOption, ""),
+		mappingsKey:   withElement(present[mappingsKey], mappingPrefix, ""),
+	}
+	for record, value := range present {
+		if key := strings.TrimPrefix(record, ownPrefix); key != record {
+			wanted[record] = ""
+			if present[key] == value {
+				wanted[key] = ""
+			}
+		}
+	}
+	return wanted
+}
+
+// removeBridge removes the integration bridge and the controller's ports in other bridges. If the bridge has other ports,
+// such as those of VMs, it loses only the node's interface.
+func removeBridge(db *ovsdb.Client, name string) error {
+	found, err := db.Transact(
+		ovsdb.Select("Bridge", ovsdb.Equal("name", name), "_uuid", "ports"),
+		ovsdb.Select("Port", ovsdb.All, "_uuid", "name", "external_ids"))
+	if err != nil || len(found[0]) == 0 {
+		return err
+	}
+	bridge := found[0][0]
+	var removable []any
+	foreign := map[string]bool{}
+	for _, port := range found[1] {
+		if isControllers(port) {
+			removable = append(removable, ovsdb.UUID(port.UUID()))
+		} else if port.String("name") != name {
+			foreign[port.UUID()] = true
+		}
+	}
+	for _, port := range bridge.Strings("ports") {
+		if foreign[port] {
+			return podport.RemoveRows(db, podport.NodeInterface)
+		}
+	}
+	_, err = db.Transact(
+		ovsdb.Remove("Bridge", ovsdb.All, "ports", ovsdb.Set(removable...)),
+		ovsdb.Remove(rootTable, ovsdb.All, "bridges", ovsdb.UUID(bridge.UUID())))
+	return err
+}
+
+func isControllers(row ovsdb.Row) bool {
+	for _, key := range controllerMarks {
+		if _, marked := row.Map("external_ids")[key]; marked {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,103 @@
+package node
+
+import (
+	_ "embed" // for the template
+	"fmt"
+	"net/netip"
+	"strings"
+	"text/template"
+
+	"heddle.io/cni/internal/podport"
+)
+
+// kubeProxyMark is the default mark by which kube-proxy requests masquerading.
+const kubeProxyMark uint32 = 0x4000
+
+// deleteTables succeeds also if the tables do not exist.
+const deleteTables = "table ip heddle\ndelete table ip heddle\ntable ip6 heddle\ndelete table ip6 heddle\n"
+
+//go:embed rules.nft
+var rulesTemplate string
+
+// table holds the values for rules.nft.
+type table struct {
+	network
+	IP, Type, Loopback        string
+	Interface, PodPrefix      string
+	KubeProxyMark, OtherMarks uint32
+	Pods, Services            []netip.Prefix
+	TunnelPorts               []uint16
+	Elements                  map[string][]string // by the name of their set or map
+	Sources                   [][]netip.Prefix    // one chain for each
+	Client                    string
+}
+
+// For returns the values for the chain of "inside" or "outside" clients.
+func (t table) For(client string) table {
+	t.Client = client
+	return t
+}
+
+// rules returns a script for nft that replaces the tables in one transaction. Connections keep their translations.
+func rules(n notes, tunnelPorts []uint16) (string, error) {
+	parsed, err := template.New("rules").Parse(rulesTemplate)
+	if err != nil {
+		return "", err
+	}
+	var script strings.Builder
+	script.WriteString(deleteTables)
+	for _, own := range n.networks {
+		t := table{
+			network: own, IP: family(own.Gateway), Type: "ipv4_addr", Loopback: "127.0.0.0/8",
+			Interface: podport.NodeInterface, PodPrefix: podport.Prefix, KubeProxyMark: kubeProxyMark, OtherMarks: ^kubeProxyMark,
+			Pods: ofVersion(n.pods, own.Gateway), Services: ofVersion(n.services, own.Gateway), TunnelPorts: tunnelPorts,
+			Elements: map[string][]string{},
+		}
+		if own.Gateway.Is6() {
+			t.Type, t.Loopback = "ipv6_addr", "{ ::1, fe80::/10 }"
+		}
+		for _, e := range n.entries {
+			if e.To.Is4() == own.Gateway.Is4() {
+				t.addEntry(e)
+			}
+		}
+		if err := parsed.Execute(&script, t); err != nil {
+			return "", err
+		}
+	}
+	return script.String(), nil
+}
+
+func (t *table) addEntry(e entry) {
+	add := func(set, format string, values ...any) {
+		t.Elements[set] = append(t.Elements[set], fmt.Sprintf(format, values...))
+	}
+	// A number, because nft looks up names in /etc/protocols, which an image may lack.
+	protocol := protocolNumbers[e.Protocol]
+	kind, key := "local", fmt.Sprintf("%d . %d", protocol, e.Port)
+	if e.Address.IsValid() {
+		kind, key = "address", fmt.Sprintf("%v . %s", e.Address, key)
+	}
+	add(kind+"_outside", "%s : %v . %d", key, e.To, e.ToPort)
+	add(kind+"_inside", "%s : %v . %d", key, e.To, e.InsidePort)
+	if !e.KeepClient {
+		add("hide_client", "%v . %d . %d", e.To, protocol, e.ToPort)
+	}
+	if e.Sources != nil {
+		add(kind+"_sources", "%s : jump sources_%d", key, len(t.Sources))
+		t.Sources = append(t.Sources, *e.Sources)
+	}
+	if e.Protocol == "udp" {
+		one := newUDPEntry(e)
+		add("udp_entries", "%v . %d . %d", one.address, one.port, one.digest)
+	}
+}
+
+var protocolNumbers = map[string]uint8{"tcp": 6, "udp": 17, "sctp": 132}
+
+func family(address netip.Addr) string {
+	if address.Is4() {
+		return "ip"
+	}
+	return "ip6"
+}

@@ -1,0 +1,53 @@
+package plugin
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+
+	"heddle.io/cni/internal/ovsdb"
+)
+
+const noteKey = "heddle-host:pod"
+
+// podNote is the configuration that the controller writes into the external_ids of a pod's interface.
+type podNote struct {
+	MAC       string
+	Addresses []netip.Prefix
+	Gateways  []netip.Addr
+
+	mac net.HardwareAddr
+}
+
+func hasNote(row ovsdb.Row) bool { return row.Map("external_ids")[noteKey] != "" }
+
+func isInstalled(row ovsdb.Row) bool {
+	return hasNote(row) && row.Map("external_ids")["ovn-installed"] == "true"
+}
+
+func parseNote(row ovsdb.Row) (podNote, error) {
+	var note podNote
+	text := row.Map("external_ids")[noteKey]
+	err := json.Unmarshal([]byte(text), &note)
+	if err == nil {
+		note.mac, err = net.ParseMAC(note.MAC)
+	}
+	if err == nil && (len(note.Addresses) == 0 || contains(note.Addresses, netip.Prefix{}) || contains(note.Gateways, netip.Addr{})) {
+		err = errors.New("an address is missing")
+	}
+	if err != nil {
+		return note, fmt.Errorf("the controller wrote the invalid %s %s: %w; run `heddlectl problems`", noteKey, text, err)
+	}
+	return note, nil
+}
+
+func (n podNote) hasIPv6() bool {
+	for _, address := range n.Addresses {
+		if address.Addr().Is6() {
+			return true
+		}
+	}
+	return false
+}
