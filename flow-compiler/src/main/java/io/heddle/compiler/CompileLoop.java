@@ -189,9 +189,9 @@ public final class CompileLoop implements Plans, AutoCloseable {
     var set = new LinkedHashMap<UnitKey, Unit>();
     var removed = new HashSet<UnitKey>();
     var replaced = step.placements().get(chassis);
-    var kept = new HashSet<>(network.layers(chassis));
+    var layers = network.layers(chassis);
     if (replaced != null) {
-      kept.retainAll(replaced.before());
+
       for (var layer : replaced.after()) {
         if (!replaced.before().contains(layer)) {
           network.units(layer).forEach(u -> set.put(u.key(), u));
@@ -211,7 +211,8 @@ public final class CompileLoop implements Plans, AutoCloseable {
     step.units()
         .forEach(
             (layer, changes) -> {
-              if (kept.contains(layer)) {
+              if (layers.contains(layer)
+                  && (replaced == null || replaced.before().contains(layer))) {
                 changes.set().forEach(unit -> set.put(unit.key(), unit));
                 removed.addAll(changes.removed());
               }

@@ -175,7 +175,9 @@ public sealed interface FilterTables permits Table {
 
   /** Applies those of tier 1. */
   Table SWITCH_IN_AFTER_LB_1 =
-      Table.at(Stage.FILTER_AFTER_LB, 4).matching(FieldSets.FILTERED, INPORT).otherwiseNext();
+      Table.at(Stage.FILTER_AFTER_LB, 4)
+          .matching(FieldSets.FILTERED, INPORT, FLAGS)
+          .otherwiseNext();
 
   /** Applies those of tier 2. */
   Table SWITCH_IN_AFTER_LB_2 =

@@ -47,9 +47,8 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
       new Register(
           "ROUTE_TABLE",
           Field.ROUTE_TABLE,
-          // A tunnel_key needs only the lower half. Flows use the whole field until a flag is
-          // there.
-          Bits.ones(flags(Field.ROUTE_TABLE).isEmpty() ? Integer.SIZE : Short.SIZE),
+          // A tunnel_key needs only the lower half; the upper one is for flags.
+          Bits.ones(Short.SIZE),
           Lifetime.of(Table.ROUTER_IN_SERVICES, Table.CONTROL));
 
   private static final Map<Field, List<Register>> ALL = new EnumMap<>(Field.class);
@@ -66,8 +65,11 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
       } else {
         ALL.put(field, Stream.of(whole.stream(), flags.stream(), parts).flatMap(r -> r).toList());
       }
-      var taken = flags.stream().map(Register::bits).reduce(Bits.ZERO, Bits::or);
-      BESIDE_FLAGS.put(field, field.all().and(taken.not()));
+      // Bits that are kept for further flags belong to no register.
+      var beside = ALL.getOrDefault(field, List.of()).stream().filter(one -> !flags.contains(one));
+      BESIDE_FLAGS.put(
+          field,
+          flags.isEmpty() ? field.all() : beside.map(Register::bits).reduce(Bits.ZERO, Bits::or));
     }
   }
 

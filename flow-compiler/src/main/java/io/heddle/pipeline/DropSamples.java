@@ -17,6 +17,8 @@ import java.util.Optional;
  * @param domain the observation domain ID
  */
 public record DropSamples(long collectors, long domain) {
+  public static final DropSamples NONE = new DropSamples(0, 0);
+
   private static final int ALL_PACKETS = 0xffff;
   private static final int DATAPATH_BITS = 24;
 
@@ -38,7 +40,7 @@ public record DropSamples(long collectors, long domain) {
     public DropSamples answer(Reads network) {
       long collectors = number("debug_drop_collector_set", Integer.SIZE, network).orElse(0L);
       if (collectors == 0) {
-        return new DropSamples(0, 0);
+        return NONE;
       }
       long application =
           network.index(SamplingApp.class, "type", "drop").stream()

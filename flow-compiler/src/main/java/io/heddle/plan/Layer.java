@@ -17,10 +17,14 @@ public sealed interface Layer {
   record Datapath(UUID logicalSwitch) implements Layer {}
 
   /**
-   * Flows for all switches and routers that are connected with each other, identified by the first
-   * of them. Every chassis with ports of any of these switches has them.
+   * Flows for the switches and routers that are connected without a gateway between them,
+   * identified by the first of them. Every chassis with ports of any of these switches has them,
+   * and so have the gateways at their edge.
    */
   record Domain(UUID first) implements Layer {}
+
+  /** Flows for packets that pass a router's port with a gateway, for the chassis where they do. */
+  record GatewayPort(UUID routerPort) implements Layer {}
 
   /**
    * Flows for VMs' ports that are in the same port groups. Every chassis with such ports has them.

@@ -30,21 +30,29 @@ public final class ConnectedDatapaths {
       new Partition<>(
           "CONNECTED", List.of(Nodes.SWITCH_LINKS, Nodes.ROUTER_LINKS, Segments.LINKED));
 
-  /** Layer of everything that a switch is connected with. */
+  /**
+   * The same without the links at gateways, so the switches and routers that a packet may pass
+   * before it has to leave its chassis. Tenants on one provider network have separate domains.
+   */
+  static final Partition<Node> DOMAINS =
+      new Partition<>(
+          "DOMAINS", List.of(Nodes.DISTRIBUTED_LINKS, Nodes.ROUTER_LINKS, Segments.LINKED));
+
+  /** Layer of a switch's domain. */
   public record DomainOf(UUID logicalSwitch) implements Query<Layer> {
     @Override
     public Layer answer(Reads network) {
       var node = network.ask(new SwitchNode(logicalSwitch));
-      return new Layer.Domain(network.part(CONNECTED, node).uuid());
+      return new Layer.Domain(network.part(DOMAINS, node).uuid());
     }
   }
 
-  /** Layer of everything that a router is connected with. */
+  /** Layer of a router's domain. */
   public record RouterDomain(UUID router) implements Query<Layer> {
     @Override
     public Layer answer(Reads network) {
       var node = network.ask(new RouterNode(router));
-      return new Layer.Domain(network.part(CONNECTED, node).uuid());
+      return new Layer.Domain(network.part(DOMAINS, node).uuid());
     }
   }
 
@@ -56,8 +64,11 @@ public final class ConnectedDatapaths {
       return port.peer().isEmpty()
           ? network
               .ask(new Attachment(port.name()))
-              .flatMap(uuid -> network.ask(new Topology.PortOf(uuid)))
-              .map(switchPort -> layer(network, switchPort))
+              .map(
+                  at ->
+                      network.ask(new Nodes.AtGateway(at))
+                          ? new Layer.GatewayPort(routerPort)
+                          : layer(network, network.ask(new Topology.PortOf(at)).orElseThrow()))
               .orElseGet(() -> network.ask(new RouterDomain(port.router())))
           : network.ask(new RouterDomain(port.router()));
     }
@@ -122,7 +133,7 @@ public final class ConnectedDatapaths {
 
   /**
    * Layer of the flows that lead to a port's addresses: that of the switch, or, for packets from
-   * one router to another, that of everything connected.
+   * one router to another, that of its domain.
    */
   public static Layer layer(Reads network, Port owner) {
     return owner.router() && network.ask(new Transit(owner.logicalSwitch()))

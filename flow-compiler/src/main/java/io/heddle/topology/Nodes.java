@@ -5,6 +5,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.topology.Routing.PeerOf;
 import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Routing.RouterPortOf;
@@ -49,8 +50,45 @@ public final class Nodes {
     }
   }
 
+  /**
+   * Whether packets pass a router's port only on certain chassis: the gateways that rows name, and
+   * the hosts that translate or balance there. Other chassis need only one side of the port. That
+   * does not hold for routers that forward multicast, which they do on the sender's chassis, nor
+   * for a port with the MAC address of another one, whose packets no flow sends to a gateway.
+   */
+  public record AtGateway(UUID switchPort) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      var at = network.ask(new Topology.PortOf(switchPort)).orElseThrow();
+      return network
+          .ask(new RouterPortBehind(switchPort))
+          .filter(port -> hasGateway(port.uuid(), network) && !relays(port.router(), network))
+          .filter(port -> Addressing.owns(at, port.mac(), network))
+          .isPresent();
+    }
+
+    private static boolean hasGateway(UUID port, Reads network) {
+      var row = network.get(LogicalRouterPort.class, port).orElseThrow();
+      var choice = GatewayChoice.of(port, row, network);
+      return choice.isOfPort() || choice.origin() == GatewayChoice.Origin.ROUTER;
+    }
+
+    private static boolean relays(UUID router, Reads network) {
+      var row = network.get(LogicalRouter.class, router).orElseThrow();
+      return row.getOptionsOrDefault("mcast_relay", "").equalsIgnoreCase("true");
+    }
+  }
+
   public static final Relation<Node, Node> SWITCH_LINKS =
       new Relation<>("SWITCH_LINKS", Domain.keys(Topology.ROUTER_ENDS), Nodes::switchLinks);
+
+  /** Those that packets cross on any chassis. */
+  static final Relation<Node, Node> DISTRIBUTED_LINKS =
+      new Relation<>(
+          "DISTRIBUTED_LINKS",
+          Domain.keys(Topology.ROUTER_ENDS),
+          (port, network) ->
+              network.ask(new AtGateway(port)) ? List.of() : switchLinks(port, network));
 
   public static final Relation<Node, Node> ROUTER_LINKS =
       new Relation<>("ROUTER_LINKS", LogicalRouterPort.class, Nodes::routerLinks);
@@ -98,5 +136,5 @@ public final class Nodes {
                   .toList());
 
   static final List<Relation<?, ?>> RELATIONS =
-      List.of(SWITCH_LINKS, ROUTER_LINKS, ROUTER_PORTS_OF);
+      List.of(SWITCH_LINKS, DISTRIBUTED_LINKS, ROUTER_LINKS, ROUTER_PORTS_OF);
 }

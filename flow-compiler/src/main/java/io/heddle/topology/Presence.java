@@ -15,9 +15,6 @@ import java.util.stream.Stream;
  * takes part in the switches of its ports. Topics add further reasons as parts of these unions.
  */
 public final class Presence {
-  /** Switches in which a chassis has addresses without having ports, such as those of gateways. */
-  public static final Relation<UUID, UUID> ATTACHED = Relation.union("ATTACHED_SWITCHES");
-
   /** Further switches whose flows a chassis needs. */
   public static final Relation<UUID, UUID> SWITCHES = Relation.union("NEEDED_SWITCHES");
 
@@ -33,7 +30,7 @@ public final class Presence {
   public record NetworksOf(UUID chassis) implements Query<Set<Layer>> {
     @Override
     public Set<Layer> answer(Reads network) {
-      var switches = attached(chassis, network);
+      var switches = new HashSet<>(network.related(Topology.SWITCHES_OF, chassis));
       switches.addAll(network.related(Machines.SWITCHES_BY_MACHINE, chassis));
       switches.addAll(network.related(SWITCHES, chassis));
       var layers = new HashSet<>(network.related(LAYERS, chassis));
@@ -49,13 +46,6 @@ public final class Presence {
       }
       return Set.copyOf(layers);
     }
-  }
-
-  /** Returns a new set of the switches in which a chassis has ports or other addresses. */
-  public static Set<UUID> attached(UUID chassis, Reads network) {
-    var switches = new HashSet<>(network.related(Topology.SWITCHES_OF, chassis));
-    switches.addAll(network.related(ATTACHED, chassis));
-    return switches;
   }
 
   /** The chassis that have a layer. */

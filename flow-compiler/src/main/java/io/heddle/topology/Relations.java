@@ -22,10 +22,10 @@ public final class Relations {
 
   /** The unions that topics contribute to. */
   public static final List<Relation<?, ?>> UNIONS =
-      List.of(Presence.ATTACHED, Presence.SWITCHES, Presence.SWITCH_LAYERS, Presence.LAYERS);
+      List.of(Presence.SWITCHES, Presence.SWITCH_LAYERS, Presence.LAYERS);
 
   public static final List<Partition<?>> PARTITIONS =
-      List.of(ConnectedDatapaths.CONNECTED, Segments.SEGMENTS);
+      List.of(ConnectedDatapaths.CONNECTED, ConnectedDatapaths.DOMAINS, Segments.SEGMENTS);
 
   private Relations() {}
 }

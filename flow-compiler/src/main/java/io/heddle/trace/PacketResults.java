@@ -3,8 +3,10 @@ package io.heddle.trace;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
+import io.heddle.flow.Flag;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.plan.UnitKey;
 import io.heddle.trace.Trace.Copied;
 import io.heddle.trace.Trace.Decided;
 import io.heddle.trace.Trace.Delivered;
@@ -210,7 +212,22 @@ final class PacketResults {
         hop.host(),
         last.map(looked -> looked.registers().get(Field.DATAPATH)).map(Bits::low),
         last.map(Looked::table),
-        last.flatMap(Looked::hit).map(h -> h.origin()),
+        last.flatMap(looked -> looked.hit().map(hit -> origin(hit, looked))),
         why);
+  }
+
+  /** Names the switch of the packet, although switches share the flows of the usual filter. */
+  private static UnitKey origin(Trace.Hit hit, Looked looked) {
+    var unit = hit.origin();
+    var usual = Flag.USUAL_FILTER;
+    if (hit.key()
+        .match()
+        .get(usual.field())
+        .filter(bits -> bits.mask().overlaps(usual.bit()))
+        .isEmpty()) {
+      return unit;
+    }
+    var in = new TracedNetwork.SwitchKey(looked.registers().get(Field.DATAPATH).low());
+    return new UnitKey(unit.feature(), unit.rule(), in, unit.layer());
   }
 }

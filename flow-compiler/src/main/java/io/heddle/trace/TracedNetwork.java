@@ -13,6 +13,7 @@ import io.heddle.plan.UnitKey;
 import io.heddle.topology.UserspaceDatapath;
 import io.heddle.v1.Acl;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.LogicalSwitch;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.Collection;
@@ -30,6 +31,9 @@ import java.util.stream.Stream;
  * flows are the planned ones, not those that the switches actually have.
  */
 public final class TracedNetwork {
+  /** The switch in which a packet has met a flow that switches share. */
+  record SwitchKey(long key) {}
+
   /** The destination of an OpenFlow port. */
   public sealed interface Wire {
     /** The interface of a VM, and the logical port that it claims; empty if it takes copies. */
@@ -82,6 +86,7 @@ public final class TracedNetwork {
 
   private final Function<UUID, ? extends Collection<Unit>> plans;
   private final Function<UUID, Optional<Row>> rows;
+  private final Function<SwitchKey, Optional<UUID>> switches;
   private final Map<UUID, FlowTables> rules = new ConcurrentHashMap<>();
 
   /**
@@ -96,14 +101,17 @@ public final class TracedNetwork {
         hosts.stream().map(Host::chassis).collect(Collectors.toUnmodifiableSet()),
         hosts.stream().collect(Collectors.toUnmodifiableMap(Host::chassis, h -> h))::get,
         plans,
-        rows);
+        rows,
+        key -> Optional.empty());
   }
 
   private TracedNetwork(
       Set<UUID> chassis,
       Function<UUID, Host> described,
       Function<UUID, ? extends Collection<Unit>> plans,
-      Function<UUID, Optional<Row>> rows) {
+      Function<UUID, Optional<Row>> rows,
+      Function<SwitchKey, Optional<UUID>> switches) {
+    this.switches = switches;
     this.chassis = chassis;
     this.described = described;
     this.plans = plans;
@@ -126,7 +134,9 @@ public final class TracedNetwork {
         Set.copyOf(snapshot.rows(Chassis.class).keySet()),
         new HostWires(snapshot, failures)::host,
         plans,
-        uuid -> row(snapshot, uuid));
+        uuid -> row(snapshot, uuid),
+        key ->
+            snapshot.index(LogicalSwitch.class, "tunnel_key", "" + key.key()).stream().findFirst());
   }
 
   private static Optional<Row> row(Snapshot snapshot, UUID uuid) {
@@ -198,6 +208,9 @@ public final class TracedNetwork {
   private String describe(Object subject) {
     if (subject instanceof UUID uuid) {
       return row(uuid).map(TracedNetwork::name).orElseGet(uuid::toString);
+    }
+    if (subject instanceof SwitchKey key) {
+      return describe(switches.apply(key));
     }
     if (subject instanceof Long number) {
       return "0x" + Long.toHexString(number);

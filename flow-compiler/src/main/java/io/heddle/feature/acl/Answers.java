@@ -55,14 +55,17 @@ final class Answers {
         Decision.without(LATER));
   }
 
-  static void emitSwitch(
-      UUID logicalSwitch, Match here, Layer layer, Reads network, Emission.Sink out) {
+  static void emitAccepted(Match here, Layer layer, Emission.Sink out) {
     var answer = Flag.ANSWER.bit();
     var leaving = here.and(Field.FLAGS, answer, answer.or(Register.ZONE.bits()));
     out.flow(
         layer,
         Tables.passed(Flow.of(Tables.first(true), ACCEPTED, leaving), true),
         Decision.without(CHECKED));
+  }
+
+  static void emitSwitch(
+      UUID logicalSwitch, Match here, Layer layer, Reads network, Emission.Sink out) {
     if (network.ask(new Linked(logicalSwitch))) {
       // The other chassis may find the address behind a link.
       out.flow(layer, sent(here, ReservedPorts.SOMEWHERE));

@@ -74,6 +74,7 @@ final class FilteredPorts {
         actions.add(Action.clear(Flag.ANSWER));
       }
     }
+    actions.add(filter.usual() ? Action.set(Flag.USUAL_FILTER) : Action.clear(Flag.USUAL_FILTER));
     actions.addAll(port);
     var table = leaving ? Table.PHYSICAL_OUT : Table.SWITCH_IN_CLASSIFY;
     var flow = Flow.of(table, priority, match, actions);

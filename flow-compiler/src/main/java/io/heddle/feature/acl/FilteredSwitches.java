@@ -77,7 +77,8 @@ public final class FilteredSwitches implements Feature {
         Rule.forEach(Domain.keys(Topology.ROUTER_ENDS), FilteredPorts::emitRouter),
         Rule.forEach(Domain.keys(Segments.ENDS), FilteredPorts::emitLink),
         Rule.forEach(Domain.keys(Topology.NETWORK_ENDS), FilteredPorts::emitLink),
-        Rule.forEach(Domain.keys(Topology.LOCAL_PORTS), FilteredPorts::emitLocal));
+        Rule.forEach(Domain.keys(Topology.LOCAL_PORTS), FilteredPorts::emitLocal),
+        Rule.forEach(new Domain.Once(), (once, network, out) -> emitUsual(network, out)));
   }
 
   private static void emitPassed(Emission.Sink out) {
@@ -92,25 +93,47 @@ public final class FilteredSwitches implements Feature {
     ReversedReplies.emit(out);
   }
 
+  private static void emitUsual(Reads network, Emission.Sink out) {
+    var usual = Match.ALL.and(Flag.USUAL_FILTER, true);
+    var filter = network.ask(new Filters.Usual());
+    emitFilter(filter, usual, DropSamples.NONE, new Layer.Pipeline(), network, out);
+  }
+
   private static void emit(UUID logicalSwitch, Reads network, Emission.Sink out) {
     var filter = network.ask(new FilterOf(logicalSwitch));
-    var here = Match.of(Field.DATAPATH, network.ask(new DatapathKey(logicalSwitch)));
+    int datapath = network.ask(new DatapathKey(logicalSwitch));
+    var here = Match.of(Field.DATAPATH, datapath);
     var layer = ConnectedDatapaths.ofFrames(logicalSwitch, network);
     if (filter.has(Need.ENTERING)) {
       // Frames of ports that are in no group and have no zone.
       out.flow(layer, FilteredPorts.others(filter, false, here));
-      emitRules(RuleSet.ENTERING, filter, here, layer, out);
-      emitRules(RuleSet.BALANCED, filter, here, layer, out);
-      emitDirection(filter, false, here, layer, network, out);
     }
     if (filter.has(Need.LEAVING)) {
       out.flow(layer, FilteredPorts.others(filter, true, here));
-      emitRules(RuleSet.LEAVING, filter, here, layer, out);
-      emitDirection(filter, true, here, layer, network, out);
       if (filter.has(Need.TRACKING)) {
         Answers.emitSwitch(logicalSwitch, here, layer, network, out);
         boolean physical = !network.related(Uplinks.NETWORK_PORTS, logicalSwitch).isEmpty();
         ReversedReplies.emitSwitch(filter, physical, here, layer, out);
+      }
+    }
+    if (!filter.usual()) {
+      emitFilter(filter, here, DropSamples.of(datapath, network), layer, network, out);
+    }
+  }
+
+  /** Emits the flows that follow from a filter alone. */
+  private static void emitFilter(
+      Filter filter, Match here, DropSamples drops, Layer layer, Reads network, Emission.Sink out) {
+    if (filter.has(Need.ENTERING)) {
+      emitRules(RuleSet.ENTERING, filter, here, layer, out);
+      emitRules(RuleSet.BALANCED, filter, here, layer, out);
+      emitDirection(filter, false, here, drops, layer, network, out);
+    }
+    if (filter.has(Need.LEAVING)) {
+      emitRules(RuleSet.LEAVING, filter, here, layer, out);
+      emitDirection(filter, true, here, drops, layer, network, out);
+      if (filter.has(Need.TRACKING)) {
+        Answers.emitAccepted(here, layer, out);
       }
     }
   }
@@ -147,12 +170,18 @@ public final class FilteredSwitches implements Feature {
   }
 
   private static void emitDirection(
-      Filter filter, boolean leaving, Match here, Layer layer, Reads network, Emission.Sink out) {
+      Filter filter,
+      boolean leaving,
+      Match here,
+      DropSamples drops,
+      Layer layer,
+      Reads network,
+      Emission.Sink out) {
     for (var match : NEIGHBOURS) {
       var flow = Flow.of(Tables.first(leaving), Sessions.NEIGHBOURS, here.and(match));
       out.flow(layer, Tables.passed(flow, leaving), Decision.without(ALWAYS));
     }
-    var drops = DropSamples.of((int) here.get(Field.DATAPATH).orElseThrow().value().low(), network);
+
     Sessions.emitDrops(here, leaving, drops, layer, out);
     if (filter.has(Need.TRACKING)) {
       Sessions.emitTracking(here, leaving, filter.has(Need.SERVICES), layer, out);

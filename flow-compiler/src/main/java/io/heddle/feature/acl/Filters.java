@@ -9,6 +9,7 @@ import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.function.FunctionGroups;
 import io.heddle.model.problem.BooleanOptions;
+import io.heddle.pipeline.DropSamples;
 import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.rule.RuleSet;
@@ -210,9 +211,15 @@ public final class Filters {
    * @param tracksAll whether it tracks the packets of stateless rules, too
    * @param drops whether it drops frames that no rule is about
    * @param traits those of all its rules
+   * @param usual whether it has the flows of {@link Usual} instead of its own
    */
   public record Filter(
-      Set<Need> needs, List<Integer> tiers, boolean tracksAll, boolean drops, Set<Trait> traits) {
+      Set<Need> needs,
+      List<Integer> tiers,
+      boolean tracksAll,
+      boolean drops,
+      Set<Trait> traits,
+      boolean usual) {
     public int tiers(RuleSet set) {
       return tiers.get(set.ordinal());
     }
@@ -222,9 +229,33 @@ public final class Filters {
     }
   }
 
+  /**
+   * The filter of switches with stateful rules of tier 0 in both directions, as security groups
+   * have them. All these switches share its flows.
+   */
+  record Usual() implements Query<Filter> {
+    private static final Set<Need> NEEDS = Set.of(Need.ENTERING, Need.LEAVING, Need.TRACKING);
+    private static final List<Integer> TIERS =
+        Stream.of(RuleSet.values()).map(set -> set == RuleSet.BALANCED ? 0 : 1).toList();
+
+    @Override
+    public Filter answer(Reads network) {
+      return new Filter(NEEDS, TIERS, false, network.ask(new DropsOthers()), Set.of(), true);
+    }
+
+    /** Samples of dropped packets contain the key of their switch, so their flows differ. */
+    private static boolean suits(Set<Need> needs, List<Integer> tiers, Reads network) {
+      return needs.containsAll(NEEDS)
+          && !needs.contains(Need.SERVICES)
+          && !needs.contains(Need.MARKED_ENTERING)
+          && tiers.equals(TIERS)
+          && DropSamples.of(0, network).equals(DropSamples.NONE);
+    }
+  }
+
   public record FilterOf(UUID logicalSwitch) implements Query<Filter> {
     private static final Filter NONE =
-        new Filter(Set.of(), List.of(0, 0, 0), false, false, Set.of());
+        new Filter(Set.of(), List.of(0, 0, 0), false, false, Set.of(), false);
 
     @Override
     public Filter answer(Reads network) {
@@ -234,16 +265,18 @@ public final class Filters {
       }
       var demands = network.ask(new DemandsIn(logicalSwitch));
       boolean rules = !demands.isEmpty();
+      var tiers = Stream.of(RuleSet.values()).map(set -> tiers(set, demands)).toList();
       return new Filter(
           Sets.immutableEnumSet(needs),
-          Stream.of(RuleSet.values()).map(set -> tiers(set, demands)).toList(),
+          tiers,
           rules
               && needs.contains(Need.SERVICES)
               && network.ask(new BalancesStateless(logicalSwitch)),
           rules && network.ask(new DropsOthers()),
           demands.stream()
               .flatMap(demand -> demand.traits().stream())
-              .collect(Sets.toImmutableEnumSet()));
+              .collect(Sets.toImmutableEnumSet()),
+          Usual.suits(needs, tiers, network));
     }
 
     private static int tiers(RuleSet set, Set<Demand> demands) {

@@ -7,10 +7,12 @@ import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.balancer.Services.Source;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.gateway.Passages;
 import io.heddle.feature.nat.Gate;
 import io.heddle.feature.nat.Gate.At;
 import io.heddle.flow.IpAddress;
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.plan.Layer;
 import io.heddle.topology.Endpoint;
 import io.heddle.topology.Presence;
 import io.heddle.topology.Residence.ChassisWith;
@@ -172,5 +174,18 @@ public final class LocalBackends {
                       .distinct()
                       .toList()));
 
-  static final List<Relation<?, ?>> RELATIONS = List.of(HOSTS, SWITCHES_BY_BACKEND);
+  /** The layers of these ports and their routers. */
+  private static final Relation<UUID, Layer> LAYERS_BY_BACKEND =
+      Presence.LAYERS.part(
+          new Relation<>(
+              "LAYERS_BY_BACKEND",
+              Domain.keys(BalancingRouters.SOURCES),
+              (router, network) ->
+                  network.ask(new GatesOf(router)).stream()
+                      .flatMap(at -> Passages.layers(at.port(), at.chassis(), network).stream())
+                      .distinct()
+                      .toList()));
+
+  static final List<Relation<?, ?>> RELATIONS =
+      List.of(HOSTS, SWITCHES_BY_BACKEND, LAYERS_BY_BACKEND);
 }

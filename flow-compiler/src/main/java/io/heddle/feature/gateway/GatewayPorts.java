@@ -28,6 +28,7 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
+import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;
@@ -53,7 +54,7 @@ public final class GatewayPorts implements Feature {
 
   @Override
   public List<Relation<?, ?>> exports() {
-    return Relation.all(Gateways.RELATIONS, LocalRouting.RELATIONS);
+    return Relation.all(Gateways.RELATIONS, Passages.RELATIONS, LocalRouting.RELATIONS);
   }
 
   @Override
@@ -163,14 +164,15 @@ public final class GatewayPorts implements Feature {
 
   /** Hosts use the first gateway until they can watch several. */
   private static void emitUnprepared(
-      RouterPort port, Port at, UUID first, Layer layer, Reads network, Emission.Sink out) {
+      RouterPort port, Port at, UUID first, Layer domain, Reads network, Emission.Sink out) {
     var here = ActiveGateway.unknown(Match.of(Field.DATAPATH, at.datapath()));
     var leaving = here.and(Field.OUTPORT, ReservedPorts.NEXTHOP).and(Field.ETH_SRC, port.mac());
     var entering = here.and(Field.OUTPORT, at.key());
     var toFirst = load(Field.CHASSIS, network.ask(new ChassisKey(first)));
-    for (var match : List.of(leaving, entering)) {
-      out.flow(layer, Flow.of(Table.UPLINK, UplinkBands.FIRST_GATEWAY, match, toFirst).proceed());
-    }
+    out.flow(domain, Flow.of(Table.UPLINK, UplinkBands.FIRST_GATEWAY, leaving, toFirst).proceed());
+    out.flow(
+        ConnectedDatapaths.layer(network, at),
+        Flow.of(Table.UPLINK, UplinkBands.FIRST_GATEWAY, entering, toFirst).proceed());
   }
 
   private static Flow chosen(Priority priority, Match leaving, List<Action> active) {

@@ -1,14 +1,15 @@
 package io.heddle.feature.gateway;
 
+import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.gateway.Passages.Passage;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.GatewayChoice.Origin;
 import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.net.WatchPort;
-import io.heddle.topology.Presence;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.ChassisKey;
@@ -155,31 +156,35 @@ public final class Gateways {
     }
   }
 
-  /** Switches that a chassis is a gateway to, or from. */
-  public static final Relation<UUID, UUID> SWITCHES_BY_GATEWAY =
-      Presence.ATTACHED.part(
-          new Relation<>("SWITCHES_BY_GATEWAY", LogicalRouterPort.class, Gateways::switches));
+  /** The ports of routers on their gateways. */
+  private static final Relation<Passage, UUID> PASSAGES =
+      Passages.ALL.part(
+          new Relation<>("PASSAGES_OF_GATEWAYS", LogicalRouterPort.class, Gateways::passages));
 
-  private static Collection<Pair<UUID, UUID>> switches(UUID port, Reads network) {
+  private static Collection<Pair<Passage, UUID>> passages(UUID port, Reads network) {
     return network.ask(new PlaceOf(port)).chassis().stream()
         .flatMap(
             chassis ->
                 network.ask(new RouterPortOf(port)).stream()
                     .flatMap(p -> network.ask(new Attachment(p.name())).stream())
                     .map(at -> network.ask(new PortOf(at)).orElseThrow().logicalSwitch())
-                    .map(to -> new Pair<>(chassis, to)))
+                    .map(to -> new Pair<>(new Passage(port, to, chassis), chassis)))
         .toList();
   }
+
+  /** Switches that a chassis is a gateway to, or from. */
+  static final Relation<UUID, UUID> SWITCHES_BY_GATEWAY =
+      new Relation<>(
+          "SWITCHES_BY_GATEWAY",
+          Domain.keys(PASSAGES),
+          (at, network) -> List.of(new Pair<>(at.chassis(), at.logicalSwitch())));
 
   /** The gateways of the routers' ports in a switch. */
   public static final Relation<UUID, UUID> GATEWAYS_OF =
       new Relation<>(
           "GATEWAYS_OF",
-          LogicalRouterPort.class,
-          (port, network) ->
-              switches(port, network).stream()
-                  .map(place -> new Pair<>(place.value(), place.key()))
-                  .toList());
+          Domain.keys(PASSAGES),
+          (at, network) -> List.of(new Pair<>(at.logicalSwitch(), at.chassis())));
 
-  static final List<Relation<?, ?>> RELATIONS = List.of(SWITCHES_BY_GATEWAY, GATEWAYS_OF);
+  static final List<Relation<?, ?>> RELATIONS = List.of(PASSAGES, SWITCHES_BY_GATEWAY, GATEWAYS_OF);
 }

@@ -9,8 +9,6 @@ import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.Gateways.Scope;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.net.ChassisMacs;
-import io.heddle.plan.Layer;
-import io.heddle.topology.ConnectedDatapaths.DomainOf;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.topology.Nodes;
 import io.heddle.topology.Presence;
@@ -29,9 +27,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -84,16 +80,6 @@ public final class LocalRouting {
         .map(port -> port.getOptionsOrDefault("network_name", ""));
   }
 
-  /** The networks that a chassis has ports, gateways or translated addresses in. */
-  private record DomainsOf(UUID chassis) implements Query<Set<Layer>> {
-    @Override
-    public Set<Layer> answer(Reads network) {
-      return Presence.attached(chassis, network).stream()
-          .map(to -> network.ask(new DomainOf(to)))
-          .collect(Collectors.toUnmodifiableSet());
-    }
-  }
-
   /**
    * The chassis that are connected to the physical network behind a router's port, of those that
    * have anything to do with the router.
@@ -107,8 +93,8 @@ public final class LocalRouting {
         return List.of();
       }
       var domain = network.ask(new RouterDomain(port.get().router()));
-      return network.related(Uplinks.CONNECTED_CHASSIS, to.get()).stream()
-          .filter(chassis -> network.ask(new DomainsOf(chassis)).contains(domain))
+      return network.related(Passages.CHASSIS_IN, domain).stream()
+          .filter(network.related(Uplinks.CONNECTED_CHASSIS, to.get())::contains)
           .sorted()
           .toList();
     }
@@ -232,6 +218,5 @@ public final class LocalRouting {
                 .toList();
           });
 
-  static final List<Relation<?, ?>> RELATIONS =
-      List.of(Presence.ATTACHED, SWITCHES_BY_ROUTING, NUMBERS, SENDERS);
+  static final List<Relation<?, ?>> RELATIONS = List.of(SWITCHES_BY_ROUTING, NUMBERS, SENDERS);
 }

@@ -2,6 +2,7 @@ package io.heddle.feature.limits;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.neighbour.NeighbourMacs;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.ControlTables.ControlBands;
@@ -17,6 +18,7 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Nodes;
 import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Port;
@@ -80,17 +82,20 @@ public final class PacketInMeters implements Feature {
               network
                   .ask(new Attachment(port.name()))
                   .flatMap(at -> network.ask(new PortOf(at)))
-                  .ifPresent(at -> emitAttached(at, out));
+                  .ifPresent(at -> emitAttached(at, port, network, out));
               ProtocolMeters.emitSearches(port, network, out);
             });
   }
 
-  private static void emitAttached(Port at, Emission.Sink out) {
+  private static void emitAttached(Port at, RouterPort port, Reads network, Emission.Sink out) {
+    var layer =
+        NeighbourMacs.searching(at, port, network)
+            .orElseGet(() -> new Layer.Datapath(at.logicalSwitch()));
     for (var reason : SEARCHES) {
       var here = Match.of(Field.DATAPATH, at.datapath()).and(Field.INPORT, at.key());
       var flow =
           metered(ControlBands.PORT_METERS, reason, here, Meter.share(at.datapath(), at.key()));
-      out.flow(new Layer.Datapath(at.logicalSwitch()), flow);
+      out.flow(layer, flow);
     }
   }
 

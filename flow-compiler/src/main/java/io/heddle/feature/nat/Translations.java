@@ -6,12 +6,13 @@ import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.LocalRouting;
+import io.heddle.feature.gateway.Passages;
+import io.heddle.feature.gateway.Passages.Passage;
 import io.heddle.flow.IpAddress;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
 import io.heddle.topology.Nodes;
-import io.heddle.topology.Presence;
 import io.heddle.topology.Residence;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.PortTowards;
@@ -200,11 +201,11 @@ public final class Translations {
     };
   }
 
-  /** Switches of gateway ports at which a chassis translates addresses of its VMs. */
-  public static final Relation<UUID, UUID> SWITCHES_BY_ADDRESS =
-      Presence.ATTACHED.part(
+  /** Gateway ports at which a chassis translates addresses of its VMs. */
+  private static final Relation<Passage, UUID> PASSAGES =
+      Passages.ALL.part(
           new Relation<>(
-              "SWITCHES_BY_ADDRESS",
+              "PASSAGES_OF_ADDRESSES",
               Nat.class,
               (uuid, network) ->
                   network.get(Nat.class, uuid).orElseThrow().getRoutersList().stream()
@@ -217,11 +218,12 @@ public final class Translations {
                       .distinct()
                       .toList()));
 
-  private static Optional<Pair<UUID, UUID>> place(UUID nat, UUID port, Reads network) {
+  private static Optional<Pair<Passage, UUID>> place(UUID nat, UUID port, Reads network) {
     return network.ask(new ScopeOf(nat, port)) instanceof Scope.OfPort at
-        ? Routing.switchBehind(port, network).map(to -> new Pair<>(at.chassis(), to))
+        ? Routing.switchBehind(port, network)
+            .map(to -> new Pair<>(new Passage(port, to, at.chassis()), at.chassis()))
         : Optional.empty();
   }
 
-  static final List<Relation<?, ?>> RELATIONS = List.of(SWITCHES_BY_ADDRESS);
+  static final List<Relation<?, ?>> RELATIONS = List.of(PASSAGES);
 }

@@ -26,6 +26,7 @@ import io.heddle.topology.DuplicateAddresses;
 import io.heddle.topology.GlobalOptions;
 import io.heddle.topology.Topology.Behind;
 import io.heddle.topology.Topology.DatapathKey;
+import io.heddle.topology.Topology.Placed;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.WhereaboutsOf;
 import java.util.List;
@@ -64,7 +65,8 @@ public final class NeighbourAnswers implements Feature {
     int length = ip.family().width();
     var question = reply.questions(ip, length);
     ArpProxy.emitException(address.logicalSwitch(), ip, question, network, out);
-    out.flow(layer, unanswered(ReplyBands.OWN_ADDRESSES, question.and(Field.INPORT, owner.key())));
+    var own = unanswered(ReplyBands.OWN_ADDRESSES, question.and(Field.INPORT, owner.key()));
+    senders(owner, layer, network).forEach(where -> out.flow(where, own));
     out.flow(
         layer,
         isAbsent(owner, network)
@@ -91,6 +93,13 @@ public final class NeighbourAnswers implements Feature {
         out.flow(layer, known(advertisement, ip, owner));
       }
     }
+  }
+
+  /** The layers of the chassis on which a port's frames enter its switch. */
+  private static List<Layer> senders(Port port, Layer ofSwitch, Reads network) {
+    return port.behind() == Behind.VM
+        ? network.ask(new WhereaboutsOf(port.uuid())).placed().map(Placed::hosts).orElse(List.of())
+        : List.of(ofSwitch);
   }
 
   private static boolean isAbsent(Port owner, Reads network) {

@@ -13,10 +13,13 @@ import io.heddle.topology.Addressing.Address;
 import io.heddle.topology.Addressing.Mac;
 import io.heddle.topology.ConnectedDatapaths.DomainOf;
 import io.heddle.topology.ConnectedDatapaths.Home;
+import io.heddle.topology.Nodes;
 import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.PortOf;
+import io.heddle.topology.Uplinks;
 import io.heddle.v1.MacBinding;
 import io.heddle.v1.StaticMacBinding;
 import java.util.List;
@@ -138,7 +141,8 @@ public final class NeighbourMacs {
                       port.logicalSwitch(),
                       port.datapath(),
                       behind.mac(),
-                      network.ask(new ResolvingLayer(port.logicalSwitch()))));
+                      searching(port, behind, network)
+                          .orElseGet(() -> network.ask(new ResolvingLayer(port.logicalSwitch())))));
     }
 
     /** Two ports with the same MAC address cannot be distinguished. */
@@ -148,6 +152,17 @@ public final class NeighbourMacs {
           .filter(owner -> owner.uuid().equals(port.uuid()))
           .isPresent();
     }
+  }
+
+  /**
+   * The layer of a gateway port into a physical network, where the chassis that have the port find
+   * its next hops themselves. Empty for other ports.
+   */
+  public static Optional<Layer> searching(Topology.Port at, RouterPort port, Reads network) {
+    boolean physical = !network.related(Uplinks.NETWORK_PORTS, at.logicalSwitch()).isEmpty();
+    return physical && network.ask(new Nodes.AtGateway(at.uuid()))
+        ? Optional.of(new Layer.GatewayPort(port.uuid()))
+        : Optional.empty();
   }
 
   /**
