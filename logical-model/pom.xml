@@ -89,6 +89,8 @@
             <!-- These libraries are not bundles, and only this module uses them. -->
             <Embed-Dependency>kotlinx-collections-immutable-jvm|kotlin-stdlib</Embed-Dependency>
             <Embed-Transitive>true</Embed-Transitive>
+            <!-- Ignores annotations in embedded libraries. Those of Kotlin refer to each other, and take a minute to follow. -->
+            <_bundleannotations>io.heddle.*</_bundleannotations>
             <Import-Package>${bundle.imports}</Import-Package>
             <!-- Services that the component class registers in code. -->
             <Provide-Capability>
