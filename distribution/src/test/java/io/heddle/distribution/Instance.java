@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -59,14 +60,14 @@ final class Instance implements AutoCloseable {
   }
 
   /** Starts an instance that hosts can reach only on loopback, and does not wait for it. */
-  static Instance launch(Path data, Ports ports) throws IOException {
+  static Instance launch(Path data, Ports ports) throws Exception {
     return launch(data, ports, "127.0.0.1");
   }
 
   /**
    * @param hosts the address on which it listens for hosts
    */
-  private static Instance launch(Path data, Ports ports, String hosts) throws IOException {
+  private static Instance launch(Path data, Ports ports, String hosts) throws Exception {
     return launch(data, ports, hosts, Map.of());
   }
 
@@ -74,6 +75,20 @@ final class Instance implements AutoCloseable {
    * @param more additional environment variables
    */
   static Instance launch(Path data, Ports ports, String hosts, Map<String, String> more)
+      throws Exception {
+    QuickStart.addKeys(data);
+    var variables = new HashMap<>(more);
+    variables.putIfAbsent("HEDDLE_JAVA_OPTS", QuickStart.JAVA_OPTIONS);
+    return spawn(data, ports, hosts, variables);
+  }
+
+  /** Starts an instance without {@link QuickStart}, and does not wait for it. */
+  static Instance launchAsShipped(Path data, Ports ports, Map<String, String> more)
+      throws IOException {
+    return spawn(data, ports, "127.0.0.1", more);
+  }
+
+  private static Instance spawn(Path data, Ports ports, String hosts, Map<String, String> more)
       throws IOException {
     var builder = new ProcessBuilder(HOME.resolve("bin/heddle").toString(), "run");
     builder.redirectErrorStream(true);
@@ -102,8 +117,6 @@ final class Instance implements AutoCloseable {
                 "HEDDLE_HEAP",
                 "512m"));
     builder.environment().put("HEDDLE_METRICS_PORT", "0");
-    // The instances are too short-lived to benefit from further optimisation.
-    builder.environment().put("HEDDLE_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
     builder.environment().putAll(more);
     return new Instance(builder.start(), data, ports);
   }

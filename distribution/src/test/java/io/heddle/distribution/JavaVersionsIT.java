@@ -44,7 +44,9 @@ class JavaVersionsIT {
   @ParameterizedTest
   @MethodSource("javas")
   void allCommandsWorkWithoutWarnings(Path java) throws Exception {
-    try (var heddle = Instance.start(data, Ports.free(), Map.of("HEDDLE_JAVA_HOME", "" + java))) {
+    var variables = Map.of("HEDDLE_JAVA_HOME", "" + java);
+    try (var heddle = Instance.launchAsShipped(data, Ports.free(), variables)) {
+      heddle.awaitLine("Heddle is ready");
       var heddlectl = Instance.HOME.resolve("bin/heddlectl").toString();
       var server = "127.0.0.1:" + heddle.ports().grpc();
       var status =

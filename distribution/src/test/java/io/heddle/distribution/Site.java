@@ -53,13 +53,17 @@ final class Site implements AutoCloseable {
   void controller(String address) throws Exception {
     var debian = DebianPackage.get();
     connect("controller", address);
-    open("controller", CONTROLLER, debian.installed(), DebianPackage.SCRIPTS)
-        .succeed(
-            """
+    var shell = open("controller", CONTROLLER, debian.installed(), DebianPackage.SCRIPTS);
+    // Once the shell answers, its /etc/default is a folder that this process sees too.
+    shell.succeed("true");
+    QuickStart.addKeys(folder.resolve("controller/etc/default/data"));
+    shell.succeed(
+        """
             apt-get() { [ "$*" = 'install -y ./%s' ] && systemctl start heddle; }
-            echo HEDDLE_JAVA_OPTS=-XX:TieredStopAtLevel=1 >>/etc/default/heddle
+            echo 'HEDDLE_JAVA_OPTS="%s"' >>/etc/default/heddle
+            mv /etc/default/data /var/lib/heddle
             """
-                .formatted(debian.file().getFileName()));
+            .formatted(debian.file().getFileName(), QuickStart.JAVA_OPTIONS));
   }
 
   /** Adds a machine without Open vSwitch. */
