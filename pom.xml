@@ -30,8 +30,9 @@
     <!-- Atomix reads private fields in these packages. Java 24 and later would warn of native libraries and Unsafe. -->
     <test.jvm>-Xmx1500m --add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</test.jvm>
     <!-- Unit tests are too short for better compilers and collectors to pay off. Most objects live only for a moment, so
-      a larger young generation saves collections. The check of registers (Liveness) needs a deep stack. -->
-    <unit.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xmn300m -Xss16m</unit.jvm>
+      a larger young generation saves collections. Large pages save page faults, and verifying classes takes a fifth of a
+      start. The check of registers (Liveness) needs a deep stack. -->
+    <unit.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xmn300m -XX:+UseTransparentHugePages -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Xss16m</unit.jvm>
     <!-- The number of test classes that run at the same time in one module. -->
     <unit.classes>4</unit.classes>
     <!-- The tags of the unit tests to run; empty for all. -->

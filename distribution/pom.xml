@@ -284,6 +284,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <argLine>${test.jvm} ${unit.jvm}</argLine>
           <systemPropertyVariables>
             <bouncycastle.version>${bouncycastle.version}</bouncycastle.version>
             <sshd.version>${sshd.version}</sshd.version>

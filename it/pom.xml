@@ -13,6 +13,8 @@
 
   <properties>
     <it.processes>2</it.processes>
+    <!-- Further Java options. Benchmarks and long runs have none, because they need the optimising compiler. -->
+    <it.jvm/>
   </properties>
 
   <dependencies>
@@ -92,6 +94,7 @@
         <configuration>
           <!-- Tests have separate labs and mostly wait, so several run at once. Benchmarks run alone. -->
           <forkCount>${it.processes}</forkCount>
+          <argLine>${test.jvm} ${it.jvm}</argLine>
           <!-- In this order the longest tests start first, so that no process runs alone at the end. -->
           <runOrder>alphabetical</runOrder>
         </configuration>
@@ -106,4 +109,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- For "make test". -->
+    <profile>
+      <id>short-runs</id>
+      <properties>
+        <it.jvm>${unit.jvm}</it.jvm>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -72,6 +72,8 @@ public record Vm(Lab lab, String name) {
   private static List<String> java(Class<?> program) {
     return List.of(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "-XX:TieredStopAtLevel=1",
+        "-XX:+UseSerialGC",
         "-cp",
         System.getProperty("java.class.path"),
         program.getName());
