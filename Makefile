@@ -31,7 +31,7 @@ check: setup ## all tests but those with hosts or the distribution, the formatte
 	@it/test --check $(ARGS)
 
 test: setup ## all tests
-	@it/setup test || echo 'Tests that need the missing packages fail. All others run.'
+	@it/precompile & it/setup test || echo 'Tests that need the missing packages fail. All others run.'; wait
 	@it/test
 
 kernel: setup ## all packet files and real traffic on the kernel datapaths of Debian 12 and 13, in QEMU; DEBIAN=13 takes one
