@@ -311,6 +311,9 @@ class DhcpIT extends LabTest {
   private String dhclient(Vm vm, String version) throws IOException {
     var script = script("dhclient" + version, DHCLIENT);
     var options = " -1 -d --no-pid -sf " + script + " -lf " + folder.resolve("lease" + version);
-    return told(vm.tryRun(("timeout 60 dhclient " + version + options + " eth0").split(" ", -1)));
+    // In the foreground, dhclient keeps running when it has a lease.
+    try (var client = vm.start(("dhclient " + version + options + " eth0").split(" ", -1))) {
+      return told(client.await(output -> output.contains("told "), PATIENCE));
+    }
   }
 }
