@@ -247,12 +247,14 @@ public final class Northbound implements AutoCloseable {
   /** Waits for a condition until the time limit. */
   public static void await(String what, Duration limit, BooleanSupplier condition) {
     long deadline = System.nanoTime() + limit.toNanos();
-    while (!condition.getAsBoolean()) {
+    for (long asked = System.nanoTime(); !condition.getAsBoolean(); asked = System.nanoTime()) {
       if (System.nanoTime() > deadline) {
         throw new AssertionError("waited " + limit.toSeconds() + " s in vain for " + what);
       }
+      // A condition that starts programs would otherwise keep half of a processor busy.
+      long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - asked);
       try {
-        TimeUnit.MILLISECONDS.sleep(50);
+        TimeUnit.MILLISECONDS.sleep(Math.max(50, Math.min(4 * took, 250)));
       } catch (InterruptedException e) {
         throw new IllegalStateException(e);
       }
