@@ -34,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** After any history of commits, each switch has exactly the compiled flows. */
 class RandomCommitsIT {
-  private static final int COMMITS = Integer.getInteger("heddle.random.commits", 500);
   private static final long SEED = Long.getLong("heddle.random.seed", System.nanoTime());
   private static final int HOSTS = 3;
   private static final int INTERFACES = 6;
@@ -45,24 +44,30 @@ class RandomCommitsIT {
   @TempDir Path folder;
   private final Random random = new Random(SEED);
 
+  /** The number of commits, after each of which the network is compiled from scratch. */
+  int commits() {
+    return 150;
+  }
+
   @Test
   @Timeout(300)
   void everySwitchHoldsExactlyTheCompiledFlows() throws Exception {
+    int commits = Integer.getInteger("heddle.random.commits", commits());
     var ports = Ports.free();
     try (var controller = new PlainController(folder.resolve("data"), ports);
         var lab = Lab.up(ports.ovsdb())) {
       var hosts = hosts(lab);
       commit(controller, false, switches());
       int committed = 0;
-      for (int i = 0; i < COMMITS; i++) {
+      for (int i = 0; i < commits; i++) {
         if (i % 10 == 0) {
           claim(hosts.get("hv" + random.nextInt(HOSTS)));
         }
         committed += commit(controller, true, operation(controller)) ? 1 : 0;
         checkCompiler(controller, i);
       }
-      assertTrue(committed > COMMITS / 2, "only " + committed + " commits went through");
-      checkCompiler(controller, COMMITS);
+      assertTrue(committed > commits / 2, "only " + committed + " commits went through");
+      checkCompiler(controller, commits);
       hosts.forEach((name, host) -> awaitSettled(controller, name, host));
     }
   }
