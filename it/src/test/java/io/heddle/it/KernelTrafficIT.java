@@ -18,14 +18,14 @@ import org.junit.jupiter.api.function.Executable;
 /**
  * TCP and UDP between two hosts with the datapath of a real Linux kernel, on emulated machines with
  * offloads on. {@code -Dkernel.all=true} tries each path with each narrow link and each tunnel;
- * otherwise each path gets one of the narrow links. {@code -Dtraffic.only=REGEX} selects tests by a
- * part of their name.
+ * otherwise each path gets one of the narrow links, and VXLAN and GRE get one path each. {@code
+ * -Dtraffic.only=REGEX} selects tests by a part of their name.
  */
 class KernelTrafficIT extends LabTest {
   private static final boolean ALL = Boolean.getBoolean("kernel.all");
   private static final Pattern ONLY = Pattern.compile(System.getProperty("traffic.only", ""));
 
-  private static final int DOWNLOAD = 10_000_000;
+  private static final int DOWNLOAD = ALL ? 10_000_000 : 2_000_000;
 
   /** Datagrams of steady traffic; each one and its reply pass both hosts. */
   private static final int STEADY = 200;
@@ -54,7 +54,7 @@ class KernelTrafficIT extends LabTest {
     tests.add(dynamicTest("the tenant's network", this::build));
     for (var type : List.of("geneve", "vxlan", "gre")) {
       tests.add(dynamicTest(type + " tunnels", () -> tunnels(type)));
-      add(type + ": lease and downloads", this::leaseAndDownloads);
+      add(type + ": lease and downloads", () -> leaseAndDownloads(type));
       if (ALL || type.equals("geneve")) {
         Stream.of(TrafficPath.values()).forEach(path -> addPath(type, path));
       }
@@ -129,10 +129,14 @@ class KernelTrafficIT extends LabTest {
     northbound.awaitInstalled();
   }
 
-  private void leaseAndDownloads() {
+  private void leaseAndDownloads(String type) {
     network.lease();
     network.narrow(Narrow.TUNNEL);
-    for (var path : List.of(TrafficPath.SNAT, TrafficPath.SWITCH_SERVICE)) {
+    var paths = List.of(TrafficPath.SNAT, TrafficPath.SWITCH_SERVICE);
+    if (!ALL && !type.equals("geneve")) {
+      paths = List.of(type.equals("vxlan") ? TrafficPath.SNAT : TrafficPath.SWITCH_SERVICE);
+    }
+    for (var path : paths) {
       network.use(path);
       network.run("download", path.connections.get(0), 4, DOWNLOAD);
       assertStaysInKernel(path, 4);
