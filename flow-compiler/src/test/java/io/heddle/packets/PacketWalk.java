@@ -72,6 +72,9 @@ final class PacketWalk {
     /** For each register, the tables that read the value that it had before. */
     private final TableSets readers = new TableSets();
 
+    /** The registers that have such readers, with a bit for the place of each. */
+    private long read;
+
     /** The states in which packets return; empty if they do not. */
     private final Map<RegisterState, RegisterWriters> after = new HashMap<>();
 
@@ -324,6 +327,7 @@ final class PacketWalk {
       use.read(register, readers, writers);
       if (writers.before(register)) {
         result.readers.addAll(register, readers);
+        result.read |= 1L << register;
       }
     }
 
@@ -344,10 +348,8 @@ final class PacketWalk {
             var arrival = new Arrival(next, before.knowing(needed.get(next)), returning);
             var found = PacketWalk.this.lookUp(arrival);
             result.preliminary |= found.preliminary;
-            for (int i = 0; i < RegisterState.ALL.size(); i++) {
-              if (!found.readers.isEmpty(i)) {
-                read(i, found.readers, known);
-              }
+            for (long rest = found.read; rest != 0; rest &= rest - 1) {
+              read(Long.numberOfTrailingZeros(rest), found.readers, known);
             }
             found.after.forEach(
                 (end, later) ->

@@ -30,7 +30,7 @@ final class RegisterUse {
 
   /** Records that some tables read what others wrote to a register. */
   void read(int register, TableSets readers, RegisterWriters writers) {
-    if (!readers.isEmpty(register) && writers.since(register)) {
+    if (writers.since(register) && !readers.isEmpty(register)) {
       read.addAll(register, readers);
       founded.addAll(register, readers);
       writers.addTo(useful, register);

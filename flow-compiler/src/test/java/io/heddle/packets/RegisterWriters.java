@@ -23,7 +23,7 @@ final class RegisterWriters {
 
   /** Whether a table may have written the register since the lookup. */
   boolean since(int register) {
-    return !tables.isEmpty(register) && !tables.hasOnly(register, BEFORE);
+    return !tables.hasOnly(register, BEFORE) && !tables.isEmpty(register);
   }
 
   /** Adds the tables that may have written the register since the lookup. */

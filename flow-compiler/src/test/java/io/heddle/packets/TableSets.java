@@ -67,19 +67,20 @@ final class TableSets {
 
   /** Returns whether a register has this table and no other. */
   boolean hasOnly(int register, int table) {
-    return has(register, table) && size(register) == 1;
+    for (int i = 0; i < WORDS; i++) {
+      if (words[WORDS * register + i] != (i == (table >> 6) ? 1L << table : 0)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   boolean isEmpty(int register) {
-    return size(register) == 0;
-  }
-
-  private int size(int register) {
-    int size = 0;
-    for (int i = 0; i < WORDS; i++) {
-      size += Long.bitCount(words[WORDS * register + i]);
+    long any = 0;
+    for (int i = WORDS * register; i < WORDS * (register + 1); i++) {
+      any |= words[i];
     }
-    return size;
+    return any == 0;
   }
 
   /** The tables that a register has here and not there. */
