@@ -1,5 +1,6 @@
 package io.heddle.ovsdb.host;
 
+import io.heddle.model.HostNotes;
 import io.heddle.model.Ownership;
 import io.heddle.model.PortClaims;
 import io.heddle.model.ProviderPort;
@@ -20,6 +21,7 @@ import io.heddle.v1.LostGateway;
 import io.heddle.v1.MirrorPort;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.PortBinding;
+import io.heddle.v1.PortGroup;
 import io.heddle.v1.SharedTunnel;
 import java.util.HashMap;
 import java.util.List;
@@ -69,6 +71,8 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
       }
     } else if (type == LogicalSwitchPort.class) {
       rows(change).forEach(row -> addPort(row.as(LogicalSwitchPort.class), after));
+    } else if (type == PortGroup.class && !notes(change.before()).equals(notes(change.after()))) {
+      ports("port_groups", change.uuid().toString(), after).forEach(port -> addPort(port, after));
     } else if (type == LostGateway.class || type == MirrorPort.class) {
       var chassis = change.kind().column("chassis");
       rows(change)
@@ -77,6 +81,12 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
       ports("logical_switch", change.uuid().toString(), after)
           .forEach(port -> addPort(port, after));
     }
+  }
+
+  private static Map<String, String> notes(Optional<Row> group) {
+    return group
+        .map(row -> HostNotes.in(row.as(PortGroup.class).getExternalIdsMap()))
+        .orElse(Map.of());
   }
 
   private void addInterface(PortBinding binding) {

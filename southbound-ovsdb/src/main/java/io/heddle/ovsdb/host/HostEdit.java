@@ -9,7 +9,6 @@ import io.heddle.ovsdb.wire.RowEdit.Update;
 import io.heddle.ovsdb.wire.RowValues;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -164,17 +163,18 @@ public sealed interface HostEdit {
     }
   }
 
-  /** Sets or removes one key of an interface's external_ids; the others stay. */
-  record MarkInterface(UUID row, String key, Optional<String> value) implements OfPorts {
+  /**
+   * Replaces some keys of an interface's external_ids; the others stay.
+   *
+   * @param values for those of the keys that remain
+   */
+  record MarkInterface(UUID row, Set<String> keys, Map<String, String> values) implements OfPorts {
     @Override
     public List<RowEdit> operations(int number) {
-      var exclude = new Exclude("Interface", row, "external_ids", Set.of(key));
-      return value
-          .<List<RowEdit>>map(
-              v ->
-                  List.of(
-                      exclude, new RowEdit.Put("Interface", row, "external_ids", Map.of(key, v))))
-          .orElse(List.of(exclude));
+      var exclude = new Exclude("Interface", row, "external_ids", keys);
+      return values.isEmpty()
+          ? List.of(exclude)
+          : List.of(exclude, new RowEdit.Put("Interface", row, "external_ids", values));
     }
   }
 
