@@ -95,7 +95,7 @@ public final class Explainer {
     var names = new Names(snapshot);
     var from = names.sender(question.from());
     var binding = from.binding(snapshot);
-    var to = names.destination(question.to(), from);
+    var to = names.destination(question, from);
     var receiver = Optional.<UUID>empty();
     if (to.port().isPresent()) {
       receiver = Optional.of(chassis(to.port().get().binding(snapshot)));

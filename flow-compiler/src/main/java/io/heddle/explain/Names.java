@@ -70,8 +70,9 @@ final class Names {
     return names.isEmpty() ? "" : " (" + some(names) + " has it)";
   }
 
-  /** The port, address, router's port or name in DNS to which packets go. */
-  Destination destination(String name, PortEnd from) throws Obstacle {
+  /** The port, address, router's port, name in DNS or load balancer to which packets go. */
+  Destination destination(Question question, PortEnd from) throws Obstacle {
+    var name = question.to();
     var port = port(name);
     if (port.isPresent()) {
       return destination(port.get());
@@ -92,6 +93,10 @@ final class Names {
     var called = called(name);
     if (called.isPresent()) {
       return destination(called.get());
+    }
+    var balanced = NamedServices.addresses(snapshot, question);
+    if (!balanced.isEmpty()) {
+      return Destination.of(balanced);
     }
     throw unknown(name, name + " is neither a logical port nor an IP address");
   }
@@ -201,7 +206,7 @@ final class Names {
     return snapshot.rows(LogicalSwitchPort.class).values().stream().map(Row::name).toList();
   }
 
-  private static String some(List<String> names) {
+  static String some(List<String> names) {
     int most = 4;
     return String.join(", ", names.subList(0, Math.min(most, names.size())))
         + (names.size() > most ? ", …" : "");

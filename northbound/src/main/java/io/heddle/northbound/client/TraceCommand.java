@@ -46,7 +46,8 @@ final class TraceCommand implements Callable<Integer> {
       index = "1",
       arity = "0..1",
       paramLabel = "TO",
-      description = "another port, an IP address, or a name that the switch resolves")
+      description =
+          "another port, an IP address, a load balancer, or a name that the switch resolves")
   private String to = "";
 
   @Parameters(
