@@ -19,6 +19,7 @@
     <module>logical-model</module>
     <module>flow-compiler</module>
     <module>northbound</module>
+    <module>northbound/kubernetes</module>
     <module>southbound-openflow</module>
     <module>southbound-ovsdb</module>
     <module>karaf-features</module>
@@ -46,6 +47,7 @@
     <antlr.version>4.13.2</antlr.version>
     <dnsjava.version>3.6.3</dnsjava.version>
     <atomix.version>3.1.12</atomix.version>
+    <fabric8.version>8.0.0</fabric8.version>
     <grpc.version>1.86.0</grpc.version>
     <google.common.protos.version>2.64.1</google.common.protos.version>
     <grpc.protoc.version>1.83.0</grpc.protoc.version>
@@ -162,6 +164,11 @@
       <dependency>
         <groupId>io.heddle</groupId>
         <artifactId>northbound</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.heddle</groupId>
+        <artifactId>northbound-kubernetes</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

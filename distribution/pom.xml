@@ -48,6 +48,18 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- Only so that it is built first. -->
+    <dependency>
+      <groupId>io.heddle</groupId>
+      <artifactId>northbound-kubernetes</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- API client for the tests. -->
     <dependency>
       <groupId>io.heddle</groupId>
@@ -258,6 +270,8 @@
             <feature>bundle</feature>
             <feature>log</feature>
             <feature>heddle</feature>
+            <!-- The launcher leaves it out without kubernetes.enabled. -->
+            <feature>heddle-kubernetes</feature>
           </startupFeatures>
           <featuresProcessing>${project.build.directory}/replacements.xml</featuresProcessing>
           <useReferenceUrls>true</useReferenceUrls>

@@ -38,6 +38,18 @@
       <groupId>io.heddle</groupId>
       <artifactId>southbound-ovsdb</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.heddle</groupId>
+      <artifactId>northbound-kubernetes</artifactId>
+    </dependency>
+    <!-- Feeds objects to the watcher without an API server. -->
+    <dependency>
+      <groupId>io.heddle</groupId>
+      <artifactId>northbound-kubernetes</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- In-memory store. -->
     <dependency>
       <groupId>io.heddle</groupId>

@@ -18,4 +18,8 @@
     <bundle start-level="80">mvn:io.heddle/southbound-ovsdb/${project.version}</bundle>
     <bundle start-level="80">mvn:io.heddle/karaf-features/${project.version}</bundle>
   </feature>
+  <feature name="heddle-kubernetes" version="${project.version}" description="Heddle as the network of Kubernetes">
+    <feature>heddle</feature>
+    <bundle start-level="80">mvn:io.heddle/northbound-kubernetes/${project.version}</bundle>
+  </feature>
 </features>

@@ -27,12 +27,16 @@ final class DataFolder implements AutoCloseable {
   /** The format version. It must be raised if older versions of Heddle cannot read the files. */
   static final String VERSION = "heddle-data 1";
 
+  /** The container's list of bundles. */
+  private static final String BUNDLES = "startup.properties";
+
+  private static final String KUBERNETES_BUNDLE = "io/heddle/northbound-kubernetes/";
+
   /**
    * Files that name the container's bundles and packages. Those in the configuration of another
    * version would not fit this one.
    */
-  private static final List<String> CONTAINER_FILES =
-      List.of("startup.properties", "config.properties");
+  private static final List<String> CONTAINER_FILES = List.of(BUNDLES, "config.properties");
 
   /** Entries that an empty folder may contain. The root of a file system has them. */
   private static final Set<String> IGNORED = Set.of("lost+found");
@@ -121,6 +125,9 @@ final class DataFolder implements AutoCloseable {
       for (var name : CONTAINER_FILES) {
         Files.write(copy.resolve(name), Files.readAllBytes(shipped.resolve(name)));
       }
+      if (!settings.isTrue("kubernetes.enabled")) {
+        leaveOut(KUBERNETES_BUNDLE, copy.resolve(BUNDLES));
+      }
       Files.write(copy.resolve(LauncherSettings.FILE), settings.forContainer());
       addScript(copy.resolve("scripts"));
       return copy;
@@ -128,6 +135,11 @@ final class DataFolder implements AutoCloseable {
       throw new StartFailure(
           "the configuration %s cannot be copied to %s: %s".formatted(etc, copy, e));
     }
+  }
+
+  /** Removes an optional bundle from the list, so that it costs neither time nor memory. */
+  private static void leaveOut(String bundle, Path list) throws IOException {
+    Files.write(list, Files.readAllLines(list).stream().filter(l -> !l.contains(bundle)).toList());
   }
 
   /**

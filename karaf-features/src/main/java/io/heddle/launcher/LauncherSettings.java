@@ -46,21 +46,18 @@ final class LauncherSettings {
    * components. The defaults must be compile-time constants, because no component is loaded yet.
    */
   private static final Map<String, String> LATER =
-      Map.of(
-          "northbound.probe",
-          "" + OvsdbServerSettings.DEFAULT_PROBE,
-          "southbound.address",
-          OvsdbServerSettings.DEFAULT_ADDRESS,
-          "southbound.port",
-          "" + OvsdbServerSettings.SOUTHBOUND_PORT,
-          "southbound.tls",
-          "false",
-          "metrics.address",
-          "127.0.0.1",
-          "metrics.port",
-          "" + MetricsServer.DEFAULT_PORT,
-          "metrics.tls",
-          "false");
+      Map.ofEntries(
+          Map.entry("northbound.probe", "" + OvsdbServerSettings.DEFAULT_PROBE),
+          Map.entry("southbound.address", OvsdbServerSettings.DEFAULT_ADDRESS),
+          Map.entry("southbound.port", "" + OvsdbServerSettings.SOUTHBOUND_PORT),
+          Map.entry("southbound.tls", "false"),
+          Map.entry("metrics.address", "127.0.0.1"),
+          Map.entry("metrics.port", "" + MetricsServer.DEFAULT_PORT),
+          Map.entry("metrics.tls", "false"),
+          Map.entry("kubernetes.enabled", "false"),
+          Map.entry("kubernetes.server", ""),
+          Map.entry("kubernetes.config", ""),
+          Map.entry("kubernetes.service.networks", ""));
 
   /** Values that switch TLS off. The container reads all values except "true" in this way. */
   private static final Set<String> NO = Set.of("", "false", "no", "off", "0");
@@ -186,14 +183,20 @@ final class LauncherSettings {
    */
   void checkTls() throws StartFailure {
     for (var key : new TreeSet<>(properties.stringPropertyNames())) {
-      var text = text(key);
-      if (key.endsWith(".tls")
-          && !text.equalsIgnoreCase("true")
-          && !NO.contains(text.toLowerCase(Locale.ROOT))) {
-        throw new StartFailure(
-            key + " in " + file + " is neither true nor false: \"" + text + "\"");
+      if (key.endsWith(".tls")) {
+        isTrue(key);
+      } else {
+        text(key);
       }
     }
+  }
+
+  boolean isTrue(String key) throws StartFailure {
+    var text = text(key);
+    if (!text.equalsIgnoreCase("true") && !NO.contains(text.toLowerCase(Locale.ROOT))) {
+      throw new StartFailure(key + " in " + file + " is neither true nor false: \"" + text + "\"");
+    }
+    return text.equalsIgnoreCase("true");
   }
 
   int number(String key) throws StartFailure {

@@ -23,6 +23,7 @@ final class UnknownSettings {
           metrics.address metrics.port metrics.tls
           cluster.member cluster.members cluster.address cluster.port cluster.tls
           ssh.address ssh.port
+          kubernetes.enabled kubernetes.server kubernetes.config kubernetes.service.networks
           """);
 
   /** Variables that only the commands read. */

@@ -1,0 +1,83 @@
+package io.heddle.kubernetes;
+
+import io.heddle.kubernetes.object.ClusterObject;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.rows.Translation;
+import io.heddle.kubernetes.store.DesiredRows;
+import io.heddle.kubernetes.store.Fault;
+import io.heddle.kubernetes.store.RowWriter;
+import io.heddle.model.Store;
+import io.heddle.model.state.Change;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+
+/** Keeps the rows of a store equal to what Kubernetes' objects need. Not safe for threads. */
+public final class Reconciler implements AutoCloseable {
+  private final Store store;
+  private final Queue<List<Change>> commits = new ConcurrentLinkedQueue<>();
+  private final Store.Subscription subscription;
+  private final Translation translation;
+  private final RowWriter writer;
+
+  /**
+   * @param operations the most operations in one transaction
+   * @param committed is called after each commit of any client, which may need an {@link #update}
+   */
+  public Reconciler(
+      Store store,
+      Translation.Settings settings,
+      String member,
+      int operations,
+      Runnable committed) {
+    this.store = store;
+    this.subscription =
+        store.subscribe(
+            (after, changes) -> {
+              commits.add(changes);
+              committed.run();
+            });
+    var rows = new DesiredRows();
+    this.translation = new Translation(settings, rows);
+    this.writer = new RowWriter(store, rows, member, operations);
+  }
+
+  /**
+   * Writes what has changed. The first call must have all objects, because it deletes the rows of
+   * all others.
+   *
+   * @param objects the changed objects; empty for deleted ones
+   * @throws ExecutionException if the store is unavailable; the next call continues
+   */
+  public void update(Map<ObjectId, Optional<ClusterObject>> objects)
+      throws InterruptedException, ExecutionException {
+    for (var changes = commits.poll(); changes != null; changes = commits.poll()) {
+      changes.forEach(translation::changed);
+      changes.forEach(writer::changed);
+    }
+    translation.update(objects, store.snapshot());
+    writer.write();
+  }
+
+  /** Has the next update try the rows again that the store has refused. */
+  public void retry() {
+    writer.retry();
+  }
+
+  public List<Fault> faults() {
+    return writer.faults();
+  }
+
+  /** Returns a measure of all work so far. */
+  public long work() {
+    return translation.work() + writer.compared();
+  }
+
+  @Override
+  public void close() {
+    subscription.close();
+  }
+}

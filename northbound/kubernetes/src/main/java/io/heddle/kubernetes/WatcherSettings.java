@@ -1,0 +1,83 @@
+package io.heddle.kubernetes;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
+import io.heddle.kubernetes.api.ApiServer;
+import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.rows.Translation;
+import io.heddle.model.net.Quoted;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Parses the settings of the watcher. */
+public final class WatcherSettings {
+  private static final Splitter LIST =
+      Splitter.on(CharMatcher.anyOf(",;").or(CharMatcher.whitespace())).omitEmptyStrings();
+  private static final Pattern PORT = Pattern.compile("(?:^|:)([0-9]{1,5})$");
+
+  private WatcherSettings() {}
+
+  /**
+   * @throws IllegalArgumentException if a value is unusable; the message names its setting
+   */
+  public static ApiServer.Location location(String kubeconfig, String server) {
+    var file = Optional.of(kubeconfig.strip()).filter(text -> !text.isEmpty()).map(Path::of);
+    if (file.filter(path -> !Files.isReadable(path) || Files.isDirectory(path)).isPresent()) {
+      throw new IllegalArgumentException("kubernetes.config: cannot read the file " + file.get());
+    }
+    var url =
+        Optional.of(server.strip())
+            .filter(text -> !text.isEmpty())
+            .map(text -> text.contains("://") ? text : "https://" + text);
+    if (url.filter(text -> !isUrl(text)).isPresent()) {
+      throw new IllegalArgumentException(
+          "kubernetes.server: "
+              + Quoted.of(server)
+              + " is not a URL such as https://192.0.2.1:6443");
+    }
+    return new ApiServer.Location(file, url);
+  }
+
+  private static boolean isUrl(String text) {
+    try {
+      var url = new URI(text);
+      return url.getHost() != null && url.getScheme().matches("(?i)https?");
+    } catch (URISyntaxException invalid) {
+      return false;
+    }
+  }
+
+  /**
+   * @param endpoints the ports that pods must not reach, as numbers or lists of "NAME=HOST:PORT"
+   * @throws IllegalArgumentException if a network is invalid; the message names the setting
+   */
+  public static Translation.Settings translation(String serviceNetworks, String... endpoints) {
+    var networks = new ArrayList<Cidr>();
+    for (var text : LIST.split(serviceNetworks)) {
+      networks.add(
+          Cidr.parse(text)
+              .orElseThrow(
+                  () ->
+                      new IllegalArgumentException(
+                          "kubernetes.service.networks: "
+                              + Quoted.of(text)
+                              + " is not a network")));
+    }
+    var ports =
+        Stream.of(endpoints)
+            .flatMap(LIST::splitToStream)
+            .flatMap(endpoint -> PORT.matcher(endpoint).results())
+            .map(port -> Integer.valueOf(port.group(1)))
+            .collect(Collectors.toCollection(TreeSet::new));
+    return new Translation.Settings(ports, List.copyOf(networks));
+  }
+}

@@ -1,0 +1,131 @@
+package io.heddle.kubernetes.api;
+
+import io.fabric8.kubernetes.api.model.Status;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.heddle.kubernetes.object.ClusterObject;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.ObjectKind;
+import io.heddle.kubernetes.store.Fault;
+import io.heddle.model.BackgroundTasks;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
+
+/** A connection to Kubernetes' API server: watches all kinds, and collects their changes. */
+public final class ApiServer implements AutoCloseable {
+  /** The first pause before a lost watch is repeated. The client doubles it five times. */
+  private static final int RECONNECT_MILLIS = 100;
+
+  private static final long CHECK_MILLIS = 500;
+
+  /**
+   * Where the API server is.
+   *
+   * @param kubeconfig without it, the credentials are those of the pod's service account
+   * @param url replaces the address in the file or in the pod's environment
+   */
+  public record Location(Optional<Path> kubeconfig, Optional<String> url) {}
+
+  private final KubernetesClient client;
+  private final List<KindWatch> watches;
+  private final Events events;
+  private final Runnable changed;
+  private final ScheduledExecutorService thread = BackgroundTasks.thread("heddle-kubernetes-api");
+  private Map<ObjectId, Optional<ClusterObject>> changes = new LinkedHashMap<>();
+
+  /**
+   * @param changed is called when there is something to {@link #take}
+   */
+  public ApiServer(Location location, Runnable changed) {
+    this.changed = changed;
+    var requests = new WatchRequests();
+    this.client = client(location, requests);
+    this.events = new Events(client);
+    this.watches =
+        Stream.of(ObjectKind.values())
+            .map(kind -> new KindWatch(client, requests, kind, this::put))
+            .toList();
+    BackgroundTasks.repeat(
+        thread, () -> watches.forEach(KindWatch::check), 0, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  private static KubernetesClient client(Location location, WatchRequests requests) {
+    var config =
+        location
+            .kubeconfig()
+            .map(file -> Config.fromKubeconfig(file.toFile()))
+            .orElseGet(() -> Config.autoConfigure(null));
+    location.url().ifPresent(url -> config.setMasterUrl(url.endsWith("/") ? url : url + "/"));
+    config.setUserAgent("heddle");
+    config.setOnlyHttpWatches(true);
+    config.setWatchReconnectInterval(RECONNECT_MILLIS);
+    config.setRequestRetryBackoffLimit(1);
+    // Without the client's model classes, objects stay maps, whatever fields a newer server adds.
+    var serialization = new KubernetesSerialization(new JsonMapper(), false);
+    serialization.registerKubernetesResource(Status.class);
+    return new KubernetesClientBuilder()
+        .withConfig(config)
+        .withKubernetesSerialization(serialization)
+        .withHttpClientFactory(new JdkHttpClientFactory())
+        .withHttpClientBuilderConsumer(http -> http.addOrReplaceInterceptor("watches", requests))
+        .build();
+  }
+
+  private void put(ObjectId id, Optional<ClusterObject> object) {
+    synchronized (this) {
+      changes.put(id, object);
+    }
+    changed.run();
+  }
+
+  /** Returns whether all kinds are completely listed, and their watches work. */
+  public boolean isCurrent() {
+    return watches.stream().allMatch(KindWatch::isCurrent);
+  }
+
+  /** Returns the objects that have changed since the last call; empty for deleted ones. */
+  public synchronized Map<ObjectId, Optional<ClusterObject>> take() {
+    var taken = changes;
+    changes = new LinkedHashMap<>();
+    return taken;
+  }
+
+  /** Describes why the objects are not current, if the API server has failed or refused. */
+  public Optional<String> fault() {
+    return watches.stream()
+        .flatMap(watch -> watch.fault().stream())
+        .findFirst()
+        .map(
+            why ->
+                "new pods, services and policies have no effect, because %s %s; check kubernetes.server and the role of the service account"
+                    .formatted(this, why));
+  }
+
+  /** Creates events about the faults that last. */
+  public void report(List<Fault> faults) {
+    events.report(faults);
+  }
+
+  @Override
+  public String toString() {
+    return client.getMasterUrl().toString();
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+    events.close();
+    watches.forEach(KindWatch::close);
+    client.close();
+  }
+}

@@ -1,0 +1,167 @@
+package io.heddle.kubernetes.api;
+
+import com.google.common.base.Throwables;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResourceList;
+import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.AnyNamespaceOperation;
+import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
+import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
+import io.heddle.kubernetes.object.ClusterObject;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.ObjectKind;
+import java.net.ConnectException;
+import java.net.HttpURLConnection;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/**
+ * The informer of one kind. An optional kind that the API server lacks counts as having no objects,
+ * and its informer starts when the kind is installed.
+ */
+final class KindWatch {
+  /** The pause between requests for a kind that the server lacks or does not deliver. */
+  private static final Duration PAUSE = Duration.ofSeconds(2);
+
+  /**
+   * The number of replies that a kind with objects does not exist, after which that is believed.
+   */
+  private static final int MISSES = 30;
+
+  private final ObjectKind kind;
+  private final AnyNamespaceOperation<GenericKubernetesResource, GenericKubernetesResourceList, ?>
+      objects;
+  private final WatchRequests requests;
+  private final ForwardingStore store;
+  private volatile Optional<SharedIndexInformer<GenericKubernetesResource>> informer =
+      Optional.empty();
+  private volatile boolean absent;
+  private volatile Optional<String> fault = Optional.empty();
+  private long asked = System.nanoTime() - PAUSE.toNanos();
+  private int misses;
+  private boolean closed;
+
+  KindWatch(
+      KubernetesClient client,
+      WatchRequests requests,
+      ObjectKind kind,
+      BiConsumer<ObjectId, Optional<ClusterObject>> sink) {
+    this.kind = kind;
+    this.requests = requests;
+    this.store = new ForwardingStore(kind, sink);
+    int slash = kind.apiVersion().indexOf('/');
+    var definition =
+        new ResourceDefinitionContext.Builder()
+            .withGroup(kind.apiVersion().substring(0, Math.max(0, slash)))
+            .withVersion(kind.apiVersion().substring(slash + 1))
+            .withKind(kind.text())
+            .withPlural(kind.plural())
+            .withNamespaced(kind.hasNamespaces())
+            .build();
+    this.objects = client.genericKubernetesResources(definition).inAnyNamespace();
+  }
+
+  boolean isCurrent() {
+    return absent
+        || (requests.isWatched(kind)
+            && informer.filter(SharedIndexInformer::hasSynced).isPresent());
+  }
+
+  /** Returns the last failure, while the kind is not current. */
+  Optional<String> fault() {
+    return fault.filter(why -> !isCurrent());
+  }
+
+  /** Starts or stops the informer, or finds out why it does not work. Only one thread calls it. */
+  void check() {
+    if (!absent && isCurrent()) {
+      fault = Optional.empty();
+    } else if (System.nanoTime() - asked >= PAUSE.toNanos()) {
+      ask();
+      asked = System.nanoTime();
+    }
+  }
+
+  private void ask() {
+    try {
+      objects.list(new ListOptionsBuilder().withLimit(1L).build());
+      absent = false;
+      start();
+      requests
+          .refusal(kind)
+          .ifPresent(
+              code ->
+                  fault =
+                      Optional.of(
+                          "refuses to watch its " + kind.plural() + " with status " + code));
+    } catch (KubernetesClientException failure) {
+      if (kind.isOptional() && failure.getCode() == HttpURLConnection.HTTP_NOT_FOUND) {
+        missing();
+      } else {
+        failed(failure);
+      }
+    }
+  }
+
+  /**
+   * Kubernetes deletes the objects of a kind before the kind. If some remain, the server has only
+   * not loaded their definition yet, as after its start.
+   */
+  private void missing() {
+    if (store.size() == 0 || ++misses >= MISSES) {
+      stop();
+      store.clear();
+      absent = true;
+    }
+  }
+
+  private synchronized void start() {
+    misses = 0;
+    if (!closed && informer.isEmpty()) {
+      var started =
+          objects
+              .withLimit(WatchRequests.PAGE)
+              .runnableInformer(0)
+              .removeNamespaceIndex()
+              .itemStore(store)
+              .exceptionHandler(
+                  (wasStarted, failure) -> {
+                    failed(failure);
+                    return true;
+                  });
+      informer = Optional.of(started);
+      var unused = started.start();
+    }
+  }
+
+  private void failed(Throwable failure) {
+    var why =
+        Throwables.getCausalChain(failure).stream()
+            .filter(cause -> cause instanceof KubernetesClientException e && e.getStatus() != null)
+            .map(cause -> ((KubernetesClientException) cause).getStatus().getMessage())
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElseGet(() -> unreachable(failure));
+    fault = Optional.of("does not deliver its " + kind.plural() + ": " + why);
+  }
+
+  private static String unreachable(Throwable failure) {
+    return Throwables.getCausalChain(failure).stream().anyMatch(ConnectException.class::isInstance)
+        ? "it accepts no connection"
+        : Throwables.getRootCause(failure).toString();
+  }
+
+  private synchronized void stop() {
+    informer.ifPresent(SharedIndexInformer::stop);
+    informer = Optional.empty();
+  }
+
+  synchronized void close() {
+    closed = true;
+    stop();
+  }
+}

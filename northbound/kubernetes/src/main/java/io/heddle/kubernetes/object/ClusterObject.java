@@ -1,0 +1,8 @@
+package io.heddle.kubernetes.object;
+
+/**
+ * The fields of a Kubernetes object that rows depend on. Changes to other fields give an equal
+ * value, and so cost no work.
+ */
+public sealed interface ClusterObject
+    permits Namespace, Node, Pod, Service, EndpointSlice, ServiceCidr, Policy {}

@@ -1,0 +1,64 @@
+package io.heddle.kubernetes.object;
+
+import io.heddle.model.net.Address;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Some back ends of a service.
+ *
+ * @param service the name of the service, in the slice's namespace
+ */
+public record EndpointSlice(String service, List<Port> ports, List<Endpoint> endpoints)
+    implements ClusterObject {
+  /** The port of the back ends for the service's port of this name. */
+  public record Port(String name, Protocol protocol, int number) {}
+
+  /**
+   * A back end that can serve connections.
+   *
+   * @param ready false if it is terminating
+   * @param node empty if it is unknown
+   * @param forZones the zones that should use it
+   * @param forNodes the nodes that should use it
+   */
+  public record Endpoint(
+      Address address, boolean ready, String node, List<String> forZones, List<String> forNodes) {}
+
+  static Optional<EndpointSlice> read(Fields object) {
+    var labels = object.at("metadata", "labels");
+    var service = labels.at("kubernetes.io/service-name").text();
+    if (service.isEmpty() || labels.at("service.kubernetes.io/headless").isPresent()) {
+      return Optional.empty();
+    }
+    var ports = new ArrayList<Port>();
+    for (var port : object.at("ports").list()) {
+      int number = port.at("port").number(0);
+      Protocol.read(port.at("protocol"))
+          .filter(protocol -> number > 0)
+          .ifPresent(protocol -> ports.add(new Port(port.at("name").text(), protocol, number)));
+    }
+    var endpoints = object.at("endpoints").list().stream().flatMap(EndpointSlice::endpoint);
+    return Optional.of(new EndpointSlice(service, List.copyOf(ports), endpoints.toList()));
+  }
+
+  /** Only the first address of an endpoint has a meaning. */
+  private static Stream<Endpoint> endpoint(Fields endpoint) {
+    var conditions = endpoint.at("conditions");
+    boolean ready = conditions.at("ready").isTrue(true);
+    boolean draining =
+        conditions.at("serving").isTrue(true) && conditions.at("terminating").isTrue(false);
+    return Cidr.addresses(endpoint.at("addresses").texts()).stream()
+        .limit(ready || draining ? 1 : 0)
+        .map(
+            address ->
+                new Endpoint(
+                    address,
+                    ready,
+                    endpoint.at("nodeName").text(),
+                    endpoint.at("hints", "forZones").texts("name"),
+                    endpoint.at("hints", "forNodes").texts("name")));
+  }
+}

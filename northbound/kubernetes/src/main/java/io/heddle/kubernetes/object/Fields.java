@@ -1,0 +1,77 @@
+package io.heddle.kubernetes.object;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * A part of a Kubernetes object as JSON or YAML gives it: maps, lists, texts, numbers and booleans.
+ * A part that is missing, or has another type than expected, reads as empty.
+ */
+public final class Fields {
+  private static final Fields MISSING = new Fields(Optional.empty());
+
+  private final Optional<Object> value;
+
+  private Fields(Optional<Object> value) {
+    this.value = value;
+  }
+
+  public static Fields of(Map<?, ?> object) {
+    return new Fields(Optional.of(object));
+  }
+
+  /** Returns the part below these keys. */
+  public Fields at(String... path) {
+    Object part = value.orElse(null);
+    for (var key : path) {
+      part = part instanceof Map<?, ?> map ? map.get(key) : null;
+    }
+    return part == null ? MISSING : new Fields(Optional.of(part));
+  }
+
+  public String text() {
+    return text("");
+  }
+
+  String text(String otherwise) {
+    return value.orElse(null) instanceof String text && !text.isEmpty() ? text : otherwise;
+  }
+
+  boolean isPresent() {
+    return value.isPresent();
+  }
+
+  int number(int otherwise) {
+    return value.orElse(null) instanceof Number number && number.doubleValue() == number.intValue()
+        ? number.intValue()
+        : otherwise;
+  }
+
+  boolean isTrue(boolean otherwise) {
+    return value.orElse(null) instanceof Boolean flag ? flag : otherwise;
+  }
+
+  List<Fields> list() {
+    return value.orElse(null) instanceof List<?> list
+        ? list.stream().map(element -> new Fields(Optional.ofNullable(element))).toList()
+        : List.of();
+  }
+
+  /** Returns the texts of a list, or those below a key in each of its elements. */
+  List<String> texts(String... path) {
+    return list().stream().map(element -> element.at(path).text()).toList();
+  }
+
+  /** Returns a map of texts, such as labels. */
+  Map<String, String> map() {
+    if (!(value.orElse(null) instanceof Map<?, ?> map)) {
+      return Map.of();
+    }
+    var texts = new HashMap<String, String>();
+    map.forEach((key, text) -> texts.put(String.valueOf(key), Objects.toString(text, "")));
+    return Map.copyOf(texts);
+  }
+}

@@ -1,0 +1,38 @@
+package io.heddle.kubernetes.object;
+
+import io.heddle.model.net.Address;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A node.
+ *
+ * @param networks the networks of its pods, at most one of each IP version
+ * @param addresses its own internal and external addresses
+ */
+public record Node(
+    String uid, Map<String, String> labels, List<Cidr> networks, List<Address> addresses)
+    implements ClusterObject {
+  static Node read(Fields object) {
+    var spec = object.at("spec");
+    var networks =
+        spec.at("podCIDRs").isPresent()
+            ? spec.at("podCIDRs").texts()
+            : List.of(spec.at("podCIDR").text());
+    var addresses =
+        object.at("status", "addresses").list().stream()
+            .filter(address -> address.at("type").text().endsWith("IP"))
+            .map(address -> address.at("address").text())
+            .toList();
+    return new Node(
+        object.at("metadata", "uid").text(),
+        object.at("metadata", "labels").map(),
+        Cidr.valid(networks),
+        Cidr.addresses(addresses));
+  }
+
+  /** Returns the zone of topology hints; empty if the node has none. */
+  public String zone() {
+    return labels.getOrDefault("topology.kubernetes.io/zone", "");
+  }
+}

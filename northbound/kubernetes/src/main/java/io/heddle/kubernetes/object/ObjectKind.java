@@ -1,0 +1,63 @@
+package io.heddle.kubernetes.object;
+
+import java.util.Optional;
+
+/** The kinds of Kubernetes object that rows depend on. */
+public enum ObjectKind {
+  NAMESPACE("Namespace", "v1", "namespaces"),
+  NODE("Node", "v1", "nodes"),
+  POD("Pod", "v1", "pods"),
+  SERVICE("Service", "v1", "services"),
+  ENDPOINT_SLICE("EndpointSlice", "discovery.k8s.io/v1", "endpointslices"),
+  SERVICE_CIDR("ServiceCIDR", "networking.k8s.io/v1", "servicecidrs"),
+  NETWORK_POLICY("NetworkPolicy", "networking.k8s.io/v1", "networkpolicies"),
+  CLUSTER_POLICY(
+      "ClusterNetworkPolicy", "policy.networking.k8s.io/v1alpha2", "clusternetworkpolicies");
+
+  private final String text;
+  private final String apiVersion;
+  private final String plural;
+
+  ObjectKind(String text, String apiVersion, String plural) {
+    this.text = text;
+    this.apiVersion = apiVersion;
+    this.plural = plural;
+  }
+
+  /** Returns Kubernetes' name of the kind. */
+  public String text() {
+    return text;
+  }
+
+  /** Returns "GROUP/VERSION", or the version alone for the core group. */
+  public String apiVersion() {
+    return apiVersion;
+  }
+
+  public String plural() {
+    return plural;
+  }
+
+  public boolean hasNamespaces() {
+    return this == POD || this == SERVICE || this == ENDPOINT_SLICE || this == NETWORK_POLICY;
+  }
+
+  /** Returns whether an API server may lack the kind. */
+  public boolean isOptional() {
+    return this == SERVICE_CIDR || this == CLUSTER_POLICY;
+  }
+
+  /** Reads the fields that rows depend on; empty if the object needs no rows. */
+  public Optional<? extends ClusterObject> read(Fields object) {
+    return switch (this) {
+      case NAMESPACE -> Optional.of(Namespace.read(object));
+      case NODE -> Optional.of(Node.read(object));
+      case POD -> Pod.read(object);
+      case SERVICE -> Service.read(object);
+      case ENDPOINT_SLICE -> EndpointSlice.read(object);
+      case SERVICE_CIDR -> Optional.of(ServiceCidr.read(object));
+      case NETWORK_POLICY -> Optional.of(NetworkPolicyReader.read(object));
+      case CLUSTER_POLICY -> Optional.of(ClusterPolicyReader.read(object));
+    };
+  }
+}

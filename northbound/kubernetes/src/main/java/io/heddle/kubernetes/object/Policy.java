@@ -1,0 +1,103 @@
+package io.heddle.kubernetes.object;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A NetworkPolicy or ClusterNetworkPolicy. Parts that cannot be realised are already replaced by
+ * ones that deny at least as much.
+ *
+ * @param priority within the tier; lower numbers come first
+ * @param isolated the directions in which the subject's other traffic is denied
+ * @param faults what was replaced, for users
+ */
+public record Policy(
+    String uid,
+    Tier tier,
+    int priority,
+    Pods subject,
+    Set<Direction> isolated,
+    List<Rule> rules,
+    List<String> faults)
+    implements ClusterObject {
+  /** The highest priority of a ClusterNetworkPolicy. */
+  public static final int LAST_PRIORITY = 1000;
+
+  /** The most rules that a ClusterNetworkPolicy has for one direction. */
+  public static final int RULES = 25;
+
+  static final int LAST_PORT = 65_535;
+
+  /** The tiers in the order of their evaluation. */
+  public enum Tier {
+    ADMIN,
+    NAMESPACE,
+    BASELINE
+  }
+
+  public enum Direction {
+    INGRESS,
+    EGRESS;
+
+    /** Returns the name of the field with the rules. */
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+
+    String peers() {
+      return this == INGRESS ? "from" : "to";
+    }
+  }
+
+  public enum Action {
+    ACCEPT,
+    DENY,
+    PASS
+  }
+
+  /**
+   * A rule.
+   *
+   * @param index its place among the rules of its direction
+   * @param peers none for all
+   * @param ports none for all traffic
+   */
+  public record Rule(
+      Direction direction, int index, Action action, List<Peer> peers, List<Port> ports) {}
+
+  /** The other end of connections. */
+  public sealed interface Peer {}
+
+  public record Pods(Selector namespaces, Selector pods) implements Peer {
+    public static final Pods ALL = new Pods(Selector.ALL, Selector.ALL);
+  }
+
+  public record Block(Cidr network, List<Cidr> except) implements Peer {}
+
+  public record Nodes(Selector selector) implements Peer {}
+
+  /** The destination ports of connections. */
+  public sealed interface Port {}
+
+  /** Port numbers, including both ends. */
+  public record Range(Protocol protocol, int first, int last) implements Port {
+    static Range all(Protocol protocol) {
+      return new Range(protocol, 0, LAST_PORT);
+    }
+
+    static Optional<Port> of(Protocol protocol, int first, int last) {
+      return 0 < first && first <= last && last <= LAST_PORT
+          ? Optional.of(new Range(protocol, first, last))
+          : Optional.empty();
+    }
+
+    public boolean isAll() {
+      return equals(all(protocol));
+    }
+  }
+
+  /** The port of this name in the destination pod. */
+  public record Named(String name, Set<Protocol> protocols) implements Port {}
+}

@@ -1,0 +1,98 @@
+package io.heddle.kubernetes.object;
+
+import com.google.common.base.Splitter;
+import io.heddle.model.net.Address;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A service with cluster IPs that no other proxy serves.
+ *
+ * @param balancerAddresses the addresses at which a cloud's load balancer or MetalLB delivers
+ *     packets
+ * @param sourceRanges the clients of these addresses, as written; empty for all
+ * @param internalLocal whether {@code internalTrafficPolicy} is Local
+ * @param externalLocal whether {@code externalTrafficPolicy} is Local
+ * @param affinitySeconds 0 without session affinity
+ * @param healthCheckPort 0 if there is none
+ */
+public record Service(
+    String uid,
+    List<Address> clusterAddresses,
+    List<Port> ports,
+    List<Address> externalAddresses,
+    List<Address> balancerAddresses,
+    List<String> sourceRanges,
+    boolean internalLocal,
+    boolean externalLocal,
+    int affinitySeconds,
+    int healthCheckPort)
+    implements ClusterObject {
+  private static final int DEFAULT_AFFINITY_SECONDS = 10_800;
+  private static final String RANGES = "service.beta.kubernetes.io/load-balancer-source-ranges";
+
+  /**
+   * A port of a service.
+   *
+   * @param nodePort 0 if there is none
+   */
+  public record Port(String name, Protocol protocol, int number, int nodePort) {}
+
+  static Optional<Service> read(Fields object) {
+    var spec = object.at("spec");
+    var addresses =
+        Cidr.addresses(
+            spec.at("clusterIPs").isPresent()
+                ? spec.at("clusterIPs").texts()
+                : List.of(spec.at("clusterIP").text()));
+    if (addresses.isEmpty()
+        || object
+            .at("metadata", "labels", "service.kubernetes.io/service-proxy-name")
+            .isPresent()) {
+      return Optional.empty();
+    }
+    var timeout = spec.at("sessionAffinityConfig", "clientIP", "timeoutSeconds");
+    return Optional.of(
+        new Service(
+            object.at("metadata", "uid").text(),
+            addresses,
+            ports(spec),
+            Cidr.addresses(spec.at("externalIPs").texts()),
+            balancerAddresses(object),
+            sourceRanges(object),
+            spec.at("internalTrafficPolicy").text().equals("Local"),
+            spec.at("externalTrafficPolicy").text().equals("Local"),
+            spec.at("sessionAffinity").text().equals("ClientIP")
+                ? timeout.number(DEFAULT_AFFINITY_SECONDS)
+                : 0,
+            spec.at("healthCheckNodePort").number(0)));
+  }
+
+  private static List<Port> ports(Fields spec) {
+    return spec.at("ports").list().stream()
+        .flatMap(port -> Protocol.read(port.at("protocol")).map(p -> port(port, p)).stream())
+        .toList();
+  }
+
+  private static Port port(Fields port, Protocol protocol) {
+    return new Port(
+        port.at("name").text(), protocol, port.at("port").number(0), port.at("nodePort").number(0));
+  }
+
+  /** A load balancer in the mode Proxy sends packets to node ports, not to its own address. */
+  private static List<Address> balancerAddresses(Fields object) {
+    return Cidr.addresses(
+        object.at("status", "loadBalancer", "ingress").list().stream()
+            .filter(ingress -> !ingress.at("ipMode").text().equals("Proxy"))
+            .map(ingress -> ingress.at("ip").text())
+            .toList());
+  }
+
+  private static List<String> sourceRanges(Fields object) {
+    var ranges = object.at("spec", "loadBalancerSourceRanges").texts();
+    var annotation = object.at("metadata", "annotations", RANGES).text();
+    return ranges.isEmpty()
+        ? Splitter.on(',').trimResults().omitEmptyStrings().splitToList(annotation)
+        : ranges;
+  }
+}

@@ -1,0 +1,113 @@
+package io.heddle.kubernetes.rows;
+
+import io.heddle.kubernetes.object.Node;
+import io.heddle.kubernetes.store.OwnedRows;
+import io.heddle.kubernetes.store.Part;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.AddressText;
+import io.heddle.v1.Acl;
+import io.heddle.v1.AddressSet;
+import io.heddle.v1.LoadBalancerGroup;
+import io.heddle.v1.PortGroup;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The rows that all nodes share: the router, groups, and rules that precede all policies. */
+final class ClusterRows {
+  /** The sources of connections from a back end to itself, one for each IP version. */
+  static final List<Address> HAIRPINS =
+      Stream.of("169.254.97.1", "fd68:6564:646c::1")
+          .map(text -> AddressText.address(text).orElseThrow())
+          .toList();
+
+  private static final String NODE_ADDRESSES = "k8s_node_addresses";
+
+  private ClusterRows() {}
+
+  /** Returns the UUID of the load balancer group of all nodes, or of a zone. */
+  static UUID group(Scope scope) {
+    return Names.uuid("group " + scope);
+  }
+
+  static Part groupPart(Scope scope, Optional<Set<String>> balancers) {
+    var part = Part.of("load balancers of " + scope);
+    balancers.ifPresent(
+        all ->
+            part.add(
+                group(scope),
+                LoadBalancerGroup.newBuilder()
+                    .setName(OwnedRows.GROUP_PREFIX + scope)
+                    .addAllLoadBalancer(all)));
+    return part;
+  }
+
+  /** Returns the group of the nodes' ports, with the notes that all of them get. */
+  static Part nodeGroup(Map<String, String> notes, Set<String> serviceNetworks) {
+    var part = Part.of("nodes");
+    var group = PortGroup.newBuilder().setName(Names.NODES).putAllExternalIds(notes);
+    Notes.putServiceNetworks(group, serviceNetworks);
+    part.add(Names.uuid(Names.NODES), group);
+    if (serviceNetworks.isEmpty()) {
+      part.faults()
+          .add(
+              "nodes cannot reach services, because the API server has no ServiceCIDR; set"
+                  + " kubernetes.service.networks");
+    }
+    return part;
+  }
+
+  static Part nodeAddresses(Collection<Node> nodes) {
+    var addresses = new TreeSet<String>();
+    for (var node : nodes) {
+      node.addresses().forEach(address -> addresses.add(address.toString()));
+      NodeRows.networks(node)
+          .forEach(network -> addresses.add(network.address(NodeAddresses.NODE).toString()));
+    }
+    var part = Part.of("addresses of nodes");
+    part.add(
+        Names.uuid(NODE_ADDRESSES),
+        AddressSet.newBuilder().setName(NODE_ADDRESSES).addAllAddresses(addresses));
+    return part;
+  }
+
+  /**
+   * @param controllerPorts the TCP ports of the nodes that pods must not reach
+   */
+  static Part rules(SortedSet<Integer> controllerPorts) {
+    var part = Part.of("pods");
+    var pods = Names.uuid(Names.PODS);
+    var nodes = Names.uuid(Names.NODES);
+    part.add(pods, PortGroup.newBuilder().setName(Names.PODS));
+    // A pod always reaches itself. These rules also make each switch with pods track connections.
+    var hairpin = Acls.any("src", HAIRPINS);
+    var admitted =
+        List.of(
+            Acls.ingress("hairpin in", "outport == @" + Names.PODS + " && " + hairpin),
+            Acls.egress("hairpin out", "inport == @" + Names.PODS + " && " + hairpin));
+    admitted.forEach(acl -> add(part, pods, acl.setAction("allow-related"), Acls.ADMITS));
+    var forged =
+        Acls.beforeServices("forged hairpin", "inport == @" + Names.NODES + " && " + hairpin);
+    add(part, nodes, forged.setAction("drop"), Acls.PROTECTS);
+    // The rule has no inport, because a pod can also reach a service through its node.
+    var ports = controllerPorts.stream().map(String::valueOf).collect(Collectors.joining(", "));
+    var controller =
+        Acls.egress(
+            "ports of Heddle",
+            "(%s) && tcp.dst == {%s}"
+                .formatted(Acls.in("dst", NODE_ADDRESSES, NODE_ADDRESSES), ports));
+    add(part, nodes, controller.setAction("drop"), Acls.PROTECTS);
+    return part;
+  }
+
+  private static void add(Part part, UUID group, Acl.Builder acl, int priority) {
+    part.add(Names.uuid(acl.getName()), acl.addPortGroups(group.toString()).setPriority(priority));
+  }
+}

@@ -1,0 +1,143 @@
+package io.heddle.kubernetes.rows;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
+import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.store.OwnedRows;
+import io.heddle.kubernetes.store.Part;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.PortAddresses;
+import io.heddle.model.net.Prefix;
+import io.heddle.model.net.Quoted;
+import io.heddle.model.schema.Row;
+import io.heddle.model.schema.Schema;
+import io.heddle.model.schema.Uuids;
+import io.heddle.model.state.Change;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Puts a pod into a switch of another client, which must admit the pod's namespace. The switch
+ * allocates the addresses, so the port stays disabled until they are known and secured.
+ */
+final class ForeignSwitch {
+  /** The key in a switch's {@code external_ids} with the admitted namespaces, or "*". */
+  static final String NAMESPACES = "k8s.heddle.io/namespaces";
+
+  private static final Splitter WORDS =
+      Splitter.on(CharMatcher.anyOf(",;").or(CharMatcher.whitespace())).omitEmptyStrings();
+
+  private static final int IPV6_LENGTH = 64;
+
+  private ForeignSwitch() {}
+
+  /** Returns whether a change of the store can affect all pods in foreign switches. */
+  static boolean dependsOn(Change change) {
+    var row = change.after().or(change::before).orElseThrow();
+    boolean relevant =
+        row.value() instanceof LogicalSwitch
+            || row.value() instanceof LogicalRouterPort
+            || (row.value() instanceof LogicalSwitchPort port && port.getType().equals("router"));
+    return relevant && !OwnedRows.isOwned(row);
+  }
+
+  /** Finds the switch that a pod names, or adds a fault. */
+  static Optional<Row> find(ObjectId pod, String name, Snapshot snapshot, Part part) {
+    var kind = Schema.rows().kind(LogicalSwitch.class);
+    var admitting =
+        Stream.concat(Uuids.parse(name).stream(), snapshot.named(kind, name).stream())
+            .distinct()
+            .flatMap(uuid -> snapshot.row(kind, uuid).stream())
+            .filter(row -> admits(row.as(LogicalSwitch.class), pod.namespace()))
+            .toList();
+    String fault;
+    if (admitting.isEmpty()) {
+      fault =
+          "no switch %s admits the namespace; add %s to the switch's external_ids:\"%s\""
+              .formatted(Quoted.of(name), pod.namespace(), NAMESPACES);
+    } else if (admitting.size() > 1) {
+      fault = "several switches are called " + Quoted.of(name) + "; name one by its UUID";
+    } else if (subnets(admitting.get(0)).isEmpty()) {
+      fault = "switch " + Quoted.of(name) + " allocates no addresses; set its other_config:subnet";
+    } else {
+      return Optional.of(admitting.get(0));
+    }
+    part.faults().add(fault);
+    return Optional.empty();
+  }
+
+  private static boolean admits(LogicalSwitch row, String namespace) {
+    return WORDS
+        .splitToStream(row.getExternalIdsOrDefault(NAMESPACES, ""))
+        .anyMatch(word -> word.equals("*") || word.equalsIgnoreCase(namespace));
+  }
+
+  private static List<Cidr> subnets(Row logicalSwitch) {
+    var config = logicalSwitch.as(LogicalSwitch.class).getOtherConfigMap();
+    var prefix = config.getOrDefault("ipv6_prefix", "");
+    return Stream.of(
+            config.getOrDefault("subnet", ""),
+            prefix.contains("/") ? prefix : prefix + "/" + IPV6_LENGTH)
+        .flatMap(text -> Cidr.parse(text).stream())
+        .toList();
+  }
+
+  /** Sets the addresses of a pod's port, and returns those that the switch has allocated. */
+  static List<Address> connect(
+      LogicalSwitchPort.Builder port, UUID uuid, Row logicalSwitch, Snapshot snapshot) {
+    port.addAddresses("dynamic");
+    var subnets = subnets(logicalSwitch);
+    var given =
+        snapshot
+            .get(LogicalSwitchPort.class, uuid)
+            .filter(stored -> stored.getLogicalSwitch().equals(port.getLogicalSwitch()))
+            .flatMap(PortAddresses::given)
+            .filter(known -> !known.ips().isEmpty());
+    if (given.isEmpty()) {
+      port.setEnabled(false);
+      return List.of();
+    }
+    var ips = given.get().ips();
+    var mac = Address.mac(given.get().mac()).toString();
+    port.addPortSecurity(
+        ips.stream().map(Address::toString).collect(Collectors.joining(" ", mac + " ", "")));
+    var routers = routers(logicalSwitch, snapshot);
+    var addresses = new ArrayList<String>();
+    var gateways = new ArrayList<Address>();
+    for (var subnet : subnets) {
+      ips.stream()
+          .filter(subnet::contains)
+          .forEach(ip -> addresses.add(ip + "/" + subnet.length()));
+      routers.stream().filter(subnet::contains).findFirst().ifPresent(gateways::add);
+    }
+    Notes.putPod(port, mac, addresses, gateways);
+    return ips;
+  }
+
+  /** Returns the addresses of the routers in a switch, those of the oldest port first. */
+  private static List<Address> routers(Row logicalSwitch, Snapshot snapshot) {
+    return snapshot
+        .index(LogicalSwitchPort.class, "logical_switch", logicalSwitch.uuid().toString())
+        .stream()
+        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+        .filter(port -> port.getType().equals("router"))
+        .map(port -> port.getOptionsOrDefault("router-port", ""))
+        .flatMap(name -> snapshot.index(LogicalRouterPort.class, "name", name).stream())
+        .flatMap(uuid -> snapshot.row(LogicalRouterPort.class, uuid).stream())
+        .sorted(Comparator.comparingLong(Row::created).thenComparing(Row::uuid))
+        .flatMap(row -> row.as(LogicalRouterPort.class).getNetworksList().stream())
+        .flatMap(network -> Prefix.parse(network).stream())
+        .map(prefix -> Address.of(prefix.address()))
+        .toList();
+  }
+}

@@ -1,0 +1,51 @@
+package io.heddle.kubernetes.rows;
+
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.Pod;
+import io.heddle.kubernetes.store.Part;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.AddressText;
+import io.heddle.model.net.Quoted;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Translates the host ports of a pod into a note for its node. */
+final class HostPorts {
+  private HostPorts() {}
+
+  static List<SharedEntries.Entry> of(ObjectId id, Pod pod, List<Address> addresses, Part part) {
+    var entrances = new ArrayList<Notes.Entrance>();
+    for (var port : pod.ports()) {
+      if (port.hostPort() == 0) {
+        continue;
+      }
+      var host = AddressText.ip(port.hostAddress());
+      if (!port.hostAddress().isEmpty() && host.filter(ip -> !ip.isLoopback()).isEmpty()) {
+        part.faults()
+            .add(
+                "hostPort %d has no effect, because its hostIP is %s; name an address of the node's network, or none"
+                    .formatted(port.hostPort(), Quoted.of(port.hostAddress())));
+        continue;
+      }
+      for (var to : addresses) {
+        if (host.filter(ip -> ip.isIPv6() != to.isIpv6()).isEmpty()) {
+          var address = host.filter(ip -> !ip.isZero()).map(Address::of);
+          entrances.add(
+              new Notes.Entrance(
+                  address,
+                  port.protocol(),
+                  port.hostPort(),
+                  to,
+                  port.number(),
+                  port.number(),
+                  true,
+                  Optional.empty()));
+        }
+      }
+    }
+    return entrances.isEmpty()
+        ? List.of()
+        : List.of(Notes.entrances(Scope.node(pod.node()), id, entrances));
+  }
+}

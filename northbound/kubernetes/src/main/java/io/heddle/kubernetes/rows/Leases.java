@@ -1,0 +1,126 @@
+package io.heddle.kubernetes.rows;
+
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.Pod;
+import io.heddle.kubernetes.store.DesiredRows;
+import io.heddle.kubernetes.store.Part;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.PortAddresses;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BiFunction;
+
+/** The addresses that pods have in the networks of their nodes. */
+final class Leases {
+  /** The addresses of a pod, one in each of its node's networks. */
+  record Lease(String uid, String node, List<Address> addresses) {}
+
+  private final DesiredRows rows;
+  private final Inventory inventory;
+  private final Map<String, NodeAddresses> nodes = new HashMap<>();
+  private final Map<ObjectId, Lease> leases = new HashMap<>();
+
+  /** Pods for which their node had no free address. */
+  private final SetMultimap<String, ObjectId> waiting = HashMultimap.create();
+
+  private final Set<String> changed = new HashSet<>();
+
+  Leases(DesiredRows rows, Inventory inventory) {
+    this.rows = rows;
+    this.inventory = inventory;
+  }
+
+  /** A pod's successor gets another port, and so none of its connections. */
+  static UUID port(ObjectId id, Pod pod) {
+    return Names.uuid(id + " " + pod.uid());
+  }
+
+  /** Replaces the networks of a node. Its pods lose their leases, and must be updated. */
+  void setNetworks(String node, List<Cidr> networks, Snapshot snapshot) {
+    inventory.podsOn(node).forEach(leases::remove);
+    waiting.removeAll(node);
+    nodes.remove(node);
+    if (!networks.isEmpty()) {
+      nodes.put(node, new NodeAddresses(node, networks, snapshot));
+    }
+    changed.add(node);
+  }
+
+  Optional<Lease> of(ObjectId pod) {
+    return Optional.ofNullable(leases.get(pod));
+  }
+
+  /**
+   * Ends and begins the leases of changed pods. A pod keeps the addresses of its stored port, or
+   * else those of its status, as after the loss of the store.
+   *
+   * @param pods gets the waiting pods added that may find an address now
+   */
+  void update(Set<ObjectId> pods, Snapshot snapshot) {
+    List.copyOf(pods).forEach(id -> end(id, pods));
+    var asking = new ArrayList<ObjectId>();
+    for (var id : pods) {
+      if (!leases.containsKey(id) && inventory.pod(id).filter(this::asks).isPresent()) {
+        asking.add(id);
+      }
+    }
+    asking.removeIf(id -> begin(id, (node, pod) -> node.claim(stored(id, pod, snapshot))));
+    asking.removeIf(id -> begin(id, (node, pod) -> node.claim(pod.addresses())));
+    asking.removeIf(id -> begin(id, (node, pod) -> node.allocate()));
+    asking.forEach(id -> waiting.put(inventory.pod(id).orElseThrow().node(), id));
+    for (var node : changed) {
+      var addresses = nodes.get(node);
+      rows.replace(addresses == null ? Part.of(NodeAddresses.owner(node)) : addresses.settle());
+    }
+    changed.clear();
+  }
+
+  private boolean asks(Pod pod) {
+    return nodes.containsKey(pod.node()) && pod.annotation(Pod.SWITCH).isEmpty();
+  }
+
+  private void end(ObjectId id, Set<ObjectId> pods) {
+    var lease = leases.get(id);
+    if (lease != null
+        && inventory
+            .pod(id)
+            .filter(
+                pod -> asks(pod) && pod.uid().equals(lease.uid) && pod.node().equals(lease.node))
+            .isEmpty()) {
+      leases.remove(id);
+      nodes.get(lease.node).release(lease.addresses);
+      changed.add(lease.node);
+      pods.addAll(waiting.removeAll(lease.node));
+    }
+  }
+
+  private static List<Address> stored(ObjectId id, Pod pod, Snapshot snapshot) {
+    return snapshot
+        .get(LogicalSwitchPort.class, port(id, pod))
+        .map(PortAddresses::listed)
+        .orElse(List.of());
+  }
+
+  private boolean begin(
+      ObjectId id, BiFunction<NodeAddresses, Pod, Optional<List<Address>>> choice) {
+    var pod = inventory.pod(id).orElseThrow();
+    var addresses = choice.apply(nodes.get(pod.node()), pod);
+    addresses.ifPresent(
+        given -> {
+          leases.put(id, new Lease(pod.uid(), pod.node(), given));
+          changed.add(pod.node());
+        });
+    return addresses.isPresent();
+  }
+}

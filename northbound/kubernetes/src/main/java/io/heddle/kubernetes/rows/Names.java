@@ -1,0 +1,73 @@
+package io.heddle.kubernetes.rows;
+
+import com.google.common.hash.Hashing;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.model.net.Address;
+import io.heddle.model.schema.Column;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.UUID;
+
+/** The names and UUIDs of rows. Each follows from the object that the row is for. */
+final class Names {
+  static final String ROUTER = "k8s.router";
+
+  /** The port group of all pods. */
+  static final String PODS = "k8s_pods";
+
+  /** The port group of all nodes. */
+  static final String NODES = "k8s_nodes";
+
+  private static final int LONGEST = Column.DEFAULT_MAX_LENGTH;
+  private static final int HASH_DIGITS = 64;
+
+  private Names() {}
+
+  /** Derives a UUID of version 8 (RFC 9562), which no random UUID equals. */
+  static UUID uuid(String key) {
+    var hash = ByteBuffer.wrap(Hashing.sha256().hashString(key, StandardCharsets.UTF_8).asBytes());
+    return new UUID((hash.getLong() & ~0xf000L) | 0x8000L, (hash.getLong() >>> 2) | Long.MIN_VALUE);
+  }
+
+  /** Returns a name that matches can use for a port group or address set. */
+  static String identifier(UUID uuid) {
+    return "k8s_" + uuid.toString().replace("-", "");
+  }
+
+  /** Shortens a name that is too long for a row. {@code heddle-cni} does the same. */
+  static String fit(String name) {
+    return name.length() <= LONGEST
+        ? name
+        : name.substring(0, LONGEST - HASH_DIGITS - 1)
+            + "~"
+            + Hashing.sha256().hashString(name, StandardCharsets.UTF_8);
+  }
+
+  static String podPort(ObjectId pod) {
+    return fit(pod.path());
+  }
+
+  /** No pod has such a name, because the names of namespaces have no dots. */
+  static String nodePort(String node) {
+    return fit("k8s.node/" + node);
+  }
+
+  static UUID nodeSwitch(String node) {
+    return uuid("switch " + node);
+  }
+
+  /** An address keeps its MAC address from one pod to the next, so no cached entry is wrong. */
+  static String mac(Address ip) {
+    long prefix = ip.isIpv4() ? 0x0a58L : 0x0a59L;
+    long suffix = (ip.low() ^ ((long) Long.hashCode(ip.high()) << Short.SIZE)) & 0xffff_ffffL;
+    return Address.mac((prefix << Integer.SIZE) | suffix).toString();
+  }
+
+  /** Returns "MAC IP…", as ports have it. */
+  static String addresses(List<Address> ips) {
+    var text = new StringBuilder(mac(ips.get(0)));
+    ips.forEach(ip -> text.append(' ').append(ip));
+    return text.toString();
+  }
+}

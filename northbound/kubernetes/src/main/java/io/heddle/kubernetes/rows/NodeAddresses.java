@@ -1,0 +1,160 @@
+package io.heddle.kubernetes.rows;
+
+import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.store.Part;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.AddressText;
+import io.heddle.model.net.PortAddresses;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.AddressSet;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+
+/**
+ * Allocates the addresses of one node's pods. Peers may still trust the address of a deleted pod,
+ * so freed addresses rest. The store keeps all state: the addresses in the ports, and the resting
+ * ones in an address set.
+ */
+final class NodeAddresses {
+  static final int ROUTER = 1;
+  static final int NODE = 2;
+
+  /** The source of the node's own connections to services. */
+  static final int OWN_SOURCE = 3;
+
+  /** The source of other clients' connections that the node translates. */
+  static final int CLIENT_SOURCE = 4;
+
+  /** The number of freed addresses that rest in each network, while others are free. */
+  static final int RESTING = 100;
+
+  private static final int FIRST_POD = 5;
+  private static final int MOST_HOST_BITS = 16;
+
+  private final String node;
+  private final List<Pool> pools;
+
+  /** The addresses of one network, as distances from its first one. */
+  private static final class Pool {
+    final Cidr network;
+    final int end;
+    final BitSet used = new BitSet();
+    final Set<Integer> resting = new LinkedHashSet<>();
+
+    Pool(Cidr network) {
+      this.network = network;
+      this.end = (1 << Math.min(MOST_HOST_BITS, network.hostBits())) - 1;
+    }
+
+    Optional<Integer> offset(List<Address> addresses) {
+      return addresses.stream()
+          .filter(ip -> network.contains(ip) && ip.high() == network.first().high())
+          .map(ip -> ip.low() - network.first().low())
+          .filter(offset -> offset >= FIRST_POD && offset < end)
+          .map(Long::intValue)
+          .findFirst();
+    }
+
+    Optional<Integer> free() {
+      int offset = used.nextClearBit(FIRST_POD);
+      while (resting.contains(offset)) {
+        offset = used.nextClearBit(offset + 1);
+      }
+      return offset < end ? Optional.of(offset) : resting.stream().findFirst();
+    }
+
+    void rest(int offset) {
+      used.clear(offset);
+      resting.remove(offset);
+      resting.add(offset);
+    }
+
+    void trim() {
+      while (resting.size() > RESTING) {
+        resting.remove(resting.iterator().next());
+      }
+    }
+  }
+
+  /** All addresses in the stored ports rest until their pods claim them. */
+  NodeAddresses(String node, List<Cidr> networks, Snapshot snapshot) {
+    this.node = node;
+    this.pools = networks.stream().map(Pool::new).toList();
+    snapshot.get(AddressSet.class, uuid()).stream()
+        .flatMap(set -> set.getAddressesList().stream())
+        .flatMap(text -> AddressText.address(text).stream())
+        .forEach(address -> release(List.of(address)));
+    var logicalSwitch = Names.nodeSwitch(node).toString();
+    snapshot.index(LogicalSwitchPort.class, "logical_switch", logicalSwitch).stream()
+        .sorted()
+        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+        .forEach(port -> release(PortAddresses.listed(port)));
+  }
+
+  /** Returns whether the network has room for pods. */
+  static boolean fits(Cidr network) {
+    return network.hostBits() >= 3;
+  }
+
+  List<Cidr> networks() {
+    return pools.stream().map(pool -> pool.network).toList();
+  }
+
+  /** Takes one of these addresses in each network; empty if one is missing or in use. */
+  Optional<List<Address>> claim(List<Address> wished) {
+    return take(pool -> pool.offset(wished).filter(offset -> !pool.used.get(offset)));
+  }
+
+  /** Takes a free address in each network; empty if a network has none. */
+  Optional<List<Address>> allocate() {
+    return take(Pool::free);
+  }
+
+  private Optional<List<Address>> take(Function<Pool, Optional<Integer>> choice) {
+    var offsets = pools.stream().flatMap(pool -> choice.apply(pool).stream()).toList();
+    if (offsets.size() < pools.size()) {
+      return Optional.empty();
+    }
+    var addresses = new ArrayList<Address>(pools.size());
+    for (var pool : pools) {
+      int offset = offsets.get(addresses.size());
+      pool.used.set(offset);
+      pool.resting.remove(offset);
+      addresses.add(pool.network.address(offset));
+    }
+    return Optional.of(List.copyOf(addresses));
+  }
+
+  void release(List<Address> addresses) {
+    pools.forEach(pool -> pool.offset(addresses).ifPresent(pool::rest));
+  }
+
+  static String owner(String node) {
+    return "resting addresses of Node " + node;
+  }
+
+  /**
+   * Ends the rest of the oldest addresses beyond the limit, and returns the row with the others.
+   */
+  Part settle() {
+    var row = AddressSet.newBuilder().setName(Names.identifier(uuid()));
+    for (var pool : pools) {
+      pool.trim();
+      pool.resting.forEach(offset -> row.addAddresses(pool.network.address(offset).toString()));
+    }
+    var part = Part.of(owner(node));
+    part.add(uuid(), row);
+    return part;
+  }
+
+  private UUID uuid() {
+    return Names.uuid(owner(node));
+  }
+}

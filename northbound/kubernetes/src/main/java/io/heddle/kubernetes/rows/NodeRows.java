@@ -1,0 +1,183 @@
+package io.heddle.kubernetes.rows;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.Node;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.ObjectKind;
+import io.heddle.kubernetes.store.Part;
+import io.heddle.model.net.Address;
+import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.StaticRoute;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * The rows of nodes. Each node has a switch for its pods, a link to the router, and a port of its
+ * own. Packets that are for no pod go to the sender's node.
+ */
+final class NodeRows {
+  /** The node's interface in its switch. */
+  private static final String INTERFACE = "heddle0";
+
+  private final Map<String, Node> nodes = new HashMap<>();
+  private final Multiset<String> zones = HashMultiset.create();
+
+  /** Replaces a node, and returns the former one. */
+  Optional<Node> set(String name, Optional<Node> node) {
+    var old = Optional.ofNullable(nodes.remove(name));
+    old.ifPresent(one -> zones.remove(one.zone()));
+    node.ifPresent(
+        one -> {
+          nodes.put(name, one);
+          zones.add(one.zone());
+        });
+    return old;
+  }
+
+  Optional<Node> get(String name) {
+    return Optional.ofNullable(nodes.get(name));
+  }
+
+  Collection<Node> all() {
+    return nodes.values();
+  }
+
+  /** Returns the zones of all nodes; the empty name is for nodes without one. */
+  Set<String> zones() {
+    return zones.elementSet();
+  }
+
+  /** Returns the networks of a node's pods; none if the node is unknown or has no rows. */
+  List<Cidr> networks(String name) {
+    return get(name).map(NodeRows::networks).orElse(List.of());
+  }
+
+  static List<Cidr> networks(Node node) {
+    return node.networks().stream().allMatch(NodeAddresses::fits) ? node.networks() : List.of();
+  }
+
+  static ObjectId id(String name) {
+    return new ObjectId(ObjectKind.NODE, "", name);
+  }
+
+  /**
+   * @param balancers the load balancers that only this node has
+   * @param notes the notes that only this node gets
+   */
+  Part part(String name, Set<String> balancers, Map<String, String> notes) {
+    var node = get(name);
+    var part = Part.of(id(name), node.map(Node::uid).orElse(""));
+    var networks = networks(name);
+    if (!networks.isEmpty()) {
+      part.add(
+          Names.nodeSwitch(name),
+          LogicalSwitch.newBuilder()
+              .setName(Names.fit("k8s." + name))
+              .addAllLoadBalancer(balancers)
+              .addLoadBalancerGroup(ClusterRows.group(Scope.CLUSTER).toString())
+              .addLoadBalancerGroup(ClusterRows.group(Scope.zone(node.get().zone())).toString()));
+      link(name, networks, part);
+      port(name, networks, notes, part);
+      rules(name, networks, part);
+    } else if (node.isPresent()) {
+      part.faults()
+          .add(
+              node.get().networks().isEmpty()
+                  ? "the node has no podCIDR; run kube-controller-manager with"
+                      + " --allocate-node-cidrs and --cluster-cidr"
+                  : "a podCIDR of the node has fewer than 8 addresses; give nodes larger networks");
+    }
+    return part;
+  }
+
+  private static void link(String name, List<Cidr> networks, Part part) {
+    var router = Names.uuid(Names.ROUTER).toString();
+    var routerPort = Names.fit("k8s.router/" + name);
+    var port =
+        LogicalRouterPort.newBuilder()
+            .setName(routerPort)
+            .setLogicalRouter(router)
+            .setMac(Names.mac(networks.get(0).address(NodeAddresses.ROUTER)))
+            .putOptions("route_table", name);
+    for (var network : networks) {
+      port.addNetworks(network.address(NodeAddresses.ROUTER) + "/" + network.length());
+      var all = network.isIpv6() ? "::/0" : "0.0.0.0/0";
+      part.add(
+          Names.uuid("route " + name + " " + all),
+          StaticRoute.newBuilder()
+              .setLogicalRouter(router)
+              .setRouteTable(name)
+              .setIpPrefix(all)
+              .setNexthop(network.address(NodeAddresses.NODE).toString()));
+    }
+    part.add(Names.uuid("router port " + name), port);
+    part.add(
+        Names.uuid("link " + name),
+        LogicalSwitchPort.newBuilder()
+            .setName(Names.fit("k8s.link/" + name))
+            .setLogicalSwitch(Names.nodeSwitch(name).toString())
+            .setType("router")
+            .addAddresses("router")
+            .putOptions("router-port", routerPort));
+  }
+
+  private static void port(String name, List<Cidr> networks, Map<String, String> notes, Part part) {
+    var addresses =
+        addresses(
+            networks, NodeAddresses.NODE, NodeAddresses.OWN_SOURCE, NodeAddresses.CLIENT_SOURCE);
+    var port =
+        LogicalSwitchPort.newBuilder()
+            .setName(Names.nodePort(name))
+            .setLogicalSwitch(Names.nodeSwitch(name).toString())
+            .addAddresses(Names.addresses(addresses))
+            .addPortGroups(Names.uuid(Names.NODES).toString())
+            .setHost(name)
+            .putOptions("interface", INTERFACE)
+            .putOptions("requested-chassis", name)
+            .putAllExternalIds(notes);
+    Notes.putNode(port, networks);
+    part.add(Names.uuid("node port " + name), port);
+  }
+
+  private static void rules(String name, List<Cidr> networks, Part part) {
+    var port = "\"" + Names.nodePort(name) + "\"";
+    var own = addresses(networks, NodeAddresses.NODE, NodeAddresses.OWN_SOURCE);
+    var sources = addresses(networks, NodeAddresses.OWN_SOURCE, NodeAddresses.CLIENT_SOURCE);
+    var rules =
+        List.of(
+            // No policy keeps a node from its own pods, so that kubelet's probes work.
+            Acls.ingress("own node", Acls.any("src", own))
+                .setAction("allow-related")
+                .setPriority(Acls.ADMITS),
+            // A connection that a service returns to the node must not be tracked a second time in
+            // the zone of the node's port.
+            Acls.ingress(
+                    "returning request", "outport == " + port + " && " + Acls.any("src", sources))
+                .setAction("allow-stateless")
+                .setPriority(Acls.RETURNS),
+            Acls.beforeServices(
+                    "returning reply", "inport == " + port + " && " + Acls.any("dst", sources))
+                .setAction("allow-stateless")
+                .setPriority(Acls.RETURNS));
+    for (var rule : rules) {
+      part.add(
+          Names.uuid(rule.getName() + " " + name),
+          rule.addSwitches(Names.nodeSwitch(name).toString()));
+    }
+  }
+
+  private static List<Address> addresses(List<Cidr> networks, int... offsets) {
+    return networks.stream()
+        .flatMap(network -> IntStream.of(offsets).mapToObj(network::address))
+        .toList();
+  }
+}

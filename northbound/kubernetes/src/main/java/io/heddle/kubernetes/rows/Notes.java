@@ -1,0 +1,105 @@
+package io.heddle.kubernetes.rows;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.Protocol;
+import io.heddle.kubernetes.rows.SharedEntries.Entry;
+import io.heddle.model.HostNotes;
+import io.heddle.model.net.Address;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.PortGroup;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The notes that {@code heddle-cni} reads from the interfaces of pods and nodes ({@link
+ * HostNotes}). docs/kubernetes.md describes their format.
+ */
+final class Notes {
+  private Notes() {}
+
+  /**
+   * A destination that a node's kernel translates and sends into the pod network.
+   *
+   * @param address empty for all addresses of the node
+   * @param insidePort replaces {@code toPort} for pods and the node itself
+   * @param keepClient whether external clients keep their source address
+   * @param sources the only clients that are admitted; empty for all
+   */
+  record Entrance(
+      Optional<Address> address,
+      Protocol protocol,
+      int port,
+      Address to,
+      int toPort,
+      int insidePort,
+      boolean keepClient,
+      Optional<List<Cidr>> sources) {}
+
+  static void putPod(
+      LogicalSwitchPort.Builder port, String mac, List<String> addresses, List<?> gateways) {
+    var note = new JsonObject();
+    note.addProperty("mac", mac);
+    note.add("addresses", texts(addresses));
+    note.add("gateways", texts(gateways));
+    port.putExternalIds(HostNotes.PREFIX + "pod", note.toString());
+  }
+
+  static void putNode(LogicalSwitchPort.Builder port, List<Cidr> networks) {
+    var all = new JsonArray();
+    for (var network : networks) {
+      var one = new JsonObject();
+      one.addProperty("address", network.address(NodeAddresses.NODE) + "/" + network.length());
+      one.addProperty("gateway", network.address(NodeAddresses.ROUTER).toString());
+      one.addProperty("ownSource", network.address(NodeAddresses.OWN_SOURCE).toString());
+      one.addProperty("clientSource", network.address(NodeAddresses.CLIENT_SOURCE).toString());
+      all.add(one);
+    }
+    var note = new JsonObject();
+    note.add("networks", all);
+    port.putExternalIds(HostNotes.PREFIX + "node", note.toString());
+  }
+
+  static void putServiceNetworks(PortGroup.Builder nodes, Collection<String> networks) {
+    nodes.putExternalIds(HostNotes.PREFIX + "services", texts(networks).toString());
+  }
+
+  static Entry podNetworks(String node, List<Cidr> networks) {
+    return new Entry(Scope.CLUSTER, HostNotes.PREFIX + "pods:" + node, texts(networks).toString());
+  }
+
+  static Entry healthCheck(ObjectId service, int port) {
+    return new Entry(Scope.CLUSTER, HostNotes.PREFIX + "health:" + service.path(), "" + port);
+  }
+
+  static Entry localEndpoints(ObjectId service, String node, int count) {
+    return new Entry(Scope.node(node), HostNotes.PREFIX + "local:" + service.path(), "" + count);
+  }
+
+  static Entry entrances(Scope scope, ObjectId object, List<Entrance> entrances) {
+    var all = new JsonArray();
+    for (var entrance : entrances) {
+      var one = new JsonObject();
+      one.addProperty("address", entrance.address.map(Address::toString).orElse(""));
+      one.addProperty("protocol", entrance.protocol.word());
+      one.addProperty("port", entrance.port);
+      one.addProperty("to", entrance.to.toString());
+      one.addProperty("toPort", entrance.toPort);
+      one.addProperty("insidePort", entrance.insidePort);
+      one.addProperty("keepClient", entrance.keepClient);
+      entrance.sources.ifPresent(sources -> one.add("sources", texts(sources)));
+      all.add(one);
+    }
+    var key = HostNotes.PREFIX + "entry:" + object.kind().plural() + "/" + object.path();
+    return new Entry(scope, key, all.toString());
+  }
+
+  private static JsonArray texts(Collection<?> values) {
+    var array = new JsonArray();
+    values.forEach(value -> array.add(value.toString()));
+    return array;
+  }
+}

@@ -1,0 +1,120 @@
+package io.heddle.kubernetes.rows;
+
+import com.google.common.collect.BiMap;
+import com.google.common.collect.HashBiMap;
+import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.Pod;
+import io.heddle.kubernetes.store.DesiredRows;
+import io.heddle.kubernetes.store.Part;
+import io.heddle.model.net.Address;
+import io.heddle.model.schema.Row;
+import io.heddle.model.state.Change;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.IntStream;
+
+/** The rows of pods: a port in the groups of its policies, and limits on its bandwidth. */
+final class PodRows {
+  private static final String ALL_PODS = Names.uuid(Names.PODS).toString();
+
+  private final DesiredRows rows;
+  private final Inventory inventory;
+  private final NodeRows nodes;
+  private final Selections selections;
+  private final Leases leases;
+  private final SharedEntries notes;
+
+  /** The pods that name a switch, by the UUID of their port. */
+  private final BiMap<UUID, ObjectId> guests = HashBiMap.create();
+
+  PodRows(
+      DesiredRows rows,
+      Inventory inventory,
+      NodeRows nodes,
+      Selections selections,
+      Leases leases,
+      SharedEntries notes) {
+    this.rows = rows;
+    this.inventory = inventory;
+    this.nodes = nodes;
+    this.selections = selections;
+    this.leases = leases;
+    this.notes = notes;
+  }
+
+  /** Returns the pods that depend on a change of the store. */
+  Set<ObjectId> dependingOn(Change change) {
+    var guest = guests.get(change.uuid());
+    if (guest != null) {
+      return Set.of(guest);
+    }
+    return !guests.isEmpty() && ForeignSwitch.dependsOn(change) ? guests.values() : Set.of();
+  }
+
+  void build(ObjectId id, Snapshot snapshot) {
+    guests.inverse().remove(id);
+    var pod = inventory.pod(id);
+    var part = Part.of(id, pod.map(Pod::uid).orElse(""));
+    // Without the labels of its namespace, the pod's policies are unknown.
+    var hostPorts =
+        pod.filter(one -> inventory.namespace(id.namespace()).isPresent())
+            .map(one -> HostPorts.of(id, one, port(id, one, snapshot, part), part))
+            .orElse(List.of());
+    notes.replace(id, hostPorts);
+    rows.replace(part);
+  }
+
+  /** Adds the pod's port if it can have one, and returns its addresses. */
+  private List<Address> port(ObjectId id, Pod pod, Snapshot snapshot, Part part) {
+    var uuid = Leases.port(id, pod);
+    var named = pod.annotation(Pod.SWITCH);
+    named.ifPresent(name -> guests.put(uuid, id));
+    var foreign = named.flatMap(name -> ForeignSwitch.find(id, name, snapshot, part));
+    var lease = leases.of(id);
+    if (foreign.isEmpty() && lease.isEmpty()) {
+      if (named.isEmpty() && !nodes.networks(pod.node()).isEmpty()) {
+        part.faults()
+            .add(
+                "node %s has no free address in %s; lower its maxPods, or give it a larger podCIDR"
+                    .formatted(pod.node(), nodes.networks(pod.node())));
+      }
+      return List.of();
+    }
+    var logicalSwitch = foreign.map(Row::uuid).orElseGet(() -> Names.nodeSwitch(pod.node()));
+    if (!Bandwidth.add(id, pod, logicalSwitch, part)) {
+      return List.of();
+    }
+    var port =
+        LogicalSwitchPort.newBuilder()
+            .setName(Names.podPort(id))
+            .setLogicalSwitch(logicalSwitch.toString())
+            .putOptions("requested-chassis", pod.node())
+            .putOptions("iface-id-ver", pod.sandboxUid())
+            .addPortGroups(ALL_PODS)
+            .addAllPortGroups(selections.groupsOf(id));
+    var addresses =
+        foreign.isPresent()
+            ? ForeignSwitch.connect(port, uuid, foreign.get(), snapshot)
+            : connect(port, lease.get().addresses(), nodes.networks(pod.node()));
+    part.add(uuid, port);
+    return addresses;
+  }
+
+  private static List<Address> connect(
+      LogicalSwitchPort.Builder port, List<Address> addresses, List<Cidr> networks) {
+    var text = Names.addresses(addresses);
+    port.addAddresses(text).addPortSecurity(text);
+    Notes.putPod(
+        port,
+        Names.mac(addresses.get(0)),
+        IntStream.range(0, networks.size())
+            .mapToObj(i -> addresses.get(i) + "/" + networks.get(i).length())
+            .toList(),
+        networks.stream().map(network -> network.address(NodeAddresses.ROUTER)).toList());
+    return addresses;
+  }
+}

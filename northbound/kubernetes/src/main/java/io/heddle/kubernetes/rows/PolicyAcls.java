@@ -1,0 +1,185 @@
+package io.heddle.kubernetes.rows;
+
+import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.Policy;
+import io.heddle.kubernetes.object.Policy.Direction;
+import io.heddle.kubernetes.object.Policy.Peer;
+import io.heddle.kubernetes.object.Policy.Pods;
+import io.heddle.kubernetes.object.Policy.Rule;
+import io.heddle.kubernetes.object.Selector;
+import io.heddle.kubernetes.rows.Selections.Group;
+import io.heddle.kubernetes.rows.Selections.Selection;
+import io.heddle.kubernetes.store.Part;
+import io.heddle.v1.Acl;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Translates one policy into ACLs. A rule has one ACL for its numbered ports, and one for each
+ * number that a named port has in the destination pods.
+ */
+final class PolicyAcls {
+  private static final int ISOLATES = 1000;
+  private static final int ADMITS = 1001;
+
+  /** The priority of the first rule of a ClusterNetworkPolicy with priority 0. */
+  private static final int FIRST = 30_000;
+
+  private final ObjectId id;
+  private final Policy policy;
+  private final Function<Selection, List<Group>> groups;
+  private final Function<Selector, String> nodes;
+  private final Part part;
+
+  /**
+   * @param groups returns the port groups of a selection
+   * @param nodes returns the name of the address set of some nodes
+   */
+  PolicyAcls(
+      ObjectId id,
+      Policy policy,
+      Function<Selection, List<Group>> groups,
+      Function<Selector, String> nodes) {
+    this.id = id;
+    this.policy = policy;
+    this.groups = groups;
+    this.nodes = nodes;
+    this.part = Part.of(id, policy.uid());
+  }
+
+  Part part() {
+    part.faults().addAll(policy.faults());
+    var subject = group(policy.subject());
+    for (var direction : policy.isolated()) {
+      add(direction.word(), acl(direction, subject, "ip").setAction("drop").setPriority(ISOLATES));
+    }
+    for (var rule : policy.rules()) {
+      var numbers = new ArrayList<String>();
+      for (var port : rule.ports()) {
+        if (port instanceof Policy.Range range) {
+          numbers.add(match(range));
+        } else if (rule.direction() == Direction.INGRESS) {
+          namedInSubject(rule, (Policy.Named) port);
+        } else {
+          namedInPeers(rule, (Policy.Named) port, subject);
+        }
+      }
+      if (rule.ports().isEmpty()) {
+        add(rule, "", subject, peers(rule));
+      } else if (!numbers.isEmpty()) {
+        add(rule, "", subject, peers(rule) + " && " + Acls.or(numbers));
+      }
+    }
+    return part;
+  }
+
+  private void namedInSubject(Rule rule, Policy.Named port) {
+    var peers = peers(rule);
+    for (var group : having(policy.subject(), port)) {
+      add(rule, group.name(), group, peers + " && " + match(group.port().orElseThrow()));
+    }
+  }
+
+  /** Only pods have named ports, so other peers narrow down the pods of the whole cluster. */
+  private void namedInPeers(Rule rule, Policy.Named port, Group subject) {
+    var others = new ArrayList<Peer>();
+    for (var peer : rule.peers().isEmpty() ? List.<Peer>of(Pods.ALL) : rule.peers()) {
+      if (peer instanceof Pods pods) {
+        having(pods, port).forEach(group -> add(rule, group.name(), subject, destination(group)));
+      } else {
+        others.add(peer);
+      }
+    }
+    if (!others.isEmpty()) {
+      var within = peers("dst", others) + " && ";
+      for (var group : having(Pods.ALL, port)) {
+        add(rule, "within " + group.name(), subject, within + destination(group));
+      }
+    }
+  }
+
+  private static String destination(Group group) {
+    return "(" + members("dst", group) + ") && " + match(group.port().orElseThrow());
+  }
+
+  private List<Group> having(Pods pods, Policy.Named port) {
+    return groups.apply(new Selection(pods, port.name())).stream()
+        .filter(group -> port.protocols().contains(group.port().orElseThrow().protocol()))
+        .toList();
+  }
+
+  private Group group(Pods pods) {
+    return groups.apply(new Selection(pods, "")).get(0);
+  }
+
+  private String peers(Rule rule) {
+    return peers(rule.direction() == Direction.INGRESS ? "src" : "dst", rule.peers());
+  }
+
+  private String peers(String side, List<Peer> peers) {
+    return peers.isEmpty()
+        ? "ip"
+        : Acls.or(peers.stream().map(peer -> peer(side, peer)).distinct().toList());
+  }
+
+  private String peer(String side, Peer peer) {
+    if (peer instanceof Pods pods) {
+      return members(side, group(pods));
+    }
+    if (peer instanceof Policy.Nodes selected) {
+      var set = nodes.apply(selected.selector());
+      return Acls.in(side, set, set);
+    }
+    var block = (Policy.Block) peer;
+    var field = Acls.field(side, block.network().first());
+    var except = block.except().stream().map(Cidr::toString).collect(Collectors.joining(", "));
+    return except.isEmpty()
+        ? field + " == " + block.network()
+        : "(%s == %s && %s != {%s})".formatted(field, block.network(), field, except);
+  }
+
+  private static String members(String side, Group group) {
+    return Acls.in(side, group.name() + "_ip4", group.name() + "_ip6");
+  }
+
+  private static String match(Policy.Range range) {
+    var protocol = range.protocol().word();
+    if (range.isAll()) {
+      return protocol;
+    }
+    return range.first() == range.last()
+        ? protocol + ".dst == " + range.first()
+        : range.first() + " <= " + protocol + ".dst <= " + range.last();
+  }
+
+  private void add(Rule rule, String variant, Group subject, String match) {
+    var action =
+        switch (rule.action()) {
+          case ACCEPT -> "allow-related";
+          case DENY -> "drop";
+          case PASS -> "pass";
+        };
+    int priority =
+        policy.tier() == Policy.Tier.NAMESPACE
+            ? ADMITS
+            : FIRST - policy.priority() * Policy.RULES - rule.index();
+    add(
+        rule.direction().word() + " " + rule.index() + " " + variant,
+        acl(rule.direction(), subject, match).setAction(action).setPriority(priority));
+  }
+
+  private Acl.Builder acl(Direction direction, Group subject, String match) {
+    var acl =
+        direction == Direction.INGRESS
+            ? Acls.ingress(id.path(), "outport == @" + subject.name() + " && " + match)
+            : Acls.egress(id.path(), "inport == @" + subject.name() + " && " + match);
+    return acl.addPortGroups(subject.uuid().toString()).setTier(policy.tier().ordinal() + 1);
+  }
+
+  private void add(String key, Acl.Builder acl) {
+    part.add(Names.uuid(part.owner() + " " + key), acl);
+  }
+}

@@ -1,0 +1,76 @@
+package io.heddle.kubernetes.rows;
+
+import com.google.common.collect.Sets;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.Policy;
+import io.heddle.kubernetes.object.Selector;
+import io.heddle.kubernetes.rows.Selections.Selection;
+import io.heddle.kubernetes.store.DesiredRows;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Keeps the ACLs of policies up to date, and the groups and sets that they name. */
+final class PolicyRows {
+  /** A policy with what its ACLs name. */
+  private record Known(Policy policy, Set<Selection> selections, Set<Selector> nodes) {}
+
+  private final DesiredRows rows;
+  private final Selections selections;
+  private final NodeSets nodeSets;
+  private final Map<ObjectId, Known> policies = new HashMap<>();
+
+  PolicyRows(DesiredRows rows, Selections selections, NodeSets nodeSets) {
+    this.rows = rows;
+    this.selections = selections;
+    this.nodeSets = nodeSets;
+  }
+
+  /** Replaces a policy and its rows. */
+  void set(ObjectId id, Optional<Policy> policy) {
+    var old = Optional.ofNullable(policies.get(id));
+    if (old.map(Known::policy).equals(policy)) {
+      return;
+    }
+    policies.remove(id);
+    policy.ifPresent(one -> policies.put(id, new Known(one, Set.of(), Set.of())));
+    build(id, old);
+  }
+
+  /** Builds the rows of a policy again, after the numbers of its named ports have changed. */
+  void rebuild(ObjectId id) {
+    build(id, Optional.ofNullable(policies.get(id)));
+  }
+
+  private void build(ObjectId id, Optional<Known> old) {
+    var used = new HashSet<Selection>();
+    var nodes = new HashSet<Selector>();
+    var known = policies.get(id);
+    if (known == null) {
+      rows.remove(id.toString());
+    } else {
+      var acls =
+          new PolicyAcls(
+              id,
+              known.policy,
+              selection -> {
+                used.add(selection);
+                selections.use(selection, id);
+                return selections.groups(selection);
+              },
+              selector -> {
+                nodes.add(selector);
+                nodeSets.use(selector, id);
+                return NodeSets.name(selector);
+              });
+      rows.replace(acls.part());
+      policies.put(id, new Known(known.policy, Set.copyOf(used), Set.copyOf(nodes)));
+    }
+    if (old.isPresent()) {
+      Sets.difference(old.get().selections, used).forEach(one -> selections.release(one, id));
+      Sets.difference(old.get().nodes, nodes).forEach(one -> nodeSets.release(one, id));
+    }
+  }
+}

@@ -1,0 +1,261 @@
+package io.heddle.kubernetes.rows;
+
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Sets;
+import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.EndpointSlice;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.Protocol;
+import io.heddle.kubernetes.object.Service;
+import io.heddle.kubernetes.rows.Backends.Backend;
+import io.heddle.kubernetes.rows.SharedEntries.Entry;
+import io.heddle.kubernetes.store.Part;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.Quoted;
+import io.heddle.v1.LoadBalancer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Translates one service into load balancers and notes. Nodes translate node ports and external
+ * addresses into the cluster IP. If the service needs both traffic policies, its cluster IP serves
+ * the second one on a spare port.
+ */
+final class ServiceBalancers {
+  /** The most back ends of one port. They fit into a row, and Heddle's flows use no more. */
+  static final int BACKENDS = 1_000;
+
+  private static final int LONGEST_AFFINITY = 0xffff;
+  private static final int PORTS = 0xffff;
+
+  private record Key(Scope scope, Protocol protocol, boolean local) {}
+
+  private final ObjectId id;
+  private final Service service;
+  private final Collection<EndpointSlice> slices;
+  private final NodeRows nodes;
+  private final Part part;
+  private final Map<Key, LoadBalancer.Builder> balancers = new LinkedHashMap<>();
+  private final List<Notes.Entrance> entrances = new ArrayList<>();
+  private final Set<Integer> ports = new HashSet<>();
+  private final List<Entry> attachments = new ArrayList<>();
+  private final List<Entry> notes = new ArrayList<>();
+  private final Set<String> faults = new LinkedHashSet<>();
+
+  ServiceBalancers(ObjectId id, Service service, Collection<EndpointSlice> slices, NodeRows nodes) {
+    this.id = id;
+    this.service = service;
+    this.slices = slices;
+    this.nodes = nodes;
+    this.part = Part.of(id, service.uid());
+    service.ports().forEach(port -> ports.add(port.number()));
+    for (var port : service.ports()) {
+      int spare = spare(port.number());
+      service.clusterAddresses().forEach(address -> serve(address, port, spare));
+    }
+    balancers.forEach(this::attach);
+    if (!entrances.isEmpty()) {
+      notes.add(Notes.entrances(Scope.CLUSTER, id, entrances));
+    }
+    if (service.healthCheckPort() != 0) {
+      healthCheck();
+    }
+    part.faults().addAll(faults);
+  }
+
+  Part part() {
+    return part;
+  }
+
+  /** Returns the UUIDs of the load balancers, each with the nodes that need it. */
+  List<Entry> attachments() {
+    return attachments;
+  }
+
+  List<Entry> notes() {
+    return notes;
+  }
+
+  private int spare(int port) {
+    int spare = (port + (PORTS + 1) / 2) % PORTS + 1;
+    for (int tries = 0; tries < PORTS && !ports.add(spare); tries++) {
+      spare = spare % PORTS + 1;
+    }
+    return spare;
+  }
+
+  private void serve(Address clusterIp, Service.Port port, int spare) {
+    var backends = new Backends(slices, port, clusterIp.isIpv6());
+    var external = sameVersion(service.externalAddresses(), clusterIp);
+    var balanced = sameVersion(service.balancerAddresses(), clusterIp);
+    boolean exposed = port.nodePort() != 0 || !external.isEmpty() || !balanced.isEmpty();
+    int clusterPort = service.internalLocal() ? spare : port.number();
+    int localPort = service.internalLocal() ? port.number() : spare;
+    var sources = sources(clusterIp);
+
+    if (exposed || !service.internalLocal()) {
+      // Pods reach external addresses without their node, unless it must check their source.
+      var vips = new LinkedHashSet<>(List.of(Backends.text(clusterIp, clusterPort)));
+      Stream.concat(external.stream(), sources.isEmpty() ? balanced.stream() : Stream.empty())
+          .forEach(address -> vips.add(Backends.text(address, port.number())));
+      backends
+          .byScope(nodes.zones())
+          .forEach((scope, chosen) -> cluster(scope, port, vips, chosen));
+    }
+    boolean local = exposed && service.externalLocal();
+    var ofNodes =
+        local || service.internalLocal() ? backends.local(this::hasRows) : List.<Backend>of();
+    if (local || service.internalLocal()) {
+      local(port, Backends.text(clusterIp, localPort), ofNodes);
+    }
+
+    // A back end in the node's own network would reply to the client directly.
+    boolean keepClient = local && ofNodes.stream().allMatch(this::isPod);
+    int toPort = local ? localPort : clusterPort;
+    if (port.nodePort() != 0) {
+      entrances.add(
+          new Notes.Entrance(
+              Optional.empty(),
+              port.protocol(),
+              port.nodePort(),
+              clusterIp,
+              toPort,
+              clusterPort,
+              keepClient,
+              Optional.empty()));
+    }
+    for (var address : Sets.union(balanced, external)) {
+      entrances.add(
+          new Notes.Entrance(
+              Optional.of(address),
+              port.protocol(),
+              port.number(),
+              clusterIp,
+              toPort,
+              clusterPort,
+              keepClient,
+              sources.filter(all -> balanced.contains(address))));
+    }
+  }
+
+  private static Set<Address> sameVersion(List<Address> addresses, Address clusterIp) {
+    return addresses.stream()
+        .filter(address -> address.isIpv6() == clusterIp.isIpv6())
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  /** Returns the clients that may use the load balancer's addresses; empty for all. */
+  private Optional<List<Cidr>> sources(Address clusterIp) {
+    var sources = new ArrayList<Cidr>();
+    for (var text : service.sourceRanges()) {
+      Cidr.parse(text)
+          .ifPresentOrElse(
+              sources::add,
+              () ->
+                  faults.add(
+                      "the source range "
+                          + Quoted.of(text)
+                          + " is not a network, so it admits no client"));
+    }
+    sources.removeIf(network -> network.isIpv6() != clusterIp.isIpv6());
+    return service.sourceRanges().isEmpty() || sources.stream().anyMatch(one -> one.length() == 0)
+        ? Optional.empty()
+        : Optional.of(sources);
+  }
+
+  private boolean hasRows(String node) {
+    return !nodes.networks(node).isEmpty();
+  }
+
+  private boolean isPod(Backend backend) {
+    return nodes.networks(backend.endpoint().node()).stream()
+        .anyMatch(network -> network.contains(backend.endpoint().address()));
+  }
+
+  private void cluster(Scope scope, Service.Port port, Set<String> vips, List<Backend> chosen) {
+    if (scope.level() != Scope.Level.NODE || hasRows(scope.name())) {
+      var text = text(port, chosen);
+      vips.forEach(vip -> balancer(new Key(scope, port.protocol(), false)).putVips(vip, text));
+    }
+  }
+
+  /** The node's own port stands for the back end's, so back ends need not be pods. */
+  private void local(Service.Port port, String vip, List<Backend> chosen) {
+    var balancer = balancer(new Key(Scope.CLUSTER, port.protocol(), true));
+    balancer.putOptions("distributed", "true").putVips(vip, text(port, chosen));
+    for (var backend : chosen) {
+      var address = backend.endpoint().address();
+      balancer.putIpPortMappings(
+          address.isIpv6() ? "[" + address + "]" : address.toString(),
+          Names.nodePort(backend.endpoint().node()));
+    }
+  }
+
+  private String text(Service.Port port, List<Backend> chosen) {
+    if (chosen.size() > BACKENDS) {
+      faults.add(
+          "port %d has more than %d endpoints, and the others get no connections; divide the service"
+              .formatted(port.number(), BACKENDS));
+    }
+    return chosen.stream()
+        .limit(BACKENDS)
+        .map(backend -> Backends.text(backend.endpoint().address(), backend.port()))
+        .collect(Collectors.joining(","));
+  }
+
+  private LoadBalancer.Builder balancer(Key key) {
+    return balancers.computeIfAbsent(key, this::newBalancer);
+  }
+
+  private LoadBalancer.Builder newBalancer(Key key) {
+    var balancer =
+        LoadBalancer.newBuilder()
+            .setName(id.path())
+            .setProtocol(key.protocol.word())
+            .putOptions("reject", "true")
+            .putOptions("hairpin_snat_ip", words(ClusterRows.HAIRPINS))
+            // Traces prefer them to the service's other addresses.
+            .putExternalIds("k8s.heddle.io/cluster-ips", words(service.clusterAddresses()));
+    if (key.protocol == Protocol.UDP) {
+      balancer.putOptions("ct_flush", "true");
+    }
+    if (service.affinitySeconds() > 0) {
+      // The hash covers the moment before the switch has learned the client's back end.
+      balancer
+          .addSelectionFields("ip_src")
+          .putOptions(
+              "affinity_timeout", "" + Math.min(LONGEST_AFFINITY, service.affinitySeconds()));
+    }
+    return balancer;
+  }
+
+  private static String words(List<Address> addresses) {
+    return addresses.stream().map(Address::toString).collect(Collectors.joining(" "));
+  }
+
+  private void attach(Key key, LoadBalancer.Builder balancer) {
+    var uuid = Names.uuid(id + " " + key.scope + " " + key.protocol + " " + key.local);
+    part.add(uuid, balancer);
+    attachments.add(new Entry(key.scope, uuid.toString(), ""));
+  }
+
+  private void healthCheck() {
+    notes.add(Notes.healthCheck(id, service.healthCheckPort()));
+    boolean ipv6 = service.clusterAddresses().get(0).isIpv6();
+    var ready = HashMultimap.<String, Address>create();
+    slices.stream()
+        .flatMap(slice -> slice.endpoints().stream())
+        .filter(endpoint -> endpoint.ready() && endpoint.address().isIpv6() == ipv6)
+        .forEach(endpoint -> ready.put(endpoint.node(), endpoint.address()));
+    ready.asMap().forEach((node, all) -> notes.add(Notes.localEndpoints(id, node, all.size())));
+  }
+}

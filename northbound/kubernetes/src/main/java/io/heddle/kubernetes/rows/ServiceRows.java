@@ -1,0 +1,94 @@
+package io.heddle.kubernetes.rows;
+
+import io.heddle.kubernetes.object.EndpointSlice;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.ObjectKind;
+import io.heddle.kubernetes.object.Service;
+import io.heddle.kubernetes.store.DesiredRows;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Keeps the load balancers and notes of services up to date. */
+final class ServiceRows {
+  private final DesiredRows rows;
+  private final NodeRows nodes;
+  private final SharedEntries attachments;
+  private final SharedEntries notes;
+  private final Map<ObjectId, Service> services = new HashMap<>();
+  private final Map<ObjectId, ObjectId> serviceOfSlice = new HashMap<>();
+
+  /** The slices of each service, by their names. */
+  private final Map<ObjectId, SortedMap<String, EndpointSlice>> slices = new HashMap<>();
+
+  /** The services with rows that depend on the nodes and their zones. */
+  private final Set<ObjectId> placed = new HashSet<>();
+
+  private final Set<ObjectId> outdated = new HashSet<>();
+
+  ServiceRows(DesiredRows rows, NodeRows nodes, SharedEntries attachments, SharedEntries notes) {
+    this.rows = rows;
+    this.nodes = nodes;
+    this.attachments = attachments;
+    this.notes = notes;
+  }
+
+  void setService(ObjectId id, Optional<Service> service) {
+    services.remove(id);
+    service.ifPresent(one -> services.put(id, one));
+    outdated.add(id);
+  }
+
+  void setSlice(ObjectId id, Optional<EndpointSlice> slice) {
+    var old = serviceOfSlice.remove(id);
+    if (old != null) {
+      slices.get(old).remove(id.name());
+      slices.remove(old, Map.of());
+      outdated.add(old);
+    }
+    if (slice.isPresent()) {
+      var service = new ObjectId(ObjectKind.SERVICE, id.namespace(), slice.get().service());
+      serviceOfSlice.put(id, service);
+      slices.computeIfAbsent(service, s -> new TreeMap<>()).put(id.name(), slice.get());
+      outdated.add(service);
+    }
+  }
+
+  void nodesChanged() {
+    outdated.addAll(placed);
+  }
+
+  void settle() {
+    outdated.forEach(this::build);
+    outdated.clear();
+  }
+
+  private void build(ObjectId id) {
+    placed.remove(id);
+    var service = services.get(id);
+    if (service == null) {
+      rows.remove(id.toString());
+      attachments.replace(id, List.of());
+      notes.replace(id, List.of());
+      return;
+    }
+    var own = slices.getOrDefault(id, Collections.emptySortedMap()).values();
+    var balancers = new ServiceBalancers(id, service, own, nodes);
+    rows.replace(balancers.part());
+    attachments.replace(id, balancers.attachments());
+    notes.replace(id, balancers.notes());
+    boolean hinted =
+        own.stream()
+            .flatMap(slice -> slice.endpoints().stream())
+            .anyMatch(endpoint -> !endpoint.forZones().isEmpty() || !endpoint.forNodes().isEmpty());
+    if (hinted || service.internalLocal() || service.externalLocal()) {
+      placed.add(id);
+    }
+  }
+}

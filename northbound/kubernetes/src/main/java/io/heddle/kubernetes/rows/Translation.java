@@ -1,0 +1,216 @@
+package io.heddle.kubernetes.rows;
+
+import com.google.common.collect.Sets;
+import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.ClusterObject;
+import io.heddle.kubernetes.object.EndpointSlice;
+import io.heddle.kubernetes.object.Namespace;
+import io.heddle.kubernetes.object.Node;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.ObjectKind;
+import io.heddle.kubernetes.object.Pod;
+import io.heddle.kubernetes.object.Policy;
+import io.heddle.kubernetes.object.Service;
+import io.heddle.kubernetes.object.ServiceCidr;
+import io.heddle.kubernetes.store.DesiredRows;
+import io.heddle.model.state.Change;
+import io.heddle.model.state.Snapshot;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/**
+ * Translates Kubernetes' objects into rows, incrementally: a change computes only the parts that
+ * depend on it. The result depends on nothing but the objects, the addresses in the store, and the
+ * foreign rows that pods and nodes name. Not safe for threads.
+ */
+public final class Translation {
+  /**
+   * What the objects do not contain.
+   *
+   * @param controllerPorts the TCP ports of the nodes that pods must not reach
+   * @param serviceNetworks networks of cluster IPs, besides those of ServiceCIDR objects
+   */
+  public record Settings(SortedSet<Integer> controllerPorts, List<Cidr> serviceNetworks) {}
+
+  private final Settings settings;
+  private final DesiredRows rows;
+
+  /** The pods and policies with outdated rows. */
+  private final Set<ObjectId> outdated = new LinkedHashSet<>();
+
+  private final Set<Scope> outdatedBalancers = new HashSet<>(Set.of(Scope.CLUSTER));
+  private final Set<Scope> outdatedNotes = new HashSet<>(Set.of(Scope.CLUSTER));
+  private boolean outdatedAddresses = true;
+  private boolean outdatedRouter = true;
+
+  private final Map<String, ServiceCidr> serviceCidrs = new HashMap<>();
+  private final SharedEntries attachments = new SharedEntries(outdatedBalancers::add);
+  private final SharedEntries notes = new SharedEntries(outdatedNotes::add);
+  private final Inventory inventory = new Inventory();
+  private final NodeRows nodes = new NodeRows();
+  private final Selections selections;
+  private final NodeSets nodeSets;
+  private final Leases leases;
+  private final PolicyRows policies;
+  private final PodRows pods;
+  private final ServiceRows services;
+
+  public Translation(Settings settings, DesiredRows rows) {
+    this.settings = settings;
+    this.rows = rows;
+    this.selections = new Selections(rows, inventory, outdated::add);
+    this.nodeSets = new NodeSets(rows, nodes);
+    this.leases = new Leases(rows, inventory);
+    this.policies = new PolicyRows(rows, selections, nodeSets);
+    this.pods = new PodRows(rows, inventory, nodes, selections, leases, notes);
+    this.services = new ServiceRows(rows, nodes, attachments, notes);
+    rows.replace(ClusterRows.rules(settings.controllerPorts));
+  }
+
+  /** Notes a change of the store for the next {@link #update}. */
+  public void changed(Change change) {
+    outdated.addAll(pods.dependingOn(change));
+    outdatedRouter |= RouterRows.dependsOn(change);
+  }
+
+  /**
+   * Updates the desired rows. The first call must have all objects.
+   *
+   * @param objects the changed objects; empty for deleted ones
+   */
+  public void update(Map<ObjectId, Optional<ClusterObject>> objects, Snapshot snapshot) {
+    var regrouped = new LinkedHashSet<ObjectId>();
+    each(
+        objects,
+        Namespace.class,
+        ObjectKind.NAMESPACE,
+        (id, namespace) -> {
+          if (inventory.setNamespace(id.name(), namespace)) {
+            regrouped.addAll(inventory.podsIn(id.name()));
+          }
+        });
+    each(objects, Node.class, ObjectKind.NODE, (id, node) -> setNode(id, node, snapshot));
+    // Before the pods: a new selector is compared with each pod of its namespaces, but a new pod
+    // finds its selectors in an index.
+    each(objects, Policy.class, ObjectKind.NETWORK_POLICY, policies::set);
+    each(objects, Policy.class, ObjectKind.CLUSTER_POLICY, policies::set);
+    each(
+        objects,
+        Pod.class,
+        ObjectKind.POD,
+        (id, pod) -> {
+          if (!inventory.setPod(id, pod).equals(pod)) {
+            regrouped.add(id);
+          }
+        });
+    each(objects, Service.class, ObjectKind.SERVICE, services::setService);
+    each(objects, EndpointSlice.class, ObjectKind.ENDPOINT_SLICE, services::setSlice);
+    each(objects, ServiceCidr.class, ObjectKind.SERVICE_CIDR, this::setServiceCidr);
+    regrouped.forEach(selections::update);
+    outdated.addAll(regrouped);
+    settle(snapshot);
+  }
+
+  /** Returns a measure of all work so far. */
+  public long work() {
+    return rows.replaced() + selections.tests();
+  }
+
+  private static <T> void each(
+      Map<ObjectId, Optional<ClusterObject>> objects,
+      Class<T> type,
+      ObjectKind kind,
+      BiConsumer<ObjectId, Optional<T>> action) {
+    objects.forEach(
+        (id, object) -> {
+          if (id.kind() == kind) {
+            action.accept(id, object.map(type::cast));
+          }
+        });
+  }
+
+  private void setNode(ObjectId id, Optional<Node> node, Snapshot snapshot) {
+    var name = id.name();
+    var before = nodes.networks(name);
+    var old = nodes.set(name, node);
+    if (old.equals(node)) {
+      return;
+    }
+    var networks = nodes.networks(name);
+    if (!networks.equals(before)) {
+      leases.setNetworks(name, networks, snapshot);
+      outdated.addAll(inventory.podsOn(name));
+      notes.replace(
+          id, networks.isEmpty() ? List.of() : List.of(Notes.podNetworks(name, networks)));
+    }
+    if (!networks.equals(before) || !old.map(Node::zone).equals(node.map(Node::zone))) {
+      services.nodesChanged();
+    }
+    outdatedAddresses = true;
+    outdatedNotes.add(Scope.node(name));
+    for (var one : Stream.concat(old.stream(), node.stream()).toList()) {
+      nodeSets.changed(one);
+      outdatedBalancers.add(Scope.zone(one.zone()));
+    }
+  }
+
+  private void setServiceCidr(ObjectId id, Optional<ServiceCidr> cidr) {
+    serviceCidrs.remove(id.name());
+    cidr.ifPresent(one -> serviceCidrs.put(id.name(), one));
+    outdatedNotes.add(Scope.CLUSTER);
+  }
+
+  private void settle(Snapshot snapshot) {
+    var changedPods = new LinkedHashSet<ObjectId>();
+    for (var id : List.copyOf(outdated)) {
+      if (id.kind() == ObjectKind.POD) {
+        changedPods.add(id);
+      } else {
+        policies.rebuild(id);
+      }
+    }
+    outdated.clear();
+    leases.update(changedPods, snapshot);
+    changedPods.forEach(id -> pods.build(id, snapshot));
+    services.settle();
+    nodeSets.settle();
+    settleScopes();
+    if (outdatedAddresses) {
+      rows.replace(ClusterRows.nodeAddresses(nodes.all()));
+    }
+    if (outdatedRouter) {
+      rows.replace(RouterRows.part(snapshot));
+    }
+    outdatedAddresses = false;
+    outdatedRouter = false;
+  }
+
+  private void settleScopes() {
+    for (var scope : Sets.union(outdatedBalancers, outdatedNotes)) {
+      var balancers = attachments.of(scope).keySet();
+      if (scope.level() == Scope.Level.NODE) {
+        rows.replace(nodes.part(scope.name(), balancers, notes.of(scope)));
+      } else if (outdatedBalancers.contains(scope)) {
+        boolean exists = scope.equals(Scope.CLUSTER) || nodes.zones().contains(scope.name());
+        rows.replace(ClusterRows.groupPart(scope, Optional.of(balancers).filter(all -> exists)));
+      }
+    }
+    if (outdatedNotes.contains(Scope.CLUSTER)) {
+      var networks = new TreeSet<String>();
+      settings.serviceNetworks.forEach(network -> networks.add(network.toString()));
+      serviceCidrs.values().forEach(one -> one.networks().forEach(n -> networks.add(n.toString())));
+      rows.replace(ClusterRows.nodeGroup(notes.of(Scope.CLUSTER), networks));
+    }
+    outdatedBalancers.clear();
+    outdatedNotes.clear();
+  }
+}

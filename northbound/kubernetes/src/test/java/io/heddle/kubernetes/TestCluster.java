@@ -1,0 +1,121 @@
+package io.heddle.kubernetes;
+
+import static org.junit.jupiter.api.Assertions.fail;
+
+import io.heddle.kubernetes.object.ClusterObject;
+import io.heddle.kubernetes.object.Fields;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.rows.Translation;
+import io.heddle.kubernetes.store.RowWriter;
+import io.heddle.model.Store;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.PortAddresses;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+
+/** Gives objects to the watcher's translation without an API server, and writes its rows. */
+public final class TestCluster implements AutoCloseable {
+  public static final Translation.Settings SETTINGS =
+      WatcherSettings.translation("", "6640", "6653");
+
+  private final Store store;
+  private final int operations;
+  private final Map<ObjectId, Optional<ClusterObject>> objects = new LinkedHashMap<>();
+  private Reconciler reconciler;
+
+  public TestCluster(Store store) {
+    this(store, RowWriter.OPERATIONS);
+  }
+
+  TestCluster(Store store, int operations) {
+    this.store = store;
+    this.operations = operations;
+    this.reconciler = new Reconciler(store, SETTINGS, "m1", operations, () -> {});
+  }
+
+  /** Adds or replaces the objects in a YAML list. */
+  public void apply(String yaml) {
+    update(read(Manifests.parse(yaml)));
+  }
+
+  public void delete(String yaml) {
+    var deleted = read(Manifests.parse(yaml));
+    deleted.replaceAll((id, object) -> Optional.empty());
+    update(deleted);
+  }
+
+  public static Map<ObjectId, Optional<ClusterObject>> read(List<Map<?, ?>> written) {
+    var read = new LinkedHashMap<ObjectId, Optional<ClusterObject>>();
+    for (var object : written) {
+      var id = Manifests.id(object);
+      read.put(id, id.kind().read(Fields.of(object)).map(ClusterObject.class::cast));
+    }
+    return read;
+  }
+
+  /** Follows changes of the store. */
+  public void settle() {
+    update(Map.of());
+  }
+
+  /** Starts anew with all objects but these, as a new leader does. */
+  void restartWithout(String yaml) {
+    reconciler.close();
+    reconciler = new Reconciler(store, SETTINGS, "m1", operations, () -> {});
+    objects.keySet().removeAll(read(Manifests.parse(yaml)).keySet());
+    update(new LinkedHashMap<>(objects));
+  }
+
+  void restart() {
+    restartWithout("[]");
+  }
+
+  /** Repeats the update until it writes nothing, as the watcher does after each commit. */
+  public void update(Map<ObjectId, Optional<ClusterObject>> changes) {
+    objects.putAll(changes);
+    objects.values().removeIf(Optional::isEmpty);
+    try {
+      reconciler.update(changes);
+      for (int round = 0; round < 3; round++) {
+        long revision = store.snapshot().revision();
+        reconciler.update(Map.of());
+        if (store.snapshot().revision() == revision) {
+          return;
+        }
+      }
+      fail("the rows do not settle");
+    } catch (InterruptedException | ExecutionException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  Reconciler reconciler() {
+    return reconciler;
+  }
+
+  /** Returns each fault as "OWNER: MESSAGE". */
+  public List<String> faults() {
+    return reconciler.faults().stream().map(f -> f.owner() + ": " + f.message()).sorted().toList();
+  }
+
+  public Optional<LogicalSwitchPort> port(String name) {
+    var snapshot = store.snapshot();
+    return snapshot.index(LogicalSwitchPort.class, "name", name).stream()
+        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+        .findFirst();
+  }
+
+  /** Returns the IP addresses of a port. */
+  public List<String> addresses(String port) {
+    return PortAddresses.listed(port(port).orElseThrow()).stream().map(Address::toString).toList();
+  }
+
+  @Override
+  public void close() {
+    reconciler.close();
+  }
+}

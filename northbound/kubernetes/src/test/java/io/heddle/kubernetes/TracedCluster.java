@@ -1,0 +1,114 @@
+package io.heddle.kubernetes;
+
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.heddle.compiler.Network;
+import io.heddle.compiler.TestNetwork;
+import io.heddle.explain.Explainer;
+import io.heddle.explain.Explanation;
+import io.heddle.explain.Question;
+import io.heddle.feature.Features;
+import io.heddle.model.Edit;
+import io.heddle.model.MemoryStore;
+import io.heddle.model.Reachability;
+import io.heddle.model.problem.Problem;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Change;
+import io.heddle.model.state.Outcome;
+import io.heddle.trace.TracedNetwork;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Operation;
+import io.heddle.v1.PortBinding;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.UUID;
+
+/** A cluster with simulated hosts that have plugged all ports. Packets pass the compiled flows. */
+final class TracedCluster {
+  final MemoryStore store = new MemoryStore();
+  final TestCluster cluster = new TestCluster(store);
+  private final Network network = new Network(Features.ALL);
+  private final List<Change> uncompiled = new ArrayList<>();
+  private int interfaces;
+
+  TracedCluster() {
+    network.update(store.snapshot(), List.of());
+    var unused = store.subscribe((after, changes) -> uncompiled.addAll(changes));
+    observe(
+        List.of(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())));
+  }
+
+  void commit(Operation... operations) {
+    assertInstanceOf(Outcome.Committed.class, store.commit(Edit.transaction(operations)).join());
+    cluster.settle();
+  }
+
+  void observe(List<Operation> operations) {
+    var outcome = store.commit(Edit.observation(operations)).join();
+    assertInstanceOf(Outcome.Committed.class, outcome, outcome::toString);
+  }
+
+  /** Answers a question such as "shop/a shop/b tcp 80". */
+  Explanation trace(String question) {
+    compile();
+    var traced = TracedNetwork.of(network.snapshot(), chassis -> network.plan(chassis).toList());
+    return Explainer.explain(network.snapshot(), traced, Question.of(List.of(question.split(" "))));
+  }
+
+  void assertPasses(String question, String verdict) {
+    var answer = trace(question);
+    assertTrue(
+        answer.works() && answer.verdict().contains(verdict), () -> describe(question, answer));
+  }
+
+  void assertFails(String question, String verdict) {
+    var answer = trace(question);
+    assertTrue(
+        !answer.works() && answer.verdict().contains(verdict), () -> describe(question, answer));
+  }
+
+  private static String describe(String question, Explanation answer) {
+    return question + ": " + answer.verdict() + " " + Reachability.lines(answer.steps());
+  }
+
+  /** Returns what the compiler has to object to. */
+  List<String> problems() {
+    compile();
+    return network.problems().stream().map(Problem::toString).toList();
+  }
+
+  private void compile() {
+    plug();
+    var merged = new LinkedHashMap<UUID, Change>();
+    uncompiled.forEach(change -> merged.merge(change.uuid(), change, Change::then));
+    merged.values().removeIf(change -> change.before().isEmpty() && change.after().isEmpty());
+    network.update(store.snapshot(), merged.values());
+    uncompiled.clear();
+  }
+
+  private void plug() {
+    for (var row : store.snapshot().rows(LogicalSwitchPort.class).values()) {
+      var port = row.as(LogicalSwitchPort.class);
+      var node = port.getOptionsOrDefault("requested-chassis", "");
+      var snapshot = store.snapshot();
+      if (!node.isEmpty()
+          && snapshot.index(PortBinding.class, "logical_port", port.getName()).isEmpty()) {
+        if (snapshot.index(Chassis.class, "name", node).isEmpty()) {
+          observe(TestNetwork.chassis(node, Integer.parseInt(node.substring(1)), "geneve"));
+        }
+        var binding =
+            PortBinding.newBuilder()
+                .setLogicalPort(port.getName())
+                .setChassis(node)
+                .setInterface("if" + ++interfaces)
+                .setOfport(interfaces)
+                .setIfaceIdVer(port.getOptionsOrDefault("iface-id-ver", ""));
+        observe(List.of(Edit.put(binding.build())));
+      }
+    }
+  }
+}

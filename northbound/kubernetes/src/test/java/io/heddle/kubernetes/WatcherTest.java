@@ -1,0 +1,216 @@
+package io.heddle.kubernetes;
+
+import static io.heddle.kubernetes.Manifests.pod;
+import static io.heddle.kubernetes.Manifests.twoNodes;
+import static io.heddle.model.Eventually.becomes;
+import static io.heddle.model.Eventually.eventually;
+import static io.heddle.model.Eventually.stays;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.heddle.kubernetes.object.ObjectKind;
+import io.heddle.model.Membership;
+import io.heddle.model.Membership.View;
+import io.heddle.model.MemoryStore;
+import io.heddle.model.Store.Subscription;
+import io.heddle.model.problem.Problem;
+import io.heddle.model.problem.Problems;
+import io.heddle.model.schema.Row;
+import io.heddle.v1.LogicalSwitchPort;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+class WatcherTest {
+  private static final String PODS =
+      pod("shop/a", "n1", "") + pod("shop/b", "n1", "") + pod("shop/c", "n2", "");
+
+  private final MemoryStore store = new TracedCluster().store;
+  private final Problems problems = new Problems();
+  private volatile Membership.View view = Membership.View.alone("m1", 1);
+  private FakeApiServer server;
+  @TempDir private Path folder;
+
+  @BeforeEach
+  void startServer() throws IOException {
+    server = new FakeApiServer();
+    server.apply(twoNodes() + PODS);
+  }
+
+  @AfterEach
+  void stopServer() {
+    server.close();
+  }
+
+  private Watcher start() throws IOException {
+    var config =
+        Files.writeString(
+            folder.resolve("config"),
+            """
+            apiVersion: v1
+            kind: Config
+            current-context: c
+            contexts: [{name: c, context: {cluster: c, user: u}}]
+            clusters: [{name: c, cluster: {server: "%s"}}]
+            users: [{name: u, user: {token: t}}]
+            """
+                .formatted(server.url()));
+    var membership =
+        new Membership() {
+          @Override
+          public UUID cluster() {
+            return new UUID(0, 1);
+          }
+
+          @Override
+          public View view() {
+            return view;
+          }
+
+          @Override
+          public Subscription subscribe(Consumer<View> listener) {
+            return new Subscription() {
+              @Override
+              public View from() {
+                return view;
+              }
+
+              @Override
+              public void close() {}
+            };
+          }
+        };
+    return new Watcher(
+        store,
+        membership,
+        problems,
+        WatcherSettings.location(config.toString(), ""),
+        TestCluster.SETTINGS);
+  }
+
+  private List<String> pods() {
+    return store.snapshot().rows(LogicalSwitchPort.class).values().stream()
+        .map(Row::name)
+        .filter(name -> name.startsWith("shop/"))
+        .map(name -> name.substring("shop/".length()))
+        .sorted()
+        .toList();
+  }
+
+  private boolean reports(String text) {
+    return problems.list().stream()
+        .map(Problem::message)
+        .anyMatch(message -> message.contains(text));
+  }
+
+  @Test
+  void followsChangesAndDeletesNothingForAHalfList() throws IOException {
+    try (var unused = start()) {
+      becomes(List.of("a", "b", "c"), this::pods);
+      server.apply(pod("shop/d", "n2", ""));
+      server.delete(pod("shop/c", "n2", ""));
+      becomes(List.of("a", "b", "d"), this::pods);
+
+      server.halfLists = true;
+      server.deleteUnseen(pod("shop/b", "n1", ""));
+      eventually("the failure is reported", () -> reports("does not deliver its pods: error 500"));
+      assertEquals(List.of("a", "b", "d"), pods());
+
+      server.halfLists = false;
+      becomes(List.of("a", "d"), this::pods);
+      becomes(List.of(), problems::list);
+    }
+
+    long revision = store.snapshot().revision();
+    server.halfLists = true;
+    server.failedPages.set(0);
+    try (var unused = start()) {
+      eventually("lists have failed", () -> server.failedPages.get() > 4 && reports("error 500"));
+      server.halfLists = false;
+      becomes(List.of(), problems::list);
+      assertEquals(revision, store.snapshot().revision());
+    }
+  }
+
+  @Test
+  void noPodGetsAPortWhilePoliciesAreUnknown() throws IOException {
+    server.refused.put(ObjectKind.NETWORK_POLICY, 403);
+    server.refused.put(ObjectKind.CLUSTER_POLICY, 404);
+    try (var unused = start()) {
+      eventually(
+          "the refusal is reported",
+          () -> reports("does not deliver its networkpolicies: error 403"));
+      stays("no pod has a port", Duration.ofSeconds(1), () -> pods().isEmpty());
+
+      server.refused.remove(ObjectKind.NETWORK_POLICY);
+      becomes(List.of("a", "b", "c"), this::pods);
+
+      server.refused.clear();
+      server.apply(
+          Manifests.clusterPolicy(
+              "names",
+              "tier: Admin, priority: 1, subject: {namespaces: {}}, egress: [{action: Accept, to: [{domainNames: [a.example]}]}]"));
+      eventually(
+          "the policy has a problem and an event",
+          () -> reports("domainNames") && !server.events.isEmpty());
+      for (var part :
+          List.of(
+              "\"kind\":\"ClusterNetworkPolicy\"",
+              "\"uid\":\"uid-names\"",
+              "NotRealised",
+              "domainNames")) {
+        assertTrue(server.events.get(0).contains(part), server.events.get(0));
+      }
+    }
+  }
+
+  @Test
+  void onlyTheLeaderWrites() throws IOException {
+    var members = new TreeSet<>(List.of("m1", "m2"));
+    view = new Membership.View("m1", members, members, Optional.of("m2"), 1);
+    try (var unused = start()) {
+      stays("no pod has a port", Duration.ofSeconds(2), () -> pods().isEmpty());
+
+      view = new Membership.View("m1", members, members, Optional.of("m1"), 2);
+      becomes(List.of("a", "b", "c"), this::pods);
+    }
+  }
+
+  @Test
+  void settingsAreReadInTheirUsualSpellingsOrRefusedByName() {
+    var settings =
+        WatcherSettings.translation(
+            " 10.96.0.1/16; FD00:96::/112 ", "6640", "", "m1=192.0.2.1:6646, m2=[fd00::2]:6647");
+    assertEquals("[10.96.0.0/16, fd00:96::/112]", settings.serviceNetworks().toString());
+    assertEquals(Set.of(6640, 6646, 6647), settings.controllerPorts());
+    assertEquals(
+        Optional.of("https://192.0.2.1:6443"),
+        WatcherSettings.location("", "192.0.2.1:6443").url());
+
+    Map.<String, Executable>of(
+            "kubernetes.service.networks", () -> WatcherSettings.translation("10.96/16"),
+            "kubernetes.server", () -> WatcherSettings.location("", "tcp://a"),
+            "kubernetes.config",
+                () -> WatcherSettings.location(folder.resolve("none").toString(), ""))
+        .forEach(
+            (name, call) ->
+                assertTrue(
+                    assertThrows(IllegalArgumentException.class, call)
+                        .getMessage()
+                        .startsWith(name)));
+  }
+}
