@@ -1,12 +1,12 @@
 package io.heddle.model;
 
-import com.google.common.collect.Maps;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortGroup;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * Notes for programs on a host, such as a CNI plugin: the keys of {@code external_ids} that begin
@@ -30,6 +30,8 @@ public final class HostNotes {
 
   /** Returns the notes among these {@code external_ids}. */
   public static Map<String, String> in(Map<String, String> externalIds) {
-    return Maps.filterKeys(externalIds, key -> key.startsWith(PREFIX));
+    return externalIds.entrySet().stream()
+        .filter(entry -> entry.getKey().startsWith(PREFIX))
+        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 }
