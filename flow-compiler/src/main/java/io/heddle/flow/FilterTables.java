@@ -167,6 +167,12 @@ public sealed interface FilterTables permits Table {
    */
   Table AFFINITY = Table.at(Stage.AFFINITY, 0).matching(FieldSets.ENDS).filledBySwitch();
 
+  /** Exempts the requests of a back end to its own service from the next tables, as in OVN. */
+  Table SWITCH_IN_TO_ITSELF =
+      Table.at(Stage.FILTER_AFTER_LB, 1)
+          .matching(FieldSets.ENDS, FLAGS, HAIRPIN_ADDRESS)
+          .otherwiseNext();
+
   /** Applies the rules that are evaluated after load balancers, of tier 0. */
   Table SWITCH_IN_AFTER_LB =
       Table.at(Stage.FILTER_AFTER_LB, 3)

@@ -10,6 +10,7 @@ import io.heddle.feature.balancer.Services.Use;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.FilterTables.HairpinBands;
+import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
@@ -41,6 +42,7 @@ import java.util.stream.Stream;
  */
 final class Hairpins {
   private static final int MAC_BITS = 48;
+  private static final int EXEMPT = 100;
 
   private Hairpins() {}
 
@@ -70,6 +72,12 @@ final class Hairpins {
     actions.add(new Action.Move(Field.HAIRPIN_ADDRESS, 0, family.source(), 0, family.width()));
     actions.addAll(back());
     return actions;
+  }
+
+  /** Lets requests skip the access rules that are evaluated after load balancers. */
+  static Flow exempt(Match requests) {
+    return Flow.of(Table.SWITCH_IN_TO_ITSELF, EXEMPT, requests.and(Flag.PASSED, false))
+        .then(Stage.SESSIONS);
   }
 
   /** With its own address as the destination, a reply belongs to the connection to the service. */
@@ -131,13 +139,11 @@ final class Hairpins {
             family.source(),
             Match.of(Field.DATAPATH, placed.port().datapath())
                 .and(Field.INPORT, placed.port().key()));
+    var requests = here.and(family.destination(), ip.bits());
+    out.flow(layer, exempt(requests));
     out.flow(
         layer,
-        Flow.of(
-                Table.SWITCH_IN_HAIRPIN,
-                HairpinBands.TO_ITSELF,
-                here.and(family.destination(), ip.bits()),
-                fromService(family))
+        Flow.of(Table.SWITCH_IN_HAIRPIN, HairpinBands.TO_ITSELF, requests, fromService(family))
             .then(Stage.AFTER_LOOKUP));
     var replies = new LinkedHashSet<Match>();
     var datagrams = new LinkedHashSet<Flow>();

@@ -107,8 +107,10 @@ final class UnlistedHairpins {
         ip.in(family.source(), here.orElse(Match.ALL))
             .and(family.destination(), ip.bits())
             .and(Field.HAIRPIN_ADDRESS, loop.client().bits(), Bits.ones(family.width()));
+    var layer = in.<Layer>map(Layer.Datapath::new).orElseGet(Layer.Pipeline::new);
+    out.flow(layer, Hairpins.exempt(packets));
     out.flow(
-        in.<Layer>map(Layer.Datapath::new).orElseGet(Layer.Pipeline::new),
+        layer,
         Flow.of(
                 Table.SWITCH_IN_HAIRPIN,
                 HairpinBands.UNLISTED.plus(in.isPresent() ? 1 : 0),

@@ -86,13 +86,10 @@ final class ClusterRows {
     var pods = Names.uuid(Names.PODS);
     var nodes = Names.uuid(Names.NODES);
     part.add(pods, PortGroup.newBuilder().setName(Names.PODS));
-    // A pod always reaches itself. These rules also make each switch with pods track connections.
+    // A pod always reaches itself. This rule also makes each switch with pods track connections.
     var hairpin = Acls.any("src", HAIRPINS);
-    var admitted =
-        List.of(
-            Acls.ingress("hairpin in", "outport == @" + Names.PODS + " && " + hairpin),
-            Acls.egress("hairpin out", "inport == @" + Names.PODS + " && " + hairpin));
-    admitted.forEach(acl -> add(part, pods, acl.setAction("allow-related"), Acls.ADMITS));
+    var admitted = Acls.ingress("hairpin", "outport == @" + Names.PODS + " && " + hairpin);
+    add(part, pods, admitted.setAction("allow-related"), Acls.ADMITS);
     var forged =
         Acls.beforeServices("forged hairpin", "inport == @" + Names.NODES + " && " + hairpin);
     add(part, nodes, forged.setAction("drop"), Acls.PROTECTS);
