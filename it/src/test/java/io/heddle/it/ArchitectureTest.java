@@ -301,6 +301,30 @@ class ArchitectureTest {
   }
 
   @Test
+  void fabric8IsBehindOnePackage() {
+    ArchRule rule =
+        noClasses()
+            .that()
+            .resideOutsideOfPackage("io.heddle.kubernetes.api..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.fabric8..");
+    rule.check(CLASSES);
+  }
+
+  /** The watcher is optional, and a client of the store like any other. */
+  @Test
+  void kubernetesKnowsOnlyTheModelAndNoModuleKnowsIt() {
+    var watcher = resideInAPackage("io.heddle.kubernetes..");
+    var modules =
+        resideInAPackage("io.heddle..")
+            .and(not(resideInAnyPackage("io.heddle.model..", "io.heddle.v1..")))
+            .and(not(watcher));
+    noClasses().that(watcher).should().dependOnClassesThat(modules).check(CLASSES);
+    noClasses().that(not(watcher)).should().dependOnClassesThat(watcher).check(CLASSES);
+  }
+
+  @Test
   void antlrIsBehindOnePackage() {
     ArchRule rule =
         noClasses()

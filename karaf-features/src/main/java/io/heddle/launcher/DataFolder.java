@@ -139,7 +139,7 @@ final class DataFolder implements AutoCloseable {
 
   /** Removes an optional bundle from the list, so that it costs neither time nor memory. */
   private static void leaveOut(String bundle, Path list) throws IOException {
-    Files.write(list, Files.readAllLines(list).stream().filter(l -> !l.contains(bundle)).toList());
+    Files.writeString(list, Files.readString(list).replaceAll("(?m)^.*" + bundle + ".*$", ""));
   }
 
   /**

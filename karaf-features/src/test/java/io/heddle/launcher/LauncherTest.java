@@ -132,6 +132,23 @@ class LauncherTest {
   }
 
   @Test
+  void theBundleForKubernetesIsInstalledOnlyIfItIsEnabled() throws Exception {
+    var etc = Files.createDirectory(folder.resolve("etc"));
+    var bundles =
+        "a.jar=30\nreference\\:file\\:io/heddle/northbound-kubernetes/1/k.jar=80\nz.jar=80";
+    Files.writeString(etc.resolve("startup.properties"), bundles);
+    Files.writeString(etc.resolve("config.properties"), "");
+    try (var data = DataFolder.take(folder.resolve("data"))) {
+      var copy = data.configuration(etc, etc, settings(Map.of())).resolve("startup.properties");
+      assertEquals("a.jar=30\n\nz.jar=80", Files.readString(copy));
+      data.configuration(etc, etc, settings(Map.of(), "kubernetes.enabled = True"));
+      assertEquals(bundles, Files.readString(copy));
+      var yes = settings(Map.of(), "kubernetes.enabled = yes");
+      assertThrows(StartFailure.class, () -> data.configuration(etc, etc, yes));
+    }
+  }
+
+  @Test
   void configurationIsCopiedAndWritable() throws Exception {
     var etc = Files.createDirectories(folder.resolve("etc/scripts")).getParent();
     var original = Files.writeString(etc.resolve("a.cfg"), "level = INFO");

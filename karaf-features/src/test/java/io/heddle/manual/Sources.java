@@ -13,6 +13,7 @@ public final class Sources {
           "logical-model",
           "flow-compiler",
           "northbound",
+          "northbound/kubernetes",
           "southbound-openflow",
           "southbound-ovsdb",
           "karaf-features");
@@ -28,7 +29,8 @@ public final class Sources {
   public static List<Class<?>> classes(String regex) throws IOException, ClassNotFoundException {
     var found = new ArrayList<Class<?>>();
     for (var source : all()) {
-      if (source.className().matches(regex)) {
+      // The optional bundle is not on this module's class path.
+      if (source.className().matches(regex) && !source.className().contains(".kubernetes.")) {
         var type = Class.forName(source.className(), false, Sources.class.getClassLoader());
         found.add(type);
         found.addAll(List.of(type.getDeclaredClasses()));
