@@ -2,8 +2,10 @@ package io.heddle.kubernetes;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.heddle.kubernetes.api.ApiServer;
+import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.rows.Translation;
 import io.heddle.kubernetes.store.Fault;
+import io.heddle.kubernetes.store.OwnedRows;
 import io.heddle.kubernetes.store.RowWriter;
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Membership;
@@ -11,9 +13,11 @@ import io.heddle.model.Store;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
+import io.heddle.v1.Acl;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -88,7 +92,7 @@ public final class Watcher implements AutoCloseable {
   }
 
   private void lead(Membership.View elected) throws InterruptedException, ExecutionException {
-    try (var server = new ApiServer(location, wakeUps::release)) {
+    try (var server = new ApiServer(location, expected(), wakeUps::release)) {
       while (leads(elected) && !server.isCurrent()) {
         report(server, List.of());
         pause();
@@ -106,11 +110,20 @@ public final class Watcher implements AutoCloseable {
     }
   }
 
+  private Set<ObjectKind> expected() {
+    var kind = ObjectKind.CLUSTER_POLICY;
+    return store.snapshot().rows(Acl.class).values().stream()
+            .map(row -> row.as(Acl.class).getExternalIdsOrDefault(OwnedRows.OWNER, ""))
+            .anyMatch(owner -> owner.startsWith(kind.text() + " "))
+        ? Set.of(kind)
+        : Set.of();
+  }
+
   private void follow(Membership.View elected, ApiServer server, Reconciler reconciler)
       throws InterruptedException {
     var objects = server.take();
     long retried = System.nanoTime();
-    while (leads(elected)) {
+    while (leads(elected) && !server.isDead()) {
       if (System.nanoTime() - retried > RETRY.toNanos()) {
         retried = System.nanoTime();
         reconciler.retry();

@@ -140,6 +140,30 @@ class PodsTest {
     assertEquals("abc", cluster.port(name).orElseThrow().getOptionsOrThrow("iface-id-ver"));
   }
 
+  @Test
+  void aStaticPodGetsItsAddressAgainWithANewMirror() {
+    var mirror = annotated(pod("shop/a", "n1", ""), "kubernetes.io/config.mirror", "abc");
+    var status = ", status: {podIPs: [{ip: 10.244.1.5}, {ip: 'fd00:0:0:1::5'}]}}\n";
+    cluster.apply(mirror);
+    cluster.delete(mirror);
+    cluster.apply(mirror.replace("uid-", "next-"));
+    cluster.apply(mirror.replace("uid-", "next-").replace("}\n", status));
+    assertEquals(List.of("10.244.1.5", "fd00:0:0:1::5"), cluster.addresses("shop/a"));
+
+    cluster.apply(pod("shop/b", "n1", "").replace("}\n", status));
+    assertEquals("10.244.1.7", cluster.addresses("shop/b").get(0));
+    assertTrue(cluster.faults().get(0).matches("Pod shop/b: .*create the pod again"));
+  }
+
+  @Test
+  void noPodTakesAPortOfHeddleOnItsNode() {
+    cluster.apply(pod("shop/a", "n1", "", "{containerPort: 80, hostPort: 6640}"));
+
+    assertFalse(cluster.port("k8s.node/n1").orElseThrow().toString().contains("6640"));
+    assertEquals(
+        List.of("Pod shop/a: hostPort 6640 is a port of Heddle; choose another"), cluster.faults());
+  }
+
   @ParameterizedTest
   @CsvSource({"10M,10000", "1.5G,1500000", "1Mi,1048", "2e6,2000", "' 64k ',64", "9P,2147483647"})
   void bandwidthIsAQuantityOfBits(String written, int kilobits) {

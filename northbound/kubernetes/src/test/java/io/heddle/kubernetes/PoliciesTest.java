@@ -171,6 +171,18 @@ class PoliciesTest {
   }
 
   @Test
+  void aNodeIsAlsoItsAddressInThePodNetwork() {
+    startPods();
+    cluster.apply(
+        clusterPolicy(
+            "no-nodes",
+            "tier: Admin, priority: 1, subject: {namespaces: {}}, egress: [{action: Deny, to: [{nodes: {}}]}]"));
+
+    traced.assertFails("shop/web 10.244.2.2 tcp 22", "no-nodes");
+    traced.assertPasses("k8s.node/n1 shop/web tcp 80", "");
+  }
+
+  @Test
   void policiesWithEqualSelectorsShareAGroup() {
     startPods();
     int before = traced.store.snapshot().rows(PortGroup.class).size();

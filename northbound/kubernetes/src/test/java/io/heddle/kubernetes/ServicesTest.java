@@ -13,6 +13,8 @@ import io.heddle.model.HostNotes;
 import io.heddle.v1.LoadBalancer;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -91,6 +93,21 @@ class ServicesTest {
 
     cluster.apply(slice("shop/web", ONE + "}"));
     traced.assertFails("shop/c2 shop/web tcp 80", "");
+  }
+
+  @Test
+  void theLimitOnBackEndsAppliesToEachNodeWithThePolicyLocal() {
+    var many =
+        IntStream.range(0, 1000)
+            .mapToObj(i -> "{addresses: [10.1." + i / 250 + "." + i % 250 + "], nodeName: n1}");
+    var all = Stream.concat(many, Stream.of(TWO + "}")).toArray(String[]::new);
+    cluster.apply(
+        service(
+                "shop/web",
+                "clusterIP: 10.96.1.1, ports: [{port: 80}], internalTrafficPolicy: Local")
+            + slice("shop/web", all));
+
+    traced.assertPasses("shop/c2 shop/web tcp 80", "shop/w2");
   }
 
   @Test

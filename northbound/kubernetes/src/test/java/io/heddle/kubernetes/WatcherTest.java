@@ -179,6 +179,22 @@ class WatcherTest {
   }
 
   @Test
+  void clusterPoliciesStayWhileAStartingServerDeniesTheirKind() throws IOException {
+    server.apply(
+        Manifests.clusterPolicy(
+            "closed",
+            "tier: Admin, priority: 1, subject: {namespaces: {}}, ingress: [{action: Deny, from: [{namespaces: {}}]}]"));
+    try (var unused = start()) {
+      becomes(List.of("a", "b", "c"), this::pods);
+    }
+    long revision = store.snapshot().revision();
+    server.refused.put(ObjectKind.CLUSTER_POLICY, 404);
+    try (var unused = start()) {
+      stays("no row changes", Duration.ofSeconds(5), () -> store.snapshot().revision() == revision);
+    }
+  }
+
+  @Test
   void onlyTheLeaderWrites() throws IOException {
     var members = new TreeSet<>(List.of("m1", "m2"));
     view = new Membership.View("m1", members, members, Optional.of("m2"), 1);

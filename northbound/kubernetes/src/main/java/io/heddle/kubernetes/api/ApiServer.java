@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -27,6 +28,7 @@ public final class ApiServer implements AutoCloseable {
   private static final int RECONNECT_MILLIS = 100;
 
   private static final long CHECK_MILLIS = 500;
+  private static final long PROBE_SECONDS = 10;
 
   /**
    * Where the API server is.
@@ -41,12 +43,14 @@ public final class ApiServer implements AutoCloseable {
   private final Events events;
   private final Runnable changed;
   private final ScheduledExecutorService thread = BackgroundTasks.thread("heddle-kubernetes-api");
+  private volatile boolean dead;
   private Map<ObjectId, Optional<ClusterObject>> changes = new LinkedHashMap<>();
 
   /**
+   * @param expected kinds that had objects earlier
    * @param changed is called when there is something to {@link #take}
    */
-  public ApiServer(Location location, Runnable changed) {
+  public ApiServer(Location location, Set<ObjectKind> expected, Runnable changed) {
     this.changed = changed;
     var requests = new WatchRequests();
     this.client = client(location, requests);
@@ -55,8 +59,25 @@ public final class ApiServer implements AutoCloseable {
         Stream.of(ObjectKind.values())
             .map(kind -> new KindWatch(client, requests, kind, this::put))
             .toList();
+    expected.forEach(kind -> watches.get(kind.ordinal()).expect());
     BackgroundTasks.repeat(
         thread, () -> watches.forEach(KindWatch::check), 0, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    BackgroundTasks.repeat(thread, this::probe, PROBE_SECONDS, PROBE_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private void probe() {
+    var any = watches.get(0);
+    if (isCurrent() && !any.replies() && !any.replies() && isCurrent()) {
+      dead = true;
+      changed.run();
+    }
+  }
+
+  /**
+   * Returns whether the server has fallen silent without ending its watches. They never recover.
+   */
+  public boolean isDead() {
+    return dead;
   }
 
   private static KubernetesClient client(Location location, WatchRequests requests) {

@@ -42,6 +42,7 @@ final class KindWatch {
   private volatile boolean absent;
   private volatile Optional<String> fault = Optional.empty();
   private long asked = System.nanoTime() - PAUSE.toNanos();
+  private volatile boolean expected;
   private int misses;
   private boolean closed;
 
@@ -107,12 +108,27 @@ final class KindWatch {
     }
   }
 
+  /** Has the kind's absence doubted, because the store has rows of its objects. */
+  void expect() {
+    expected = true;
+  }
+
+  /** Returns whether the server replies at all. A watch cannot tell silence from a dead peer. */
+  boolean replies() {
+    try {
+      objects.list(new ListOptionsBuilder().withLimit(1L).build());
+      return true;
+    } catch (KubernetesClientException failure) {
+      return failure.getCode() > 0;
+    }
+  }
+
   /**
-   * Kubernetes deletes the objects of a kind before the kind. If some remain, the server has only
-   * not loaded their definition yet, as after its start.
+   * Kubernetes deletes the objects of a kind before the kind. If some remain, the server has
+   * probably not loaded their definition yet, as after its start.
    */
   private void missing() {
-    if (store.size() == 0 || ++misses >= MISSES) {
+    if ((store.size() == 0 && !expected) || ++misses >= MISSES) {
       stop();
       store.clear();
       absent = true;
@@ -121,6 +137,7 @@ final class KindWatch {
 
   private synchronized void start() {
     misses = 0;
+    expected = false;
     if (!closed && informer.isEmpty()) {
       var started =
           objects

@@ -40,7 +40,7 @@ final class Bandwidth {
       if (text.isPresent() && rate.isEmpty()) {
         part.faults()
             .add(
-                "%s is %s, so the pod gets no network; write at least 1k bits a second, such as 10M"
+                "%s is %s; write at least 1k bits a second, such as 10M"
                     .formatted(key, Quoted.of(text.get())));
         return false;
       }

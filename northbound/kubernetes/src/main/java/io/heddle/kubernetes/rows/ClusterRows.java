@@ -66,11 +66,7 @@ final class ClusterRows {
 
   static Part nodeAddresses(Collection<Node> nodes) {
     var addresses = new TreeSet<String>();
-    for (var node : nodes) {
-      node.addresses().forEach(address -> addresses.add(address.toString()));
-      NodeRows.networks(node)
-          .forEach(network -> addresses.add(network.address(NodeAddresses.NODE).toString()));
-    }
+    nodes.stream().flatMap(NodeRows::ownAddresses).forEach(ip -> addresses.add(ip.toString()));
     var part = Part.of("addresses of nodes");
     part.add(
         Names.uuid(NODE_ADDRESSES),
@@ -93,14 +89,16 @@ final class ClusterRows {
     var forged =
         Acls.beforeServices("forged hairpin", "inport == @" + Names.NODES + " && " + hairpin);
     add(part, nodes, forged.setAction("drop"), Acls.PROTECTS);
-    // The rule has no inport, because a pod can also reach a service through its node.
     var ports = controllerPorts.stream().map(String::valueOf).collect(Collectors.joining(", "));
-    var controller =
-        Acls.egress(
-            "ports of Heddle",
-            "(%s) && tcp.dst == {%s}"
-                .formatted(Acls.in("dst", NODE_ADDRESSES, NODE_ADDRESSES), ports));
-    add(part, nodes, controller.setAction("drop"), Acls.PROTECTS);
+    var toController =
+        " && (%s) && tcp.dst == {%s}"
+            .formatted(Acls.in("dst", NODE_ADDRESSES, NODE_ADDRESSES), ports);
+    var direct = Acls.egress("ports of Heddle", "inport == @" + Names.PODS + toController);
+    add(part, pods, direct.setAction("drop"), Acls.PROTECTS);
+    // A pod can also reach a service through its node.
+    var relayed =
+        Acls.egress("ports of Heddle by a node", "inport == @" + Names.NODES + toController);
+    add(part, nodes, relayed.setAction("drop"), Acls.PROTECTS);
     return part;
   }
 

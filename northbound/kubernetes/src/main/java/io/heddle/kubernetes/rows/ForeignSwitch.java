@@ -4,6 +4,7 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.store.OwnedRows;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.net.Address;
@@ -94,9 +95,15 @@ final class ForeignSwitch {
 
   /** Sets the addresses of a pod's port, and returns those that the switch has allocated. */
   static List<Address> connect(
-      LogicalSwitchPort.Builder port, UUID uuid, Row logicalSwitch, Snapshot snapshot) {
-    port.addAddresses("dynamic");
+      LogicalSwitchPort.Builder port, UUID uuid, Pod pod, Row logicalSwitch, Snapshot snapshot) {
     var subnets = subnets(logicalSwitch);
+    // A running pod needs its address again if its port was lost.
+    port.addAddresses(
+        pod.addresses().stream()
+            .filter(ip -> ip.isIpv4() && subnets.stream().anyMatch(subnet -> subnet.contains(ip)))
+            .findFirst()
+            .map(ip -> "dynamic " + ip)
+            .orElse("dynamic"));
     var given =
         snapshot
             .get(LogicalSwitchPort.class, uuid)

@@ -2,6 +2,7 @@ package io.heddle.kubernetes.rows;
 
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;
+import io.heddle.kubernetes.object.Protocol;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
@@ -9,15 +10,21 @@ import io.heddle.model.net.Quoted;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Translates the host ports of a pod into a note for its node. */
 final class HostPorts {
   private HostPorts() {}
 
-  static List<SharedEntries.Entry> of(ObjectId id, Pod pod, List<Address> addresses, Part part) {
+  static List<SharedEntries.Entry> of(
+      ObjectId id, Pod pod, List<Address> addresses, Set<Integer> controllerPorts, Part part) {
     var entrances = new ArrayList<Notes.Entrance>();
     for (var port : pod.ports()) {
       if (port.hostPort() == 0) {
+        continue;
+      }
+      if (port.protocol() == Protocol.TCP && controllerPorts.contains(port.hostPort())) {
+        part.faults().add("hostPort " + port.hostPort() + " is a port of Heddle; choose another");
         continue;
       }
       var host = AddressText.ip(port.hostAddress());

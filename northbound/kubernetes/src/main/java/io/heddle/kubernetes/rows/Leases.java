@@ -43,7 +43,7 @@ final class Leases {
 
   /** A pod's successor gets another port, and so none of its connections. */
   static UUID port(ObjectId id, Pod pod) {
-    return Names.uuid(id + " " + pod.uid());
+    return Names.uuid(id + " " + pod.sandboxUid());
   }
 
   /** Replaces the networks of a node. Its pods lose their leases, and must be updated. */
@@ -69,6 +69,7 @@ final class Leases {
    */
   void update(Set<ObjectId> pods, Snapshot snapshot) {
     List.copyOf(pods).forEach(id -> end(id, pods));
+    pods.forEach(this::followStatus);
     var asking = new ArrayList<ObjectId>();
     for (var id : pods) {
       if (!leases.containsKey(id) && inventory.pod(id).filter(this::asks).isPresent()) {
@@ -96,12 +97,25 @@ final class Leases {
         && inventory
             .pod(id)
             .filter(
-                pod -> asks(pod) && pod.uid().equals(lease.uid) && pod.node().equals(lease.node))
+                pod ->
+                    asks(pod)
+                        && pod.sandboxUid().equals(lease.uid)
+                        && pod.node().equals(lease.node))
             .isEmpty()) {
       leases.remove(id);
       nodes.get(lease.node).release(lease.addresses);
       changed.add(lease.node);
       pods.addAll(waiting.removeAll(lease.node));
+    }
+  }
+
+  /** The new mirror of a running static pod gets its status only after its first lease. */
+  private void followStatus(ObjectId id) {
+    var lease = leases.get(id);
+    var status = inventory.pod(id).map(Pod::addresses).orElse(List.of());
+    if (lease != null && !status.isEmpty() && !status.containsAll(lease.addresses)) {
+      nodes.get(lease.node).release(lease.addresses);
+      begin(id, (node, pod) -> node.claim(status).or(() -> node.claim(lease.addresses)));
     }
   }
 
@@ -118,7 +132,7 @@ final class Leases {
     var addresses = choice.apply(nodes.get(pod.node()), pod);
     addresses.ifPresent(
         given -> {
-          leases.put(id, new Lease(pod.uid(), pod.node(), given));
+          leases.put(id, new Lease(pod.sandboxUid(), pod.node(), given));
           changed.add(pod.node());
         });
     return addresses.isPresent();

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The rows of nodes. Each node has a switch for its pods, a link to the router, and a port of its
@@ -63,6 +64,12 @@ final class NodeRows {
 
   static List<Cidr> networks(Node node) {
     return node.networks().stream().allMatch(NodeAddresses::fits) ? node.networks() : List.of();
+  }
+
+  /** Returns the addresses at which the node's own programs listen. */
+  static Stream<Address> ownAddresses(Node node) {
+    var inPodNetworks = networks(node).stream().map(network -> network.address(NodeAddresses.NODE));
+    return Stream.concat(node.addresses().stream(), inPodNetworks);
   }
 
   static ObjectId id(String name) {

@@ -55,7 +55,7 @@ final class NodeSets {
         var addresses =
             nodes.all().stream()
                 .filter(node -> selector.matches(node.labels()))
-                .flatMap(node -> node.addresses().stream())
+                .flatMap(NodeRows::ownAddresses)
                 .map(Address::toString)
                 .distinct()
                 .sorted()

@@ -27,6 +27,7 @@ final class PodRows {
   private final Selections selections;
   private final Leases leases;
   private final SharedEntries notes;
+  private final Set<Integer> controllerPorts;
 
   /** The pods that name a switch, by the UUID of their port. */
   private final BiMap<UUID, ObjectId> guests = HashBiMap.create();
@@ -37,7 +38,9 @@ final class PodRows {
       NodeRows nodes,
       Selections selections,
       Leases leases,
-      SharedEntries notes) {
+      SharedEntries notes,
+      Set<Integer> controllerPorts) {
+    this.controllerPorts = controllerPorts;
     this.rows = rows;
     this.inventory = inventory;
     this.nodes = nodes;
@@ -62,7 +65,7 @@ final class PodRows {
     // Without the labels of its namespace, the pod's policies are unknown.
     var hostPorts =
         pod.filter(one -> inventory.namespace(id.namespace()).isPresent())
-            .map(one -> HostPorts.of(id, one, port(id, one, snapshot, part), part))
+            .map(one -> HostPorts.of(id, one, port(id, one, snapshot, part), controllerPorts, part))
             .orElse(List.of());
     notes.replace(id, hostPorts);
     rows.replace(part);
@@ -85,7 +88,8 @@ final class PodRows {
       return List.of();
     }
     var logicalSwitch = foreign.map(Row::uuid).orElseGet(() -> Names.nodeSwitch(pod.node()));
-    if (!Bandwidth.add(id, pod, logicalSwitch, part)) {
+    // A running pod keeps its port when its annotation becomes invalid.
+    if (!Bandwidth.add(id, pod, logicalSwitch, part) && pod.addresses().isEmpty()) {
       return List.of();
     }
     var port =
@@ -98,9 +102,15 @@ final class PodRows {
             .addAllPortGroups(selections.groupsOf(id));
     var addresses =
         foreign.isPresent()
-            ? ForeignSwitch.connect(port, uuid, foreign.get(), snapshot)
+            ? ForeignSwitch.connect(port, uuid, pod, foreign.get(), snapshot)
             : connect(port, lease.get().addresses(), nodes.networks(pod.node()));
     part.add(uuid, port);
+    if (!addresses.isEmpty() && !addresses.containsAll(pod.addresses())) {
+      part.faults()
+          .add(
+              "the pod has the addresses %s, but its network gives it %s; create the pod again"
+                  .formatted(pod.addresses(), addresses));
+    }
     return addresses;
   }
 

@@ -188,9 +188,20 @@ final class ServiceBalancers {
     }
   }
 
-  /** The node's own port stands for the back end's, so back ends need not be pods. */
   private void local(Service.Port port, String vip, List<Backend> chosen) {
-    var balancer = balancer(new Key(Scope.CLUSTER, port.protocol(), true));
+    if (chosen.size() <= BACKENDS) {
+      local(Scope.CLUSTER, port, vip, chosen);
+    } else {
+      // Each node gets its own load balancer. Nodes without one find no back end.
+      chosen.stream()
+          .collect(Collectors.groupingBy(backend -> Scope.node(backend.endpoint().node())))
+          .forEach((node, own) -> local(node, port, vip, own));
+    }
+  }
+
+  /** The node's own port stands for the back end's, so back ends need not be pods. */
+  private void local(Scope scope, Service.Port port, String vip, List<Backend> chosen) {
+    var balancer = balancer(new Key(scope, port.protocol(), true));
     balancer.putOptions("distributed", "true").putVips(vip, text(port, chosen));
     for (var backend : chosen) {
       var address = backend.endpoint().address();

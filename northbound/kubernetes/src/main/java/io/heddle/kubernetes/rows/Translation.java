@@ -71,7 +71,8 @@ public final class Translation {
     this.nodeSets = new NodeSets(rows, nodes);
     this.leases = new Leases(rows, inventory);
     this.policies = new PolicyRows(rows, selections, nodeSets);
-    this.pods = new PodRows(rows, inventory, nodes, selections, leases, notes);
+    this.pods =
+        new PodRows(rows, inventory, nodes, selections, leases, notes, settings.controllerPorts);
     this.services = new ServiceRows(rows, nodes, attachments, notes);
     rows.replace(ClusterRows.rules(settings.controllerPorts));
   }
