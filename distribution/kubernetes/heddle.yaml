@@ -1,0 +1,444 @@
+# Heddle as the network of a Kubernetes cluster: see docs/kubernetes-installation.md. Generated from the Helm chart.
+---
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: heddle-system
+  labels:
+    pod-security.kubernetes.io/enforce: privileged
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: heddle-controller
+  namespace: heddle-system
+  labels:
+    app.kubernetes.io/name: heddle
+    app.kubernetes.io/component: controller
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: heddle-node
+  namespace: heddle-system
+  labels:
+    app.kubernetes.io/name: heddle
+    app.kubernetes.io/component: node
+---
+# The first controller creates the certificate authority in here.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: heddle-authority
+  namespace: heddle-system
+  labels:
+    app.kubernetes.io/name: heddle
+    app.kubernetes.io/component: authority
+---
+# The controllers write their addresses and the authority's certificate in here.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: heddle-controllers
+  namespace: heddle-system
+  labels:
+    app.kubernetes.io/name: heddle
+    app.kubernetes.io/component: controllers
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: heddle-controller
+rules:
+  - apiGroups: [""]
+    resources: [namespaces, nodes, pods, services]
+    verbs: [list, watch]
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [list, watch]
+  - apiGroups: [networking.k8s.io]
+    resources: [networkpolicies, servicecidrs]
+    verbs: [list, watch]
+  - apiGroups: [policy.networking.k8s.io]
+    resources: [clusternetworkpolicies]
+    verbs: [list, watch]
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [create]
+  - apiGroups: [certificates.k8s.io]
+    resources: [certificatesigningrequests]
+    verbs: [watch]
+  - apiGroups: [certificates.k8s.io]
+    resources: [certificatesigningrequests/approval, certificatesigningrequests/status]
+    verbs: [patch]
+  - apiGroups: [certificates.k8s.io]
+    resources: [signers]
+    resourceNames: [k8s.heddle.io/node]
+    verbs: [approve, sign]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: heddle-node
+rules:
+  - apiGroups: [certificates.k8s.io]
+    resources: [certificatesigningrequests]
+    verbs: [create, watch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: heddle-controller
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: heddle-controller}
+subjects:
+  - {kind: ServiceAccount, name: heddle-controller, namespace: heddle-system}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: heddle-node
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: heddle-node}
+subjects:
+  - {kind: ServiceAccount, name: heddle-node, namespace: heddle-system}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: heddle-controller
+  namespace: heddle-system
+  labels:
+    app.kubernetes.io/name: heddle
+    app.kubernetes.io/component: controller
+rules:
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [heddle-authority]
+    verbs: [get, patch]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [heddle-controllers]
+    verbs: [get, patch]
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: heddle-node
+  namespace: heddle-system
+  labels:
+    app.kubernetes.io/name: heddle
+    app.kubernetes.io/component: node
+rules:
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [heddle-controllers]
+    verbs: [watch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: heddle-controller
+  namespace: heddle-system
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: heddle-controller}
+subjects:
+  - {kind: ServiceAccount, name: heddle-controller, namespace: heddle-system}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: heddle-node
+  namespace: heddle-system
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: heddle-node}
+subjects:
+  - {kind: ServiceAccount, name: heddle-node, namespace: heddle-system}
+---
+# A DaemonSet, because a controller stays on the node that has its data. If there are more pods than --count, the
+# others stand by.
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: heddle-controller
+  namespace: heddle-system
+  labels:
+    app.kubernetes.io/name: heddle
+    app.kubernetes.io/component: controller
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: heddle
+      app.kubernetes.io/component: controller
+  minReadySeconds: 10
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: heddle
+        app.kubernetes.io/component: controller
+      annotations:
+        kubectl.kubernetes.io/default-container: heddle
+    spec:
+      hostNetwork: true
+      dnsPolicy: Default
+      enableServiceLinks: false
+      priorityClassName: system-node-critical
+      tolerations:
+        - operator: Exists
+      serviceAccountName: heddle-controller
+      nodeSelector:
+        node-role.kubernetes.io/control-plane: ""
+      initContainers:
+        - name: prepare
+          image: heddle:0.2.0
+          imagePullPolicy: IfNotPresent
+          command: [/opt/heddle/bin/heddle-bootstrap, prepare]
+          args:
+            - --folder=/var/lib/heddle
+            - --owner=heddle
+          securityContext:
+            runAsUser: 0
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
+              add: [CHOWN, DAC_OVERRIDE]
+          volumeMounts:
+            - {name: state, mountPath: /var/lib/heddle}
+            - {name: etc-kubernetes, mountPath: /host/etc/kubernetes, readOnly: true}
+            - {name: kubelet, mountPath: /host/var/lib/kubelet, readOnly: true}
+      containers:
+        - name: bootstrap
+          image: heddle:0.2.0
+          imagePullPolicy: IfNotPresent
+          command: [/opt/heddle/bin/heddle-bootstrap, controller]
+          args:
+            - --folder=/var/lib/heddle
+            - --node=$(NODE)
+            - --address=$(ADDRESS)
+            - --count=1
+            - --ovsdb-port=6640
+            - --cluster-port=6646
+            - --tls=true
+            - --lifetime=8760h
+          env:
+            - name: NODE
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+            - name: ADDRESS
+              valueFrom: {fieldRef: {fieldPath: status.hostIP}}
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
+          resources:
+            requests: {cpu: 10m, memory: 15Mi}
+          volumeMounts:
+            - {name: state, mountPath: /var/lib/heddle}
+        - name: heddle
+          image: heddle:0.2.0
+          imagePullPolicy: IfNotPresent
+          command: [/opt/heddle/bin/heddle-bootstrap, run, --folder=/var/lib/heddle, --ready-file=/tmp/ready]
+          args: [/opt/heddle/bin/heddle, run]
+          env:
+            - {name: HEDDLE_DATA, value: /var/lib/heddle/data}
+            - {name: HEDDLE_HEAP, value: "1g"}
+            - {name: HEDDLE_OPENFLOW_PORT, value: "6653"}
+            - {name: HEDDLE_KUBERNETES_ENABLED, value: "true"}
+            - {name: HEDDLE_KUBERNETES_SERVICE_NETWORKS, value: ""}
+          # No liveness probe: Heddle exits when it cannot start or runs out of memory.
+          readinessProbe:
+            exec: {command: [test, -e, /tmp/ready]}
+            periodSeconds: 5
+            timeoutSeconds: 5
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
+          resources:
+            requests:
+              cpu: 250m
+              memory: 400Mi
+          volumeMounts:
+            - {name: state, mountPath: /var/lib/heddle}
+      volumes:
+        - name: state
+          hostPath: {path: /var/lib/heddle-kubernetes/controller, type: DirectoryOrCreate}
+        - name: etc-kubernetes
+          hostPath: {path: /etc/kubernetes, type: DirectoryOrCreate}
+        - name: kubelet
+          hostPath: {path: /var/lib/kubelet, type: DirectoryOrCreate}
+---
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: heddle-node
+  namespace: heddle-system
+  labels:
+    app.kubernetes.io/name: heddle
+    app.kubernetes.io/component: node
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: heddle
+      app.kubernetes.io/component: node
+  updateStrategy:
+    rollingUpdate: {maxUnavailable: 25%}
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: heddle
+        app.kubernetes.io/component: node
+      annotations:
+        kubectl.kubernetes.io/default-container: node
+    spec:
+      hostNetwork: true
+      dnsPolicy: Default
+      enableServiceLinks: false
+      priorityClassName: system-node-critical
+      tolerations:
+        - operator: Exists
+      serviceAccountName: heddle-node
+      nodeSelector:
+        kubernetes.io/os: linux
+      initContainers:
+        - name: prepare
+          image: heddle:0.2.0
+          imagePullPolicy: IfNotPresent
+          command: [/opt/heddle/bin/heddle-bootstrap, prepare]
+          args:
+            - --folder=/var/lib/heddle-kubernetes/node
+          securityContext:
+            runAsUser: 0
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
+              add: [CHOWN, DAC_OVERRIDE]
+          volumeMounts:
+            - {name: state, mountPath: /var/lib/heddle-kubernetes/node}
+            - {name: etc-kubernetes, mountPath: /host/etc/kubernetes, readOnly: true}
+            - {name: kubelet, mountPath: /host/var/lib/kubelet, readOnly: true}
+      containers:
+        - name: bootstrap
+          image: heddle:0.2.0
+          imagePullPolicy: IfNotPresent
+          command: [/opt/heddle/bin/heddle-bootstrap, node]
+          args:
+            - --folder=/var/lib/heddle-kubernetes/node
+            - --node=$(NODE)
+          env:
+            - name: NODE
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+            - name: ADDRESS
+              valueFrom: {fieldRef: {fieldPath: status.hostIP}}
+          securityContext:
+            runAsUser: 0
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
+              add: [CHOWN, DAC_OVERRIDE, FOWNER]
+          resources:
+            requests: {cpu: 10m, memory: 15Mi}
+          volumeMounts:
+            - {name: state, mountPath: /var/lib/heddle-kubernetes/node}
+            - {name: sockets, mountPath: /run/openvswitch, readOnly: true}
+        - name: node
+          image: heddle:0.2.0
+          imagePullPolicy: IfNotPresent
+          command: [/opt/heddle/bin/heddle-node]
+          args:
+            - --node=$(NODE)
+            - --tunnel-address=$(ADDRESS)
+            - --encapsulation=geneve
+            - --controllers-file=/var/lib/heddle-kubernetes/node/controllers
+            - --tls=/var/lib/heddle-kubernetes/node
+            - --cni-bin=/host/cni/bin
+            - --cni-conf=/host/cni/conf
+          env:
+            - name: NODE
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+            - name: ADDRESS
+              valueFrom: {fieldRef: {fieldPath: status.hostIP}}
+            - {name: REMOVE, value: "false"}
+          readinessProbe:
+            exec: {command: [/opt/heddle/bin/heddle-node, ready]}
+            periodSeconds: 5
+            timeoutSeconds: 5
+          securityContext: {runAsUser: 0, privileged: true}
+          resources:
+            requests:
+              cpu: 50m
+              memory: 30Mi
+          volumeMounts:
+            - {name: state, mountPath: /var/lib/heddle-kubernetes/node, readOnly: true}
+            - {name: sockets, mountPath: /run/openvswitch}
+            - {name: cni-bin, mountPath: /host/cni/bin}
+            - {name: cni-conf, mountPath: /host/cni/conf}
+      volumes:
+        - name: state
+          hostPath: {path: /var/lib/heddle-kubernetes/node, type: DirectoryOrCreate}
+        - name: etc-kubernetes
+          hostPath: {path: /etc/kubernetes, type: DirectoryOrCreate}
+        - name: kubelet
+          hostPath: {path: /var/lib/kubelet, type: DirectoryOrCreate}
+        - name: sockets
+          hostPath: {path: /run/openvswitch, type: DirectoryOrCreate}
+        - name: cni-bin
+          hostPath: {path: /opt/cni/bin, type: DirectoryOrCreate}
+        - name: cni-conf
+          hostPath: {path: /etc/cni/net.d, type: DirectoryOrCreate}
+---
+# Runs Open vSwitch on the nodes that have none, and does nothing on the others.
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: heddle-openvswitch
+  namespace: heddle-system
+  labels:
+    app.kubernetes.io/name: heddle
+    app.kubernetes.io/component: openvswitch
+spec:
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: heddle
+      app.kubernetes.io/component: openvswitch
+  # The new pod starts beside the old one, and takes over its flows.
+  updateStrategy:
+    rollingUpdate: {maxSurge: 10%, maxUnavailable: 0}
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: heddle
+        app.kubernetes.io/component: openvswitch
+    spec:
+      hostNetwork: true
+      dnsPolicy: Default
+      enableServiceLinks: false
+      priorityClassName: system-node-critical
+      tolerations:
+        - operator: Exists
+      automountServiceAccountToken: false
+      nodeSelector:
+        kubernetes.io/os: linux
+      containers:
+        - name: openvswitch
+          image: heddle:0.2.0
+          imagePullPolicy: IfNotPresent
+          command: [/opt/heddle/bin/heddle-openvswitch, /var/lib/openvswitch]
+          readinessProbe:
+            exec: {command: [test, -e, /tmp/ready]}
+            periodSeconds: 5
+            timeoutSeconds: 5
+          securityContext: {runAsUser: 0, privileged: true}
+          resources:
+            requests:
+              cpu: 200m
+              memory: 100Mi
+          volumeMounts:
+            - {name: database, mountPath: /var/lib/openvswitch}
+            - {name: sockets, mountPath: /run/openvswitch}
+            - {name: certificates, mountPath: /var/lib/heddle-kubernetes/node, readOnly: true}
+      volumes:
+        - name: database
+          hostPath: {path: /var/lib/heddle-kubernetes/openvswitch, type: DirectoryOrCreate}
+        - name: sockets
+          hostPath: {path: /run/openvswitch, type: DirectoryOrCreate}
+        - name: certificates
+          hostPath: {path: /var/lib/heddle-kubernetes/node, type: DirectoryOrCreate}

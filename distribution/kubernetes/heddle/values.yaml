@@ -1,0 +1,63 @@
+# docs/kubernetes-installation.md explains these values.
+
+image:
+  # No public registry has the image: `make image` builds it.
+  repository: heddle
+  # Empty: the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# The chart creates this namespace for its pods.
+namespace: heddle-system
+
+# The API server's URL, such as https://192.0.2.11:6443. Empty: the one in the kubelet's kubeconfig.
+apiServer: ""
+
+# The networks of services, if Kubernetes has no ServiceCIDR objects (before 1.33).
+serviceNetworks: []
+
+# geneve or vxlan
+encapsulation: geneve
+
+# A bridge of Open vSwitch that has the network card, on each node. Nodes in the same IP network then exchange the
+# packets of pods without tunnels.
+directBridge: ""
+
+# The folder on each node for Heddle's data, certificates and the database of the chart's Open vSwitch.
+dataFolder: /var/lib/heddle-kubernetes
+
+tls:
+  enabled: true
+  # Certificates are renewed after two thirds of this time.
+  lifetime: 8760h
+
+ports:
+  ovsdb: 6640
+  openflow: 6653
+  cluster: 6646
+
+controller:
+  # 1, 3 or 5
+  count: 1
+  # Controllers are chosen among the nodes with these labels, and stay where their data is. Empty: the control plane.
+  nodeSelector: {}
+  heap: 1g
+  # Further environment variables, such as HEDDLE_LOG_LEVEL: DEBUG.
+  env: {}
+  resources:
+    requests: {cpu: 250m, memory: 400Mi}
+
+node:
+  cniBinFolder: /opt/cni/bin
+  cniConfFolder: /etc/cni/net.d
+  # true undoes Heddle's changes on all nodes, before the chart is uninstalled.
+  remove: false
+  resources:
+    requests: {cpu: 50m, memory: 30Mi}
+
+openvswitch:
+  # Runs Open vSwitch in a container on the nodes that have none.
+  enabled: true
+  resources:
+    requests: {cpu: 200m, memory: 100Mi}
