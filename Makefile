@@ -2,16 +2,25 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-down run build package image check test kernel oracle compare neutron bench soak fuzz setup
+.PHONY: help demo demo-down run build package image check test kernel kubernetes kubernetes-down oracle compare neutron bench soak fuzz setup
 
 help: ## this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-15s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 demo: build ## two Open vSwitch hosts, a tenant network and a ping across; ONCE=1 ends with the verdict, TLS=1 with TLS everywhere
 	@TLS='$(TLS)' it/demo/demo $(if $(filter-out 0,$(ONCE)),--once)
 
 demo-down: ## take the demo down
 	@it/demo/demo --down
+
+kubernetes: setup ## a Kubernetes cluster in namespaces with Heddle as its network; ONCE=1 checks and removes it, ALL=1 checks more
+	@it/setup kubernetes
+	@it/kubernetes/tools
+	@$(if $(DISTRIBUTION),,it/build)
+	@it/kubernetes/kubernetes $(if $(filter-out 0,$(ONCE) $(ALL)),--once)
+
+kubernetes-down: ## remove that cluster
+	@it/kubernetes/kubernetes --down
 
 run: build ## the controller alone, in the foreground; HEDDLE_DATA names its data folder (default .run/data)
 	@HEDDLE_DATA="$${HEDDLE_DATA:-$(CURDIR)/.run/data}" exec .run/heddle/bin/heddle run

@@ -1,0 +1,82 @@
+"""The steps of docs/kubernetes-installation.md after the installation, in this order. Only with ALL=1."""
+
+import re
+import unittest
+
+from cluster import HERE, SYSTEM, api, await_rollout, get, heddlectl, install, kubectl, on, run, until
+from pods import all_paths
+from restarts import across_nodes, assert_changes_work
+from traffic import direct, expect, lossless
+from workloads import own_pod, pods
+
+THREE = ("controller.count=3", r"controller.nodeSelector.kubernetes\.io/os=linux", "controller.heap=400m")
+
+
+def restart(component):
+    kubectl("-n", "heddle-system", "rollout", "restart", f"ds/heddle-{component}")
+    await_rollout()
+
+
+def flows(node):
+    return sorted(on(node, "ovs-ofctl -O OpenFlow13 dump-flows --no-names --no-stats br-int").splitlines())
+
+
+class Lifecycle(unittest.TestCase):
+    def test_1_upgrade(self):
+        with lossless(across_nodes(self, "upgraded")):
+            restart("controller")
+            restart("node")
+        assert_changes_work(self, "after-upgrade")
+
+    def test_2_open_vswitch_keeps_its_flows_without_a_controller(self):
+        controllers = "/apis/apps/v1/namespaces/heddle-system/daemonsets/heddle-controller"
+        selector = {"spec": {"template": {"spec": {"nodeSelector": {"nowhere": "true"}}}}}
+        cases = list(all_paths())
+        api("PATCH", controllers, selector)
+        until("end of the controller", lambda: "heddle-controller" not in kubectl("-n", "heddle-system", "get", "pods"))
+        try:
+            before = flows("n2")
+            restart("openvswitch")
+            self.assertEqual(before, flows("n2"))
+            expect(cases)
+        finally:
+            selector["spec"]["template"]["spec"]["nodeSelector"]["nowhere"] = None
+            api("PATCH", controllers, selector)
+            await_rollout()
+
+    def test_3_new_authority(self):
+        certificate = "cat /var/lib/heddle-kubernetes/node/certificate.pem"
+        before = on("n2", certificate)
+        api("PATCH", f"{SYSTEM}/secrets/heddle-authority", {"data": None})
+        until("new certificate", lambda: on("n2", certificate) != before)
+        restart("controller")
+        assert_changes_work(self, "after-authority")
+
+    def test_4_three_controllers(self):
+        def live(node):
+            return len(re.findall(r"^controller_n\d .* yes +(leader|follower)", heddlectl("cluster", node=node), re.M))
+
+        with lossless(across_nodes(self, "grown")):
+            run(HERE / "cluster", "start", "n3")
+            until("third node", lambda: get("/api/v1/nodes/n3"))
+            install(*THREE)
+            until("three members", lambda: live("n1") == 3, pause=3)
+            third = own_pod(self, "third", "n3").await_running()
+            expect(case for pod in pods("a1 a2") for case in direct(pod, third) + direct(third, pod))
+            third.remove()
+            restart("controller")
+            run(HERE / "cluster", "stop", "n3")
+            assert_changes_work(self, "with-two")
+        run(HERE / "cluster", "start", "n3")
+        until("three members", lambda: live("n2") == 3, pause=3)
+
+    def test_5_removal(self):
+        for namespace in ("default", "red", "blue"):
+            kubectl("-n", namespace, "delete", "pods", "--all", "--grace-period=1")
+        kubectl("-n", "heddle-system", "set", "env", "ds/heddle-node", "-c", "node", "REMOVE=true")
+        await_rollout()
+        for node in ("n1", "n2"):
+            left = on(node, "ls /etc/cni/net.d /opt/cni/bin; nft list tables; ip link; ovs-vsctl show")
+            self.assertNotRegex(left, "heddle|br-int|ssl:")
+        kubectl("delete", "-f", HERE.parent.parent / "distribution/kubernetes/heddle.yaml")
+        self.assertIsNone(get(SYSTEM))

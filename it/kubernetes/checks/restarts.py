@@ -1,0 +1,75 @@
+"""Pods lose no packet while the controller, the API server or another node restarts."""
+
+import unittest
+
+from cluster import HERE, STATE, get, kill_container, on, run, system_pod, until
+from pods import all_paths
+from traffic import KINDS, N2, OUT, Case, direct, expect, lossless
+from workloads import own_pod, pods, service
+
+
+def across_nodes(test, name):
+    """Cases within a node, between nodes, and through a service."""
+    a1, b1, a2, b2 = pods("a1 b1 a2 b2")
+    target = service(test, name, {"name": "a1"}, type="NodePort")
+    cases = direct(a1, b1) + direct(a1, a2) + [Case(b2, p, target.addresses[f], 80, {"a1"}) for f, p in KINDS]
+    return cases + [Case(OUT, p, N2.addresses[f], target.node_ports[p], {"a1"}) for f, p in KINDS]
+
+
+def assert_changes_work(test, name):
+    """A new pod behind a new service needs all parts."""
+    own_pod(test, name, "n2").await_running()
+    target = service(test, name, {"name": name})
+    expect(Case(client, p, target.addresses[f], 80, {name}) for client in pods("b1 b2") for f, p in KINDS)
+
+
+class Container:
+    """A container of Heddle's pods, which can be killed and watched without the API server."""
+
+    def __init__(self, component, node, name):
+        pod = system_pod(component, node)
+        (status,) = (entry for entry in pod["status"]["containerStatuses"] if entry["name"] == name)
+        folder = f"heddle-system_{pod['metadata']['name']}_{pod['metadata']['uid']}"
+        self.node, self.status = node, status
+        self.next_log = STATE / node / "var/log/pods" / folder / name / f"{status['restartCount'] + 1}.log"
+
+    def kill(self):
+        kill_container(self.node, self.status)
+
+    def await_restart(self, text=""):
+        until(f"{text!r} in {self.next_log}", lambda: text in self.next_log.read_text())
+
+
+class Restarts(unittest.TestCase):
+    def test_controller_and_node_agents_while_the_api_server_is_down(self):
+        controller = Container("controller", "n1", "heddle")
+        others = [Container("controller", "n1", "bootstrap")] + [
+            Container("node", "n2", c) for c in ("bootstrap", "node")
+        ]
+        cases = across_nodes(self, "steady")
+        with lossless(cases):
+            on("n1", "touch /run/kube-apiserver.hold; kill -9 $(cat /run/kube-apiserver.pid)")
+            try:
+                for container in (controller, *others):
+                    container.kill()
+                for container in others:
+                    container.await_restart()
+                controller.await_restart("Heddle is ready")
+                connected = "ovs-vsctl --bare --columns=role list Controller"
+                until("master", lambda: all(on(node, connected).strip() == "master" for node in ("n1", "n2")))
+                expect(cases)  # New connections work too.
+            finally:
+                on("n1", "rm /run/kube-apiserver.hold")
+            until("API server", lambda: get("/api/v1/namespaces/red/pods/a1"))
+            assert_changes_work(self, "after-controller")
+
+    def test_node(self):
+        a1, b1 = pods("a1 b1")
+        target = service(self, "near", {"name": "a1"})
+        before = {pod.name: list(pod.addresses) for pod in pods("a2 b2 c2")}
+        with lossless(direct(a1, b1) + [Case(b1, p, target.addresses[f], 80, {"a1"}) for f, p in KINDS]):
+            for step in ("stop", "start"):
+                run(HERE / "cluster", step, "n2")
+            for pod in pods("a2 b2 c2"):
+                self.assertEqual(before[pod.name], until("address", lambda: pod.await_running().addresses))
+            expect(all_paths())

@@ -1,0 +1,129 @@
+package main
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"strings"
+	"syscall"
+	"time"
+)
+
+const streamInterval = 20 * time.Millisecond
+
+// order describes one connection.
+type order struct {
+	Protocol string  // tcp or udp
+	Address  string  // with the port
+	Source   string  // the client's address; optional
+	Timeout  float64 // seconds
+	// "connect" only connects, "upload" and "download" move Size bytes, "stream" sends numbered requests until it is
+	// stopped. The default is one request.
+	Action string
+	Size   int64
+}
+
+type result struct {
+	Server   string  `json:"server"`
+	Client   string  `json:"client"` // the address that the server saw
+	Error    string  `json:"error"`  // "timeout", "refused" or a message
+	Seconds  float64 `json:"seconds"`
+	Sent     int     `json:"sent"`
+	Answered int     `json:"answered"`
+}
+
+func (o order) carryOut(stop <-chan struct{}) (r result) {
+	start := time.Now()
+	var network net.Error
+	switch err := o.talk(&r, stop); {
+	case errors.As(err, &network) && network.Timeout():
+		r.Error = "timeout"
+	case errors.Is(err, syscall.ECONNREFUSED):
+		r.Error = "refused"
+	case err != nil:
+		r.Error = err.Error()
+	}
+	r.Seconds = time.Since(start).Seconds()
+	return r
+}
+
+func (o order) talk(r *result, stop <-chan struct{}) error {
+	timeout := time.Duration(o.Timeout * float64(time.Second))
+	dialer := net.Dialer{Deadline: time.Now().Add(timeout)}
+	if source := net.ParseIP(o.Source); source != nil && o.Protocol == "tcp" {
+		dialer.LocalAddr = &net.TCPAddr{IP: source}
+	} else if source != nil {
+		dialer.LocalAddr = &net.UDPAddr{IP: source}
+	}
+	connection, err := dialer.Dial(o.Protocol, o.Address)
+	if err != nil {
+		return err
+	}
+	defer connection.Close()
+	input := bufio.NewReader(connection)
+	switch o.Action {
+	case "connect":
+		return nil
+	case "stream":
+		return stream(connection, input, r, stop, timeout)
+	}
+	_ = connection.SetDeadline(dialer.Deadline)
+	if _, err := fmt.Fprintln(connection, o.Action, o.Size); err != nil {
+		return err
+	}
+	if o.Action == "upload" {
+		_, err = connection.Write(make([]byte, o.Size))
+	} else if o.Action == "download" {
+		_, err = io.CopyN(io.Discard, input, o.Size)
+	}
+	if err != nil {
+		return err
+	}
+	return readAnswer(input, r)
+}
+
+// stream counts requests and answers. After the stop, it waits for the outstanding answers.
+func stream(connection net.Conn, input *bufio.Reader, r *result, stop <-chan struct{}, patience time.Duration) error {
+	answers := make(chan result)
+	go func() {
+		defer close(answers)
+		for answer := (result{}); readAnswer(input, &answer) == nil; {
+			answers <- answer
+		}
+	}()
+	ticker := time.NewTicker(streamInterval)
+	defer ticker.Stop()
+	for ticks := ticker.C; ticks != nil || r.Answered < r.Sent; {
+		select {
+		case <-ticks:
+			if _, err := fmt.Fprintln(connection, r.Sent); err != nil {
+				return err
+			}
+			r.Sent++
+		case answer, open := <-answers:
+			if !open {
+				return errors.New("answers are missing")
+			}
+			r.Server, r.Client, r.Answered = answer.Server, answer.Client, r.Answered+1
+		case <-stop:
+			ticks, stop = nil, nil
+			_ = connection.SetDeadline(time.Now().Add(patience))
+		}
+	}
+	return nil
+}
+
+func readAnswer(input *bufio.Reader, r *result) error {
+	line, err := input.ReadString('\n')
+	if err != nil {
+		return err
+	}
+	words := strings.Fields(line)
+	if len(words) < 3 {
+		return fmt.Errorf("strange answer %q", line)
+	}
+	r.Server, r.Client = words[0], words[1]
+	return nil
+}
