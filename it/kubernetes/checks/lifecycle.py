@@ -5,11 +5,18 @@ import unittest
 
 from cluster import HERE, SYSTEM, api, await_rollout, get, heddlectl, install, kubectl, on, run, until
 from pods import all_paths
-from restarts import across_nodes, assert_changes_work
-from traffic import direct, expect, lossless
-from workloads import own_pod, pods
+from restarts import across_nodes
+from traffic import KINDS, Case, direct, expect, lossless
+from workloads import own_pod, pods, service
 
 THREE = ("controller.count=3", r"controller.nodeSelector.kubernetes\.io/os=linux", "controller.heap=400m")
+
+
+def assert_changes_work(test, name):
+    """A new pod behind a new service needs all parts."""
+    own_pod(test, name, "n2").await_running()
+    target = service(test, name, {"name": name})
+    expect(Case(client, p, target.addresses[f], 80, {name}) for client in pods("b1 b2") for f, p in KINDS)
 
 
 def restart(component):
