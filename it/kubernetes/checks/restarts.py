@@ -11,7 +11,8 @@ from workloads import pods, service
 def across_nodes(test, name):
     """Cases within a node, between nodes, and through a service."""
     a1, b1, a2, b2 = pods("a1 b1 a2 b2")
-    target = service(test, name, {"name": "a1"}, type="NodePort")
+    # No selector, because Kubernetes withdraws the pods of nodes that have been silent for a while.
+    target = service(test, name, servers=[a1], type="NodePort")
     cases = direct(a1, b1) + direct(a1, a2) + [Case(b2, p, target.addresses[f], 80, {"a1"}) for f, p in KINDS]
     return cases + [Case(OUT, p, N2.addresses[f], target.node_ports[p], {"a1"}) for f, p in KINDS]
 

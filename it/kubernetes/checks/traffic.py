@@ -6,6 +6,7 @@ import os
 import socket
 import time
 from collections import defaultdict
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 
 from cluster import PATIENCE, STATE
@@ -134,7 +135,8 @@ def lossless(cases):
     try:
         yield
     finally:
-        results = [(case, wait()[0]) for case, wait in running]
+        with ThreadPoolExecutor(len(running)) as threads:
+            results = list(threads.map(lambda entry: (entry[0], entry[1]()[0]), running))
     lost = [
         f"{case.fault([result])}; {result['answered']} of {result['sent']} answered"
         for case, result in results

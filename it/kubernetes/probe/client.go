@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-const streamInterval = 20 * time.Millisecond
+const streamInterval = 50 * time.Millisecond
 
 // order describes one connection.
 type order struct {
