@@ -108,7 +108,7 @@ func (d *daemon) session() error {
 			d.installed = problem == nil
 		}
 		d.report(problem, warnings)
-		pause := inspectionInterval
+		pause := time.Until(d.inspected.Add(inspectionInterval))
 		if problem != nil {
 			pause = retryInterval
 		}
