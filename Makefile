@@ -17,7 +17,7 @@ kubernetes: setup ## a Kubernetes cluster in namespaces with Heddle as its netwo
 	@it/setup kubernetes
 	@it/kubernetes/tools
 	@$(if $(DISTRIBUTION),,it/build)
-	@it/kubernetes/kubernetes $(if $(filter-out 0,$(ONCE) $(ALL)),--once)
+	@it/kubernetes/kubernetes $(if $(filter-out 0,$(ONCE) $(ALL)),--once $(CHECKS))
 
 kubernetes-down: ## remove that cluster
 	@it/kubernetes/kubernetes --down
@@ -68,6 +68,7 @@ neutron: build ## OpenStack's Neutron with ML2/OVN on Heddle: networks, VMs, age
 bench: build ## the figures of docs/benchmarks.md, beside OVN's; ONLY=FlowPushBench runs one, ARGS are for Maven
 	@it/setup bench
 	@it/test -pl it -am -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='$(or $(ONLY),*Bench)' -Dit.processes=1 $(ARGS)
+	$(if $(ONLY),,-@$(MAKE) --no-print-directory kubernetes ALL=1 CHECKS=timing)
 
 soak: setup ## long random runs, most of them against real switches; ONLY and ARGS as for bench
 	@it/test -pl it -am $(if $(ONLY),-Dtest=None,-Dunit.groups=random -Dheddle.random.seeds=60) -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='$(or $(ONLY),*Soak)' $(ARGS)
