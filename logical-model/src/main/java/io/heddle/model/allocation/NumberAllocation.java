@@ -22,6 +22,7 @@ public final class NumberAllocation {
   private final PendingTransaction draft;
   private final PersistentMap<String, NumberPool> before;
   private final RequestedNumbers requested;
+  private final SpareZones spare;
 
   /** The changed pools; a draft may allocate many numbers of the same pool. */
   private final Map<String, NumberPool.Draft> changed = new LinkedHashMap<>();
@@ -30,6 +31,7 @@ public final class NumberAllocation {
     this.draft = draft;
     this.before = pools;
     this.requested = new RequestedNumbers(draft, this);
+    this.spare = new SpareZones(draft, this::isTaken);
   }
 
   /**
@@ -139,7 +141,9 @@ public final class NumberAllocation {
       write(row, column, 0);
       return;
     }
-    if (wanted < allocation.getMin() || Integer.toUnsignedLong(wanted) > allocation.getMax()) {
+    boolean within =
+        wanted >= allocation.getMin() && Integer.toUnsignedLong(wanted) <= allocation.getMax();
+    if (!within && !(spare.areFor(allocation) && (wanted == kept || spare.offer(wanted)))) {
       draft.violation(
           row, column.name(), "must be from " + allocation.getMin() + " to " + allocation.getMax());
     } else if (pool(name).isTaken(wanted) && wanted == kept && draft.honoursRequests()) {
@@ -168,7 +172,14 @@ public final class NumberAllocation {
     var pool = pool(name);
     boolean reserves = allocation.getFreeMax() != 0 && draft.honoursRequests();
     int max = reserves ? allocation.getFreeMax() : allocation.getMax();
-    var free = pool.free(allocation.getMin(), max, ReservedNumbers.of(allocation, draft));
+    int min = allocation.getMin();
+    var reserved = ReservedNumbers.of(allocation, draft);
+    var free =
+        pool.free(
+            spare.areFor(allocation) ? SpareZones.FIRST : min,
+            max,
+            min,
+            number -> number < min ? !spare.offer(number) : reserved.contains(number));
     if (free.isEmpty() && allocation.getCanWait()) {
       return;
     }
@@ -187,6 +198,13 @@ public final class NumberAllocation {
         pools.remove(pool(allocation, place.uuid().toString()));
       }
     }
+  }
+
+  /** Unlike {@link #pool}, this does not make the pool a part of the result. */
+  private boolean isTaken(String pool, int number) {
+    return changed.containsKey(pool)
+        ? changed.get(pool).isTaken(number)
+        : before.getOrDefault(pool, NumberPool.EMPTY).used().contains(number);
   }
 
   NumberPool.Draft pool(String name) {

@@ -1,6 +1,7 @@
 package io.heddle.model.allocation;
 
 import java.util.OptionalInt;
+import java.util.function.IntPredicate;
 import kotlinx.collections.immutable.ExtensionsKt;
 import kotlinx.collections.immutable.PersistentSet;
 
@@ -29,16 +30,20 @@ public record NumberPool(PersistentSet<Integer> used, int last) {
       return used.contains(number);
     }
 
-    /** Returns a free number between inclusive bounds; empty if all are in use. */
-    OptionalInt free(int min, int max, ReservedNumbers reserved) {
+    /**
+     * Returns a free number between inclusive bounds; empty if all are in use.
+     *
+     * @param first where the search begins in a new pool
+     */
+    OptionalInt free(int min, int max, int first, IntPredicate reserved) {
       int size = max - min + 1;
       if (used.size() >= size) {
         return OptionalInt.empty();
       }
-      int start = last < min || last > max ? 0 : last - min + 1;
+      int start = last < min || last > max ? first - min : last - min + 1;
       for (int i = 0; i < size; i++) {
         int number = min + (start + i) % size;
-        if (!used.contains(number) && !reserved.contains(number)) {
+        if (!used.contains(number) && !reserved.test(number)) {
           return OptionalInt.of(number);
         }
       }

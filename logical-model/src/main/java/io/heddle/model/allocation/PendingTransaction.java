@@ -79,7 +79,7 @@ public interface PendingTransaction {
   /** Returns whether requested numbers are supported. */
   boolean honoursRequests();
 
-  /** Returns whether routers get no connection tracking zones that other programs use. */
+  /** Returns whether routers get {@link SpareZones}, and no zones that other programs use. */
   boolean reservesZones();
 
   /** Returns whether all members support the column. */

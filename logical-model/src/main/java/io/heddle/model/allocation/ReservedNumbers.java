@@ -13,8 +13,18 @@ record ReservedNumbers(int first, int count) {
   /** The connection tracking zones that ovn-kubernetes uses on the external bridge of each node. */
   private static final ReservedNumbers ZONES = new ReservedNumbers(64_000, 5);
 
+  private static final ReservedNumbers OF_ROUTERS =
+      new ReservedNumbers(SpareZones.FIRST, SpareZones.COUNT);
+
   static ReservedNumbers of(Allocation allocation, PendingTransaction draft) {
-    return allocation.getPool().equals("nat_zone") && draft.reservesZones() ? ZONES : NONE;
+    if (!draft.reservesZones()) {
+      return NONE;
+    }
+    return switch (allocation.getPool()) {
+      case "nat_zone" -> ZONES;
+      case "zone" -> OF_ROUTERS;
+      default -> NONE;
+    };
   }
 
   boolean contains(int number) {

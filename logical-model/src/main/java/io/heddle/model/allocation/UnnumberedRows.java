@@ -71,7 +71,7 @@ final class UnnumberedRows {
     for (var place : draft.places()) {
       for (var column : place.kind().allocated()) {
         var allocation = column.allocated().orElseThrow();
-        if (allocation.getCanWait()) {
+        if (allocation.getCanWait() && (draft.row(place).isEmpty() || !lasts(allocation))) {
           draft
               .old(place)
               .filter(old -> !column.isDefault(old.value()))
@@ -91,6 +91,11 @@ final class UnnumberedRows {
       var cause = new RowIdentity(old.kind(), old.uuid());
       pools.computeIfAbsent(name, n -> new Returned(allocation, scope, cause)).numbers++;
     }
+  }
+
+  /** Returns whether a row has one of these numbers as long as it exists. */
+  private static boolean lasts(Allocation allocation) {
+    return isCommon(allocation) && allocation.getNeededWith().isEmpty();
   }
 
   /** Returns whether the numbers are unique among all rows. */

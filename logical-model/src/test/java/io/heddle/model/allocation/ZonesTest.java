@@ -21,6 +21,7 @@ import io.heddle.v1.PortBinding;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -116,10 +117,57 @@ class ZonesTest {
             .toArray(Operation[]::new));
     assertEquals(63_999, router(63_999 - 57_344).getNatZone());
     assertEquals(64_005, router(64_000 - 57_344).getNatZone());
-    assertEquals(0, router(zones).getNatZone());
-    int free = router(7).getNatZone();
-    rows.commit(Edit.delete(LogicalRouter.class, "r7"));
-    assertEquals(free, router(zones).getNatZone());
+    assertEquals(24_576, router(zones).getNatZone());
+  }
+
+  private void routers(int first, int count) {
+    rows.commit(
+        IntStream.range(first, first + count)
+            .mapToObj(i -> Edit.put(LogicalRouter.newBuilder().setName("r" + i).build()))
+            .toArray(Operation[]::new));
+  }
+
+  @Test
+  void moreThanTwentyThousandRoutersHaveZonesOfTheirOwn() {
+    version(FormatVersion.AFTER_0_2);
+    int most = 8_192 - 5 + 16_384;
+    routers(0, 16_384);
+    routers(16_384, most + 1 - 16_384);
+    var zones =
+        IntStream.range(0, most)
+            .map(i -> router(i).getNatZone())
+            .boxed()
+            .collect(Collectors.toSet());
+    assertEquals(most, zones.size());
+    assertTrue(
+        zones.stream().allMatch(zone -> zone >= 57_344 || (zone >= 24_576 && zone < 40_960)),
+        "none is a zone of ports or containers");
+    assertEquals(0, router(most).getNatZone());
+    int free = router(20_000).getNatZone();
+    rows.commit(Edit.delete(LogicalRouter.class, "r20000"));
+    assertEquals(free, router(most).getNatZone());
+  }
+
+  @Test
+  void portsKeepTheirZonesWhenRoutersGetThatRange() throws IOException {
+    version(FormatVersion.ZONES);
+    var pool = "zone/" + rows.uuid(Chassis.class, "hv1");
+    rows.snapshot = TakenNumbers.in(rows.snapshot, pool, 1, 24_575);
+    rows.observe(bind("hv1", "old"));
+    routers(0, 8_193);
+    assertEquals(List.of(24_576, 0), List.of(zone("old"), router(8_192).getNatZone()));
+
+    version(FormatVersion.AFTER_0_2);
+    assertEquals(List.of(24_576, 24_577), List.of(zone("old"), router(8_192).getNatZone()));
+    rows.snapshot = TestRows.reloaded(rows.snapshot);
+    rows.observe(bind("hv1", "new"));
+    assertEquals(1, zone("new"), "the next zone is a router's");
+
+    var backup = new ByteArrayOutputStream();
+    SnapshotFile.write(rows.snapshot, backup);
+    rows.commit(Edit.delete(LogicalRouter.class, "r8192"));
+    rows.commit(Restoration.of(backup.toByteArray()));
+    assertEquals(List.of(24_576, 24_577), List.of(zone("old"), router(8_192).getNatZone()));
   }
 
   @Test
