@@ -1,27 +1,22 @@
 package io.heddle.it.bench;
 
+import io.heddle.it.oracle.OracleFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 
-/** OVN's two databases and ovn-northd, which programs on this machine reach by Unix sockets. */
+/**
+ * The two databases and ovn-northd of OVN 25.03, which programs on this machine reach by Unix
+ * sockets.
+ */
 final class OvnCentral implements AutoCloseable {
-  private static final Path SCHEMAS = Path.of("/usr/share/ovn");
-
   private final Path folder;
   private final List<Process> processes = new ArrayList<>();
 
   static boolean isInstalled() {
-    return Stream.of("ovn-northd", "ovn-controller").allMatch(OvnCentral::isInstalled);
-  }
-
-  private static boolean isInstalled(String program) {
-    return Arrays.stream(System.getenv("PATH").split(":"))
-        .anyMatch(one -> Files.isExecutable(Path.of(one, program)));
+    return OracleFiles.exist();
   }
 
   /**
@@ -34,12 +29,12 @@ final class OvnCentral implements AutoCloseable {
     try {
       begin("nb");
       begin("sb", southbound);
-      NbctlCluster.run("ovn-nbctl", "--db=" + database("nb"), "init");
-      NbctlCluster.run("ovn-sbctl", "--db=" + database("sb"), "init");
+      NbctlCluster.run(OracleFiles.program("ovn-nbctl"), "--db=" + database("nb"), "init");
+      NbctlCluster.run(OracleFiles.program("ovn-sbctl"), "--db=" + database("sb"), "init");
       processes.add(
           daemon(
               folder,
-              "ovn-northd",
+              OracleFiles.program("ovn-northd"),
               "--ovnnb-db=" + database("nb"),
               "--ovnsb-db=" + database("sb"),
               "--unixctl=" + path("northd.ctl")));
@@ -50,7 +45,7 @@ final class OvnCentral implements AutoCloseable {
   }
 
   private void begin(String database, String... remotes) throws IOException, InterruptedException {
-    var schema = SCHEMAS.resolve("ovn-" + database + ".ovsschema").toString();
+    var schema = OracleFiles.schema("ovn-" + database);
     NbctlCluster.run("ovsdb-tool", "create", path(database + ".db"), schema);
     var words = new ArrayList<>(List.of("ovsdb-server", path(database + ".db")));
     words.add("--remote=punix:" + path(database + ".sock"));
@@ -65,7 +60,8 @@ final class OvnCentral implements AutoCloseable {
   /** Starts a daemon that has its files in a folder. */
   static Process daemon(Path home, String... command) throws IOException {
     var words = new ArrayList<>(List.of(command));
-    words.addAll(List.of("-vconsole:off", "--log-file=" + home.resolve(command[0] + ".log")));
+    var log = home.resolve(Path.of(command[0]).getFileName() + ".log");
+    words.addAll(List.of("-vconsole:off", "--log-file=" + log));
     var builder = new ProcessBuilder(words).redirectErrorStream(true);
     builder.environment().put("OVS_RUNDIR", home.toString());
     builder.environment().put("OVN_RUNDIR", home.toString());

@@ -2,6 +2,7 @@ package io.heddle.it.bench;
 
 import static io.heddle.it.bench.BenchFigures.print;
 
+import io.heddle.it.oracle.OracleFiles;
 import io.heddle.it.packets.DummySwitch;
 import io.heddle.it.packets.SwitchPool;
 import java.io.IOException;
@@ -72,7 +73,8 @@ final class OvnCluster extends NbctlCluster {
 
   private void start() throws IOException {
     for (var one : controlled()) {
-      controllers.add(OvnCentral.daemon(one.folder(), "ovn-controller", one.database()));
+      controllers.add(
+          OvnCentral.daemon(one.folder(), OracleFiles.program("ovn-controller"), one.database()));
     }
   }
 
@@ -149,7 +151,9 @@ final class OvnCluster extends NbctlCluster {
   }
 
   private String sbctl(String... words) {
-    var command = new ArrayList<>(List.of("ovn-sbctl", "--db=" + central.database("sb")));
+    var command =
+        new ArrayList<>(
+            List.of(OracleFiles.program("ovn-sbctl"), "--db=" + central.database("sb")));
     command.addAll(List.of(words));
     return run(command.toArray(String[]::new));
   }

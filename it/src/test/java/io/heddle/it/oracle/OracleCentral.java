@@ -10,7 +10,6 @@ import io.heddle.it.packets.SwitchPool;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.UnixDomainSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,12 +17,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/** The databases and the ovn-northd of the oracle, which {@code it/oracle/prepare} unpacks. */
+/** The databases and the ovn-northd of the oracle. */
 final class OracleCentral implements AutoCloseable {
   static final String NORTHBOUND = "OVN_Northbound";
   static final String SOUTHBOUND = "OVN_Southbound";
-
-  private static final Path ORACLE = Path.of("../.run/oracle").toAbsolutePath().normalize();
 
   private static final Duration LIFE_CHECK = Duration.ofMillis(250);
 
@@ -45,32 +42,20 @@ final class OracleCentral implements AutoCloseable {
   OracleCentral(Path folder) {
     this.folder = folder;
     for (var name : List.of("nb", "sb")) {
-      var schema = existing("schemas/ovn-" + name + ".ovsschema");
+      var schema = OracleFiles.schema("ovn-" + name);
       Command.run(
           List.of("ovsdb-tool", "create", path(name + ".db"), schema), Map.of(), Rpc.PATIENCE);
     }
     start("ovsdb-server", "--remote=p" + address(), path("nb.db"), path("sb.db"));
     this.databases = new Rpc(UnixDomainSocketAddress.of(path("db.sock")));
-    start(program("ovn-northd"), "--ovnnb-db=" + address(), "--ovnsb-db=" + address());
+    start(OracleFiles.program("ovn-northd"), "--ovnnb-db=" + address(), "--ovnsb-db=" + address());
   }
 
   /** Starts switches of the version that the oracle was released with. */
   static SwitchPool switches(int number) throws IOException {
-    var schema = Path.of(existing("schemas/vswitch.ovsschema"));
-    return new SwitchPool(number, new DummySwitch.Version(program("ovs-vswitchd"), schema));
-  }
-
-  /** The path of one of OVN's programs. */
-  static String program(String name) {
-    return existing("bin/" + name);
-  }
-
-  private static String existing(String file) {
-    var path = ORACLE.resolve(file);
-    if (!Files.exists(path)) {
-      throw new IllegalStateException(path + " is missing; run it/setup test");
-    }
-    return path.toString();
+    var schema = Path.of(OracleFiles.schema("vswitch"));
+    return new SwitchPool(
+        number, new DummySwitch.Version(OracleFiles.program("ovs-vswitchd"), schema));
   }
 
   private void start(String program, String... words) {

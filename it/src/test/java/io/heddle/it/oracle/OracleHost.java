@@ -56,7 +56,7 @@ final class OracleHost implements AutoCloseable {
     var folder = own.folder();
     this.controller =
         Command.start(
-            List.of(OracleCentral.program("ovn-controller"), own.database()),
+            List.of(OracleFiles.program("ovn-controller"), own.database()),
             Map.of("OVS_RUNDIR", folder.toString(), "OVN_RUNDIR", folder.toString()),
             Redirect.to(folder.resolve("ovn-controller.log").toFile()));
   }

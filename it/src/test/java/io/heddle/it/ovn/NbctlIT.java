@@ -108,7 +108,7 @@ class NbctlIT {
   @Test
   @Timeout(900)
   void northdWritesTheSame(@TempDir Path own) throws Exception {
-    try (var database = new ReferenceDatabase(own);
+    try (var database = ReferenceDatabase.forNorthd(own);
         var northd = new Northd(own, database.port());
         var answering = ControllerProcess.in(own)) {
       answering.start();

@@ -1,12 +1,13 @@
 package io.heddle.it.ovn;
 
 import io.heddle.it.lab.Command;
+import io.heddle.it.oracle.OracleFiles;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** OVN's own ovn-northd for a northbound database, without hosts. */
+/** The ovn-northd of OVN 25.03 for a northbound database, without hosts. */
 final class Northd implements AutoCloseable {
   private final ReferenceDatabase southbound;
   private final Process process;
@@ -19,7 +20,7 @@ final class Northd implements AutoCloseable {
     this.process =
         Command.start(
             List.of(
-                "ovn-northd",
+                OracleFiles.program("ovn-northd"),
                 "--no-chdir",
                 "--unixctl=" + folder.resolve("northd.ctl"),
                 "--ovnnb-db=tcp:127.0.0.1:" + northbound,

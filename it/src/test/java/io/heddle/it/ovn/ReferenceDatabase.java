@@ -2,6 +2,7 @@ package io.heddle.it.ovn;
 
 import io.heddle.it.Northbound;
 import io.heddle.it.lab.Command;
+import io.heddle.it.oracle.OracleFiles;
 import io.heddle.model.FreePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,6 +28,14 @@ public final class ReferenceDatabase implements AutoCloseable {
 
   public ReferenceDatabase(Path folder) {
     this(folder, "reference", List.of("create", path(folder, "reference"), SCHEMA));
+  }
+
+  /**
+   * A database with the schema that {@link Northd} needs, which is newer than the installed one.
+   */
+  static ReferenceDatabase forNorthd(Path folder) {
+    var creation = List.of("create", path(folder, "reference"), OracleFiles.schema("ovn-nb"));
+    return new ReferenceDatabase(folder, "reference", creation);
   }
 
   /** A database with the schema of another server. */
@@ -66,7 +75,7 @@ public final class ReferenceDatabase implements AutoCloseable {
   /** A database with the schema OVN_Southbound, for ovn-northd. */
   static ReferenceDatabase southbound(Path folder) {
     var name = "southbound";
-    var schema = "/usr/share/ovn/ovn-sb.ovsschema";
+    var schema = OracleFiles.schema("ovn-sb");
     return new ReferenceDatabase(folder, name, List.of("create", path(folder, name), schema));
   }
 
