@@ -19,6 +19,9 @@ public sealed interface ControlTables permits Table {
 
   /** The priorities of {@link Table#ROUTER_ERROR}, from the highest. */
   interface ErrorBands {
+    /** Refusals of packets to the router or its services, from the address that they were for. */
+    Band REFUSALS = Band.at(500);
+
     /**
      * Errors about requests to a back end, from its service; above translated sources. Back ends
      * with a port come first.

@@ -35,7 +35,7 @@ public enum Punt {
   ICMPV4_TIME_EXCEEDED(1, Meter.ICMPV4_ERRORS, Field.NEXTHOP_IPV4),
   /** The router has no route to the destination (ICMP type 3 code 0). */
   ICMPV4_UNREACHABLE_NET(2, Meter.ICMPV4_ERRORS, Field.NEXTHOP_IPV4),
-  /** The next hop did not answer ARP requests (ICMP type 3 code 1). */
+  /** The next hop did not answer ARP requests, or a service refuses a ping (ICMP type 3 code 1). */
   ICMPV4_UNREACHABLE_HOST(3, Meter.ICMPV4_ERRORS, Field.NEXTHOP_IPV4),
   /** The router does not support the protocol of a packet to itself (ICMP type 3 code 2). */
   ICMPV4_UNREACHABLE_PROTOCOL(4, Meter.ICMPV4_ERRORS, Field.NEXTHOP_IPV4),
@@ -51,7 +51,10 @@ public enum Punt {
   ICMPV6_TIME_EXCEEDED(7, Meter.ICMPV6_ERRORS, Field.NEXTHOP_IPV6),
   /** The router has no route to the destination (ICMPv6 type 1 code 0). */
   ICMPV6_UNREACHABLE_NET(8, Meter.ICMPV6_ERRORS, Field.NEXTHOP_IPV6),
-  /** The next hop did not answer neighbour solicitations (ICMPv6 type 1 code 3). */
+  /**
+   * The next hop did not answer neighbour solicitations, or a service refuses a ping (ICMPv6 type 1
+   * code 3).
+   */
   ICMPV6_UNREACHABLE_HOST(9, Meter.ICMPV6_ERRORS, Field.NEXTHOP_IPV6),
   /** The router does not support the protocol of a packet to itself (ICMPv6 type 4 code 1). */
   ICMPV6_UNREACHABLE_PROTOCOL(10, Meter.ICMPV6_ERRORS, Field.NEXTHOP_IPV6),

@@ -190,13 +190,16 @@ final class Reach {
           route(by, frame.replied(OWN_TTL), host);
         }
       }
-      case "udp" -> error(by, frame, host, "UNREACHABLE_PORT");
+      case "udp" -> outcomes.add(handed(host, icmp(frame) + "UNREACHABLE_PORT", frame.to()));
       case "tcp" -> outcomes.add(host + " to controller TCP_RESET");
-      default -> error(by, frame, host, "UNREACHABLE_PROTOCOL");
+      default -> outcomes.add(handed(host, icmp(frame) + "UNREACHABLE_PROTOCOL", frame.to()));
     }
   }
 
-  /** The source of an error is the first address of the port by which the packet arrived. */
+  /**
+   * The source of an error about a packet in transit is the first address of the port by which the
+   * packet arrived.
+   */
   private void error(Port by, ModelFrame frame, String host, String reason) {
     by.ips().stream()
         .filter(ip -> ModelFrame.protocol(ip) == frame.protocol())

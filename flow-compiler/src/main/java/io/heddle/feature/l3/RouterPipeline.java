@@ -9,6 +9,7 @@ import io.heddle.flow.Action;
 import io.heddle.flow.Action.Move;
 import io.heddle.flow.ArrivalTables.TunnelInBands;
 import io.heddle.flow.Bits;
+import io.heddle.flow.ControlTables.ErrorBands;
 import io.heddle.flow.EgressTables.DeliverBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
@@ -78,7 +79,13 @@ public final class RouterPipeline implements Feature {
 
   /** The punt reasons for packets that a router answers with an error. */
   private record Errors(
-      Family family, int icmp, Punt timeExceeded, Punt noRoute, Punt noProtocol, Punt noPort) {}
+      Family family,
+      int icmp,
+      Punt timeExceeded,
+      Punt noRoute,
+      Punt noHost,
+      Punt noProtocol,
+      Punt noPort) {}
 
   private static final Errors IPV4_ERRORS =
       new Errors(
@@ -86,6 +93,7 @@ public final class RouterPipeline implements Feature {
           ICMP,
           Punt.ICMPV4_TIME_EXCEEDED,
           Punt.ICMPV4_UNREACHABLE_NET,
+          Punt.ICMPV4_UNREACHABLE_HOST,
           Punt.ICMPV4_UNREACHABLE_PROTOCOL,
           Punt.ICMPV4_UNREACHABLE_PORT);
 
@@ -95,6 +103,7 @@ public final class RouterPipeline implements Feature {
           ICMPV6,
           Punt.ICMPV6_TIME_EXCEEDED,
           Punt.ICMPV6_UNREACHABLE_NET,
+          Punt.ICMPV6_UNREACHABLE_HOST,
           Punt.ICMPV6_UNREACHABLE_PROTOCOL,
           Punt.ICMPV6_UNREACHABLE_PORT);
 
@@ -123,6 +132,13 @@ public final class RouterPipeline implements Feature {
         layer,
         Flow.of(own, RouterOwnBands.CLOSED_PORTS, packets.and(Field.IP_PROTO, errors.icmp())));
     out.flow(layer, error(own, RouterOwnBands.OTHER_PROTOCOLS, packets, errors.noProtocol()));
+    var source = move(errors.family().destination(), errors.family().nexthop());
+    for (var refusal : List.of(errors.noHost(), errors.noProtocol(), errors.noPort())) {
+      var refused = packets.and(Field.PUNT, refusal.number());
+      out.flow(
+          layer,
+          Flow.of(Table.ROUTER_ERROR, ErrorBands.REFUSALS, refused, source).then(Stage.CONTROL));
+    }
   }
 
   private static Flow error(Table table, Priority priority, Match match, Punt reason) {
