@@ -185,7 +185,12 @@ public final class Routes {
   static Optional<UUID> portTowards(UUID router, IpAddress nexthop, Reads network) {
     return network
         .ask(new PortTowards(router, nexthop))
-        .or(() -> DisabledPorts.towards(router, nexthop, network));
+        .or(() -> DisabledPorts.towards(router, nexthop, network))
+        .or(
+            () ->
+                nexthop.linkLocal()
+                    ? LinkLocalHops.port(router, nexthop, network)
+                    : Optional.empty());
   }
 
   /** An IPv6 next hop of a router's port, for packets of one version. */
