@@ -189,6 +189,7 @@ public sealed interface RouterInTables permits Table {
               ICMPV4_TYPE,
               ICMPV6_TYPE,
               ICMPV6_CODE,
+              Field.TCP_FLAGS,
               ARP_SPA,
               ND_TARGET)
           .otherwiseNext()
@@ -212,6 +213,9 @@ public sealed interface RouterInTables permits Table {
      * ICMP errors that quote an address translated without state; above the router's own addresses.
      */
     Band QUOTING_ERRORS = Band.at(115);
+
+    /** TCP segments whose connection another gateway may know; above the flows that drop them. */
+    Band OTHER_GATEWAYS = Band.at(113);
 
     /**
      * Transport protocols at a translated source address, which get no answer; above the flows that

@@ -191,6 +191,15 @@ public sealed interface RoutingTables permits Table {
     /** Packets of a port whose gateways do not exist; above all ways to a gateway. */
     Band NO_GATEWAY = Band.at(70);
 
+    /**
+     * Packets to addresses that the router holds, which the gateway must translate before they
+     * enter again; above the way by the physical network, which would skip that.
+     */
+    Band HELD_ADDRESSES = Band.of(62, 65);
+
+    /** The same for services that no route leads to. */
+    Band OUTLYING_SERVICES = Band.at(61);
+
     /** Packets that reach their gateway by the physical network; above the ways by tunnel. */
     Band BY_PHYSICAL_NETWORK = Band.at(60);
 
@@ -292,6 +301,9 @@ public sealed interface RoutingTables permits Table {
 
   /** The priorities of {@link Table#NEIGHBOUR}, from the highest. */
   interface NeighbourBands {
+    /** Packets on their way from one router into another one; they need no next hop. */
+    Band PASSAGES = Band.of(600, 601);
+
     /** Replies whose connection has the MAC address; above all addresses of next hops. */
     Band SYMMETRIC_REPLIES = Band.at(500);
 

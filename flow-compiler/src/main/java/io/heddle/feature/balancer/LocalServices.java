@@ -106,6 +106,7 @@ final class LocalServices {
 
   private static void emitEntrance(Entrance entrance, Reads network, Emission.Sink out) {
     Gate.of(entrance.at(), network)
+        .filter(gate -> gate.inSwitch().isPresent())
         .ifPresent(
             gate -> {
               var ip = entrance.ip();

@@ -26,6 +26,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.RouterInTables.RouterNatBands;
 import io.heddle.flow.RoutingTables.GatewayBands;
 import io.heddle.flow.RoutingTables.RouteBands;
+import io.heddle.flow.RoutingTables.ToGatewayBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.gateway.GatewayChoice;
@@ -105,13 +106,14 @@ final class OutlyingServices {
     if (gates.isEmpty()) {
       return;
     }
-    new HeldAddress(held.ip(), port.mac(), port.router(), at, Reason.SERVICE)
-        .emitReturn(port, family.nexthop(), network, out);
+    var address = new HeldAddress(held.ip(), port.mac(), port.router(), at, Reason.SERVICE);
+    address.emitReturn(port, family.nexthop(), network, out);
     var domain = network.ask(new RouterDomain(port.router()));
     boolean inner = network.ask(new PortTowards(port.router(), held.ip())).isPresent();
     for (var frontend : network.related(FRONTENDS, held)) {
       int order = frontend.protocol() == 0 ? 0 : 1;
       var packets = frontend.in(Match.of(Field.DATAPATH, port.datapath()));
+      address.emitTunnelled(ToGatewayBands.OUTLYING_SERVICES, frontend.in(Match.ALL), network, out);
       if (inner) {
         var priority = RouterNatBands.INNER_SERVICES.plus(order);
         out.flow(domain, Flow.of(Table.ROUTER_IN_NAT, priority, packets).then(Table.ROUTER_IN_TTL));

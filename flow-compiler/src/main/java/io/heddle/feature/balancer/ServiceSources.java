@@ -238,7 +238,8 @@ final class ServiceSources {
       if (!network.ask(new OwnAddress(router, ip))) {
         Gate.all(router, network).stream()
             .filter(gate -> towards.equals(Optional.of(gate.port().uuid())))
-            .map(gate -> new Address(gate.attached().logicalSwitch(), ip))
+            .flatMap(gate -> gate.inSwitch().stream())
+            .map(at -> new Address(at.logicalSwitch(), ip))
             .distinct()
             .forEach(address -> pairs.add(new Pair<>(address, towards.get())));
       }

@@ -70,7 +70,8 @@ public final class NextHopMacs {
     return List.copyOf(actions);
   }
 
-  private static List<Action> searching(Family family) {
+  /** Marks a packet whose destination MAC address stands for its next hop. */
+  public static List<Action> searching(Family family) {
     var reason = family == Family.IPV4 ? Punt.RESOLVE_IPV4 : Punt.RESOLVE_IPV6;
     return List.of(load(Field.PUNT, reason.number()), load(Field.OUTPORT, ReservedPorts.NEXTHOP));
   }

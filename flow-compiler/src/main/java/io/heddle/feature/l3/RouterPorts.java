@@ -174,9 +174,7 @@ public final class RouterPorts implements Feature {
     var table = port.mtu().isPresent() ? Table.ROUTER_OUT_FIT : Table.ROUTER_OUT;
     var peer = network.ask(new PeerOf(port.uuid()));
     if (peer.isPresent()) {
-      out.flow(
-          layer,
-          Flow.of(table, RouterPortBands.PORTS, match, RouterEntrance.by(peer.get(), network)));
+      PeerLinks.emit(port, peer.get(), table, layer, network, out);
     } else if (port.peer().isEmpty()) {
       network
           .ask(new Attachment(port.name()))
@@ -220,7 +218,10 @@ public final class RouterPorts implements Feature {
             });
   }
 
-  /** A router sends errors from the address of the port that the packet came by. */
+  /**
+   * A router sends errors about packets in transit from the address of the port that the packet
+   * came by.
+   */
   private static void emitErrors(RouterPort port, Layer layer, Emission.Sink out) {
     var here = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
     var ips = port.addresses().ips().stream().map(Addressing::ip).toList();

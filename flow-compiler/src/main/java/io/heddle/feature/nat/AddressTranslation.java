@@ -7,6 +7,7 @@ import static io.heddle.flow.Action.set;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
+import io.heddle.feature.l3.PeerLinks;
 import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.GatewayRouters.Way;
 import io.heddle.feature.nat.NatKeys.Case;
@@ -105,6 +106,7 @@ public final class AddressTranslation implements Feature {
                 Rule.forEach(Domain.keys(NatKeys.ENTRANCES), AddressTranslation::emitEntrance)),
             ExternalAddresses.RULES,
             ForcedSources.RULES,
+            FormerGateways.RULES,
             GatewayRouters.RULES,
             QuotedPackets.RULES,
             FloatingAddresses.RULES,
@@ -143,7 +145,8 @@ public final class AddressTranslation implements Feature {
                 });
       }
       var port = places.port().get();
-      if (network.ask(new RouterPortOf(port)).flatMap(p -> Gate.attached(p, network)).isEmpty()) {
+      if (network.ask(new RouterPortOf(port)).flatMap(p -> Gate.attached(p, network)).isEmpty()
+          && network.ask(new PeerLinks.GatewayOf(port)).isEmpty()) {
         var end = network.get(LogicalRouterPort.class, port).orElseThrow().getName();
         faults.add("has no effect: port " + end + " leads to no switch; connect it with one");
         continue;

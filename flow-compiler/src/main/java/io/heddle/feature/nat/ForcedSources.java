@@ -136,6 +136,7 @@ final class ForcedSources {
     var towards = network.ask(new PortTowards(router, ip));
     gates.stream()
         .filter(gate -> towards.equals(Optional.of(gate.port().uuid())))
+        .filter(gate -> gate.inSwitch().isPresent())
         .filter(
             gate ->
                 network

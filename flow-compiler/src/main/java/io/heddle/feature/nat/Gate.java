@@ -7,6 +7,8 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.Gateways;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.l3.Passage;
+import io.heddle.feature.l3.PeerLinks;
 import io.heddle.feature.l3.RouterZones;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
@@ -39,10 +41,11 @@ import java.util.stream.Stream;
 /**
  * A working gateway port on one chassis that translates packets there.
  *
- * @param attached the switch's port at the other end
+ * @param inSwitch the switch's port at the other end; empty for a port with a peer
  * @param userspace whether the chassis has the {@link UserspaceDatapath}
  */
-public record Gate(RouterPort port, Port attached, Zone zone, UUID chassis, boolean userspace) {
+public record Gate(
+    RouterPort port, Optional<Port> inSwitch, Zone zone, UUID chassis, boolean userspace) {
   /** A gateway port of a router, on a chassis that translates packets there. */
   public record At(UUID port, UUID chassis) {}
 
@@ -123,12 +126,13 @@ public record Gate(RouterPort port, Port attached, Zone zone, UUID chassis, bool
     var port = network.ask(new RouterPortOf(at.port()));
     var attached = port.flatMap(p -> attached(p, network));
     var zone = port.flatMap(p -> network.ask(new ZoneOf(p.router())));
-    return attached.isEmpty() || zone.isEmpty()
+    boolean linked = network.ask(new PeerLinks.GatewayOf(at.port())).isPresent();
+    return (attached.isEmpty() && !linked) || zone.isEmpty()
         ? Optional.empty()
         : Optional.of(
             new Gate(
                 port.get(),
-                attached.get(),
+                attached.filter(any -> !linked),
                 zone.get(),
                 at.chassis(),
                 UserspaceDatapath.isUsedBy(at.chassis(), network)));
@@ -144,13 +148,20 @@ public record Gate(RouterPort port, Port attached, Zone zone, UUID chassis, bool
     return network.ask(new Attachment(port.name())).flatMap(to -> network.ask(new PortOf(to)));
   }
 
+  /** The switch's port at the other end, which every gate of a distributed router has. */
+  public Port attached() {
+    return inSwitch.orElseThrow();
+  }
+
   public Layer layer() {
     return new Layer.Host(chassis);
   }
 
-  /** Packets that leave the router by the port. They are in the switch already. */
+  /** Packets that leave the router by the port. If it leads to a switch, they are there already. */
   public Match leaving() {
-    return Match.of(Field.DATAPATH, attached.datapath()).and(Field.ETH_SRC, port.mac());
+    return inSwitch
+        .map(at -> Match.of(Field.DATAPATH, at.datapath()).and(Field.ETH_SRC, port.mac()))
+        .orElseGet(() -> new Passage(port).packets());
   }
 
   /** Packets that have entered the router by the port. */

@@ -5,6 +5,8 @@ import static io.heddle.flow.Action.move;
 
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
+import io.heddle.feature.fabric.NextHopMacs;
+import io.heddle.feature.gateway.LocalRouting.RedirectingAt;
 import io.heddle.feature.l3.DisabledPorts;
 import io.heddle.feature.neighbour.NeighbourReply;
 import io.heddle.flow.Action;
@@ -20,24 +22,26 @@ import io.heddle.flow.Priority;
 import io.heddle.flow.RouterInTables.RouterLocalBands;
 import io.heddle.flow.RoutingTables.NeighbourBands;
 import io.heddle.flow.RoutingTables.RouteBands;
+import io.heddle.flow.RoutingTables.ToGatewayBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.MixedHops;
 import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
-import io.heddle.topology.Conflicts;
 import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
-import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.OwnAddress;
 import io.heddle.topology.Routing.RouterAddress;
 import io.heddle.topology.Routing.RouterNetwork;
 import io.heddle.topology.Routing.RouterOf;
 import io.heddle.topology.Routing.RouterPort;
+import io.heddle.topology.Routing.RouterPortBehind;
+import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.Site;
 import io.heddle.topology.Uplinks;
+import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 
@@ -109,6 +113,25 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
     for (var match : MixedHops.to(ip, at.logicalSwitch(), here, network)) {
       emitMac(NeighbourBands.HELD_ADDRESSES, match, network, out);
     }
+    var priority = ToGatewayBands.HELD_ADDRESSES.plus(reason.ordinal());
+    emitTunnelled(priority, ip.in(ip.family().destination(), Match.ALL), network, out);
+  }
+
+  /**
+   * Sends the router's packets for the address to the gateway by tunnel, despite {@code
+   * redirect-type}. From the physical network they would enter the router with their logical
+   * source.
+   */
+  public void emitTunnelled(Priority priority, Match addressed, Reads network, Emission.Sink out) {
+    var port = network.ask(new RouterPortBehind(at.uuid())).orElseThrow();
+    var leaving = Match.of(Field.DATAPATH, at.datapath()).and(Field.ETH_SRC, port.mac());
+    var packets = leaving.and(addressed).and(Flag.BY_GATEWAY, true);
+    var flow =
+        Flow.of(Table.TO_GATEWAY, priority, packets, NextHopMacs.search(ip.family()))
+            .then(Stage.TRANSMISSION);
+    network
+        .ask(new RedirectingAt(port.uuid()))
+        .forEach(chassis -> out.flow(new Layer.Host(chassis), flow));
   }
 
   /**
@@ -185,7 +208,12 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
       Emission.Sink out) {
     var ip = to.ip();
     var family = ip.family();
-    var by = Routing.owner(network, routes, to, Conflicts.IGNORED);
+    // By name, so that the choice does not depend on the order in which rows were created.
+    var by =
+        network.related(routes, to).stream()
+            .flatMap(port -> network.ask(new RouterPortOf(port)).stream())
+            .min(Comparator.comparing(RouterPort::name))
+            .orElseThrow();
     out.flow(
         network.ask(new RouterDomain(to.router())),
         Flow.of(

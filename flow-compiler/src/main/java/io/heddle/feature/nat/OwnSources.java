@@ -38,6 +38,7 @@ final class OwnSources {
     var place = network.ask(new PlaceOf(port));
     for (var chassis : place.isGateway() ? place.chassis() : List.<UUID>of()) {
       Gate.of(new At(port, chassis), network)
+          .filter(gate -> gate.inSwitch().isPresent())
           .ifPresent(
               gate ->
                   gate.port().addresses().ips().stream()
