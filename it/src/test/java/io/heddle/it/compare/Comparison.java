@@ -1,5 +1,6 @@
 package io.heddle.it.compare;
 
+import io.heddle.it.compare.Difference.Incident;
 import io.heddle.it.oracle.Oracle;
 import io.heddle.it.packets.SwitchPool;
 import io.heddle.model.MemoryStore;
@@ -9,9 +10,12 @@ import io.heddle.packets.TestScene;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Plays a trial three times: under OVN, under Heddle, and under Heddle with the rows in another
@@ -24,6 +28,10 @@ final class Comparison {
    */
   record Result(List<Difference> differences, List<List<String>> commands, List<String> refused) {}
 
+  /** Requests for another address than the sender's own. */
+  private static final Pattern ASKED_AS_HOST =
+      Pattern.compile("eth " + Draft.HOST_MACS + ". .*(who-has (\\S+) tell (?!\\2 )|icmp solicit)");
+
   private final Oracle oracle;
   private final TracedHosts hosts;
   private final TracedHosts shuffled =
@@ -31,6 +39,12 @@ final class Comparison {
   private final Surroundings ovn;
   private final Surroundings heddle;
   private final Surroundings reordered;
+
+  /** The packets that have left OVN's hosts in the last attempt. */
+  private final List<String> fromOvn = new ArrayList<>();
+
+  /** {@link Oracle#recirculationDrops} before that attempt. */
+  private long recirculated;
 
   private Comparison(Oracle oracle, List<Machine> machines) {
     this.oracle = oracle;
@@ -82,7 +96,7 @@ final class Comparison {
     var other = reordered.hold(first);
     if (!other.equals(course)) {
       return Optional.of(
-          new Difference(round, first, true, other, course, List.copyOf(hosts.lines())));
+          new Difference(round, first, true, other, course, Set.of(), List.copyOf(hosts.lines())));
     }
     if (ovn.hold(first).equals(course)) {
       return Optional.empty();
@@ -95,13 +109,27 @@ final class Comparison {
       conversation = conversation.again();
       hosts.lines().clear();
       course = heddle.hold(conversation);
+      fromOvn.clear();
+      recirculated = oracle.recirculationDrops();
       expected = ovn.hold(conversation);
       if (expected.equals(course)) {
         return Optional.empty();
       }
     }
     return Optional.of(
-        new Difference(round, conversation, false, expected, course, List.copyOf(hosts.lines())));
+        new Difference(
+            round, conversation, false, expected, course, incidents(), List.copyOf(hosts.lines())));
+  }
+
+  private Set<Incident> incidents() {
+    var incidents = EnumSet.noneOf(Incident.class);
+    if (fromOvn.stream().anyMatch(ASKED_AS_HOST.asPredicate())) {
+      incidents.add(Incident.ASKED_AS_HOST);
+    }
+    if (oracle.recirculationDrops() > recirculated) {
+      incidents.add(Incident.RECIRCULATION_LIMIT);
+    }
+    return incidents;
   }
 
   private final class OvnHosts implements Surroundings.Hosts {
@@ -112,12 +140,17 @@ final class Comparison {
 
     @Override
     public List<String> send(String host, String port, Packet packet) {
-      return oracle.send(host, port, packet);
+      return kept(oracle.send(host, port, packet));
     }
 
     @Override
     public List<String> late() {
-      return oracle.late();
+      return kept(oracle.late());
+    }
+
+    private List<String> kept(List<String> lines) {
+      fromOvn.addAll(lines);
+      return lines;
     }
   }
 }

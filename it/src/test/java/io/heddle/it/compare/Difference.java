@@ -2,12 +2,14 @@ package io.heddle.it.compare;
 
 import io.heddle.it.compare.Conversation.Course;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A conversation that takes another course in Heddle.
  *
  * @param round counts from 0
  * @param reordered whether {@code expected} is from Heddle with rows in another order, not from OVN
+ * @param incidents what OVN's hosts were seen to do in it
  * @param packets Heddle's part in it, as in packet files
  */
 record Difference(
@@ -16,7 +18,15 @@ record Difference(
     boolean reordered,
     Course expected,
     Course heddle,
+    Set<Incident> incidents,
     List<String> packets) {
+  enum Incident {
+    /** A router asked for a MAC address from the MAC address of its host. */
+    ASKED_AS_HOST,
+    /** The userspace datapath dropped a packet because it recirculated too often. */
+    RECIRCULATION_LIMIT
+  }
+
   boolean succeedsInOvn() {
     return conversation.succeeds(expected);
   }

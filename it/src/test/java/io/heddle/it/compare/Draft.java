@@ -17,6 +17,9 @@ import java.util.Set;
 final class Draft {
   static final List<String> HOSTS = List.of("hv1", "hv2", "hv3");
 
+  /** The hosts' own MAC addresses in physical networks, without the last digit. */
+  static final String HOST_MACS = "0c:00:00:00:ff:0";
+
   /** Addresses that the physical networks route to a tenant's router. */
   static final Subnet ROUTED = new Subnet("203.0.113.", "2001:db8:f::");
 
@@ -44,6 +47,11 @@ final class Draft {
       Map<Family, Set<Trait>> translations) {
     String name() {
       return machine.name();
+    }
+
+    /** Those on which it may run. */
+    List<String> hosts() {
+      return tenant.map(own -> own.hosts).orElse(HOSTS);
     }
   }
 

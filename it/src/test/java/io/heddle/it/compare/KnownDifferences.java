@@ -1,11 +1,17 @@
 package io.heddle.it.compare;
 
+import static io.heddle.it.compare.Trait.ACLS;
 import static io.heddle.it.compare.Trait.ADDED_ROUTE;
 import static io.heddle.it.compare.Trait.BACK_END_OUTSIDE;
+import static io.heddle.it.compare.Trait.BEHIND_SWITCH;
+import static io.heddle.it.compare.Trait.BRIDGED;
+import static io.heddle.it.compare.Trait.CLIENT_BACK_END;
 import static io.heddle.it.compare.Trait.CLIENT_DISTRIBUTED;
 import static io.heddle.it.compare.Trait.CLIENT_FLOATING;
 import static io.heddle.it.compare.Trait.CLIENT_SNAT;
+import static io.heddle.it.compare.Trait.CLIENT_VLAN;
 import static io.heddle.it.compare.Trait.FROM_OTHER_TENANT;
+import static io.heddle.it.compare.Trait.FROM_PROVIDER_VM;
 import static io.heddle.it.compare.Trait.FROM_SAME_SWITCH;
 import static io.heddle.it.compare.Trait.FROM_SAME_TENANT;
 import static io.heddle.it.compare.Trait.GATEWAY_PORT;
@@ -17,11 +23,13 @@ import static io.heddle.it.compare.Trait.SERVER_SNAT;
 import static io.heddle.it.compare.Trait.SERVICE_OF_ROUTER;
 import static io.heddle.it.compare.Trait.TO_DNAT;
 import static io.heddle.it.compare.Trait.TO_FLOATING;
+import static io.heddle.it.compare.Trait.TO_PROVIDER_VM;
 import static io.heddle.it.compare.Trait.TO_SERVICE;
 
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.it.compare.Conversation.Arrival;
 import io.heddle.it.compare.Conversation.Course;
+import io.heddle.it.compare.Difference.Incident;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -32,6 +40,14 @@ import java.util.stream.Stream;
  * of them excuses a conversation that succeeds in OVN and fails in Heddle.
  */
 enum KnownDifferences {
+  RECIRCULATION_LIMIT(d -> d.incidents().contains(Incident.RECIRCULATION_LIMIT) && endsEarlier(d)),
+  REQUESTS_FROM_HOSTS(
+      d ->
+          d.incidents().contains(Incident.ASKED_AS_HOST)
+              && has(d, FROM_OTHER_TENANT)
+              && endsEarlier(d)),
+  FLOATING_BACK_ENDS(
+      d -> has(d, CLIENT_DISTRIBUTED) && has(d, CLIENT_BACK_END) && !has(d, FROM_SAME_TENANT)),
   FLOODED_ROUTERS(
       d ->
           has(d, NO_GATEWAY)
@@ -53,10 +69,20 @@ enum KnownDifferences {
               && has(d, GATEWAY_PORT)
               && has(d, FROM_SAME_TENANT)
               && !d.succeedsInOvn()),
+  BRIDGED_TO_VMS(
+      d -> has(d, BRIDGED) && has(d, TO_PROVIDER_VM, FROM_PROVIDER_VM, BACK_END_OUTSIDE)),
+  REPLIES_INTO_VLANS(
+      d ->
+          has(d, CLIENT_VLAN)
+              && has(d, ACLS)
+              && !has(d, RESIDENT)
+              && sameRequests(d)
+              && d.expected().arrivals().equals(d.expected().requests())
+              && d.succeedsInHeddle()),
   ADDED_IPV6_ROUTES(
       d ->
           has(d, ADDED_ROUTE)
-              && has(d, FROM_OTHER_TENANT)
+              && has(d, FROM_OTHER_TENANT, BEHIND_SWITCH)
               && Subnet.family(d.conversation().request().source()) == Family.IPV6),
   TRANSLATED_REPLIES(
       d -> translated(d) && sameRequests(d) && !d.succeedsInOvn() && d.succeedsInHeddle()),
@@ -88,6 +114,11 @@ enum KnownDifferences {
   private static boolean translated(Difference d) {
     return has(d, TO_SERVICE, TO_FLOATING, TO_DNAT)
         || has(d, CLIENT_SNAT, CLIENT_FLOATING, SERVER_SNAT, SERVER_FLOATING);
+  }
+
+  /** Whether OVN does what Heddle does until it loses a packet. */
+  private static boolean endsEarlier(Difference difference) {
+    return difference.heddle().arrivals().containsAll(difference.expected().arrivals());
   }
 
   private static boolean sameRequests(Difference difference) {

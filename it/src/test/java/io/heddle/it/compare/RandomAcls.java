@@ -7,6 +7,7 @@ final class RandomAcls {
   private RandomAcls() {}
 
   static void addGroup(Draft draft, Tenant tenant) {
+    tenant.traits.add(Trait.ACLS);
     var group = "g" + draft.number();
     draft.add("row PortGroup name=%s", group);
     tenant.vms.stream()
@@ -33,6 +34,7 @@ final class RandomAcls {
   }
 
   static void addRule(Draft draft, Tenant tenant) {
+    tenant.traits.add(Trait.ACLS);
     var family = draft.family();
     var vm = draft.any(tenant.vms);
     var address = vm.machine().address(family);

@@ -15,11 +15,18 @@ import java.util.Set;
 final class RandomConversations {
   private static final Map<Trait, Trait> OF_SERVER =
       Map.of(
-          Trait.CLIENT_SNAT, Trait.SERVER_SNAT,
-          Trait.CLIENT_FLOATING, Trait.SERVER_FLOATING,
-          Trait.CLIENT_DISTRIBUTED, Trait.SERVER_DISTRIBUTED,
-          Trait.CLIENT_STATELESS, Trait.SERVER_STATELESS,
-          Trait.CLIENT_VLAN, Trait.SERVER_VLAN);
+          Trait.CLIENT_SNAT,
+          Trait.SERVER_SNAT,
+          Trait.CLIENT_FLOATING,
+          Trait.SERVER_FLOATING,
+          Trait.CLIENT_DISTRIBUTED,
+          Trait.SERVER_DISTRIBUTED,
+          Trait.CLIENT_STATELESS,
+          Trait.SERVER_STATELESS,
+          Trait.CLIENT_BACK_END,
+          Trait.SERVER_BACK_END,
+          Trait.CLIENT_VLAN,
+          Trait.SERVER_VLAN);
 
   /** Ports for each conversation, which may be held {@linkplain Conversation#again again}. */
   private static final int PORTS = 10;
@@ -55,7 +62,9 @@ final class RandomConversations {
           Optional.empty(),
           Optional.of(vm),
           vm.tenant(),
-          Set.of(Trait.TO_VM));
+          vm.tenant().isPresent()
+              ? Set.of(Trait.TO_VM)
+              : Set.of(Trait.TO_VM, Trait.TO_PROVIDER_VM));
     }
     if (kind <= 95) {
       var provider = draft.any(draft.providers);
@@ -104,10 +113,8 @@ final class RandomConversations {
       source = client.address(family);
       describe(vm, family, target, traits);
     }
-    // The MAC addresses of other routers are not among the static ones of a router without gateway.
-    boolean unresolved =
-        traits.contains(Trait.NO_GATEWAY) && traits.contains(Trait.FROM_OTHER_TENANT);
-    if (source.equals(target.address()) || unresolved) {
+
+    if (source.equals(target.address())) {
       return Optional.empty();
     }
     var protocol = target.protocol().orElseGet(() -> draft.any(List.of(Protocol.values())));

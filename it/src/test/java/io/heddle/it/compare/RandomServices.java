@@ -59,6 +59,9 @@ final class RandomServices {
     if (atRouter) {
       traits.add(Trait.SERVICE_OF_ROUTER);
       draft.balance("LogicalRouter " + tenant.edge, name);
+      if (protocol.isEmpty()) {
+        backEnd.translations().get(family).add(Trait.CLIENT_BACK_END);
+      }
     }
     if (!atRouter || draft.chance(50)) {
       traits.add(Trait.SERVICE_OF_SWITCH);

@@ -5,18 +5,20 @@ import io.heddle.it.compare.Draft.ProviderNetwork;
 import io.heddle.it.compare.Draft.Segment;
 import io.heddle.it.compare.Draft.Vm;
 import io.heddle.model.schema.FormatVersion;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Generates hosts, provider networks, and tenants with their routers, switches and VMs. */
 final class RandomTopology {
   private final Draft draft;
-  private final List<String> physical = new ArrayList<>();
+
+  /** The physical networks in which hosts have MAC addresses of their own. */
+  private final Set<String> mapped = new TreeSet<>();
 
   /** Of the routers' ports. */
   private final Map<String, String> macs = new HashMap<>();
@@ -44,9 +46,9 @@ final class RandomTopology {
         && (draft.tenants.get(1).is(Trait.NO_PROVIDER) || draft.chance(35))) {
       join(draft.tenants.get(0), draft.tenants.get(1));
     }
-    for (int i = 0; i < Draft.HOSTS.size(); i++) {
-      var mac = ":0c:00:00:00:ff:0" + (i + 1);
-      var mappings = String.join(mac + ",", physical) + mac;
+    for (int i = 0; i < Draft.HOSTS.size() && !mapped.isEmpty(); i++) {
+      var mac = ":" + Draft.HOST_MACS + (i + 1);
+      var mappings = String.join(mac + ",", mapped) + mac;
       draft.add(
           "set Chassis %s other_config.ovn-chassis-mac-mappings=%s", Draft.HOSTS.get(i), mappings);
     }
@@ -62,6 +64,9 @@ final class RandomTopology {
     router.addresses().addAll(Subnet.both(family -> far.address(family, 9)));
     draft.add("switch %s", name);
     uplink(name, vlan);
+    if (draft.chance(25)) {
+      mapped.add(name);
+    }
     draft.machines.add(router);
     draft.providers.add(new ProviderNetwork(name, subnet, far, router));
     if (draft.chance(40)) {
@@ -71,7 +76,7 @@ final class RandomTopology {
 
   private void uplink(String logicalSwitch, int vlan) {
     var port = Machine.UPLINK + logicalSwitch;
-    physical.add(logicalSwitch);
+
     draft.add(
         "row LogicalSwitchPort name=%s logical_switch=%s type=localnet addresses=unknown options.network_name=%s%s",
         port, logicalSwitch, logicalSwitch, vlan == 0 ? "" : " tag=" + vlan);
@@ -84,9 +89,7 @@ final class RandomTopology {
         Draft.traits(
             kind <= 60 ? Trait.GATEWAY_PORT : kind <= 94 ? Trait.GATEWAY_ROUTER : Trait.NO_GATEWAY);
     if (draft.chance(traits.contains(Trait.GATEWAY_ROUTER) ? 55 : 15)) {
-      // The oracle reaches the peer of a gateway router only on that router's chassis.
-      boolean peers = !draft.chance(70) && !traits.contains(Trait.GATEWAY_ROUTER);
-      traits.add(peers ? Trait.BEHIND_PEER : Trait.BEHIND_SWITCH);
+      traits.add(draft.chance(40) ? Trait.BEHIND_PEER : Trait.BEHIND_SWITCH);
     }
     if (traits.contains(Trait.GATEWAY_PORT) && draft.chance(6)) {
       traits.add(Trait.GATEWAY_ABSENT);
@@ -110,7 +113,12 @@ final class RandomTopology {
     draft.tenants.add(tenant);
     var options = "";
     if (tenant.is(Trait.GATEWAY_ROUTER)) {
-      options = " options.chassis=" + draft.any(Draft.HOSTS);
+      var chassis = draft.any(Draft.HOSTS);
+      if (tenant.is(Trait.BEHIND_PEER)) {
+        // The oracle reaches the peer of a gateway router only on that router's chassis.
+        tenant.hosts.retainAll(List.of(chassis));
+      }
+      options = " options.chassis=" + chassis;
       options += draft.chance(30) ? " options.lb_force_snat_ip=router_ip" : "";
     }
     draft.add("row LogicalRouter name=%s%s", tenant.edge, options);
@@ -123,6 +131,9 @@ final class RandomTopology {
             && !tenant.is(Trait.TWO_PROVIDERS)
             && draft.chance(15);
     boolean bridged = vlans && draft.chance(40);
+    if (bridged) {
+      tenant.traits.add(Trait.BRIDGED);
+    }
     for (int i = 1, count = draft.between(1, 2); i <= count; i++) {
       segment(tenant, number * 10 + i, vlans, vlans && !bridged && draft.chance(60));
     }
@@ -140,6 +151,9 @@ final class RandomTopology {
     }
     if (tenant.is(Trait.NO_PROVIDER)) {
       return;
+    }
+    if (bridged || tenant.is(Trait.NO_GATEWAY)) {
+      mapped.add(tenant.provider.name());
     }
     for (var provider : draft.providers) {
       if (provider.equals(tenant.provider) || tenant.is(Trait.TWO_PROVIDERS)) {
@@ -193,6 +207,7 @@ final class RandomTopology {
     draft.add("switch %s", name);
     if (vlan) {
       uplink(name, number);
+      mapped.add(name);
     }
     if (resides) {
       tenant.traits.add(Trait.RESIDENT);
@@ -228,12 +243,12 @@ final class RandomTopology {
       machine.route(Subnet.everything(family), subnet.address(family, router));
       translations.put(family, Draft.traits());
     }
+    var vm = new Vm(machine, in, tenant, translations);
     var addresses = machine.mac() + (listed ? " " + String.join(" ", machine.addresses()) : "");
-    draft.add("port %s on %s at %s addresses \"%s\"", name, in, draft.any(Draft.HOSTS), addresses);
+    draft.add("port %s on %s at %s addresses \"%s\"", name, in, draft.any(vm.hosts()), addresses);
     if (draft.chance(25)) {
       draft.add("set LogicalSwitchPort %s \"port_security=%s\"", name, addresses);
     }
-    var vm = new Vm(machine, in, tenant, translations);
     draft.machines.add(machine);
     return vm;
   }
@@ -241,7 +256,7 @@ final class RandomTopology {
   /** Lets the VMs of two tenants reach each other by their own addresses. */
   private void join(Tenant one, Tenant other) {
     var between = new Subnet("100.65.0.", "fd65::");
-    link(one.core, other.core, between, distributed(one) && distributed(other) && draft.chance(50));
+    link(one.core, other.core, between, distributed(one) == distributed(other) && draft.chance(50));
     for (var family : Family.values()) {
       other.segments.forEach(
           to -> route(one.core, to.subnet().network(family), between.address(family, 2)));

@@ -26,6 +26,9 @@ final class Tenant {
   final List<Segment> segments = new ArrayList<>();
   final List<Vm> vms = new ArrayList<>();
 
+  /** Those on which its VMs may run. */
+  final List<String> hosts = new ArrayList<>(Draft.HOSTS);
+
   /** VMs that routes and policies lead to. They are neither clients nor servers. */
   final List<Machine> appliances = new ArrayList<>();
 

@@ -13,11 +13,14 @@ enum Trait {
   CLIENT_FLOATING,
   CLIENT_DISTRIBUTED,
   CLIENT_STATELESS,
+  /** It is the back end of a router's service for all ports. */
+  CLIENT_BACK_END,
   CLIENT_VLAN,
 
   // The destination address.
   TO_OUTSIDE,
   TO_VM,
+  TO_PROVIDER_VM,
   TO_ROUTER,
   TO_FLOATING,
   TO_DNAT,
@@ -37,6 +40,7 @@ enum Trait {
   SERVER_FLOATING,
   SERVER_DISTRIBUTED,
   SERVER_STATELESS,
+  SERVER_BACK_END,
   SERVER_VLAN,
 
   // The routers of either end.
@@ -51,5 +55,9 @@ enum Trait {
   TWO_PROVIDERS,
   /** Its port into a VLAN of VMs is on the gateway chassis. */
   RESIDENT,
+  /** Its gateway port has {@code redirect-type=bridged}. */
+  BRIDGED,
+  /** Its switches have had ACLs. */
+  ACLS,
   SINGLE_ADDRESS
 }

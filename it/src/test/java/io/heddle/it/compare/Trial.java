@@ -57,7 +57,8 @@ record Trial(List<Machine> machines, List<Round> rounds) {
     var tenant = draft.any(draft.tenants);
     int kind = draft.between(1, 100);
     if (kind <= 25) {
-      draft.add("move %s to %s", draft.any(draft.vms).name(), draft.any(Draft.HOSTS));
+      var vm = draft.any(draft.vms);
+      draft.add("move %s to %s", vm.name(), draft.any(vm.hosts()));
     } else if (kind <= 40 && tenant.is(Trait.GATEWAY_PORT) && !tenant.is(Trait.TWO_PROVIDERS)) {
       draft.add(
           "set GatewayChassis %s chassis_name=%s", tenant.outerPort(), draft.any(Draft.HOSTS));

@@ -90,6 +90,14 @@ public final class Oracle implements TestScene.Witness, AutoCloseable {
     return late();
   }
 
+  /** The number of packets that the switches have dropped because they recirculated too often. */
+  public long recirculationDrops() {
+    return hosts.keySet().stream()
+        .map(switches::at)
+        .mapToLong(one -> one.count("datapath_drop_recirc_error"))
+        .sum();
+  }
+
   /** Forgets the MAC addresses that routers and the bridges to physical networks have learned. */
   public void forget() {
     central.southbound(json("{op: delete, table: MAC_Binding, where: []}"));

@@ -65,10 +65,16 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
     this.number = number;
     this.folder =
         new SwitchFolder(folder, version.schema(), "db:Open_vSwitch,Open_vSwitch,manager_options");
+    // It would import the machine's routes when they change, which may cover the tunnels'
+    // addresses.
     this.control =
         new Unixctl(
             this.folder.daemon(
-                version.program(), database(), "--enable-dummy=system", "--disable-system"));
+                version.program(),
+                database(),
+                "--enable-dummy=system",
+                "--disable-system",
+                "--disable-system-route"));
   }
 
   @Override
@@ -253,6 +259,11 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
   /** Empties the tables of its learning bridges. */
   public void forgetMacs() {
     control.call("fdb/flush");
+  }
+
+  /** The value of one of ovs-vswitchd's coverage counters. */
+  public long count(String counter) {
+    return Long.parseLong(control.call("coverage/read-counter", counter).strip());
   }
 
   /** Whether all its BFD sessions are up. */
