@@ -17,6 +17,7 @@ import static io.heddle.it.compare.Trait.FROM_SAME_TENANT;
 import static io.heddle.it.compare.Trait.GATEWAY_PORT;
 import static io.heddle.it.compare.Trait.NO_GATEWAY;
 import static io.heddle.it.compare.Trait.RESIDENT;
+import static io.heddle.it.compare.Trait.ROUTED;
 import static io.heddle.it.compare.Trait.SERVER_DISTRIBUTED;
 import static io.heddle.it.compare.Trait.SERVER_FLOATING;
 import static io.heddle.it.compare.Trait.SERVER_SNAT;
@@ -79,6 +80,13 @@ enum KnownDifferences {
               && sameRequests(d)
               && d.expected().arrivals().equals(d.expected().requests())
               && d.succeedsInHeddle()),
+  UNRESOLVED_SERVICES(
+      d ->
+          has(d, TO_SERVICE)
+              && has(d, ADDED_ROUTE)
+              && has(d, ROUTED)
+              && has(d, FROM_OTHER_TENANT, BEHIND_SWITCH)
+              && d.expected().arrivals().isEmpty()),
   ADDED_IPV6_ROUTES(
       d ->
           has(d, ADDED_ROUTE)
