@@ -61,7 +61,7 @@ enum KnownDifferences {
   CLIENTS_BESIDE_BACK_ENDS(
       d ->
           has(d, SERVICE_OF_ROUTER)
-              && has(d, FROM_SAME_SWITCH, BACK_END_OUTSIDE)
+              && (has(d, FROM_SAME_SWITCH, BACK_END_OUTSIDE) || returnsToClientsNetwork(d))
               && receivers(d.expected()).equals(receivers(d.heddle()))),
   RESIDENT_PORTS(d -> has(d, RESIDENT) && has(d, CLIENT_DISTRIBUTED, SERVER_DISTRIBUTED)),
   OWN_EXTERNAL_ADDRESSES(
@@ -93,7 +93,7 @@ enum KnownDifferences {
               && has(d, FROM_OTHER_TENANT, BEHIND_SWITCH)
               && Subnet.family(d.conversation().request().source()) == Family.IPV6),
   TRANSLATED_REPLIES(
-      d -> translated(d) && sameRequests(d) && !d.succeedsInOvn() && d.succeedsInHeddle()),
+      d -> translated(d) && sameRequests(d) && !d.succeedsInOvn() && answersInHeddle(d)),
   UNSOLICITED_REPLIES(
       d ->
           has(d, SERVER_SNAT, SERVER_FLOATING)
@@ -122,6 +122,24 @@ enum KnownDifferences {
   private static boolean translated(Difference d) {
     return has(d, TO_SERVICE, TO_FLOATING, TO_DNAT)
         || has(d, CLIENT_SNAT, CLIENT_FLOATING, SERVER_SNAT, SERVER_FLOATING);
+  }
+
+  /**
+   * Whether a route has led the request back into that network, from the router's address there.
+   */
+  private static boolean returnsToClientsNetwork(Difference difference) {
+    var client = difference.conversation().client();
+    return difference.heddle().requests().stream()
+        .map(arrival -> arrival.datagram().source())
+        .anyMatch(
+            ip -> !client.addresses().contains(ip) && client.nextHop(ip).equals(Optional.of(ip)));
+  }
+
+  /** Whether the one reply fits the request, even if routes lead it to another machine. */
+  private static boolean answersInHeddle(Difference difference) {
+    var replies =
+        difference.heddle().arrivals().stream().map(Arrival::datagram).filter(Datagram::reply);
+    return replies.toList().equals(List.of(difference.conversation().request().answer()));
   }
 
   /** Whether OVN does what Heddle does until it loses a packet. */

@@ -54,8 +54,10 @@ final class OracleCentral implements AutoCloseable {
   /** Starts switches of the version that the oracle was released with. */
   static SwitchPool switches(int number) throws IOException {
     var schema = Path.of(OracleFiles.schema("vswitch"));
+    // Open vSwitch 3.5 stops taking packets from tunnels when any route of its namespace changes.
+    var isolated = List.of("unshare", "--net");
     return new SwitchPool(
-        number, new DummySwitch.Version(OracleFiles.program("ovs-vswitchd"), schema));
+        number, new DummySwitch.Version(isolated, OracleFiles.program("ovs-vswitchd"), schema));
   }
 
   private void start(String program, String... words) {

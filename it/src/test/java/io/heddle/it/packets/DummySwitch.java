@@ -33,10 +33,14 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
   private static final String JUMBO = "mtu_request=16000";
   private static final String DATAPATH = "dummy@ovs-dummy";
 
-  /** A version of Open vSwitch: its ovs-vswitchd and the schema of its database. */
-  public record Version(String program, Path schema) {
+  /**
+   * A version of Open vSwitch: its ovs-vswitchd and the schema of its database.
+   *
+   * @param launcher the command that executes ovs-vswitchd, or none
+   */
+  public record Version(List<String> launcher, String program, Path schema) {
     static final Version INSTALLED =
-        new Version("ovs-vswitchd", Path.of("/usr/share/openvswitch/vswitch.ovsschema"));
+        new Version(List.of(), "ovs-vswitchd", Path.of("/usr/share/openvswitch/vswitch.ovsschema"));
   }
 
   /**
@@ -70,6 +74,7 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
     this.control =
         new Unixctl(
             this.folder.daemon(
+                version.launcher(),
                 version.program(),
                 database(),
                 "--enable-dummy=system",

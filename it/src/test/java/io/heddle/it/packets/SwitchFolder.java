@@ -32,9 +32,15 @@ final class SwitchFolder {
 
   /** Starts a daemon, and returns its control socket once that exists. */
   Path daemon(String program, String... words) throws IOException {
+    return daemon(List.of(), program, words);
+  }
+
+  /** The same through a command that executes its arguments. */
+  Path daemon(List<String> launcher, String program, String... words) throws IOException {
     var name = Path.of(program).getFileName().toString();
     var socket = folder.resolve(name + ".ctl");
-    var command = new ArrayList<>(List.of(program));
+    var command = new ArrayList<>(launcher);
+    command.add(program);
     command.addAll(List.of(words));
     command.add("--unixctl=" + socket);
     command.addAll(List.of("-vconsole:off", "--log-file=" + path(name + ".log")));
