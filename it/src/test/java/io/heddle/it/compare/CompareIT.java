@@ -25,7 +25,7 @@ import org.junit.jupiter.api.TestFactory;
  * properties for more networks.
  */
 class CompareIT {
-  private static final long FIRST = Long.getLong("compare.seed", 1);
+  private static final long FIRST = Long.getLong("compare.seed", 1035);
   private static final int NETWORKS = Integer.getInteger("compare.networks", 4);
 
   /** Shrinking takes minutes for each difference. */
