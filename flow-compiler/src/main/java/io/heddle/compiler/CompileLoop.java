@@ -12,12 +12,14 @@ import io.heddle.model.problem.UnmatchedInterfaces;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Layer;
 import io.heddle.plan.Plans;
 import io.heddle.plan.Plans.PlanChange;
 import io.heddle.plan.Unit;
 import io.heddle.plan.UnitKey;
 import io.heddle.punt.PuntedPacket;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -133,8 +135,10 @@ public final class CompileLoop implements Plans, AutoCloseable {
       problems.replaceCommon("compiler", network.problems());
     }
     progress.ran(System.nanoTime() - begun);
+    var concerned = concerned(step, snapshot.revision());
+    concerned.keySet().forEach(chassis -> progress.planChanged(chassis, snapshot.revision()));
     progress.compiled(snapshot.revision());
-    notify(step, snapshot.revision());
+    concerned.forEach((chassis, change) -> followers.get(chassis).forEach(f -> notify(f, change)));
     pace.ran(begun, System.nanoTime(), changes.size());
   }
 
@@ -159,22 +163,39 @@ public final class CompileLoop implements Plans, AutoCloseable {
       network = Network.of(features, snapshot);
       followers.keySet().stream()
           .filter(network::placed)
-          .forEach(chassis -> followers.get(chassis).forEach(f -> notify(f, wholePlan(chassis))));
+          .forEach(chassis -> followers.get(chassis).forEach(f -> begin(chassis, f)));
       return new Network.Step(Map.of(), Map.of(), true);
     }
   }
 
-  private void notify(Network.Step step, long revision) {
-    for (var entry : followers.entrySet()) {
-      var chassis = entry.getKey();
+  /** Returns the changes of the plans that have followers. */
+  private Map<UUID, PlanChange> concerned(Network.Step step, long revision) {
+    var concerned = new HashMap<UUID, PlanChange>();
+    if (step.units().isEmpty() && step.placements().isEmpty()) {
+      return concerned;
+    }
+    for (var chassis : followers.keySet()) {
       var replaced = step.placements().get(chassis);
       if (replaced != null && replaced.before().isEmpty()) {
-        entry.getValue().forEach(follower -> notify(follower, wholePlan(chassis)));
-      } else if (replaced != null || network.placed(chassis)) {
-        var change = change(chassis, step, revision);
-        entry.getValue().forEach(follower -> notify(follower, change));
+        concerned.put(chassis, wholePlan(chassis));
+      } else if (replaced != null || hasAny(network.layers(chassis), step.units().keySet())) {
+        concerned.put(chassis, change(chassis, step, revision));
       }
     }
+    return concerned;
+  }
+
+  /** Walks the smaller set. */
+  private static boolean hasAny(Set<Layer> some, Set<Layer> others) {
+    return some.size() < others.size()
+        ? !Collections.disjoint(others, some)
+        : !Collections.disjoint(some, others);
+  }
+
+  private void begin(UUID chassis, Follower follower) {
+    var plan = wholePlan(chassis);
+    progress.planChanged(chassis, plan.revision());
+    notify(follower, plan);
   }
 
   private static void notify(Follower follower, PlanChange change) {
@@ -191,7 +212,6 @@ public final class CompileLoop implements Plans, AutoCloseable {
     var replaced = step.placements().get(chassis);
     var layers = network.layers(chassis);
     if (replaced != null) {
-
       for (var layer : replaced.after()) {
         if (!replaced.before().contains(layer)) {
           network.units(layer).forEach(u -> set.put(u.key(), u));
@@ -231,7 +251,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
         () -> {
           followers.computeIfAbsent(chassis, c -> new HashSet<>()).add(follower);
           if (network.placed(chassis)) {
-            notify(follower, wholePlan(chassis));
+            begin(chassis, follower);
           }
         });
     return () -> unlessClosed(() -> unfollow(chassis, follower));
@@ -251,6 +271,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
     left.remove(follower);
     if (left.isEmpty()) {
       followers.remove(chassis);
+      progress.planUnknown(chassis);
     }
   }
 

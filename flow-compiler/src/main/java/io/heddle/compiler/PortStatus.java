@@ -97,6 +97,9 @@ public final class PortStatus implements AutoCloseable {
   /** Ports that wait for more than the flows of their chassis. Used only on this class's thread. */
   private final Map<Need, Set<UUID>> unreachable = new HashMap<>();
 
+  /** Ports to check again when a revision is compiled. Used only on this class's thread. */
+  private final Map<Long, Set<UUID>> uncompiled = new HashMap<>();
+
   /** Ports to check now. */
   private final Set<UUID> unchecked = new HashSet<>();
 
@@ -310,14 +313,28 @@ public final class PortStatus implements AutoCloseable {
       movedBy.remove(uuid);
       return Optional.empty();
     }
+    boolean compiled = progress.compiled() >= needed;
     if (progress.installed(chassis).orElse(0) < needed) {
       unconfirmed.computeIfAbsent(chassis, c -> new HashSet<>()).add(uuid);
+      if (!compiled) {
+        checkWhenCompiled(needed, uuid);
+      }
     } else if (port.getUp() || isReachable(new Need(chassis, needed), uuid)) {
       movedBy.remove(uuid);
       return Optional.of(true);
     }
     boolean bound = needed > Math.max(startedAt, epoch);
     return bound || !port.hasUp() ? Optional.of(false) : Optional.empty();
+  }
+
+  /** A chassis confirms no revision that leaves its flows unchanged. */
+  private void checkWhenCompiled(long revision, UUID port) {
+    if (!uncompiled.containsKey(revision)) {
+      BackgroundTasks.whenComplete(
+          progress.whenCompiled(revision),
+          (nothing, failure) -> inThread(() -> check(uncompiled.remove(revision))));
+    }
+    uncompiled.computeIfAbsent(revision, r -> new HashSet<>()).add(port);
   }
 
   /** Returns whether packets pass to and from the port. If not, it is checked again later. */

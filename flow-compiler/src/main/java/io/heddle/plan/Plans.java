@@ -7,8 +7,7 @@ import java.util.UUID;
 public interface Plans {
   /**
    * Sends the follower the chassis' whole plan as soon as it exists, then every change in order.
-   * Also sends revisions that change nothing in the plan, because these must be confirmed too. The
-   * follower must return quickly.
+   * The follower must return quickly.
    */
   Following follow(UUID chassis, Follower follower);
 

@@ -35,6 +35,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
@@ -151,14 +152,33 @@ class CompileLoopTest {
   }
 
   @Test
-  void followersReceiveRevisionsWithoutChanges() throws Exception {
+  void aSwitchHasRevisionsWithoutChangesAtOnce() throws Exception {
     chassis("hv1", 1);
     var follower = new Follower();
-    loop.follow(uuid("hv1"), follower);
+    var following = loop.follow(uuid("hv1"), follower);
     follower.await(1);
-    commit(Edit.transaction(TestNetwork.logicalSwitch("s1")));
-    var change = follower.await(2);
-    assertTrue(change.set().isEmpty() && change.removed().isEmpty() && !change.whole());
+    progress.installed(uuid("hv1"), 1);
+    compile(Edit.transaction(TestNetwork.logicalSwitch("s1")));
+    assertEquals(List.of(), List.copyOf(follower.changes));
+    assertEquals(OptionalLong.of(2), progress.installed(uuid("hv1")));
+
+    compile(
+        Edit.observation(
+            TestNetwork.port("p1", "s1", "unknown"), TestNetwork.bind("p1", "hv1", 1)));
+    compile(Edit.transaction(TestNetwork.logicalSwitch("s2")));
+    assertEquals(OptionalLong.of(2), progress.installed(uuid("hv1")));
+    progress.installed(uuid("hv1"), follower.await(3).revision());
+    assertEquals(OptionalLong.of(4), progress.installed(uuid("hv1")));
+
+    following.close();
+    compile(Edit.transaction(Edit.delete(LogicalSwitchPort.class, "p1")));
+    assertEquals(OptionalLong.of(4), progress.installed(uuid("hv1")), "nothing follows the plan");
+  }
+
+  private void compile(Transaction transaction) throws Exception {
+    commit(transaction);
+    progress.whenCompiled(store.snapshot().revision()).get(120, TimeUnit.SECONDS);
+    loop.read(Network::chassis).get(120, TimeUnit.SECONDS);
   }
 
   /**
@@ -213,16 +233,11 @@ class CompileLoopTest {
   @Test
   void reportsInterfacesWithoutAPort() throws Exception {
     chassis("hv1", 1);
-    var follower = new Follower();
-    loop.follow(uuid("hv1"), follower);
-    follower.await(1);
-    commit(Edit.observation(TestNetwork.bind("p1", "hv1", 1)));
-    follower.await(2);
+    compile(Edit.observation(TestNetwork.bind("p1", "hv1", 1)));
     var problem = problems.list().get(0);
     assertEquals("Chassis hv1", problem.kind() + " " + problem.name());
     assertTrue(problem.message().startsWith("interface \"if1\" has external_ids:iface-id \"p1\""));
-    commit(Edit.transaction(TestNetwork.logicalSwitch("s1"), TestNetwork.port("p1", "s1")));
-    follower.await(3);
+    compile(Edit.transaction(TestNetwork.logicalSwitch("s1"), TestNetwork.port("p1", "s1")));
     assertEquals(List.of(), problems.list());
   }
 
@@ -236,7 +251,11 @@ class CompileLoopTest {
         });
     var follower = new Follower();
     loop.follow(uuid("hv1"), follower);
-    commit(Edit.transaction(TestNetwork.logicalSwitch("s1")));
+    commit(
+        Edit.observation(
+            TestNetwork.logicalSwitch("s1"),
+            TestNetwork.port("p1", "s1"),
+            TestNetwork.bind("p1", "hv1", 1)));
     follower.await(2);
   }
 

@@ -1,5 +1,6 @@
 package io.heddle.compiler;
 
+import static io.heddle.model.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -143,6 +144,18 @@ class PortStatusTest {
     progress.installed(hv1, 1_000);
     commit(Edit.put(named("a").build()), TestNetwork.bind("a", "hv1", 1));
     await("a", false);
+    await("a", true);
+  }
+
+  @Test
+  void aPortComesUpWithARevisionThatChangesNoFlows() throws InterruptedException {
+    var chassis = store.snapshot().index(Chassis.class, "name", "hv1").iterator().next();
+    progress.planChanged(chassis, store.snapshot().revision());
+    progress.compiled(store.snapshot().revision());
+    progress.installed(chassis, store.snapshot().revision());
+    commit(Edit.put(named("a").build()), TestNetwork.bind("a", "hv1", 1));
+    eventually("the port waits", () -> progress.waiting() > 0);
+    progress.compiled(store.snapshot().revision());
     await("a", true);
   }
 }

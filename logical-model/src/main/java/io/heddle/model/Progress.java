@@ -1,11 +1,12 @@
 package io.heddle.model;
 
+import io.heddle.model.progress.HostWork;
+import io.heddle.model.progress.SwitchRevisions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
@@ -47,8 +48,7 @@ public final class Progress {
 
   private record Waiter(BooleanSupplier reached, CompletableFuture<Void> future) {}
 
-  /** Newest confirmed revision of each connected chassis. */
-  private final Map<UUID, Long> installed = new HashMap<>();
+  private final SwitchRevisions switches = new SwitchRevisions();
 
   private final Set<UUID> missed = new HashSet<>();
   private final List<Waiter> waiters = new ArrayList<>();
@@ -71,13 +71,25 @@ public final class Progress {
   private Set<String> others = Set.of();
   private boolean divided;
   private long epoch;
-  private Optional<UUID> lagging = Optional.empty();
-  private long compiled;
+
   private volatile Compiling compiling = new Compiling(0, 0);
 
   /** Records that the flows of this revision are compiled. */
   public void compiled(long revision) {
-    advance(() -> compiled = Math.max(compiled, revision));
+    advance(() -> switches.compiled(revision));
+  }
+
+  /**
+   * Records that a revision changes the plan of a chassis, before it is {@link #compiled(long)}.
+   * Once its switch confirms that revision, it has all later ones too, until the next call.
+   */
+  public synchronized void planChanged(UUID chassis, long revision) {
+    switches.planChanged(chassis, revision);
+  }
+
+  /** Records that {@link #planChanged} is no longer called for a chassis. */
+  public synchronized void planUnknown(UUID chassis) {
+    switches.planUnknown(chassis);
   }
 
   /** Records a run of the compiler. Only the compiler may call this, on one thread. */
@@ -105,7 +117,7 @@ public final class Progress {
     advance(
         () -> {
           missed.remove(chassis);
-          installed.merge(chassis, revision, Math::max);
+          switches.confirm(chassis, revision);
         });
     observers.forEach(o -> o.accept(chassis, revision));
   }
@@ -115,7 +127,7 @@ public final class Progress {
     advance(
         () -> {
           missed.remove(chassis);
-          installed.put(chassis, 0L);
+          switches.connect(chassis);
         });
   }
 
@@ -126,7 +138,7 @@ public final class Progress {
   public void missed(UUID chassis) {
     advance(
         () -> {
-          installed.remove(chassis);
+          switches.disconnect(chassis);
           missed.add(chassis);
         });
   }
@@ -135,7 +147,7 @@ public final class Progress {
   public void gone(UUID chassis) {
     advance(
         () -> {
-          installed.remove(chassis);
+          switches.disconnect(chassis);
           missed.remove(chassis);
           slowChassis.remove(chassis);
         });
@@ -192,8 +204,7 @@ public final class Progress {
           reports.keySet().retainAll(others);
           configuredReports.keySet().retainAll(others);
           slowMembers.keySet().retainAll(others);
-          installed.keySet().retainAll(connected);
-          connected.forEach(chassis -> installed.putIfAbsent(chassis, 0L));
+          switches.connectOnly(connected);
           missed.clear();
           missed.addAll(away);
         });
@@ -204,7 +215,7 @@ public final class Progress {
     advance(
         () -> {
           divided = false;
-          installed.clear();
+          switches.connectOnly(Set.of());
           missed.clear();
         });
   }
@@ -243,8 +254,20 @@ public final class Progress {
     if (!divided || !missed.isEmpty()) {
       return new Report(epoch, 0);
     }
-    var own = installed.keySet().stream().mapToLong(this::configured);
-    return new Report(epoch, own.reduce(compiled, Math::min));
+    return new Report(epoch, own(true));
+  }
+
+  /**
+   * The newest revision for which this member's chassis have their flows and configuration.
+   *
+   * @param slow whether overdue chassis count
+   */
+  private long own(boolean slow) {
+    var connected = switches.connected();
+    Predicate<UUID> counts =
+        chassis -> connected.contains(chassis) && (slow || !slowChassis.containsKey(chassis));
+    long flows = switches.everywhere(counts);
+    return connected.isEmpty() ? flows : work.configured(counts, flows);
   }
 
   /** Returns whether there are members that need the report. */
@@ -258,29 +281,28 @@ public final class Progress {
   }
 
   public synchronized long compiled() {
-    return compiled;
+    return switches.compiled();
   }
 
-  /** Returns the newest revision that the chassis confirmed; empty while it is not connected. */
+  /** Returns the newest revision whose flows the chassis has; empty while it is not connected. */
   public synchronized OptionalLong installed(UUID chassis) {
-    var revision = installed.get(chassis);
-    return revision == null ? OptionalLong.empty() : OptionalLong.of(revision);
+    return switches.of(chassis);
   }
 
   /** Like {@link #installed(UUID)}, but the host must also have its ports and queues. */
   public synchronized OptionalLong complete(UUID chassis) {
-    return installed.containsKey(chassis)
+    return switches.of(chassis).isPresent()
         ? OptionalLong.of(work.complete(configured(chassis)))
         : OptionalLong.empty();
   }
 
   private long configured(UUID chassis) {
-    return work.configured(chassis, installed.getOrDefault(chassis, 0L));
+    return work.configured(chassis, switches.of(chassis).orElse(0));
   }
 
   /** Completes when the flows of the revision are compiled. */
   public CompletableFuture<Void> whenCompiled(long revision) {
-    return when(() -> compiled >= revision);
+    return when(() -> switches.compiled() >= revision);
   }
 
   /**
@@ -303,19 +325,7 @@ public final class Progress {
   public CompletableFuture<Void> whenReachable(UUID chassis, long revision) {
     return when(
         () ->
-            complete(chassis).orElse(0) >= revision
-                && (!divided || (!anyLacks(revision) && everywhere(false) >= revision)));
-  }
-
-  /** Asks the chassis that was found last time first, so that few confirmations cause a search. */
-  private boolean anyLacks(long revision) {
-    Predicate<UUID> lacks =
-        chassis ->
-            installed.containsKey(chassis)
-                && !slowChassis.containsKey(chassis)
-                && configured(chassis) < revision;
-    lagging = lagging.filter(lacks).or(() -> installed.keySet().stream().filter(lacks).findAny());
-    return lagging.isPresent();
+            complete(chassis).orElse(0) >= revision && (!divided || everywhere(false) >= revision));
   }
 
   /**
@@ -325,12 +335,12 @@ public final class Progress {
   public void overdue(long revision) {
     change(
         () -> {
-          installed.keySet().stream()
+          switches.connected().stream()
               .filter(chassis -> work.complete(configured(chassis)) < revision)
-              .forEach(chassis -> slowChassis.put(chassis, compiled));
+              .forEach(chassis -> slowChassis.put(chassis, switches.compiled()));
           others.stream()
               .filter(m -> work.complete(of(reports, m), configured(m)) < revision)
-              .forEach(member -> slowMembers.put(member, compiled));
+              .forEach(member -> slowMembers.put(member, switches.compiled()));
         });
   }
 
@@ -344,11 +354,7 @@ public final class Progress {
         slow,
         all -> {
           var members = others.stream().filter(m -> all || !slowMembers.containsKey(m)).toList();
-          long own =
-              installed.keySet().stream()
-                  .filter(chassis -> all || !slowChassis.containsKey(chassis))
-                  .mapToLong(this::configured)
-                  .reduce(compiled, Math::min);
+          long own = own(all);
           return work.complete(
               members.stream().mapToLong(m -> of(reports, m)).reduce(own, Math::min),
               members.stream().mapToLong(this::configured).reduce(own, Math::min));

@@ -15,7 +15,6 @@ import io.heddle.plan.Unit;
 import io.heddle.punt.Injection;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -26,9 +25,9 @@ import java.util.stream.Stream;
  * and deleting the connections with removed back ends ({@link SessionStage#ENDED}).
  */
 final class FlowUpdate {
-  private final SwitchSession session;
+  private final Dialogue dialogue;
   private final Outbox outbox;
-  private final IntSupplier xids;
+
   private final Supplier<List<Injection>> afterFlows;
   private ZonePreparation zones = new ZonePreparation(new Bundle(), 0);
   private BundleDelivery delivery = BundleDelivery.ofNothing(0);
@@ -36,18 +35,12 @@ final class FlowUpdate {
   private final RepeatedDeletions repeated = new RepeatedDeletions();
 
   /**
-   * @param xids returns unused transaction IDs
    * @param afterFlows returns the packets to send between a bundle and its barrier
    */
-  FlowUpdate(
-      SwitchSession session,
-      Outbox outbox,
-      IntSupplier xids,
-      Supplier<List<Injection>> afterFlows) {
+  FlowUpdate(Dialogue dialogue, Outbox outbox, Supplier<List<Injection>> afterFlows) {
     this.afterFlows = afterFlows;
-    this.session = session;
+    this.dialogue = dialogue;
     this.outbox = outbox;
-    this.xids = xids;
   }
 
   ZonePreparation zones() {
@@ -80,8 +73,8 @@ final class FlowUpdate {
       deliver(zones.bundle(), zones.revision(), encoder);
       zones = new ZonePreparation(new Bundle(), 0);
     } else {
-      outbox.send(zones.next(xids.getAsInt()));
-      session.ask(SessionStage.ZONES, Requests.barrier(xids.getAsInt()));
+      outbox.send(zones.next(dialogue.nextXid()));
+      dialogue.ask(SessionStage.ZONES, Requests.barrier(dialogue.nextXid()));
     }
   }
 
@@ -89,14 +82,14 @@ final class FlowUpdate {
   private void deliver(Bundle bundle, long revision, UnitEncoder encoder) {
     if (bundle.isEmpty()) {
       delivery = BundleDelivery.ofNothing(revision);
-      session.ask(SessionStage.BUNDLE, Requests.barrier(xids.getAsInt()));
+      dialogue.ask(SessionStage.BUNDLE, Requests.barrier(dialogue.nextXid()));
       return;
     }
-    int open = xids.getAsInt();
-    delivery = new BundleDelivery(revision, bundle, open, xids.getAsInt());
+    int open = dialogue.nextXid();
+    delivery = new BundleDelivery(revision, bundle, open, dialogue.nextXid());
     var first = ByteSlice.of(Requests.bundle(open, Protocol.BUNDLE_OPEN));
-    var barrier = ByteSlice.of(Requests.barrier(xids.getAsInt()));
-    session.expectReply(SessionStage.BUNDLE);
+    var barrier = ByteSlice.of(Requests.barrier(dialogue.nextXid()));
+    dialogue.expectReply(SessionStage.BUNDLE);
     outbox.send(
         Iterators.concat(
             Iterators.singletonIterator(first),
@@ -114,6 +107,11 @@ final class FlowUpdate {
   /** Notes that the bundle has taken effect. */
   void committed() {
     repeated.add(ended);
+  }
+
+  /** Whether a deletion of connections waits to be repeated. */
+  boolean repeats() {
+    return !repeated.isEmpty();
   }
 
   /**
@@ -137,8 +135,8 @@ final class FlowUpdate {
     if (ended.isOver()) {
       return false;
     }
-    outbox.send(ended.next(xids.getAsInt()));
-    session.ask(SessionStage.ENDED, Requests.barrier(xids.getAsInt()));
+    outbox.send(ended.next(dialogue.nextXid()));
+    dialogue.ask(SessionStage.ENDED, Requests.barrier(dialogue.nextXid()));
     return true;
   }
 

@@ -60,6 +60,12 @@ final class OpenflowConnection implements ChannelReceiver {
   private boolean ended;
   private volatile SwitchState state;
 
+  /** Whether the connection is established and waits for nothing, so that few ticks are enough. */
+  private volatile boolean quiet;
+
+  /** When a tick was last scheduled. Used only by the caller of {@link #tick()}. */
+  private long ticked = since;
+
   OpenflowConnection(OpenflowChannel channel, Switchboard board) {
     this.channel = channel;
     this.outbox = new Outbox(channel);
@@ -78,7 +84,10 @@ final class OpenflowConnection implements ChannelReceiver {
   }
 
   SwitchState state() {
-    return state;
+    var last = state;
+    return packetIns
+        .map(packets -> last.withPunts(packets.counts().withLimited(last.punts().limited())))
+        .orElse(last);
   }
 
   String remote() {
@@ -250,11 +259,14 @@ final class OpenflowConnection implements ChannelReceiver {
   }
 
   /**
-   * Does periodic work. May be called from any thread; skipped while the previous call's work is
-   * still pending.
+   * Does periodic work, less often while the connection is quiet. To be called by one thread;
+   * skipped while the previous call's work is still pending.
    */
   void tick() {
-    if (ticking.compareAndSet(false, true)) {
+    long now = System.nanoTime();
+    boolean due = !quiet || now - ticked >= settings.quietTick().toNanos();
+    if (due && ticking.compareAndSet(false, true)) {
+      ticked = now;
       channel
           .executor()
           .execute(
@@ -336,6 +348,7 @@ final class OpenflowConnection implements ChannelReceiver {
             packetIns.map(SwitchPackets::counts).orElse(PuntCounts.NONE),
             Optional.empty(),
             Optional.empty());
+    quiet = session.map(SwitchSession::isQuiet).orElse(role() == Role.SLAVE);
     state = session.map(controlling -> controlling.state(now)).orElse(now);
   }
 

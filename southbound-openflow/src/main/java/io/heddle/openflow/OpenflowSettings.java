@@ -42,6 +42,12 @@ public record OpenflowSettings(
   /** OpenFlow port assigned by IANA. */
   public static final int PORT = 6653;
 
+  /** How often a connection that waits for nothing is checked. */
+  Duration quietTick() {
+    boolean sooner = !resync.isZero() && resync.compareTo(keepalive) < 0;
+    return (sooner ? resync : keepalive).dividedBy(2);
+  }
+
   public static OpenflowSettings defaults() {
     return new OpenflowSettings(
         new InetSocketAddress(PORT),

@@ -11,7 +11,8 @@ import java.util.UUID;
  * @param chassis empty until the switch is assigned to a chassis
  * @param datapathId 16 hexadecimal digits; empty until the switch has reported it
  * @param remote address and port of the current or last connection
- * @param revision newest revision that the switch confirmed over this connection; 0 for none
+ * @param revision newest revision whose flows the switch is known to have; 0 until it has confirmed
+ *     one over this connection
  * @param flows number of Heddle's flows on the switch
  * @param changes flows that were added or deleted over this connection
  * @param punts counts of packet-ins and packet-outs

@@ -44,6 +44,7 @@ final class Switchboard {
   private final Plans plans;
   private final PacketInReceiver packetInReceiver;
   private final Executor puntPool;
+  private final Progress progress;
   private final Problems problems;
   private final OpenflowSettings settings;
   private final UnitEncoder encoder = new UnitEncoder(true);
@@ -80,6 +81,7 @@ final class Switchboard {
     this.plans = plans;
     this.packetInReceiver = packetInReceiver;
     this.puntPool = puntPool;
+    this.progress = progress;
     this.problems = problems;
     this.directory = new ChassisDirectory(ownership);
     this.settings = settings;
@@ -177,14 +179,18 @@ final class Switchboard {
   private void changed(List<UUID> changed) {
     var now = directory.ownership();
     changed.forEach(chassis -> own.changed(directory.network(), now, chassis, System.nanoTime()));
-    for (var entry : List.copyOf(assigned.entrySet())) {
-      var datapathId = entry.getValue().state().datapathId();
-      if (!datapathId.map(directory::withDatapathId).orElse(List.of()).contains(entry.getKey())) {
-        entry.getValue().channel().close("its chassis was deleted or has another datapath id");
+    for (var chassis : changed) {
+      var connection = Optional.ofNullable(assigned.get(chassis));
+      var owners = connection.flatMap(c -> c.state().datapathId()).map(directory::withDatapathId);
+      if (!owners.orElse(List.of()).contains(chassis)) {
+        connection.ifPresent(
+            c -> c.channel().close("its chassis was deleted or has another datapath id"));
+      }
+      if (!directory.contains(chassis)) {
+        disconnected.remove(chassis);
+        zones.remove(chassis);
       }
     }
-    disconnected.keySet().removeIf(chassis -> !directory.contains(chassis));
-    zones.keySet().removeIf(chassis -> !directory.contains(chassis));
     waiting.identified().forEach(this::assign);
   }
 
@@ -284,6 +290,8 @@ final class Switchboard {
     loseControl(chassis);
     if (directory.contains(chassis)) {
       disconnected.put(chassis, last(chassis, connection.state(), ending));
+    } else {
+      zones.remove(chassis);
     }
   }
 
@@ -370,10 +378,22 @@ final class Switchboard {
   }
 
   List<SwitchState> switches() {
-    return Stream.concat(
-            open.stream().map(OpenflowConnection::state), disconnected.values().stream())
+    return Stream.concat(open.stream().map(this::state), disconnected.values().stream())
         .sorted(Comparator.comparing(SwitchState::remote))
         .toList();
+  }
+
+  /** A switch also has the later revisions that have not changed its flows. */
+  private SwitchState state(OpenflowConnection connection) {
+    var state = connection.state();
+    return state
+        .chassis()
+        .filter(chassis -> state.revision() > 0)
+        .map(
+            chassis ->
+                state.withRevision(
+                    Math.max(state.revision(), progress.installed(chassis).orElse(0))))
+        .orElse(state);
   }
 
   /** The open connections of switches that are assigned to a chassis. */

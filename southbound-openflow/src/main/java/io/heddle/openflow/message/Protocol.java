@@ -110,6 +110,7 @@ public final class Protocol {
   public static final int ROLE_STALE = 0;
   public static final int ERROR_METER_MOD_FAILED = 12;
   public static final int METER_EXISTS = 1;
+  public static final int METER_UNKNOWN = 3;
   public static final int ERROR_EXPERIMENTER = 0xffff;
 
   /** Tells a controller that another one has taken its role (ONF extension 191, OpenFlow 1.4). */

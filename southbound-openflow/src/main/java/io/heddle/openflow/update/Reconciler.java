@@ -38,7 +38,7 @@ public final class Reconciler {
   private final Units zoned = new Units();
 
   /** Units that changed since the last bundle, as they were then. */
-  private final Map<UnitKey, Optional<Unit>> dirty = new LinkedHashMap<>();
+  private Map<UnitKey, Optional<Unit>> dirty = new LinkedHashMap<>();
 
   /** How many units contain each flow, as of the last bundle. */
   private Cookies sent = Cookies.none();
@@ -50,6 +50,11 @@ public final class Reconciler {
    * Cookies of refused flows and the reasons. Such a flow is not sent again until its unit changes.
    */
   private final Map<Long, String> refused = new HashMap<>();
+
+  /**
+   * The result of {@link #refused()}, which searches the plan; empty after a change to these flows.
+   */
+  private Optional<List<Refused>> listed = Optional.empty();
 
   private boolean planned;
   private boolean synced;
@@ -161,7 +166,8 @@ public final class Reconciler {
       desired.get(key).ifPresent(now -> send(bundle, now));
     }
     dirty.values().forEach(before -> before.ifPresent(unit -> forget(bundle, unit)));
-    dirty.clear();
+    // Clearing would take as long as the largest change so far.
+    dirty = new LinkedHashMap<>();
     sent.compact();
     return bundle;
   }
@@ -170,6 +176,9 @@ public final class Reconciler {
     for (int i = 0; i < unit.flows().size(); i++) {
       long cookie = unit.flows().get(i).cookie();
       boolean again = refused.remove(cookie) != null;
+      if (again) {
+        listed = Optional.empty();
+      }
       boolean first = sent.add(cookie, 1) == 1;
       if (first || again) {
         bundle.add(unit, i);
@@ -201,6 +210,9 @@ public final class Reconciler {
   private void forget(Bundle bundle, Unit unit) {
     bundle.replaces(unit);
     for (var flow : unit.flows()) {
+      if (refused.containsKey(flow.cookie())) {
+        listed = Optional.empty();
+      }
       boolean last = sent.add(flow.cookie(), -1) == 0;
       if (last) {
         ZoneUses.forEach(flow, zones::remove);
@@ -232,6 +244,7 @@ public final class Reconciler {
     dirty.clear();
     var counts = new LongHashMap();
     synced = true;
+    listed = Optional.empty();
     zones = new ZoneUses();
     var used = dump.size() == 0 ? last : dump.zones();
     for (var unit : desired) {
@@ -284,15 +297,20 @@ public final class Reconciler {
   public void refuse(long cookie, String reason) {
     if (sent.count(cookie) != 0) {
       refused.put(cookie, reason);
+      listed = Optional.empty();
     }
   }
 
   /** All refused flows with their units. */
   public List<Refused> refused() {
-    var found = new ArrayList<Refused>();
-    if (refused.isEmpty()) {
-      return found;
+    if (listed.isEmpty()) {
+      listed = Optional.of(refused.isEmpty() ? List.of() : findRefused());
     }
+    return listed.get();
+  }
+
+  private List<Refused> findRefused() {
+    var found = new ArrayList<Refused>();
     for (var unit : desired) {
       for (var flow : unit.flows()) {
         var reason = refused.get(flow.cookie());

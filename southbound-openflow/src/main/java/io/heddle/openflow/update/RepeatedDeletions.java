@@ -34,6 +34,10 @@ public final class RepeatedDeletions {
     }
   }
 
+  public boolean isEmpty() {
+    return waiting.isEmpty();
+  }
+
   /**
    * Returns all connections whose time has come.
    *

@@ -1,23 +1,23 @@
-package io.heddle.model;
+package io.heddle.model.progress;
 
-import java.util.HashMap;
-import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /**
- * The part of {@link Progress} that is about the hosts' own databases: tunnels, patch ports and
- * queues that a revision still needs. Such work can add facts to the store, for instance the number
- * of a new patch port. The revision that caused the work then counts only together with the
- * revision that has these facts, its follow-up. Not thread-safe.
+ * The part of the progress of revisions that is about the hosts' own databases: tunnels, patch
+ * ports and queues that a revision still needs. Such work can add facts to the store, for instance
+ * the number of a new patch port. The revision that caused the work then counts only together with
+ * the revision that has these facts, its follow-up. Not thread-safe.
  */
-final class HostWork {
+public final class HostWork {
   /** Limit on remembered follow-ups. Only a chassis that is stuck can still lack the oldest. */
   private static final int FOLLOW_UPS = 256;
 
   /** The oldest revision for which each chassis may need work. */
-  private final Map<UUID, Long> pending = new HashMap<>();
+  private final OldestFirst pending = new OldestFirst();
 
   /** The oldest cause of each follow-up. */
   private final NavigableMap<Long, Long> followUps = new TreeMap<>();
@@ -25,47 +25,55 @@ final class HostWork {
   /** The newest revision whose work is known. Without an OVSDB side, no revision needs any. */
   private long examined = Long.MAX_VALUE;
 
-  void examined(long revision) {
+  public void examined(long revision) {
     examined = examined == Long.MAX_VALUE ? revision : Math.max(examined, revision);
   }
 
-  void pending(UUID chassis, long since) {
+  public void pending(UUID chassis, long since) {
     pending.put(chassis, since);
   }
 
   /**
    * @param followUp a revision with the facts that the work has caused, or 0
    */
-  void done(UUID chassis, long followUp) {
-    var cause = pending.remove(chassis);
-    if (cause != null && followUp > cause) {
-      followUps.merge(followUp, cause, Math::min);
+  public void done(UUID chassis, long followUp) {
+    var cause = pending.remove(chassis).filter(since -> followUp > since);
+    if (cause.isPresent()) {
+      followUps.merge(followUp, cause.get(), Math::min);
       if (followUps.size() > FOLLOW_UPS) {
         followUps.pollFirstEntry();
       }
     }
   }
 
-  void clear() {
+  public void clear() {
     pending.clear();
     followUps.clear();
     examined = Long.MAX_VALUE;
   }
 
   /** Returns the newest revision for which a chassis has both its flows and its configuration. */
-  long configured(UUID chassis, long flows) {
-    var since = pending.get(chassis);
+  public long configured(UUID chassis, long flows) {
+    return configured(pending.get(chassis), flows);
+  }
+
+  /** The same for all chassis that count. */
+  public long configured(Predicate<UUID> counts, long flows) {
+    return configured(pending.oldest(counts), flows);
+  }
+
+  private long configured(Optional<Long> since, long flows) {
     long known = Math.min(flows, examined);
-    return since == null ? known : Math.max(0, Math.min(known, since - 1));
+    return since.isEmpty() ? known : Math.max(0, Math.min(known, since.get() - 1));
   }
 
   /** Returns the newest revision that has no follow-up after the configured one. */
-  long complete(long configured) {
+  public long complete(long configured) {
     return complete(configured, configured);
   }
 
   /** The same, but no newer than the limit. */
-  long complete(long limit, long configured) {
+  public long complete(long limit, long configured) {
     long complete = limit;
     for (long cause : followUps.tailMap(configured, false).values()) {
       complete = Math.min(complete, cause - 1);

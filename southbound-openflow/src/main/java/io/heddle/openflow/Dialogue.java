@@ -1,0 +1,84 @@
+package io.heddle.openflow;
+
+import java.time.Duration;
+
+/**
+ * The stage of a session, and the reply or pause that ends it. Runs on the connection's executor.
+ */
+final class Dialogue {
+  private final Outbox outbox;
+  private final Duration replyLimit;
+  private SessionStage stage = SessionStage.ROLE;
+  private int xid;
+
+  /** Transaction ID of the expected reply. */
+  private int awaited;
+
+  /** Deadline of the reply, or end of the pause; by {@link System#nanoTime}. */
+  private long deadline;
+
+  /**
+   * @param xid last transaction ID used on the connection
+   */
+  Dialogue(Outbox outbox, Duration replyLimit, int xid) {
+    this.outbox = outbox;
+    this.replyLimit = replyLimit;
+    this.xid = xid;
+  }
+
+  SessionStage stage() {
+    return stage;
+  }
+
+  boolean isIn(SessionStage some) {
+    return stage == some;
+  }
+
+  /** Returns an unused transaction ID. */
+  int nextXid() {
+    return ++xid;
+  }
+
+  int lastXid() {
+    return xid;
+  }
+
+  /** Whether a message with this transaction ID is the expected reply. */
+  boolean awaits(int id) {
+    return id == awaited;
+  }
+
+  /** Enters a stage that neither a reply nor time ends. */
+  void enter(SessionStage next) {
+    stage = next;
+  }
+
+  /**
+   * Sends a request with the last transaction ID, and enters the stage that ends with its reply.
+   */
+  void ask(SessionStage next, byte[] request) {
+    expectReply(next);
+    outbox.send(request);
+  }
+
+  /** Enters a stage that ends with the reply to the request with the last transaction ID. */
+  void expectReply(SessionStage next) {
+    awaited = xid;
+    pause(next, replyLimit.toNanos());
+  }
+
+  /** Enters a stage that ends after some time. */
+  void pause(SessionStage next, long nanos) {
+    stage = next;
+    deadline = System.nanoTime() + nanos;
+  }
+
+  /** Gives the switch the whole time for its reply again, because it has made progress. */
+  void extend() {
+    pause(stage, replyLimit.toNanos());
+  }
+
+  boolean isOverdue(long now) {
+    return now - deadline > 0;
+  }
+}

@@ -1,0 +1,305 @@
+package io.heddle.openflow;
+
+import io.heddle.openflow.SwitchProblems.MissingFunction;
+import io.heddle.openflow.message.Protocol;
+import io.heddle.openflow.message.Requests;
+import io.heddle.openflow.message.SwitchError;
+import io.heddle.openflow.message.UnitEncoder;
+import io.heddle.openflow.update.Bundle;
+import io.heddle.openflow.update.BundleDelivery;
+import io.heddle.openflow.update.Meters;
+import io.heddle.openflow.update.Reconciler;
+import io.heddle.plan.Plans.PlanChange;
+import java.nio.ByteBuffer;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the flows of one switch equal to its plan: reads them back, sends the difference and then
+ * every change of the plan. At most one bundle is in progress; changes that arrive meanwhile are
+ * merged into the next one. Runs on the connection's executor.
+ */
+final class FlowInstaller {
+  private static final Logger LOG = LoggerFactory.getLogger(FlowInstaller.class);
+
+  private final SwitchSession session;
+  private final UUID chassis;
+  private final Dialogue dialogue;
+  private final Outbox outbox;
+  private final Switchboard board;
+  private final SwitchProblems switchProblems;
+  private final FlowUpdate update;
+  private final Reconciler reconciler = new Reconciler();
+  private final SwitchInventory inventory = new SwitchInventory();
+  private final FailedBundles failedBundles = new FailedBundles();
+
+  /**
+   * Transaction ID of the requests that configure packet-ins, meters and groups. The switch answers
+   * them only with errors.
+   */
+  private int setupXid;
+
+  /** Number of flows in all bundles that the switch has applied. */
+  private long changes;
+
+  private long confirmed;
+
+  FlowInstaller(
+      SwitchSession session,
+      Dialogue dialogue,
+      Outbox outbox,
+      Switchboard board,
+      SwitchProblems switchProblems) {
+    this.session = session;
+    this.chassis = session.chassis();
+    this.dialogue = dialogue;
+    this.outbox = outbox;
+    this.board = board;
+    this.switchProblems = switchProblems;
+    this.update = new FlowUpdate(dialogue, outbox, board::afterFlows);
+  }
+
+  Reconciler reconciler() {
+    return reconciler;
+  }
+
+  Meters meters() {
+    return inventory.meters();
+  }
+
+  /** Adds what is known about the flows to the state of the connection. */
+  SwitchState state(SwitchState connected) {
+    return connected.with(
+        state ->
+            state
+                .revision(confirmed)
+                .flows(reconciler.flows())
+                .changes(changes)
+                .lastResync(inventory.lastCompared()));
+  }
+
+  /** Tells the switch which packets to send to its new master. */
+  void configure() {
+    setupXid = dialogue.nextXid();
+    outbox.send(Requests.configuration(setupXid));
+  }
+
+  /** Reports the confirmed revision again if the switch has the whole plan. */
+  void confirmAgain() {
+    if (dialogue.isIn(SessionStage.CURRENT)) {
+      confirm(confirmed);
+    }
+  }
+
+  /** Leaves the zones in use to the chassis' next session. */
+  void end() {
+    if (dialogue.isIn(SessionStage.CURRENT)) {
+      board.remember(chassis, reconciler.zones());
+    } else if (dialogue.isIn(SessionStage.BUNDLE) || dialogue.isIn(SessionStage.ENDED)) {
+      board.remember(chassis, update.ended().interrupted());
+    }
+  }
+
+  /** Whether the switch has the whole plan, and no deletion of connections has to be repeated. */
+  boolean isQuiet() {
+    return dialogue.isIn(SessionStage.CURRENT) && !update.repeats();
+  }
+
+  /** Does periodic work while the switch has the whole plan. */
+  void tick(long now) {
+    if (!update.repeat(now, confirmed, reconciler.zones().backends())
+        && inventory.isDue(board.settings().resync(), now)) {
+      readBack();
+    }
+  }
+
+  /** Takes the expected multipart reply; returns false if no read-back is in progress. */
+  boolean takes(ByteBuffer reply) {
+    boolean reads = dialogue.isIn(SessionStage.METERS) || dialogue.isIn(SessionStage.FLOWS);
+    if (reads) {
+      read(reply);
+    }
+    return reads;
+  }
+
+  /** Takes the switch's reply to a bundle control request. */
+  void acknowledged(int xid, int control) {
+    update.delivery().acknowledged(xid, control);
+  }
+
+  /** Takes the reply to the expected barrier. */
+  void barrierPassed() {
+    switch (dialogue.stage()) {
+      case ZONES -> update.proceed(encoder());
+      case BUNDLE -> settle();
+      case ENDED -> complete();
+      default -> {}
+    }
+  }
+
+  /** Handles the error if it concerns flows or what they need; returns whether it does. */
+  boolean handles(SwitchError error) {
+    if (dialogue.isIn(SessionStage.BUNDLE) && update.delivery().handles(error)) {
+      LOG.debug("{}: {}", board.directory().name(chassis), error);
+    } else if (error.xid() == setupXid) {
+      setupFails(error);
+    } else if (dialogue.isIn(SessionStage.ZONES) && update.zones().handles(error)) {
+      switchProblems.lacks(MissingFunction.ZONE_FLUSH, error);
+    } else if (dialogue.isIn(SessionStage.ENDED) && update.ended().handles(error)) {
+      switchProblems.lacks(MissingFunction.CONNECTION_FLUSH, error);
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  void plan(PlanChange change) {
+    reconciler.plan(change);
+    proceed();
+  }
+
+  /** Reads the meters and flows of the switch, to compare them with the plan. */
+  void readBack() {
+    inventory.forget();
+    dialogue.ask(SessionStage.METERS, Requests.meters(dialogue.nextXid()));
+  }
+
+  private void read(ByteBuffer reply) {
+    boolean last = inventory.take(reply, dialogue.stage());
+    dialogue.extend();
+    if (last && dialogue.isIn(SessionStage.FLOWS)) {
+      dialogue.enter(SessionStage.PLAN);
+      proceed();
+    } else if (last) {
+      if (!inventory.meters().possible()) {
+        switchProblems.lacks(
+            MissingFunction.METERS,
+            "its datapath has no meters (Linux has them since 4.18); update its kernel");
+      }
+      dialogue.ask(SessionStage.FLOWS, Requests.flows(dialogue.nextXid()));
+    }
+  }
+
+  /** Sends the next changes unless a request is in progress. */
+  private void proceed() {
+    if (dialogue.isIn(SessionStage.PLAN) && reconciler.planned()) {
+      var bundle = compare();
+      inventory.meters().exactly(setupXid, bundle.meters()).ifPresent(outbox::send);
+      inventory.groups().also(setupXid, bundle.groups()).ifPresent(outbox::send);
+      send(bundle);
+    } else if (dialogue.isIn(SessionStage.CURRENT) && reconciler.due()) {
+      var bundle = reconciler.next();
+      if (bundle.isEmpty()) {
+        confirm(reconciler.revision());
+        session.report();
+      } else {
+        inventory.meters().also(setupXid, bundle.meters()).ifPresent(outbox::send);
+        inventory.groups().also(setupXid, bundle.groups()).ifPresent(outbox::send);
+        send(bundle);
+      }
+    } else if (dialogue.isIn(SessionStage.CURRENT) && reconciler.revision() != confirmed) {
+      confirm(reconciler.revision());
+    }
+  }
+
+  /** Compares the flows just read back with the plan. */
+  private Bundle compare() {
+    var bundle = reconciler.resync(inventory.flows(), inventory.meters(), board.lastZones(chassis));
+    LOG.info(
+        "{}: {} flows on the switch, {} in the plan, {} changes",
+        board.directory().name(chassis),
+        inventory.flows().size(),
+        reconciler.flows(),
+        bundle.count());
+    if (inventory.lastCompared().isPresent() && !bundle.isEmpty()) {
+      switchProblems.noted("its flows differed from the plan by " + bundle.count());
+    }
+    inventory.compared();
+    return bundle;
+  }
+
+  private void send(Bundle bundle) {
+    update.begin(bundle, reconciler.revision(), reconciler.zoned(), encoder());
+  }
+
+  private UnitEncoder encoder() {
+    return board.encoder(inventory.meters().possible());
+  }
+
+  /** Handles the outcome of the bundle. */
+  private void settle() {
+    var delivery = update.delivery();
+    delivery.refused().forEach(reconciler::refuse);
+    if (delivery.committed()) {
+      changes += delivery.count();
+      failedBundles.over();
+      switchProblems.unblocked();
+      update.committed();
+      complete();
+    } else {
+      failed(delivery);
+      finish();
+    }
+  }
+
+  /** Deletes connections with removed back ends. Only then the revision counts as installed. */
+  private void complete() {
+    if (!update.endConnections()) {
+      dialogue.enter(SessionStage.CURRENT);
+      confirm(update.delivery().revision());
+      finish();
+    }
+  }
+
+  private void finish() {
+    update.forget(confirmed);
+    session.report();
+    proceed();
+  }
+
+  /**
+   * Handles a bundle that was not applied, or only in part. Reads the flows back and tries again
+   * without the refused flows.
+   */
+  private void failed(BundleDelivery delivery) {
+    failedBundles.add();
+    switchProblems.noted("a bundle failed: " + delivery.fault());
+    LOG.warn(
+        "{}: a bundle failed: {}; rejected flows: {}",
+        board.directory().name(chassis),
+        delivery.fault(),
+        delivery.refused());
+    if ((delivery.expired() || !delivery.refused().isEmpty()) && failedBundles.few()) {
+      readBack();
+      return;
+    }
+    switchProblems.blocked(
+        "its flows cannot be changed: " + delivery.fault() + "; see the log of ovs-vswitchd",
+        "a bundle failed: " + delivery.fault());
+    dialogue.pause(SessionStage.RESTING, failedBundles.restNanos());
+  }
+
+  private void confirm(long revision) {
+    confirmed = revision;
+    session.installed(revision);
+  }
+
+  /**
+   * Reports a problem, but keeps the session. Without packet-ins only the functions that need the
+   * controller are missing; without a meter packet-ins still work.
+   */
+  private void setupFails(SwitchError error) {
+    // Another program has added or deleted the meter since it was read. The next read-back sees that.
+    if (error.is(Protocol.ERROR_METER_MOD_FAILED, Protocol.METER_EXISTS)
+        || error.is(Protocol.ERROR_METER_MOD_FAILED, Protocol.METER_UNKNOWN)) {
+      return;
+    }
+    error.meter().ifPresent(inventory.meters()::refuse);
+    boolean ofMeter = error.meter().isPresent();
+    if (switchProblems.lacks(
+        ofMeter ? MissingFunction.METERS : MissingFunction.PACKET_INS, error)) {
+      session.report();
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package io.heddle.openflow;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.Iterators;
+import io.heddle.compiler.TestNetwork;
+import io.heddle.model.Edit;
+import io.heddle.model.Progress;
+import io.heddle.model.Work;
+import io.heddle.openflow.message.UnitEncoder;
+import io.heddle.openflow.update.FlowDump;
+import io.heddle.openflow.update.Meters;
+import io.heddle.openflow.update.Reconciler;
+import io.heddle.openflow.update.ZoneUses;
+import io.heddle.plan.Plans.PlanChange;
+import io.heddle.v1.Chassis;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.IntToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A change costs nothing for other switches, and for its own switch no more than its flows. */
+class SwitchLocalityTest {
+  /** A switch with the plan of a host that has one switch of ten ports for each number. */
+  private static final class Host {
+    final Work work = new Work();
+    final Reconciler reconciler = new Reconciler();
+    final TestNetwork network;
+    final UUID chassis;
+
+    Host(int switches) {
+      network = TestNetwork.of(switches, 10, 1);
+      chassis = network.uuid(Chassis.class, "hv0");
+      var plan = network.network().plan(chassis).toList();
+      reconciler.plan(new PlanChange(1, true, plan, List.of()));
+      reconciler.resync(new FlowDump(), new Meters(), ZoneUses.NONE);
+      var any =
+          plan.stream()
+              .flatMap(unit -> unit.flows().stream())
+              .filter(flow -> flow.table().number() == 0)
+              .toList();
+      reconciler.refuse(any.get(0).cookie(), "a flow that the switch lacks for good");
+    }
+
+    long addPort(int n) {
+      var step =
+          network.commit(
+              Edit.observation(
+                  TestNetwork.port("new" + n, "s0", TestNetwork.address(50_000 + n)),
+                  TestNetwork.bind("new" + n, "hv0", 50_000 + n)));
+      var own =
+          step.units().entrySet().stream()
+              .filter(e -> network.network().layers(chassis).contains(e.getKey()))
+              .map(Map.Entry::getValue)
+              .toList();
+      var change =
+          new PlanChange(
+              1 + n,
+              false,
+              own.stream().flatMap(units -> units.set().stream()).toList(),
+              own.stream().flatMap(units -> units.removed().stream()).toList());
+      work.run(
+          () -> {
+            reconciler.plan(change);
+            var bundle = reconciler.next();
+            assertTrue(Iterators.size(bundle.messages(new UnitEncoder(true))) > 0);
+            assertFalse(reconciler.refused().isEmpty());
+          });
+      return work.take();
+    }
+  }
+
+  @Test
+  void aBundleCostsWhatItChanges() {
+    Work.assertLocal("a port", new Host(2)::addPort, new Host(100)::addPort);
+  }
+
+  /** Returns the work to follow a revision that changes one of several switches. */
+  private static IntToLongFunction revisions(int switches) {
+    var progress = new Progress();
+    var all =
+        IntStream.range(0, switches).mapToObj(n -> new UUID(1, n)).collect(Collectors.toSet());
+    progress.divided(1, Set.of(), all, Set.of());
+    all.forEach(chassis -> progress.planChanged(chassis, 1));
+    progress.compiled(1);
+    all.forEach(chassis -> progress.installed(chassis, 1));
+    var work = new Work();
+    return n -> {
+      work.run(
+          () -> {
+            var installed = progress.whenInstalled(1 + n);
+            progress.planChanged(new UUID(1, n), 1 + n);
+            progress.compiled(1 + n);
+            assertFalse(installed.isDone());
+            progress.installed(new UUID(1, n), 1 + n);
+            assertTrue(installed.isDone(), "it waits for other switches");
+          });
+      return work.take();
+    };
+  }
+
+  @Test
+  void aRevisionWaitsOnlyForTheSwitchesThatItChanges() {
+    Work.assertLocal("a revision", revisions(20), revisions(1_000));
+  }
+}
