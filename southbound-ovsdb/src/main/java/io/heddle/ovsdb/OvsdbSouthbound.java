@@ -288,11 +288,11 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
       var snapshot = context.store().snapshot();
       var ownership = context.ownership().apply(snapshot);
       var rows = new HashMap<>(snapshot.rows(Chassis.class));
-      rows.values().removeIf(row -> !ownership.owns(row.name()));
-      absentSince.keySet().removeIf(c -> connected.contains(c) || !rows.containsKey(c));
+      rows.values().removeIf(row -> connected.contains(row.uuid()) || !ownership.owns(row.name()));
+      absentSince.keySet().retainAll(rows.keySet());
       rows.forEach(
           (uuid, row) -> {
-            if (!connected.contains(uuid) && isOver(uuid)) {
+            if (isOver(uuid)) {
               var why =
                   dialer
                       .failure(uuid)

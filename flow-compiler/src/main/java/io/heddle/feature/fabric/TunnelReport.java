@@ -10,6 +10,7 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -97,16 +97,21 @@ final class TunnelReport {
       peers.computeIfAbsent(pair.from(), c -> new TreeSet<>()).add(pair.to());
       peers.computeIfAbsent(pair.to(), c -> new TreeSet<>()).add(pair.from());
     }
-    while (!peers.isEmpty()) {
-      var worst =
-          new TreeMap<>(peers)
-              .entrySet().stream()
-                  .max((a, b) -> Integer.compare(a.getValue().size(), b.getValue().size()))
-                  .orElseThrow();
-      assigned.put(worst.getKey(), worst.getValue());
-      peers.remove(worst.getKey());
-      peers.values().forEach(others -> others.remove(worst.getKey()));
-      peers.values().removeIf(Set::isEmpty);
+    var worstLast =
+        new TreeSet<>(
+            Comparator.<UUID>comparingInt(c -> peers.get(c).size())
+                .thenComparing(Comparator.reverseOrder()));
+    worstLast.addAll(peers.keySet());
+    while (!worstLast.isEmpty()) {
+      var worst = worstLast.pollLast();
+      assigned.put(worst, peers.get(worst));
+      for (var other : peers.get(worst)) {
+        worstLast.remove(other);
+        peers.get(other).remove(worst);
+        if (!peers.get(other).isEmpty()) {
+          worstLast.add(other);
+        }
+      }
     }
     return assigned;
   }
