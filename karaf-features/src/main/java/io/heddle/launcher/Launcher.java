@@ -35,6 +35,7 @@ public final class Launcher {
       System.exit(REFUSED);
     }
     watch();
+    IdleCollections.start();
     System.exit(CONTAINER.run(args));
   }
 
