@@ -3,6 +3,7 @@ package io.heddle.model.apply;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Edit;
 import io.heddle.model.Work;
@@ -75,8 +76,9 @@ class CommitLocalityTest {
               StateDeltas.of(before, transaction, applied)
                   .ifPresent(
                       delta ->
-                          assertDoesNotThrow(() -> StateDeltas.apply(before, delta))
-                              .orElseThrow()));
+                          assertTrue(
+                              assertDoesNotThrow(() -> StateDeltas.apply(before, delta))
+                                  .isPresent())));
       snapshot = applied.snapshot();
       return work.take();
     }

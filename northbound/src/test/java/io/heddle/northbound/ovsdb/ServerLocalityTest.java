@@ -154,7 +154,9 @@ class ServerLocalityTest {
       var applied = StateMachine.apply(before, transaction);
       StateDeltas.of(before, transaction, applied)
           .ifPresent(
-              delta -> assertDoesNotThrow(() -> StateDeltas.apply(before, delta)).orElseThrow());
+              delta ->
+                  assertTrue(
+                      assertDoesNotThrow(() -> StateDeltas.apply(before, delta)).isPresent()));
       snapshot = applied.snapshot();
       listeners.forEach(listener -> listener.committed(snapshot, applied.changes()));
       return CompletableFuture.completedFuture(applied.outcome());
