@@ -20,7 +20,7 @@ type version struct{ *strings.Replacer }
 
 var (
 	ipv4 = version{strings.NewReplacer()}
-	ipv6 = version{strings.NewReplacer("10.244.1.", "fd00:1::", "10.244.2.", "fd00:2::", "10.96.0.", "fd00:96::", "192.0.2.", "2001:db8::",
+	ipv6 = version{strings.NewReplacer("10.244.1.", "fd00:1::", "10.244.2.", "fd00:2::", "10.244.3.", "fd00:3::", "10.96.0.", "fd00:96::", "192.0.2.", "2001:db8::",
 		"198.51.100.", "2001:db8:51::", "203.0.113.", "2001:db8:113::", "127.0.0.1", "::1", "/24", "/64", "/32", "/128",
 		"ip route", "ip -6 route", "table ip", "table ip6", "ip daddr", "ip6 daddr")}
 )
@@ -89,6 +89,12 @@ func (c *cluster) note(pairs ...string) {
 		pairs[i], pairs[i+1] = "heddle-host:"+pairs[i], c.of(pairs[i+1])
 	}
 	c.mark("heddle0", pairs...)
+}
+
+// apply also waits for the end of the round, which flushes UDP connections after the new rules work. Routes come last.
+func (c *cluster) apply(pairs ...string) {
+	c.note(append(pairs, "pods:last", `["10.244.3.0/24"]`)...)
+	await(c.t, "dev heddle0", func() string { return c.sh("ip route get %s", c.of("10.244.3.1")) })
 }
 
 // at parses an IPv4 address with a port, and translates it.

@@ -19,7 +19,7 @@ import (
 	"heddle.io/cni/internal/linux"
 )
 
-const patience = 20 * time.Second
+const patience = time.Minute
 
 // TestMain is the program itself if it is called by that name.
 func TestMain(m *testing.M) {

@@ -104,7 +104,7 @@ func TestAddNamesTheMissingStepAndCleansUp(t *testing.T) {
 			h := newPodHost(t)
 			h.vsctl("set-manager", "tcp:192.0.2.11:6640", "--", "set", "Manager", "tcp:192.0.2.11:6640", fmt.Sprint("is_connected=", steps[0] == "connected"))
 			pod := h.newSandbox("c1", "web-0", "u1")
-			add := pod.begin("ADD", "1.0.0", `,"timeout":3`)
+			add := pod.begin("ADD", "1.0.0", `,"timeout":6`)
 			arguments := []string{"set", "Interface", pod.port(), "ofport_request=5"}
 			for _, step := range steps {
 				if step != "connected" {

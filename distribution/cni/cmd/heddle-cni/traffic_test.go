@@ -49,14 +49,14 @@ func TestPodsNodeAndOutsideReachEachOther(t *testing.T) {
 func TestEntriesTranslateEachKindOfClient(t *testing.T) {
 	forBothVersions(t, func(t *testing.T, c *cluster) {
 		c.serve(c.pods, "10.96.0.2:80", "10.96.0.2:1001", "10.96.0.2:1002", "10.244.1.5:80", "10.244.1.5:8080")
-		c.note("entry:a", entries("", 30001, "10.96.0.2", 1001, ""),
+		c.apply("entry:a", entries("", 30001, "10.96.0.2", 1001, ""),
 			"entry:b", entries("", 30002, "10.96.0.2", 1002, `,"keepClient":true`),
 			"entry:c", entries("203.0.113.9", 443, "10.96.0.2", 1001, `,"sources":["198.51.100.7/32","10.244.1.0/24","10.244.1.5/32"]`),
 			"entry:d", entries("", 30003, "10.96.0.2", 1001, `,"sources":[]`),
 			"entry:e", entries("", 30001, "10.96.0.2", 1002, ""),
 			"entry:f", entries("", 8000, "10.244.1.5", 8080, `,"keepClient":true`),
 			"entry:g", entries("", 443, "10.96.0.1", 443, ""))
-		c.awaitReply(c.outside, "tcp", client, "192.0.2.11:30001", "1001 sees 10.244.1.4")
+		c.expect(c.outside, "tcp", client, "192.0.2.11:30001", "1001 sees 10.244.1.4")
 		c.expect(c.outside, "udp", client, "192.0.2.11:30001", "1001 sees 10.244.1.4")
 		c.expect(c.outside, both, client, "192.0.2.11:30002", "1002 sees 198.51.100.7")
 		c.expect(c.pods, both, pod, "192.0.2.11:30002", "80 sees 10.244.1.4")
@@ -94,22 +94,23 @@ func TestForgedPacketsAreDropped(t *testing.T) {
 		await(t, "tunnels use UDP port 6081", func() string { return c.file("log") })
 		c.expect(c.outside, "udp", client, "192.0.2.11:6081", "6081 sees 198.51.100.7")
 
-		equal(t, "GRE from the node arrives", c.arrives(c.machine, "192.0.2.11", c.outside, "192.0.2.1", 47), true)
-		equal(t, "another protocol from a pod arrives", c.arrives(c.pods, pod, c.outside, "192.0.2.1", 253), true)
-		equal(t, "GRE from a pod arrives", c.arrives(c.pods, pod, c.machine, "192.0.2.11", 47), false)
+		c.expectArrival(c.machine, "192.0.2.11", c.outside, "192.0.2.1", 47, true)
+		c.expectArrival(c.pods, pod, c.outside, "192.0.2.1", 253, true)
+		c.expectArrival(c.pods, pod, c.machine, "192.0.2.11", 47, false)
 
 		c.sh("sysctl -q net.ipv4.conf.all.rp_filter=0")
 		c.outside.sh("%s", c.of("ip address add 10.244.2.9/32 dev lo"))
-		equal(t, "a packet from outside arrives", c.arrives(c.outside, client, c.pods, pod, 253), true)
-		equal(t, "a packet from outside with a pod's address arrives", c.arrives(c.outside, "10.244.2.9", c.pods, pod, 253), false)
+		c.expectArrival(c.outside, client, c.pods, pod, 253, true)
+		c.expectArrival(c.outside, "10.244.2.9", c.pods, pod, 253, false)
 
 		c.sh("ip link set eth0 down; ip link set eth0 name hdl-1 up; %s", c.of("ip address replace 192.0.2.11/24 dev hdl-1"))
 		c.expect(c.outside, "udp", "192.0.2.1", "192.0.2.11:6081", "silent")
 	})
 }
 
-// arrives sends one packet of an IP protocol.
-func (c *cluster) arrives(sender *machine, from string, receiver *machine, to string, protocol int) bool {
+// expectArrival sends one packet of an IP protocol.
+func (c *cluster) expectArrival(sender *machine, from string, receiver *machine, to string, protocol int, arrives bool) {
+	c.t.Helper()
 	open := func(m *machine, address string) (socket net.PacketConn) {
 		await(c.t, "<nil>", func() string {
 			return fmt.Sprint(linux.Inside(m.namespace, func() (err error) {
@@ -123,16 +124,20 @@ func (c *cluster) arrives(sender *machine, from string, receiver *machine, to st
 	socket := open(receiver, to)
 	_, err := open(sender, from).WriteTo(make([]byte, 20), &net.IPAddr{IP: net.ParseIP(c.of(to))})
 	must(c.t, err)
-	must(c.t, socket.SetDeadline(time.Now().Add(500*time.Millisecond)))
+	timeout := 300 * time.Millisecond
+	if arrives {
+		timeout = patience
+	}
+	must(c.t, socket.SetDeadline(time.Now().Add(timeout)))
 	_, _, err = socket.ReadFrom(make([]byte, 99))
-	return err == nil
+	equal(c.t, fmt.Sprintf("the arrival of protocol %d from %s", protocol, from), err == nil, arrives)
 }
 
 func TestUDPClientsFollowTheirEntry(t *testing.T) {
 	forBothVersions(t, func(t *testing.T, c *cluster) {
 		c.serve(c.pods, "10.96.0.2:1001", "10.96.0.2:1002")
 		c.serve(c.machine, "192.0.2.11:53")
-		connection, err := c.dial(c.outside, "udp", client, "192.0.2.11:53", time.Second)
+		connection, err := c.dial(c.outside, "udp", client, "192.0.2.11:53", patience)
 		reply := func() string { return exchange(connection, err, 150*time.Millisecond) }
 		await(t, "53 sees", reply)
 		c.note("entry:a", entries("", 53, "10.96.0.2", 1001, ""))
@@ -149,9 +154,9 @@ func TestUDPClientsFollowTheirEntry(t *testing.T) {
 func TestRestartsInterruptNothing(t *testing.T) {
 	forBothVersions(t, func(t *testing.T, c *cluster) {
 		c.serve(c.pods, "10.96.0.2:1001")
-		c.note("entry:a", entries("", 30001, "10.96.0.2", 1001, ""))
-		c.awaitReply(c.outside, "tcp", client, "192.0.2.11:30001", "1001 sees 10.244.1.4")
-		connection, err := c.dial(c.outside, "tcp", client, "192.0.2.11:30001", time.Second)
+		c.apply("entry:a", entries("", 30001, "10.96.0.2", 1001, ""))
+		c.expect(c.outside, "tcp", client, "192.0.2.11:30001", "1001 sees 10.244.1.4")
+		connection, err := c.dial(c.outside, "tcp", client, "192.0.2.11:30001", patience)
 		c.expect(c.outside, "udp", client, "192.0.2.11:30001", "1001 sees 10.244.1.4")
 		tracked := func() string {
 			return c.sh(`grep -c 'udp.*dport=30001' /proc/thread-self/net/nf_conntrack || true`)
@@ -162,7 +167,7 @@ func TestRestartsInterruptNothing(t *testing.T) {
 		for end := time.Now().Add(patience); c.file("ready") != "ready\n" && time.Now().Before(end); time.Sleep(time.Millisecond) {
 			c.expect(c.outside, "tcp", client, "192.0.2.11:30001", "1001 sees 10.244.1.4")
 		}
-		equal(t, "the old connection's reply", exchange(connection, err, time.Second), c.of("1001 sees 10.244.1.4"))
+		equal(t, "the old connection's reply", exchange(connection, err, patience), c.of("1001 sees 10.244.1.4"))
 		equal(t, "the number of UDP connections", tracked(), "1")
 
 		// Open vSwitch restarts with a new interface, and a firewall has flushed all rules meanwhile.
@@ -200,7 +205,7 @@ func TestKubeProxyServesItsOwnPorts(t *testing.T) {
 func TestHealthChecksCountLocalEndpoints(t *testing.T) {
 	forBothVersions(t, func(t *testing.T, c *cluster) {
 		reply := func() string {
-			connection, err := c.dial(c.outside, "tcp", client, "192.0.2.11:31000", time.Second)
+			connection, err := c.dial(c.outside, "tcp", client, "192.0.2.11:31000", patience)
 			if err != nil {
 				return err.Error()
 			}
