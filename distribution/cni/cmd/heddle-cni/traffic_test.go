@@ -139,8 +139,9 @@ func TestUDPClientsFollowTheirEntry(t *testing.T) {
 		c.serve(c.machine, "192.0.2.11:53")
 		connection, err := c.dial(c.outside, "udp", client, "192.0.2.11:53", patience)
 		reply := func() string { return exchange(connection, err, 150*time.Millisecond) }
-		await(t, "53 sees", reply)
-		c.note("entry:a", entries("", 53, "10.96.0.2", 1001, ""))
+		equal(t, "the reply without an entry", exchange(connection, err, patience), c.of("53 sees "+client))
+		// The client pauses, because a reply of the node's server just after the flush would restore the connection.
+		c.apply("entry:a", entries("", 53, "10.96.0.2", 1001, ""))
 		await(t, "1001 sees", reply)
 		c.note("entry:a", entries("", 53, "10.96.0.2", 1002, ""))
 		await(t, "1002 sees", reply)

@@ -27,6 +27,7 @@ type Client struct {
 	messages   chan message
 	closed     chan struct{}
 	tables     map[string]map[string]Row
+	changed    bool // whether an update has arrived since the last Await, perhaps during a transaction
 }
 
 type message struct {
@@ -50,7 +51,7 @@ func Dial(socket string) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %v", ErrUnavailable, err)
 	}
-	c := &Client{connection, make(chan message, 64), make(chan struct{}), map[string]map[string]Row{}}
+	c := &Client{connection, make(chan message, 64), make(chan struct{}), map[string]map[string]Row{}, false}
 	go c.read()
 	return c, nil
 }
@@ -113,6 +114,10 @@ func (c *Client) Rows(table string) []Row {
 
 // Await returns when monitored rows have changed, wake is ready, or the time has passed.
 func (c *Client) Await(wake <-chan struct{}, timeout time.Duration) error {
+	defer func() { c.changed = false }()
+	if c.changed {
+		return nil
+	}
 	timer := time.NewTimer(timeout)
 	defer timer.Stop()
 	for {
@@ -188,6 +193,7 @@ func (c *Client) handle(m message, open bool) error {
 	case m.Method == "echo":
 		return c.send(map[string]any{"id": m.ID, "result": m.Params, "error": nil})
 	case m.Method == "update2" && len(m.Params) == 2:
+		c.changed = true
 		return c.apply(m.Params[1])
 	}
 	return nil
