@@ -2,6 +2,7 @@ package io.heddle.ovsdb.host;
 
 import io.heddle.model.HostNotes;
 import io.heddle.model.PortClaims;
+import io.heddle.model.ProviderPort;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostRows.Interface;
@@ -45,10 +46,11 @@ final class WorkingPorts {
         : List.of(new HostEdit.MarkInterface(one.uuid(), keys, wanted));
   }
 
-  /** Returns the port that the interface has. */
+  /** Returns the port that the interface has. No single host has that of a physical network. */
   private static Optional<LogicalSwitchPort> port(Row chassis, Interface one, Snapshot snapshot) {
     return snapshot.index(LogicalSwitchPort.class, "name", one.logicalPort()).stream()
         .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+        .filter(port -> !port.getType().equals(ProviderPort.LOCALNET))
         .filter(
             port ->
                 PortClaims.of(port, snapshot)

@@ -188,4 +188,13 @@ class HostLocalityTest {
           return work;
         });
   }
+
+  @Test
+  void noHostMarksThePatchOfAPhysicalNetwork() {
+    var wire = port("wire", "public").setType("localnet").putOptions("network_name", "phys");
+    var cloud = new Cloud(10);
+    cloud.site.host.set("Interface", find(cloud, "patch-br-int-to-wire").uuid(), "ofport", 900L);
+    cloud.work(List.of(Edit.put(wire.setUp(true).build())));
+    assertEquals(Map.of("iface-id", "wire"), find(cloud, "patch-br-int-to-wire").externalIds());
+  }
 }
