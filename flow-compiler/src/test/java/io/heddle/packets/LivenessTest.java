@@ -13,6 +13,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
+import io.heddle.flow.Register;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
@@ -103,7 +104,7 @@ class LivenessTest {
   void packetsReturnToARouter() {
     var enter = enter(Table.ROUTER_IN_SERVICES, load(Field.DATAPATH, 1));
     var local = Flow.of(Table.ROUTER_IN_SERVICES, 1, Match.ALL).then(Stage.ROUTING);
-    var first = Match.of(Field.DATAPATH, 1).and(Field.ROUTE_TABLE, 7);
+    var first = Match.of(Field.DATAPATH, 1).and(Register.ROUTE_TABLE, 7);
     var route = Flow.of(Table.ROUTER_IN_ROUTING, 2, first);
     var others = Flow.of(Table.ROUTER_IN_ROUTING, 1, Match.ALL).then(Stage.ROUTER_EGRESS);
     var again =
@@ -111,7 +112,7 @@ class LivenessTest {
             Table.ROUTER_OUT,
             1,
             Match.ALL,
-            load(Field.ROUTE_TABLE, 7),
+            load(Register.ROUTE_TABLE, 7),
             resubmit(Stage.ROUTER_ADMISSION));
     assertEquals(List.of(), check(enter, local, route, others, again).faults());
     // In another datapath the output port is undefined.
