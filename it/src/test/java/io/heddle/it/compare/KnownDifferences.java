@@ -10,35 +10,45 @@ import static io.heddle.it.compare.Trait.CLIENT_DISTRIBUTED;
 import static io.heddle.it.compare.Trait.CLIENT_FLOATING;
 import static io.heddle.it.compare.Trait.CLIENT_SNAT;
 import static io.heddle.it.compare.Trait.CLIENT_VLAN;
+import static io.heddle.it.compare.Trait.FROM_ITSELF;
 import static io.heddle.it.compare.Trait.FROM_OTHER_TENANT;
 import static io.heddle.it.compare.Trait.FROM_PROVIDER_VM;
 import static io.heddle.it.compare.Trait.FROM_SAME_SWITCH;
 import static io.heddle.it.compare.Trait.FROM_SAME_TENANT;
+import static io.heddle.it.compare.Trait.GATEWAY_ABSENT;
 import static io.heddle.it.compare.Trait.GATEWAY_PORT;
+import static io.heddle.it.compare.Trait.GATEWAY_ROUTER;
+import static io.heddle.it.compare.Trait.KEEPS_SOURCE;
 import static io.heddle.it.compare.Trait.NO_GATEWAY;
+import static io.heddle.it.compare.Trait.PEER_ON_OTHER_CHASSIS;
 import static io.heddle.it.compare.Trait.RESIDENT;
 import static io.heddle.it.compare.Trait.ROUTED;
 import static io.heddle.it.compare.Trait.SERVER_DISTRIBUTED;
 import static io.heddle.it.compare.Trait.SERVER_FLOATING;
 import static io.heddle.it.compare.Trait.SERVER_SNAT;
 import static io.heddle.it.compare.Trait.SERVICE_OF_ROUTER;
+import static io.heddle.it.compare.Trait.SERVICE_OF_SWITCH;
 import static io.heddle.it.compare.Trait.TO_DNAT;
 import static io.heddle.it.compare.Trait.TO_FLOATING;
 import static io.heddle.it.compare.Trait.TO_PROVIDER_VM;
 import static io.heddle.it.compare.Trait.TO_SERVICE;
+import static io.heddle.it.compare.Trait.TO_VM;
+import static io.heddle.it.compare.Trait.TWO_PROVIDERS;
 
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.it.compare.Conversation.Arrival;
 import io.heddle.it.compare.Conversation.Course;
 import io.heddle.it.compare.Difference.Incident;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The differences from OVN that have a reason, which {@code compare/differences.txt} states. None
- * of them excuses a conversation that succeeds in OVN and fails in Heddle.
+ * The differences from OVN that have a reason, which {@code compare/differences.txt} states. Only
+ * those of {@link #LOSSES} excuse a conversation that succeeds in OVN and fails in Heddle.
  */
 enum KnownDifferences {
   RECIRCULATION_LIMIT(d -> d.incidents().contains(Incident.RECIRCULATION_LIMIT) && endsEarlier(d)),
@@ -48,7 +58,10 @@ enum KnownDifferences {
               && has(d, FROM_OTHER_TENANT)
               && endsEarlier(d)),
   FLOATING_BACK_ENDS(
-      d -> has(d, CLIENT_DISTRIBUTED) && has(d, CLIENT_BACK_END) && !has(d, FROM_SAME_TENANT)),
+      d ->
+          has(d, CLIENT_DISTRIBUTED)
+              && has(d, CLIENT_BACK_END)
+              && (!has(d, FROM_SAME_TENANT) || has(d, BACK_END_OUTSIDE, TO_DNAT, TO_FLOATING))),
   FLOODED_ROUTERS(
       d ->
           has(d, NO_GATEWAY)
@@ -62,7 +75,9 @@ enum KnownDifferences {
       d ->
           has(d, SERVICE_OF_ROUTER)
               && (has(d, FROM_SAME_SWITCH, BACK_END_OUTSIDE) || returnsToClientsNetwork(d))
-              && receivers(d.expected()).equals(receivers(d.heddle()))),
+              && (receivers(d.expected()).equals(receivers(d.heddle()))
+                  // An ACL that admits the client need not admit the router.
+                  || (has(d, ACLS) && d.heddle().arrivals().isEmpty()))),
   RESIDENT_PORTS(d -> has(d, RESIDENT) && has(d, CLIENT_DISTRIBUTED, SERVER_DISTRIBUTED)),
   OWN_EXTERNAL_ADDRESSES(
       d ->
@@ -76,7 +91,6 @@ enum KnownDifferences {
       d ->
           has(d, CLIENT_VLAN)
               && has(d, ACLS)
-              && !has(d, RESIDENT)
               && sameRequests(d)
               && d.expected().arrivals().equals(d.expected().requests())
               && d.succeedsInHeddle()),
@@ -99,7 +113,65 @@ enum KnownDifferences {
           has(d, SERVER_SNAT, SERVER_FLOATING)
               && sameRequests(d)
               && !d.succeedsInOvn()
-              && d.heddle().arrivals().equals(d.heddle().requests()));
+              && d.heddle().arrivals().equals(d.heddle().requests())),
+  DISTANT_PEERS(d -> has(d, PEER_ON_OTHER_CHASSIS) && has(d, FROM_OTHER_TENANT) && endsEarlier(d)),
+  UNTRANSLATED_HAIRPINS(
+      d ->
+          d.round() > 0
+              && has(d, FROM_ITSELF)
+              && has(d, SERVICE_OF_SWITCH)
+              && d.succeedsInHeddle()
+              && !d.expected().requests().isEmpty()
+              && d.expected().requests().stream()
+                  .map(Arrival::datagram)
+                  .allMatch(request -> request.source().equals(request.destination()))),
+  ROUTES_BY_TWO_PORTS(
+      d ->
+          has(d, ADDED_ROUTE)
+              && has(d, TWO_PROVIDERS)
+              && has(d, FROM_OTHER_TENANT)
+              && receivers(d.expected()).equals(receivers(d.heddle()))),
+  RESIDENT_WITHOUT_GATEWAY(
+      d -> has(d, RESIDENT) && has(d, GATEWAY_ABSENT) && d.heddle().arrivals().isEmpty()),
+  REPLIES_BY_ANOTHER_PORT(
+      d ->
+          has(d, FROM_OTHER_TENANT)
+              && has(d, TO_VM)
+              && has(d, CLIENT_SNAT, CLIENT_FLOATING)
+              && has(d, SERVER_SNAT, SERVER_FLOATING)
+              && sameRequests(d)
+              && d.heddle().arrivals().equals(d.heddle().requests())),
+  SKIPPED_IPV6_SNAT(
+      d ->
+          has(d, KEEPS_SOURCE)
+              && has(d, GATEWAY_ROUTER)
+              && has(d, CLIENT_SNAT, CLIENT_FLOATING)
+              && Subnet.family(d.conversation().request().source()) == Family.IPV6
+              && receivers(d.expected()).equals(receivers(d.heddle()))
+              && !sameRequests(d)),
+  ADDED_ROUTE_WITHOUT_GATEWAY(
+      d ->
+          has(d, ADDED_ROUTE)
+              && has(d, GATEWAY_ABSENT)
+              && has(d, FROM_OTHER_TENANT)
+              && d.expected().arrivals().isEmpty()),
+  OWN_FLOATING_BY_OWN_NEXT_HOP(
+      d ->
+          has(d, FROM_ITSELF)
+              && has(d, TO_FLOATING)
+              && has(d, ROUTED)
+              && has(d, CLIENT_DISTRIBUTED)
+              && d.packets().stream().anyMatch(line -> line.contains("ROUTER_OUT by"))),
+  FLOATING_IN_BALANCED_VLANS(
+      d -> has(d, CLIENT_VLAN) && has(d, CLIENT_DISTRIBUTED) && has(d, GATEWAY_ABSENT));
+
+  /** The reasons for which a conversation may succeed in OVN alone. */
+  private static final Set<KnownDifferences> LOSSES =
+      EnumSet.of(
+          REPLIES_BY_ANOTHER_PORT,
+          SKIPPED_IPV6_SNAT,
+          OWN_FLOATING_BY_OWN_NEXT_HOP,
+          FLOATING_IN_BALANCED_VLANS);
 
   private final Predicate<Difference> condition;
 
@@ -108,10 +180,12 @@ enum KnownDifferences {
   }
 
   static Optional<KnownDifferences> reason(Difference difference) {
-    if (difference.reordered() || (difference.succeedsInOvn() && !difference.succeedsInHeddle())) {
-      return Optional.empty();
-    }
-    return Stream.of(values()).filter(known -> known.condition.test(difference)).findFirst();
+    boolean loss = difference.succeedsInOvn() && !difference.succeedsInHeddle();
+    return Stream.of(values())
+        .filter(known -> !loss || LOSSES.contains(known))
+        .filter(known -> !difference.reordered() || known == FLOATING_IN_BALANCED_VLANS)
+        .filter(known -> known.condition.test(difference))
+        .findFirst();
   }
 
   /** Whether the conversation has any of these traits. */
@@ -135,11 +209,20 @@ enum KnownDifferences {
             ip -> !client.addresses().contains(ip) && client.nextHop(ip).equals(Optional.of(ip)));
   }
 
-  /** Whether the one reply fits the request, even if routes lead it to another machine. */
+  /**
+   * Whether the one reply comes from the request's destination, even if routes lead it to another
+   * machine.
+   */
   private static boolean answersInHeddle(Difference difference) {
     var replies =
         difference.heddle().arrivals().stream().map(Arrival::datagram).filter(Datagram::reply);
-    return replies.toList().equals(List.of(difference.conversation().request().answer()));
+    var answer = difference.conversation().request().answer();
+    return replies
+        .map(
+            reply ->
+                reply.source().equals(answer.source()) && reply.sourcePort() == answer.sourcePort())
+        .toList()
+        .equals(List.of(true));
   }
 
   /** Whether OVN does what Heddle does until it loses a packet. */

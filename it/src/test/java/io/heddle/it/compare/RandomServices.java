@@ -43,6 +43,7 @@ final class RandomServices {
     var to = backEnd.machine().address(family);
     var options = options(draft, family);
     traits.addAll(options.contains("add_route") ? List.of(Trait.ADDED_ROUTE) : List.of());
+    traits.addAll(options.contains("skip_snat") ? List.of(Trait.KEEPS_SOURCE) : List.of());
     draft.add(
         "row LoadBalancer name=%s %s%s",
         name,

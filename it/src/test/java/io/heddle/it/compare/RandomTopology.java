@@ -118,6 +118,7 @@ final class RandomTopology {
         // The oracle reaches the peer of a gateway router only on that router's chassis.
         tenant.hosts.retainAll(List.of(chassis));
       }
+      tenant.chassis = chassis;
       options = " options.chassis=" + chassis;
       options += draft.chance(30) ? " options.lb_force_snat_ip=router_ip" : "";
     }
@@ -256,7 +257,12 @@ final class RandomTopology {
   /** Lets the VMs of two tenants reach each other by their own addresses. */
   private void join(Tenant one, Tenant other) {
     var between = new Subnet("100.65.0.", "fd65::");
-    link(one.core, other.core, between, distributed(one) == distributed(other) && draft.chance(50));
+    boolean peers = distributed(one) == distributed(other) && draft.chance(50);
+    link(one.core, other.core, between, peers);
+    if (peers && !distributed(one) && !one.chassis.equals(other.chassis)) {
+      one.traits.add(Trait.PEER_ON_OTHER_CHASSIS);
+      other.traits.add(Trait.PEER_ON_OTHER_CHASSIS);
+    }
     for (var family : Family.values()) {
       other.segments.forEach(
           to -> route(one.core, to.subnet().network(family), between.address(family, 2)));

@@ -32,6 +32,9 @@ final class Tenant {
   /** VMs that routes and policies lead to. They are neither clients nor servers. */
   final List<Machine> appliances = new ArrayList<>();
 
+  /** The chassis of a gateway router; empty for other routers. */
+  String chassis = "";
+
   private int externals;
 
   Tenant(int number, ProviderNetwork provider, Set<Trait> traits) {

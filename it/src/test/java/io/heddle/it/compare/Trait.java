@@ -34,6 +34,8 @@ enum Trait {
   SERVICE_OF_ROUTER,
   SERVICE_OF_SWITCH,
   BACK_END_OUTSIDE,
+  /** The service has {@code skip_snat}. */
+  KEEPS_SOURCE,
 
   // The VM that should get the request.
   SERVER_SNAT,
@@ -52,6 +54,8 @@ enum Trait {
   NO_PROVIDER,
   BEHIND_SWITCH,
   BEHIND_PEER,
+  /** It is a gateway router, and the peer of one on another chassis. */
+  PEER_ON_OTHER_CHASSIS,
   TWO_PROVIDERS,
   /** Its port into a VLAN of VMs is on the gateway chassis. */
   RESIDENT,
