@@ -290,7 +290,8 @@ final class FlowInstaller {
    * controller are missing; without a meter packet-ins still work.
    */
   private void setupFails(SwitchError error) {
-    // Another program has added or deleted the meter since it was read. The next read-back sees that.
+    // Another program has added or deleted the meter since it was read. The next read-back sees
+    // that.
     if (error.is(Protocol.ERROR_METER_MOD_FAILED, Protocol.METER_EXISTS)
         || error.is(Protocol.ERROR_METER_MOD_FAILED, Protocol.METER_UNKNOWN)) {
       return;
