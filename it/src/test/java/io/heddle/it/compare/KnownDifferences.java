@@ -163,7 +163,11 @@ enum KnownDifferences {
               && has(d, CLIENT_DISTRIBUTED)
               && d.packets().stream().anyMatch(line -> line.contains("ROUTER_OUT by"))),
   FLOATING_IN_BALANCED_VLANS(
-      d -> has(d, CLIENT_VLAN) && has(d, CLIENT_DISTRIBUTED) && has(d, GATEWAY_ABSENT));
+      d ->
+          has(d, CLIENT_VLAN)
+              && has(d, CLIENT_DISTRIBUTED)
+              && has(d, GATEWAY_ABSENT, BRIDGED)
+              && (d.heddle().arrivals().isEmpty() || d.expected().arrivals().isEmpty()));
 
   /** The reasons for which a conversation may succeed in OVN alone. */
   private static final Set<KnownDifferences> LOSSES =
