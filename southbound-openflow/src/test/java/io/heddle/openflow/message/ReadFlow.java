@@ -235,7 +235,7 @@ record ReadFlow(Flow.Key key, long cookie, List<Action> actions, Optional<Table>
         int bytes = in.getShort() & 0xffff;
         int bit = in.getShort();
         var flag = Arrays.stream(Flag.values()).filter(f -> f.number() == bit).findAny();
-        expect("where to", in, 4, Field.FLAGS.header(), 6, 0);
+        expect("where to", in, 4, flag.orElseThrow().field().header(), 6, 0);
         yield new Action.CheckLarger(bytes, flag.orElseThrow());
       }
       case Protocol.NX_RESUBMIT_TABLE -> {
