@@ -156,7 +156,8 @@ class KernelNodesIT {
   private void awaitNodes() {
     for (var node : List.of(n1, n2)) {
       node.awaitReady();
-      assertEquals("system", node.sh("ovs-vsctl get Bridge br-int datapath_type").strip());
+      // The default is the kernel's datapath.
+      assertEquals("\"\"", node.sh("ovs-vsctl get Bridge br-int datapath_type").strip());
       servers("probe", node.host().name()).forEach(node::sh);
     }
   }
