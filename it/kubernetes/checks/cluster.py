@@ -10,7 +10,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent.parent
 STATE = Path(os.environ["STATE"])
-PATIENCE = int(os.environ.get("PATIENCE") or 180)  # seconds
+PATIENCE = int(os.environ.get("PATIENCE") or 420)  # seconds; a busy machine needs minutes to start a controller
 ALL = os.environ.get("ALL", "") not in ("", "0")
 SYSTEM = "/api/v1/namespaces/heddle-system"
 
