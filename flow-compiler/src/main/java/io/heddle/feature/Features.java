@@ -29,6 +29,7 @@ import io.heddle.feature.function.NetworkFunctions;
 import io.heddle.feature.gateway.GatewayPorts;
 import io.heddle.feature.gateway.Heartbeats;
 import io.heddle.feature.gateway.LinkHeartbeats;
+import io.heddle.feature.gateway.PortAnnouncements;
 import io.heddle.feature.gateway.ReplacedGateways;
 import io.heddle.feature.gateway.ReturningGateways;
 import io.heddle.feature.gateway.SharedPorts;
@@ -139,6 +140,7 @@ public final class Features {
           new AddressAnnouncements(),
           new LinkHeartbeats(),
           new SharedPorts(),
+          new PortAnnouncements(),
           new ReturningGateways(),
           new ReplacedGateways(),
           new AddressTranslation(),

@@ -23,6 +23,10 @@ public sealed interface Action {
 
     R select(Select select);
 
+    R recirculate(Recirculate recirculate);
+
+    R apart(Apart apart);
+
     R firstLive(FirstLive first);
 
     R clone(Clone clone);
@@ -156,6 +160,85 @@ public sealed interface Action {
     }
   }
 
+  /** An action that is a group on the switch. Its number determines its buckets. */
+  sealed interface Group extends Action {
+    /** Number of the group on the switch. */
+    int group();
+
+    int members();
+
+    /** What happens to a packet for which a member was chosen. */
+    List<Action> chosen(int member);
+  }
+
+  /**
+   * Passes the packet through the datapath, so that the {@link Bounds} start again for the rest of
+   * its actions. Unlike {@link Ct} it works for all frames: it is a group with one empty bucket,
+   * for which the datapath has to compute a hash. It does nothing after a {@link Select} on the
+   * same host, because the packet has its hash then.
+   */
+  record Recirculate() implements Group {
+    /** No {@link Select} has a single member. */
+    public static final int GROUP = 1;
+
+    @Override
+    public int group() {
+      return GROUP;
+    }
+
+    @Override
+    public int members() {
+      return 1;
+    }
+
+    @Override
+    public List<Action> chosen(int member) {
+      return List.of();
+    }
+
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.recirculate(this);
+    }
+
+    @Override
+    public String toString() {
+      return "recirculate";
+    }
+  }
+
+  /**
+   * Looks a copy up in a table whose flows {@link Recirculate}, and continues with the next action.
+   * This is a group of type "indirect", because after a {@link Clone} that recirculates Open
+   * vSwitch performs no further action.
+   */
+  record Apart(Table next) implements Group {
+    @Override
+    public int group() {
+      return next.number() << Select.WIDTH | 1;
+    }
+
+    @Override
+    public int members() {
+      return 1;
+    }
+
+    @Override
+    public List<Action> chosen(int member) {
+      return List.of(resubmit(next));
+    }
+
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.apart(this);
+    }
+
+    @Override
+    public String toString() {
+      return "apart(" + next + ")";
+    }
+  }
+
   /**
    * Sets the lowest {@value #WIDTH} bits of {@link Field#SERVICE} to the number of one of several
    * members, from 0, and looks the packet up in a table. The rest of the flow sees no change. The
@@ -165,10 +248,10 @@ public sealed interface Action {
    * <p>This is a group of type "select" with one bucket for each member. Services with equally many
    * back ends share it.
    */
-  record Select(int members, Table next) implements Action {
+  record Select(int members, Table next) implements Group {
     public static final int WIDTH = 12;
 
-    /** Number of the group on the switch. */
+    @Override
     public int group() {
       return next.number() << WIDTH | members;
     }
@@ -178,7 +261,7 @@ public sealed interface Action {
       return visitor.select(this);
     }
 
-    /** What happens to a packet for which a member was chosen. */
+    @Override
     public List<Action> chosen(int member) {
       return List.of(Action.load(Field.SERVICE, 0, WIDTH, member), resubmit(next));
     }

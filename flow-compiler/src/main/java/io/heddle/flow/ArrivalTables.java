@@ -76,6 +76,10 @@ public sealed interface ArrivalTables permits Table {
   /** Finds the network of packets that another chassis has routed and sent without a tunnel. */
   Table DIRECT_IN = Table.at(Stage.ARRIVAL, 2).matching(DATAPATH, ETH_TYPE, IPV4_DST, IPV6_DST);
 
+  /** Restores the MAC address of the router in frames that another host has routed into a VLAN. */
+  Table ROUTED_IN =
+      Table.at(Stage.ARRIVAL, 3).matching(DATAPATH, ETH_SRC).otherwise(Stage.SWITCH_ADMISSION);
+
   /**
    * Finds the network of frames from VXLAN or GRE that have the number of the port they are from.
    */

@@ -34,8 +34,9 @@ public final class Bounds {
   /**
    * How often a packet can come back from the datapath, nested; each time the other limits start
    * again. It does so after each look-up of its connection, before the first choice of a member of
-   * a group, and when it leaves a tunnel. If the limit is exceeded, the userspace datapath drops
-   * the packet (MAX_RECIRC_DEPTH in lib/dpif-netdev: 6 up to Open vSwitch 3.2, then 8).
+   * a group or {@link Action.Recirculate}, and when it leaves a tunnel. If the limit is exceeded,
+   * the userspace datapath drops the packet (MAX_RECIRC_DEPTH in lib/dpif-netdev: 6 up to Open
+   * vSwitch 3.2, then 8).
    */
   public static final int RECIRCULATIONS = 6;
 

@@ -45,6 +45,9 @@ public sealed interface EgressTables permits Table {
     Band NO_PORTS = Band.at(10);
   }
 
+  /** Makes one batch of the copies of a large flood; the upper half of the port is its number. */
+  Table DELIVER_BATCH = Table.at(Stage.DELIVERY, 1).matching(DATAPATH, OUTPORT);
+
   /**
    * Sends packets out of the OpenFlow port of their logical port. Packets to filtered ports go on
    * with the port's groups and conntrack zone. Ports with port security receive only frames for

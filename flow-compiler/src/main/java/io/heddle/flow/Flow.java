@@ -196,6 +196,8 @@ public final class Flow {
         hasher.putInt(learn.table().number());
       } else if (action instanceof Action.Select select) {
         hasher.putInt(select.next().number());
+      } else if (action instanceof Action.Apart apart) {
+        hasher.putInt(apart.next().number());
       } else if (action instanceof Action.Clone clone) {
         hashTables(clone.actions(), hasher);
       }

@@ -190,6 +190,16 @@ final class FlowCheck {
     }
 
     @Override
+    public Void recirculate(Action.Recirculate recirculate) {
+      return null;
+    }
+
+    @Override
+    public Void apart(Action.Apart apart) {
+      return apart.chosen(0).get(0).accept(this);
+    }
+
+    @Override
     public Void firstLive(Action.FirstLive first) {
       require(!first.ports().isEmpty(), flow, "has no ports to choose from");
       checkWidth(flow, first.to(), 0, Action.FirstLive.WIDTH);

@@ -119,6 +119,11 @@ public enum Meter {
     return QOS + key;
   }
 
+  /** The ID of the meter that paces the announcements of a gateway with many ports. */
+  public static int ofAnnouncements() {
+    return ofQos(1 << Short.SIZE);
+  }
+
   /**
    * Returns the share of a port, or of a whole datapath if the port is 0. It depends only on their
    * keys.

@@ -103,7 +103,7 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
       case FUNCTION ->
           Optional.of(
               Lifetime.of(Table.SWITCH_IN_CLASSIFY, Table.SWITCH_OUT_FUNCTION)
-                  .without(Table.ANNOUNCE, Table.DELIVER));
+                  .without(Table.ANNOUNCE, Table.DELIVER_BATCH));
       case OWNER -> life(Table.SWITCH_IN_NEIGHBOURS, Table.CONTROL, Table.SWITCH_IN_ANSWER);
       case OWNER_MAC ->
           life(Table.SWITCH_IN_NEIGHBOURS, Table.SWITCH_IN_ANSWER, Table.SWITCH_IN_ANSWER);

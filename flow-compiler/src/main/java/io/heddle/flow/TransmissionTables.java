@@ -68,7 +68,10 @@ public sealed interface TransmissionTables permits Table {
   }
 
   /** Makes frames that show a physical network where the addresses of its routers are. */
-  Table ANNOUNCE = Table.at(Stage.ANNOUNCEMENTS, 0).matching(DATAPATH, CHASSIS);
+  Table ANNOUNCE = Table.at(Stage.ANNOUNCEMENTS, 0).matching(CHASSIS, ETH_TYPE).recirculating();
+
+  /** Makes these frames for one batch of ports, whose number is in place of the datapath. */
+  Table ANNOUNCE_BATCH = Table.at(Stage.ANNOUNCEMENTS, 1).matching(DATAPATH);
 
   /** Finds out whether another gateway speaks for a router in the physical network. */
   Table SPEAKER = Table.at(Stage.SPEECH, 0).matching(DATAPATH, ETH_SRC, CHASSIS);
@@ -210,6 +213,9 @@ public sealed interface TransmissionTables permits Table {
     /** Packets for the chassis that want all multicast groups; below single groups. */
     Band ALL_GROUPS = EgressTables.DeliverBands.ALL_GROUPS;
   }
+
+  /** Makes one batch of the copies of a large flood; the upper half of the port is its number. */
+  Table REPLICATE_BATCH = Table.at(Stage.TRANSMISSION, 9).matching(DATAPATH, OUTPORT);
 
   /** Sends packets to other chassis, by the tunnel that leads there. */
   Table TUNNEL_OUT =

@@ -100,6 +100,13 @@ final class PipelineRun implements Action.Visitor<Boolean> {
         performBoth(check, actions.subList(i + 1, actions.size()), next);
         return;
       }
+      if (actions.get(i) instanceof Action.Recirculate again && !state.hashed()) {
+        var rest = actions.subList(i + 1, actions.size());
+        steps.add(new Changed(again));
+        state.hash();
+        recirculate(steps, () -> perform(rest, next));
+        return;
+      }
       if (!actions.get(i).accept(this)) {
         return;
       }
@@ -201,6 +208,17 @@ final class PipelineRun implements Action.Visitor<Boolean> {
     }
     state.become(before);
     return true;
+  }
+
+  /** Only for packets that have a hash already. */
+  @Override
+  public Boolean recirculate(Action.Recirculate recirculate) {
+    return true;
+  }
+
+  @Override
+  public Boolean apart(Action.Apart apart) {
+    return clone(new Action.Clone(apart.chosen(0)));
   }
 
   @Override

@@ -7,6 +7,7 @@ import static io.heddle.compiler.TestNetwork.port;
 import io.heddle.model.Edit;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerGroup;
 import io.heddle.v1.LogicalRouter;
@@ -17,6 +18,7 @@ import io.heddle.v1.Operation;
 import io.heddle.v1.StaticRoute;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Rows of networks at or beyond the limits of Open vSwitch. */
 public final class LargeNetworks {
@@ -38,6 +40,32 @@ public final class LargeNetworks {
     for (int c = 1; c < chassis; c++) {
       rows.addAll(vm("q" + c, "s", "hv" + c, 1, "unknown"));
     }
+    return rows;
+  }
+
+  /** Routers in a provider network, which hv0 and its standby hv1 have as their OpenFlow port 1. */
+  public static List<Operation> sharedPorts(int routers) {
+    var rows = provider(routers);
+    for (int c = 0; c < 2; c++) {
+      var gateway = GatewayChassis.newBuilder().setName("g" + c).setChassisName("hv" + c);
+      IntStream.range(0, routers).forEach(r -> gateway.addRouterPorts("x" + r + "-s"));
+      rows.add(Edit.put(gateway.setPriority(2 - c).build()));
+    }
+    return rows;
+  }
+
+  /** The same routers without gateways. */
+  public static List<Operation> provider(int routers) {
+    var rows = new ArrayList<Operation>();
+    rows.add(logicalSwitch("s"));
+    var wire =
+        LogicalSwitchPort.newBuilder().setName("wire").setLogicalSwitch("s").setType("localnet");
+    rows.add(Edit.put(wire.addAddresses("unknown").putOptions("network_name", "phys").build()));
+    for (int c = 0; c < 2; c++) {
+      rows.addAll(TestNetwork.chassis("hv" + c, c, "geneve"));
+      rows.add(bind("wire", "hv" + c, 1));
+    }
+    rows.addAll(routersIn("s", routers));
     return rows;
   }
 
@@ -158,8 +186,7 @@ public final class LargeNetworks {
     return Edit.put(LogicalRouter.newBuilder().setName(name).build());
   }
 
-  private static List<Operation> attached(
-      String router, String logicalSwitch, String network, int number) {
+  static List<Operation> attached(String router, String logicalSwitch, String network, int number) {
     var name = router + "-" + logicalSwitch;
     return List.of(
         routerPort(router, name, network, "", number),

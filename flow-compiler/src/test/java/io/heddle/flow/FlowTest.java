@@ -227,7 +227,8 @@ class FlowTest {
               Table.SWITCH_IN_TRACK,
               Table.ROUTER_IN_NAT,
               Table.ROUTER_IN_TRANSLATED,
-              Table.SWITCH_OUT_TRACK));
+              Table.SWITCH_OUT_TRACK),
+          List.of(Table.ANNOUNCE));
 
   @Test
   void noPacketRecirculatesTooOften() {

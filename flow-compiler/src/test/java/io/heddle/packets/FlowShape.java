@@ -261,6 +261,16 @@ record FlowShape(
     }
 
     @Override
+    public List<Step> recirculate(Action.Recirculate recirculate) {
+      return List.of();
+    }
+
+    @Override
+    public List<Step> apart(Action.Apart apart) {
+      return List.of(new Fork(steps(apart.chosen(0))));
+    }
+
+    @Override
     public List<Step> firstLive(Action.FirstLive first) {
       return writesAnything(first.to(), Bits.ones(Action.FirstLive.WIDTH));
     }

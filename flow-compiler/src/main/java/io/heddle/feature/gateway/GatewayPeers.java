@@ -202,13 +202,6 @@ public final class GatewayPeers {
             .toList();
   }
 
-  /** Switches with such ports, by gateway. */
-  public static final Relation<UUID, UUID> SHARED_SWITCHES =
-      new Relation<>(
-          "SHARED_SWITCHES",
-          Domain.keys(SHARED_PORTS),
-          (site, network) -> List.of(new Pair<>(site.chassis(), site.logicalSwitch())));
-
   /** The gateways that share ports with a gateway. */
   private static final Relation<UUID, UUID> PARTNERS =
       new Relation<>(
@@ -250,6 +243,5 @@ public final class GatewayPeers {
     return pairs;
   }
 
-  static final List<Relation<?, ?>> RELATIONS =
-      List.of(WITNESSES, SHARED_PORTS, SHARED_SWITCHES, PARTNERS, LINKS);
+  static final List<Relation<?, ?>> RELATIONS = List.of(WITNESSES, SHARED_PORTS, PARTNERS, LINKS);
 }

@@ -23,7 +23,6 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Topology.ChassisKey;
-import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Underlay.Addresses;
 import io.heddle.topology.Underlay.Encapsulations;
 import io.heddle.topology.Underlay.Way;
@@ -125,28 +124,20 @@ public final class Heartbeats implements Feature {
     if (gateway) {
       out.flow(
           new Layer.Host(chassis),
-          Flow.of(
-              Table.PHYSICAL_IN, PhysicalInBands.TICKS, sent, tick(chassis, key, port, network)));
+          Flow.of(Table.PHYSICAL_IN, PhysicalInBands.TICKS, sent, tick(key, port)));
       emitOtherLink(chassis, key, network, out);
     }
   }
 
   /** The gateway's own session serves as a clock for its announcements. */
-  private static List<Action> tick(UUID gateway, int key, int port, Reads network) {
-    // A session that is still down belongs to a switch that has just started.
-    var up = new Action.FirstLive(List.of(WatchPort.session(key)), Field.CHASSIS);
-    var actions = new ArrayList<Action>();
-    network.related(GatewayPeers.SHARED_SWITCHES, gateway).stream()
-        .map(to -> network.ask(new DatapathKey(to)))
-        .sorted()
-        .map(
-            to ->
-                Action.clone(
-                    Action.ctClear(), load(Field.DATAPATH, to), up, resubmit(Stage.ANNOUNCEMENTS)))
-        .forEach(actions::add);
-    actions.add(Action.mayReturn());
-    actions.add(output(port));
-    return actions;
+  private static List<Action> tick(int key, int port) {
+    return List.of(
+        Action.mayReturn(),
+        output(port),
+        Action.ctClear(),
+        load(Field.DATAPATH, 0),
+        new Action.FirstLive(List.of(WatchPort.session(key)), Field.CHASSIS),
+        resubmit(Stage.ANNOUNCEMENTS));
   }
 
   /** Sends frames for a physical network to another gateway. Only Geneve carries their port. */

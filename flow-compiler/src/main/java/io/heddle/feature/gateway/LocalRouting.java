@@ -9,6 +9,7 @@ import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.Gateways.Scope;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.net.ChassisMacs;
+import io.heddle.model.net.ChassisMacs.Block;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.topology.Nodes;
 import io.heddle.topology.Presence;
@@ -25,7 +26,9 @@ import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -189,34 +192,52 @@ public final class LocalRouting {
     }
   }
 
-  /** The numbers of these ports that are in use, each mapped to itself. */
-  private static final Relation<Domain.Once, Integer> NUMBERS =
+  /** The number of one of these ports. */
+  public record NumberOf(UUID logicalSwitch, UUID routerPort) implements Query<Integer> {
+    @Override
+    public Integer answer(Reads network) {
+      return network.ask(new Numbers(logicalSwitch)).getOrDefault(routerPort, 0);
+    }
+  }
+
+  private record Numbers(UUID logicalSwitch) implements Query<Map<UUID, Integer>> {
+    @Override
+    public Map<UUID, Integer> answer(Reads network) {
+      var numbers = new HashMap<UUID, Integer>();
+      network
+          .ask(new Numbered(logicalSwitch))
+          .forEach(port -> numbers.put(port.uuid(), numbers.size()));
+      return Map.copyOf(numbers);
+    }
+  }
+
+  /** The sizes of the blocks of addresses that any switch needs. */
+  private static final Relation<Domain.Once, Integer> BLOCKS =
       new Relation<>(
-          "NUMBERS",
+          "BLOCKS_OF_MACS",
           Domain.keys(Uplinks.CONNECTED_CHASSIS),
           (to, network) ->
-              IntStream.range(0, Math.min(network.ask(new Numbered(to)).size(), ChassisMacs.MOST))
-                  .mapToObj(number -> new Pair<>(new Domain.Once(), number))
+              IntStream.range(0, network.ask(new Numbered(to)).size())
+                  .map(number -> ChassisMacs.form(number).size())
+                  .distinct()
+                  .mapToObj(size -> new Pair<>(new Domain.Once(), size))
                   .toList());
 
-  /** A MAC address of a chassis, for the packets of the port with that number. */
-  public record Sender(long mac, int router) {}
-
-  /** The chassis that have such an address, normally one. */
-  public static final Relation<Sender, UUID> SENDERS =
+  /** The chassis that send from a block of addresses, normally one. Given ones have the size 1. */
+  public static final Relation<Block, UUID> SENDERS =
       new Relation<>(
           "SENDERS",
           Chassis.class,
           (uuid, network) -> {
             var macs = network.ask(new MacsOf(uuid));
+            var used = network.related(BLOCKS, new Domain.Once());
             return Stream.concat(
-                    macs.given().values().stream().map(mac -> new Sender(mac, 0)),
-                    network.related(NUMBERS, new Domain.Once()).stream()
-                        .map(number -> new Sender(macs.derived(number), number)))
+                    macs.given().values().stream().map(mac -> new Block(mac, 1)),
+                    macs.blocks().stream().filter(block -> used.contains(block.size())))
                 .distinct()
-                .map(sender -> new Pair<>(sender, uuid))
+                .map(block -> new Pair<>(block, uuid))
                 .toList();
           });
 
-  static final List<Relation<?, ?>> RELATIONS = List.of(SWITCHES_BY_ROUTING, NUMBERS, SENDERS);
+  static final List<Relation<?, ?>> RELATIONS = List.of(SWITCHES_BY_ROUTING, BLOCKS, SENDERS);
 }

@@ -26,7 +26,6 @@ import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.net.WatchPort;
-import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -40,7 +39,6 @@ import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.AbilitiesOf;
 import io.heddle.topology.Topology.ChassisKey;
-import io.heddle.topology.Topology.ChassisName;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
@@ -48,7 +46,6 @@ import io.heddle.topology.Topology.Site;
 import io.heddle.topology.Uplinks;
 import io.heddle.topology.Uplinks.Uplink;
 import io.heddle.v1.LogicalRouterPort;
-import io.heddle.v1.LogicalSwitch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -59,18 +56,14 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>One of them speaks for a port: it replies to questions about its addresses and announces
- *       its MAC address several times a second, so that the network learns quickly where to send
- *       packets. It is the first gateway that answers the others over the physical network.
+ *       its MAC address all the time ({@link PortAnnouncements}), so that the network learns
+ *       quickly where to send packets. It is the first gateway that answers the others over the
+ *       physical network.
  *   <li>If none of the others answers there, the link of this gateway may be broken, or theirs.
  *       Frames then leave by both links. So the connections that this gateway translates survive.
  * </ul>
  */
 public final class SharedPorts implements Feature {
-  /**
-   * The most ports that one gateway announces in one switch; Open vSwitch limits flows to 64 KB.
-   */
-  static final int ANNOUNCED = 300;
-
   /** Destination of frames that only show where a router is: a local address that no port has. */
   private static final long UNUSED = 0x0afe_0000_0006L;
 
@@ -84,7 +77,7 @@ public final class SharedPorts implements Feature {
         Rule.forEach(new Domain.Once(), (once, network, out) -> emitSpeech(out)),
         Rule.forEach(Domain.rows(LogicalRouterPort.class), SharedPorts::emit),
         Rule.forEach(Domain.keys(ArpProxy.MACS), SharedPorts::emitProxy),
-        Rule.forEach(Domain.keys(GatewayPeers.SHARED_PORTS), SharedPorts::emitAnnouncements));
+        Rule.forEach(Domain.keys(GatewayPeers.SHARED_PORTS), SharedPorts::emitAnnounced));
   }
 
   private static void emitSpeech(Emission.Sink out) {
@@ -99,7 +92,6 @@ public final class SharedPorts implements Feature {
     out.flow(
         new Layer.Pipeline(),
         Flow.of(Table.SPEAK, 10, FirstLive.none(Field.CHASSIS)).then(Stage.EGRESS));
-    out.flow(new Layer.Pipeline(), Flow.of(Table.ANNOUNCE, 20, FirstLive.none(Field.CHASSIS)));
   }
 
   /** Takes a router's port, its switch port, and the place of one of its gateways. */
@@ -303,57 +295,15 @@ public final class SharedPorts implements Feature {
     }
   }
 
-  /** The gateway's clock sends a frame here for each switch, several times a second. */
-  private static void emitAnnouncements(Site site, Reads network, Emission.Sink out) {
-    var layer = new Layer.Host(site.chassis());
-    var uplink = network.first(Uplinks.UPLINKS, site);
-    if (uplink.isEmpty()) {
-      return;
-    }
-    var here = Match.of(Field.DATAPATH, network.ask(new DatapathKey(site.logicalSwitch())));
-    var actions = new ArrayList<Action>();
-    actions.add(load(Field.OUTPORT, uplink.get().key()));
-    var ports = network.related(GatewayPeers.SHARED_PORTS, site);
-    if (ports.size() > ANNOUNCED) {
-      report(site, ports.size(), network, out);
-    }
-    ports.stream()
-        .sorted()
-        .limit(ANNOUNCED)
-        .forEach(
-            port ->
-                network
-                    .ask(new SeatOf(port, site.chassis()))
-                    .ifPresent(seat -> actions.add(announcement(port, seat, network))));
-    out.flow(layer, Flow.of(Table.ANNOUNCE, 10, here, actions));
+  /** Sends the announcements for which this gateway speaks into the physical network. */
+  private static void emitAnnounced(Site site, Reads network, Emission.Sink out) {
     var speaking =
         Claims.by(network.ask(new ChassisKey(site.chassis())))
             .and(FirstLive.none(Field.CHASSIS))
-            .and(here);
+            .and(Field.DATAPATH, network.ask(new DatapathKey(site.logicalSwitch())));
+    int uplink = network.first(Uplinks.UPLINKS, site).orElseThrow().ofport();
     out.flow(
-        layer,
-        Flow.of(Table.SPEAK, 20, speaking, ReplacedGateways.announce(uplink.get().ofport())));
-  }
-
-  private static void report(Site site, int ports, Reads network, Emission.Sink out) {
-    out.problem(
-        Impact.DEGRADED,
-        "LogicalSwitch",
-        network.get(LogicalSwitch.class, site.logicalSwitch()).orElseThrow().getName(),
-        network.ask(new ChassisName(site.chassis()))
-            + (" announces only " + ANNOUNCED + " of " + ports)
-            + " router ports after a failover, the limit; divide the switch");
-  }
-
-  private static Action announcement(UUID port, Seat seat, Reads network) {
-    var from = network.ask(new RouterPortOf(port)).orElseThrow();
-    var at = network.ask(new Attachment(from.name())).flatMap(to -> network.ask(new PortOf(to)));
-    int gateway = network.ask(new ChassisKey(seat.gateways().get(seat.own())));
-    var actions = new ArrayList<Action>();
-    actions.add(load(Field.ETH_SRC, from.mac()));
-    actions.add(load(Field.ETH_DST, Claims.of(at.orElseThrow(), gateway)));
-    actions.addAll(seat.reached(Field.CHASSIS, network));
-    actions.add(resubmit(Stage.SPEECH));
-    return new Action.Clone(actions);
+        new Layer.Host(site.chassis()),
+        Flow.of(Table.SPEAK, 20, speaking, ReplacedGateways.announce(uplink)));
   }
 }

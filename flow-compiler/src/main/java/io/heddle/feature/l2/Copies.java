@@ -4,6 +4,7 @@ import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.resubmit;
 
 import io.heddle.engine.Reads;
+import io.heddle.feature.l2.Floods.Quota;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
@@ -19,6 +20,7 @@ import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.PortOf;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Flows that copy a frame for several ports of a switch. */
@@ -42,7 +44,7 @@ public final class Copies {
     var here = Action.clone(resubmit(Stage.DELIVERY));
     var others = load(Field.CHASSIS, ReservedPorts.EVERYWHERE);
     var ports = network.ask(new CarryingPorts(logicalSwitch)).stream().map(Topology.Port::key);
-    var links = each(ports, Floods.PORTS, Field.OUTPORT, Stage.LINKS);
+    var links = each(ports, Quota.PLAIN, Field.OUTPORT, Stage.LINKS);
     if (links.isEmpty()) {
       var all = Stream.concat(first.stream(), Stream.of(here, others)).toList();
       return Flow.of(Table.LOCATE, priority, match, all).then(Stage.TRANSMISSION);
@@ -61,33 +63,32 @@ public final class Copies {
     var ports =
         network.related(Topology.LOCAL_PORTS, logicalSwitch).stream()
             .map(port -> network.ask(new PortOf(port)).orElseThrow().key());
-    return each(ports, Floods.PORTS, Field.OUTPORT, Stage.EGRESS);
+    return each(ports, Quota.PLAIN, Field.OUTPORT, Stage.EGRESS);
   }
 
   /**
-   * One copy for each port of this chassis, up to {@code most}. None is lost because the limit of
+   * One copy for each port of this chassis, up to the quota. None is lost because the limit of
    * another port is exceeded.
    */
   public static List<Action> toPorts(
-      UUID logicalSwitch, Stream<Integer> ports, int most, Reads network) {
+      UUID logicalSwitch, Stream<Integer> ports, Quota quota, Reads network) {
     if (!Need.LIMITED_LEAVING.in(logicalSwitch, network)) {
-      return each(ports, most, Field.OUTPORT, Stage.EGRESS);
+      return each(ports, quota, Field.OUTPORT, Stage.EGRESS);
     }
-    return ports
-        .sorted()
-        .limit(most)
-        .map(
-            port ->
-                Action.clone(
-                    load(Field.OUTPORT, port), resubmit(Stage.EGRESS), new Action.Isolate()))
-        .toList();
+    return each(
+        ports,
+        quota,
+        port ->
+            Action.clone(load(Field.OUTPORT, port), resubmit(Stage.EGRESS), new Action.Isolate()));
   }
 
-  /** One copy for each key, up to {@code most}; sorted, so that equal sets make equal flows. */
-  public static List<Action> each(Stream<Integer> keys, int most, Field field, Stage stage) {
-    return keys.sorted()
-        .limit(most)
-        .map(key -> Action.clone(load(field, key), resubmit(stage)))
-        .toList();
+  /** One copy for each key, up to the quota; sorted, so that equal sets make equal flows. */
+  public static List<Action> each(Stream<Integer> keys, Quota quota, Field field, Stage stage) {
+    return each(keys, quota, key -> Action.clone(load(field, key), resubmit(stage)));
+  }
+
+  private static List<Action> each(
+      Stream<Integer> keys, Quota quota, Function<Integer, Action> copy) {
+    return keys.sorted().limit(quota.most()).map(copy).toList();
   }
 }

@@ -2,6 +2,7 @@ package io.heddle.feature.l2;
 
 import static io.heddle.flow.Action.load;
 
+import com.google.common.collect.Lists;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -27,6 +28,7 @@ import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Topology.Site;
 import io.heddle.topology.Uplinks;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
@@ -99,24 +101,50 @@ public final class Flooding implements Feature {
     var chassis =
         network.related(members, logicalSwitch).stream().map(c -> network.ask(new ChassisKey(c)));
     var copies = Copies.each(chassis, share.chassis(), Field.CHASSIS, Stage.TUNNELS);
-    out.flow(layer, Flow.of(Table.REPLICATE, ReplicateBands.GROUPS, match, copies));
+    var actions =
+        new Batches(Table.REPLICATE_BATCH, logicalSwitch, group, layer)
+            .of(copies, share.chassis(), network, out);
+    out.flow(layer, Flow.of(Table.REPLICATE, ReplicateBands.GROUPS, match, actions));
   }
 
   private static Rule<Site> toPorts(Relation<Site, UUID> members, int group) {
     return Rule.forEach(
         Domain.keys(members),
         (site, network, out) -> {
-          int most = network.ask(new ShareOf(site.logicalSwitch())).ports();
+          var quota = network.ask(new ShareOf(site.logicalSwitch())).ports();
           var keys =
               network.related(members, site).stream()
                   .map(p -> network.ask(new PortOf(p)).orElseThrow())
                   .filter(Port::flooded)
                   .map(Port::key);
-          var copies = Copies.toPorts(site.logicalSwitch(), keys, most, network);
+          var copies = Copies.toPorts(site.logicalSwitch(), keys, quota, network);
           var match = to(site.logicalSwitch(), group, network);
-          var flow = Flow.of(Table.DELIVER, DeliverBands.GROUPS, match, copies);
-          out.flow(new Layer.Host(site.chassis()), flow);
+          var layer = new Layer.Host(site.chassis());
+          var actions =
+              new Batches(Table.DELIVER_BATCH, site.logicalSwitch(), group, layer)
+                  .of(copies, quota, network, out);
+          out.flow(layer, Flow.of(Table.DELIVER, DeliverBands.GROUPS, match, actions));
         });
+  }
+
+  /** The flows that make the copies of a large flood, one for each batch. */
+  private record Batches(Table table, UUID logicalSwitch, int group, Layer layer) {
+    /** Emits these flows if there are many copies, and returns the actions that make all copies. */
+    List<Action> of(List<Action> copies, Floods.Quota quota, Reads network, Emission.Sink out) {
+      if (copies.size() <= quota.direct()) {
+        return copies;
+      }
+      var starts = new ArrayList<Action>();
+      for (var batch : Lists.partition(copies, quota.batch())) {
+        int number = (starts.size() + 1) << Short.SIZE | group;
+        var actions =
+            new ArrayList<>(List.of(new Action.Recirculate(), load(Field.OUTPORT, group)));
+        actions.addAll(batch);
+        out.flow(layer, Flow.of(table, 100, to(logicalSwitch, number, network), actions));
+        starts.add(Action.clone(load(Field.OUTPORT, number), new Action.Apart(table)));
+      }
+      return starts;
+    }
   }
 
   private static Match to(UUID logicalSwitch, int outport, Reads network) {

@@ -16,24 +16,34 @@ import java.util.UUID;
 
 /**
  * Limits on the copies of a flooded frame. Each other chassis costs one look-up and the actions of
- * one tunnel; each local port costs one look-up and one output. Routers get no copies. The rest of
- * {@link Bounds} is for the path before the flood, through as many routers as allowed.
+ * one tunnel; each local port costs one output, and one look-up or those of its rules. Routers get
+ * no copies. Copies that would exceed {@link Bounds} are made in batches with bounds of their own.
+ * The copies for a multicast group have no batches, and so lower limits.
  */
 public final class Floods {
   /** Limit on linked switches that a frame is copied into. */
   public static final int SWITCHES = 64;
 
   /** Limit on chassis that a frame is copied to, including the sender's. */
-  public static final int CHASSIS = 512;
+  public static final int CHASSIS = 1_024;
 
   /** Limit on ports of one chassis that a frame is copied to. */
   public static final int PORTS = 1_024;
 
+  /** Limit on chassis that a packet for a multicast group is copied to. */
+  public static final int GROUP_CHASSIS = 512;
+
   /**
-   * The same for switches with rules for frames that leave by a port. It leaves room for the
-   * longest path before the switch, or for the most linked switches.
+   * Copies to chassis in one batch. The userspace datapath has room for about 120, and Linux can
+   * defer ten batches.
    */
-  public static final int FILTERED_PORTS = 192;
+  public static final int TUNNEL_BATCH = 112;
+
+  /**
+   * Copies in one batch, in switches with rules for frames that leave by a port. It leaves room for
+   * the longest path before the switch, or for the most linked switches.
+   */
+  public static final int FILTER_BATCH = 192;
 
   /** Look-ups of a frame that leaves by one filtered port. */
   public static final int FILTER_LOOKUPS = 11;
@@ -60,19 +70,23 @@ public final class Floods {
 
   private Floods() {}
 
-  /** Look-ups of a packet that is flooded to the limits after the given number of routers. */
+  /** Most look-ups of a flooded packet outside of batches, after the given number of routers. */
   public static int lookUps(int routers) {
     return lookUps(routers, 1);
   }
 
   /** The same for a flood through the given number of linked switches. */
   public static int lookUps(int routers, int switches) {
-    return switches * SWITCH_LOOKUPS + ESCAPE_LOOKUPS + CHASSIS + PORTS + routers * ROUTER_LOOKUPS;
+    return switches * SWITCH_LOOKUPS
+        + ESCAPE_LOOKUPS
+        + TUNNEL_BATCH
+        + PORTS
+        + routers * ROUTER_LOOKUPS;
   }
 
   /** Size of the actions of such a packet, in bytes. */
   public static int bytes(int routers) {
-    return CHASSIS * TUNNEL_BYTES + PORTS * OUTPUT_BYTES + routers * ROUTER_BYTES;
+    return TUNNEL_BATCH * TUNNEL_BYTES + PORTS * OUTPUT_BYTES + routers * ROUTER_BYTES;
   }
 
   /**
@@ -128,37 +142,67 @@ public final class Floods {
         copies,
         most.map(Map.Entry::getValue).orElse(0),
         most.map(Map.Entry::getKey),
-        switches.stream().mapToInt(one -> ports(one, network)).min().orElse(PORTS));
-  }
-
-  private static int ports(UUID logicalSwitch, Reads network) {
-    return Need.LEAVING.in(logicalSwitch, network) ? FILTERED_PORTS : PORTS;
-  }
-
-  /** Limits on the copies that one switch makes. */
-  public record Share(int chassis, int ports) {
-    static final Share WHOLE = new Share(CHASSIS, PORTS);
+        PORTS);
   }
 
   /**
+   * Limits on one kind of copies.
+   *
+   * @param direct the most that are made without batches
+   * @param batch the most in one batch
+   */
+  public record Quota(int most, int direct, int batch) {
+    /** For copies that cost one look-up each, of which there are normally few. */
+    public static final Quota PLAIN = atOnce(PORTS);
+
+    /** A quota without batches. */
+    public static Quota atOnce(int most) {
+      return new Quota(most, most, most);
+    }
+  }
+
+  /**
+   * Limits on the copies that one switch makes.
+   *
+   * @param groupChassis the limit on chassis for a multicast group
+   * @param groupPorts the limit on ports for a multicast group
+   */
+  public record Share(Quota chassis, Quota ports, int groupChassis, int groupPorts) {}
+
+  /**
    * The share of one switch. Linked switches divide the limits equally if they exceed them
-   * together.
+   * together, and always divide the room outside of batches.
    */
   public record ShareOf(UUID logicalSwitch) implements Query<Share> {
     @Override
     public Share answer(Reads network) {
       return network.ask(new Linked(logicalSwitch))
-          ? network
-              .ask(new SegmentTooLarge(Segments.first(logicalSwitch, network)))
-              .map(ShareOf::share)
-              .orElse(Share.WHOLE)
-          : new Share(CHASSIS, Floods.ports(logicalSwitch, network));
+          ? network.ask(new SegmentShare(Segments.first(logicalSwitch, network)))
+          : share(
+              new Size(1, 0, 0, Optional.empty(), PORTS), Need.LEAVING.in(logicalSwitch, network));
     }
+  }
 
-    private static Share share(Size size) {
-      return new Share(
-          size.chassis() > CHASSIS ? Math.max(1, CHASSIS / size.switches()) : CHASSIS,
-          size.ports() > size.most() ? Math.max(1, size.most() / size.switches()) : size.most());
+  private record SegmentShare(Node first) implements Query<Share> {
+    @Override
+    public Share answer(Reads network) {
+      var switches = network.ask(new Segments.Members(first.uuid()));
+      return share(
+          sum(switches, network), switches.stream().anyMatch(one -> Need.LEAVING.in(one, network)));
     }
+  }
+
+  private static Share share(Size size, boolean filtered) {
+    int switches = size.switches();
+    int batch = filtered ? FILTER_BATCH : PORTS;
+    return new Share(
+        new Quota(part(CHASSIS, size.chassis(), switches), TUNNEL_BATCH / switches, TUNNEL_BATCH),
+        new Quota(part(PORTS, size.ports(), switches), filtered ? batch / switches : PORTS, batch),
+        part(GROUP_CHASSIS, size.chassis(), switches),
+        part(batch, size.ports(), switches));
+  }
+
+  private static int part(int limit, int together, int switches) {
+    return together > limit ? Math.max(1, limit / switches) : limit;
   }
 }

@@ -63,7 +63,7 @@ public final class ExceededLimits implements Feature {
       report(
           logicalSwitch,
           "%s ports on %d chassis; flooded frames reach only the first %d, by chassis_key; split the switch"
-              .formatted(subject, size.chassis(), share.chassis()),
+              .formatted(subject, size.chassis(), share.chassis().most()),
           network,
           out);
     }
@@ -72,7 +72,7 @@ public final class ExceededLimits implements Feature {
       report(
           logicalSwitch,
           "%s %d ports on %s; flooded frames reach only the first %d there, by tunnel_key; move VMs"
-              .formatted(subject, size.ports(), chassis, share.ports()),
+              .formatted(subject, size.ports(), chassis, share.ports().most()),
           network,
           out);
     }

@@ -27,7 +27,7 @@ final class LocalMembers {
   /** Copies for the members among these ports. */
   static List<Action> copies(Audience audience, Reads network) {
     var ports = network.related(Audiences.LOCAL_PORTS, audience).stream();
-    return Copies.each(ports, Floods.PORTS, Field.OUTPORT, Stage.EGRESS);
+    return Copies.each(ports, Floods.Quota.PLAIN, Field.OUTPORT, Stage.EGRESS);
   }
 
   static void emit(Audience audience, Reads network, Emission.Sink out) {

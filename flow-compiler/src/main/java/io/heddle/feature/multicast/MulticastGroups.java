@@ -4,6 +4,7 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.feature.l2.Copies;
+import io.heddle.feature.l2.Floods.Quota;
 import io.heddle.feature.l2.Floods.Share;
 import io.heddle.feature.l2.Floods.ShareOf;
 import io.heddle.feature.multicast.Audience.Part;
@@ -19,6 +20,7 @@ import io.heddle.plan.Layer;
 import io.heddle.topology.Topology.ChassisName;
 import io.heddle.v1.LogicalSwitch;
 import java.util.List;
+import java.util.function.ToIntFunction;
 
 /**
  * Delivers multicast packets to the members of their group: once to each chassis that has members,
@@ -53,7 +55,8 @@ public final class MulticastGroups implements Feature {
   }
 
   private static void replicate(Audience audience, Reads network, Emission.Sink out) {
-    int most = share(audience, network).chassis();
+    var quota = share(audience, Share::groupChassis, network);
+    int most = quota.most();
     var chassis = Audiences.chassisOf(audience, network);
     if (chassis.size() > most) {
       report(audience, most + " of " + chassis.size() + " hosts", network, out);
@@ -64,12 +67,13 @@ public final class MulticastGroups implements Feature {
             Table.REPLICATE,
             audience.priority(),
             audience.packets(network),
-            Copies.each(chassis.stream(), most, Field.CHASSIS, Stage.TUNNELS)));
+            Copies.each(chassis.stream(), quota, Field.CHASSIS, Stage.TUNNELS)));
   }
 
   private static void deliver(Part part, Reads network, Emission.Sink out) {
     var audience = part.audience();
-    int most = share(audience, network).ports();
+    var quota = share(audience, Share::groupPorts, network);
+    int most = quota.most();
     var ports = Audiences.portsOf(part, network);
     if (ports.size() > most) {
       var where = " ports on " + network.ask(new ChassisName(part.chassis()));
@@ -81,15 +85,14 @@ public final class MulticastGroups implements Feature {
             Table.DELIVER,
             audience.priority(),
             audience.packets(network),
-            Copies.toPorts(audience.logicalSwitch(), ports.stream(), most, network)));
+            Copies.toPorts(audience.logicalSwitch(), ports.stream(), quota, network)));
   }
 
   /** A packet that routers forward is copied in several switches, which share the limits. */
-  private static Share share(Audience audience, Reads network) {
+  private static Quota share(Audience audience, ToIntFunction<Share> limit, Reads network) {
     var whole = network.ask(new ShareOf(audience.logicalSwitch()));
     int switches = Relays.switches(audience.logicalSwitch(), network);
-    return new Share(
-        Math.max(1, whole.chassis() / switches), Math.max(1, whole.ports() / switches));
+    return Quota.atOnce(Math.max(1, limit.applyAsInt(whole) / switches));
   }
 
   private static void report(Audience audience, String some, Reads network, Emission.Sink out) {

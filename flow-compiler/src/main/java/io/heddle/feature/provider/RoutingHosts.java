@@ -9,15 +9,16 @@ import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.LocalRouting;
 import io.heddle.feature.gateway.LocalRouting.GivenMac;
 import io.heddle.feature.gateway.LocalRouting.MacsOf;
+import io.heddle.feature.gateway.LocalRouting.NumberOf;
 import io.heddle.feature.gateway.LocalRouting.Numbered;
 import io.heddle.feature.gateway.LocalRouting.OwnMac;
 import io.heddle.feature.gateway.LocalRouting.RedirectingAt;
 import io.heddle.feature.gateway.LocalRouting.RoutersAt;
-import io.heddle.feature.gateway.LocalRouting.Sender;
 import io.heddle.feature.mirror.Mirroring;
 import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.flow.Action;
 import io.heddle.flow.ArrivalTables.PhysicalInBands;
+import io.heddle.flow.Bits;
 import io.heddle.flow.EgressTables.ExitBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
@@ -30,6 +31,7 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.model.net.ChassisMacs;
+import io.heddle.model.net.ChassisMacs.Block;
 import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Emission;
@@ -40,6 +42,7 @@ import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.ChassisName;
+import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Topology.Site;
@@ -50,7 +53,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Lets hosts route into physical networks by themselves ({@link LocalRouting}). Packets that a host
@@ -63,10 +66,12 @@ import java.util.stream.IntStream;
  */
 public final class RoutingHosts implements Feature {
   /**
-   * Number of the conjunction of interfaces into physical networks and the hosts' addresses for the
-   * first router there. The next numbers are those for the others.
+   * The conjunction of interfaces into physical networks and the addresses that hosts were given.
    */
-  private static final int ROUTED = 1;
+  private static final int GIVEN = 1;
+
+  /** The same for the addresses that follow from their names, and contain a router's number. */
+  private static final int NUMBERED = 2;
 
   private static final int ICMPV6 = 58;
 
@@ -79,7 +84,8 @@ public final class RoutingHosts implements Feature {
         Rule.forEach(Domain.rows(LogicalRouterPort.class), RoutingHosts::emit),
         Rule.forEach(Domain.keys(Uplinks.UPLINKS), RoutingHosts::emitArrival),
         Rule.forEach(Domain.keys(LocalRouting.SENDERS), RoutingHosts::emitSender),
-        Rule.forEach(Domain.rows(Chassis.class), RoutingHosts::report));
+        Rule.forEach(Domain.rows(Chassis.class), RoutingHosts::report),
+        Rule.forEach(Domain.keys(Uplinks.CONNECTED_CHASSIS), RoutingHosts::emitNumbers));
   }
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
@@ -112,7 +118,7 @@ public final class RoutingHosts implements Feature {
     var layer = new Layer.Host(chassis);
     var site = new Site(at.logicalSwitch(), chassis);
     var uplink = network.first(Uplinks.UPLINKS, site).orElseThrow();
-    int number = network.ask(new Numbered(at.logicalSwitch())).indexOf(port);
+    int number = network.ask(new NumberOf(at.logicalSwitch(), port.uuid()));
     long own = network.ask(new OwnMac(site, number)).orElseThrow();
     var leaving = leaving(port, at);
     out.flow(
@@ -154,7 +160,7 @@ public final class RoutingHosts implements Feature {
       return;
     }
     var uplink = network.first(Uplinks.UPLINKS, site).orElseThrow();
-    int number = network.ask(new Numbered(at.logicalSwitch())).indexOf(port);
+    int number = network.ask(new NumberOf(at.logicalSwitch(), port.uuid()));
     var own = load(Field.ETH_SRC, network.ask(new OwnMac(site, number)).orElseThrow());
     var send = Mirroring.output(uplink, network);
     var table = Need.LEAVING.in(at.logicalSwitch(), network) ? Table.PORT_OUT : Table.PHYSICAL_OUT;
@@ -198,7 +204,7 @@ public final class RoutingHosts implements Feature {
     if (routers.isEmpty()) {
       return;
     }
-    int numbers = Math.min(routers.size(), ChassisMacs.MOST);
+
     var layer = new Layer.Host(site.chassis());
     var uplink = network.first(Uplinks.UPLINKS, site).orElseThrow();
     var here = Match.of(Field.IN_PORT, uplink.ofport());
@@ -208,34 +214,54 @@ public final class RoutingHosts implements Feature {
             Table.PHYSICAL_IN,
             PhysicalInBands.ROUTED_BY_HOSTS,
             here.and(Field.CONJUNCTION, 0),
-            IntStream.range(0, numbers)
-                .<Action>mapToObj(number -> new Action.Conjunction(ROUTED + number, 0, 2))
-                .toList()));
+            new Action.Conjunction(GIVEN, 0, 2),
+            new Action.Conjunction(NUMBERED, 0, 2)));
     var port = network.ask(new PortOf(uplink.port())).orElseThrow();
     var entering = new ArrayList<Action>();
     entering.add(Action.ctClear());
     entering.add(load(Field.DATAPATH, port.datapath()));
     entering.add(load(Field.INPORT, uplink.key()));
     entering.addAll(Mirroring.sent(port, network));
-    for (int number = 0; number < numbers; number++) {
-      var actions = new ArrayList<>(entering);
-      actions.add(load(Field.ETH_SRC, routers.get(number).mac()));
-      var routed = here.and(Field.CONJUNCTION, ROUTED + number);
+    var band = PhysicalInBands.ROUTED_BY_HOSTS;
+    out.flow(
+        layer,
+        Flow.of(Table.PHYSICAL_IN, band, here.and(Field.CONJUNCTION, NUMBERED), entering)
+            .then(Table.ROUTED_IN));
+    entering.add(load(Field.ETH_SRC, routers.get(0).mac()));
+    out.flow(
+        layer,
+        Flow.of(Table.PHYSICAL_IN, band, here.and(Field.CONJUNCTION, GIVEN), entering)
+            .then(Stage.SWITCH_ADMISSION));
+  }
+
+  /** Finds the router by its number in the address of any host. */
+  private static void emitNumbers(UUID logicalSwitch, Reads network, Emission.Sink out) {
+    var routers = network.ask(new Numbered(logicalSwitch));
+    var here = Match.of(Field.DATAPATH, network.ask(new DatapathKey(logicalSwitch)));
+    for (int number = 0; number < Math.min(routers.size(), ChassisMacs.MOST); number++) {
+      var form = ChassisMacs.form(number);
+      var from = here.and(Field.ETH_SRC, Bits.of(form.prefix() | number), besides(form.own()));
       out.flow(
-          layer,
-          Flow.of(Table.PHYSICAL_IN, PhysicalInBands.ROUTED_BY_HOSTS, routed, actions)
+          new Layer.Datapath(logicalSwitch),
+          Flow.of(Table.ROUTED_IN, 100, from, load(Field.ETH_SRC, routers.get(number).mac()))
               .then(Stage.SWITCH_ADMISSION));
     }
   }
 
-  private static void emitSender(Sender sender, Reads network, Emission.Sink out) {
+  /** The other bits of a MAC address. */
+  private static Bits besides(long bits) {
+    return Field.ETH_SRC.all().and(Bits.of(bits).not());
+  }
+
+  private static void emitSender(Block block, Reads network, Emission.Sink out) {
+    var from = Match.ALL.and(Field.ETH_SRC, Bits.of(block.first()), besides(block.size() - 1L));
     out.flow(
         new Layer.Pipeline(),
         Flow.of(
             Table.PHYSICAL_IN,
             PhysicalInBands.ROUTED_BY_HOSTS,
-            Match.of(Field.ETH_SRC, sender.mac()).and(Field.CONJUNCTION, 0),
-            new Action.Conjunction(ROUTED + sender.router(), 1, 2)));
+            from.and(Field.CONJUNCTION, 0),
+            new Action.Conjunction(block.size() == 1 ? GIVEN : NUMBERED, 1, 2)));
   }
 
   private static void report(UUID uuid, Reads network, Emission.Sink out) {
@@ -243,7 +269,8 @@ public final class RoutingHosts implements Feature {
     var macs = network.ask(new MacsOf(uuid));
     macs.faults().forEach(fault -> out.problem(Impact.DEGRADED, "Chassis", name, fault));
     for (long mac : Iterables.concat(macs.given().values(), List.of(macs.derived(0)))) {
-      network.related(LocalRouting.SENDERS, new Sender(mac, 0)).stream()
+      Stream.of(new Block(mac, 1), new Block(mac, ChassisMacs.FEW))
+          .flatMap(block -> network.related(LocalRouting.SENDERS, block).stream())
           .filter(other -> !other.equals(uuid))
           .map(other -> network.ask(new ChassisName(other)))
           .min(Comparator.naturalOrder())

@@ -23,7 +23,9 @@ import io.heddle.v1.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -55,11 +57,16 @@ class SharedPortsTest {
 
   /** Adds router ports with two gateways. */
   private void ports(int number) {
+    ports(number, Stream.iterate(0, i -> i + 1).map(i -> "r-" + i));
+  }
+
+  private void ports(int number, Stream<String> named) {
+    var names = named.limit(number).toList();
     var rows = new ArrayList<Operation>();
     var first = GatewayChassis.newBuilder().setName("g1").setChassisName("gw1").setPriority(20);
     var second = GatewayChassis.newBuilder().setName("g2").setChassisName("gw2").setPriority(10);
     for (int i = 0; i < number; i++) {
-      var name = "r-" + i;
+      var name = names.get(i);
       rows.add(
           Edit.put(
               LogicalRouterPort.newBuilder()
@@ -169,16 +176,29 @@ class SharedPortsTest {
   }
 
   @Test
-  void aGatewayAnnouncesOnlySomeOfVeryManyPorts() {
-    ports(SharedPorts.ANNOUNCED + 1);
-    assertEquals(SharedPorts.ANNOUNCED, tick("gw1").size());
+  void aGatewayAnnouncesManyPortsAtOneTick() {
+    ports(PortAnnouncements.AT_ONCE * 3);
+    assertEquals(PortAnnouncements.AT_ONCE * 3, Set.copyOf(tick("gw1")).size());
+    assertEquals(List.of(), tick("gw2"));
+    scene.perform("fail gw1 switch");
+    assertEquals(PortAnnouncements.AT_ONCE * 3, Set.copyOf(tick("gw2")).size());
+  }
+
+  @Test
+  void aFullBatchIsAProblem() {
+    ports(
+        PortAnnouncements.AT_ONCE + 1,
+        Stream.iterate(0, i -> i + 1)
+            .map(i -> "r-" + i)
+            .filter(name -> PortAnnouncements.batch(name) == 0));
+    assertEquals(PortAnnouncements.AT_ONCE, tick("gw1").size());
     var problems = scene.perform("problems");
     for (var gateway : List.of("gw1", "gw2")) {
       var problem =
-          "LogicalSwitch pub: "
+          "Chassis "
               + gateway
-              + " announces only 300 of 301 router ports after a failover, the limit;"
-              + " divide the switch";
+              + ": announces only 300 of 301 router ports after a failover, the limit;"
+              + " assign some to other gateways";
       assertTrue(problems.contains(problem), problems.toString());
     }
   }

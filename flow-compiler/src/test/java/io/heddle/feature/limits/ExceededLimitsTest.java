@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,9 @@ class ExceededLimitsTest {
   private static final Packet BROADCAST = Packet.parse("eth 0a:77 > broadcast");
   private static final String TO_B =
       "eth 0a:01 > 0e:00:00:00:03:e8 ip 10.1.0.10 > 10.2.0.10 ttl 255 udp 1 > 2";
+
+  /** The hosts besides hv0 that deliver the frames which they receive. */
+  private static final int RECEIVERS = 2;
 
   /** By snapshot: a large network takes long to prepare. */
   private final IdentityHashMap<Snapshot, TracedNetwork> fabrics = new IdentityHashMap<>();
@@ -54,14 +58,29 @@ class ExceededLimitsTest {
     return world.network().problems().stream().filter(p -> !p.message().contains("IPv6")).toList();
   }
 
+  /** Only the first hosts have flows, because those of a thousand take long to prepare. */
   private Trace send(TestNetwork world, int ofport, Packet packet) {
     var network = world.network();
     var fabric =
         fabrics.computeIfAbsent(
             world.snapshot(),
-            snapshot -> TracedNetwork.of(snapshot, chassis -> network.plan(chassis).toList()));
+            snapshot ->
+                TracedNetwork.of(
+                    snapshot,
+                    chassis ->
+                        snapshot.get(Chassis.class, chassis).orElseThrow().getChassisKey()
+                                > 1 + RECEIVERS
+                            ? List.of()
+                            : network.plan(chassis).toList()));
     var hv0 = world.uuid(Chassis.class, "hv0");
     return Tracer.trace(fabric, LearnedState.NOTHING, hv0, ofport, packet);
+  }
+
+  /** Asserts that a flood has reached that many ports of hv0, and that many other hosts once. */
+  private static void assertReached(int ports, int hosts, Trace trace) {
+    assertEquals(1 + hosts, trace.hops().size());
+    assertEquals(1 + hosts, trace.hops().stream().map(hop -> hop.host().name()).distinct().count());
+    assertEquals(ports + RECEIVERS, trace.deliveries().size());
   }
 
   private static long copies(TestNetwork world, String chassis, Table table) {
@@ -79,22 +98,25 @@ class ExceededLimitsTest {
   @Test
   void theLargestFloodFitsAfterTheLongestPath() {
     assertTrue(Floods.lookUps(RouterPaths.STEPS, Floods.SWITCHES) <= Bounds.LOOKUPS);
-    int filters = Floods.FILTERED_PORTS * Floods.FILTER_LOOKUPS - Floods.PORTS;
+    int filters = Floods.FILTER_BATCH * Floods.FILTER_LOOKUPS - Floods.PORTS;
     assertTrue(Floods.lookUps(RouterPaths.STEPS) + filters <= Bounds.LOOKUPS);
     assertTrue(Floods.lookUps(0, Floods.SWITCHES) + filters <= Bounds.LOOKUPS);
     assertTrue(Floods.bytes(RouterPaths.STEPS) <= Bounds.ACTION_BYTES);
     int copies = Math.max(Floods.CHASSIS, Floods.PORTS) * Floods.COPY_BYTES;
     assertTrue(copies < Bounds.FLOW_BYTES - 1_000, "the match and what else there is");
+    assertTrue(
+        Floods.bytes(RouterPaths.STEPS) + (Floods.GROUP_CHASSIS - Floods.TUNNEL_BATCH) * 84
+            <= Bounds.ACTION_BYTES);
   }
 
   @Test
   void aFloodCostsALookUpForEachChassisAndForEachPortHere() {
-    var world = world(LargeNetworks.crowd(Floods.CHASSIS, Floods.PORTS));
+    var world = world(LargeNetworks.crowd(Floods.TUNNEL_BATCH, Floods.PORTS));
     assertEquals(List.of(), problems(world));
     for (var packet :
         List.of(BROADCAST, Packet.parse("eth 0a:77 > 0a:88 ip 10.0.0.1 > 10.0.0.2 udp 1 > 2"))) {
       var trace = send(world, 1, packet);
-      assertEquals(Floods.PORTS - 1 + Floods.CHASSIS - 1, trace.deliveries().size());
+      assertReached(Floods.PORTS - 1, Floods.TUNNEL_BATCH - 1, trace);
       int cost = trace.hops().get(0).effort().lookUps();
       assertTrue(
           cost <= Floods.lookUps(0) && cost > Floods.lookUps(0) - Floods.SWITCH_LOOKUPS,
@@ -122,10 +144,10 @@ class ExceededLimitsTest {
     }
   }
 
-  /** Each port costs more look-ups, so fewer ports get copies. */
+  /** Each port costs more look-ups, so the copies are made in batches. */
   @Test
-  void aFloodThroughRulesStaysWithinTheBounds() {
-    var world = world(LargeNetworks.crowd(1, Floods.FILTERED_PORTS + 10));
+  void aFloodThroughRulesReachesAllPortsOfAThousandHosts() {
+    var world = world(LargeNetworks.crowd(1_000, Floods.PORTS));
     world.observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     world.commit(
         Edit.put(
@@ -137,8 +159,27 @@ class ExceededLimitsTest {
                 .setAction("allow-related")
                 .build()));
     var trace = send(world, 1, BROADCAST);
-    assertEquals(Floods.FILTERED_PORTS - 1, trace.deliveries().size(), trace.drops().toString());
-    assertEquals(1, problems(world).size(), problems(world).toString());
+    assertReached(Floods.PORTS - 1, 999, trace);
+    assertEquals(List.of(), problems(world));
+
+    world.observe(port("known", "s", "0a:00:00:00:00:09 10.0.0.9"), bind("known", "hv7", 2));
+    var request = "eth 0a:77 > broadcast arp request who-has %s tell 10.0.0.1";
+    var answered = send(world, 1, Packet.parse(request.formatted("10.0.0.9")));
+    assertEquals(1, answered.hops().size(), "the request for a known address stays on its host");
+    assertEquals(List.of(1), answered.deliveries().stream().map(Trace.Delivery::ofport).toList());
+    var unknown = send(world, 1, Packet.parse(request.formatted("10.0.0.8")));
+    assertReached(Floods.PORTS - 1, 999, unknown);
+  }
+
+  @Test
+  void linkedSwitchesWithRulesFloodInBatches() {
+    var world = world(LargeNetworks.linked(5, 150));
+    world.observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
+    var rule = Acl.newBuilder().setDirection("to-lport").setMatch("udp").setAction("allow-related");
+    IntStream.rangeClosed(0, 5).forEach(s -> rule.addSwitches("s" + s));
+    world.commit(Edit.put(rule.build()));
+    assertEquals(List.of(), problems(world));
+    assertEquals(6 * 150 - 1, send(world, 1, BROADCAST).deliveries().size());
   }
 
   @Test
@@ -157,11 +198,11 @@ class ExceededLimitsTest {
             Impact.DEGRADED,
             "LogicalSwitch",
             "s",
-            "has ports on 513 chassis; flooded frames reach only the first 512, by"
+            "has ports on 1025 chassis; flooded frames reach only the first 1024, by"
                 + " chassis_key; split the switch"),
         problem);
-    assertEquals(Floods.CHASSIS, copies(world, "hv0", Table.REPLICATE));
-    assertEquals(Floods.CHASSIS - 1, send(world, 1, BROADCAST).deliveries().size());
+
+    assertReached(0, Floods.CHASSIS - 1, send(world, 1, BROADCAST));
   }
 
   @Test
@@ -264,7 +305,7 @@ class ExceededLimitsTest {
     var world = world(rows);
     assertEquals(List.of(), problems(world));
     var trace = send(world, 1, Packet.parse(TO_B.replace("10.2.0.10", "10.2.0.99")));
-    assertEquals(Floods.CHASSIS, trace.deliveries().size(), trace.drops().toString());
+    assertReached(1, Floods.CHASSIS - 1, trace);
     int cost = trace.hops().get(0).effort().lookUps();
     int most = Floods.lookUps(RouterPaths.STEPS) - Floods.PORTS;
     assertTrue(cost <= most, "costs " + cost + ", not up to " + most);
@@ -292,7 +333,7 @@ class ExceededLimitsTest {
     assertEquals(RouterPaths.STEPS, trace.deliveries().size(), trace.drops().toString());
     var effort = trace.hops().get(0).effort();
     assertEquals(RouterPaths.STEPS, effort.depth());
-    int most = Floods.lookUps(0, RouterPaths.STEPS + 1) - Floods.CHASSIS - Floods.PORTS;
+    int most = Floods.lookUps(0, RouterPaths.STEPS + 1) - Floods.TUNNEL_BATCH - Floods.PORTS;
     assertTrue(effort.lookUps() <= most + RouterPaths.STEPS, () -> "costs " + effort);
 
     var longer = world(LargeNetworks.linked(RouterPaths.STEPS + 1, 1));

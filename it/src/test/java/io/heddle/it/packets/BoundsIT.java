@@ -4,16 +4,25 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.LargeNetworks;
+import io.heddle.compiler.Tenants;
 import io.heddle.feature.l2.Floods;
 import io.heddle.feature.limits.RouterPaths;
+import io.heddle.model.Edit;
+import io.heddle.model.net.TunnelPort;
+import io.heddle.model.net.TunnelType;
+import io.heddle.model.net.WatchPort;
 import io.heddle.openflow.wire.ListenException;
 import io.heddle.packet.Packet;
+import io.heddle.v1.Acl;
 import io.heddle.v1.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -26,6 +35,8 @@ import org.junit.jupiter.api.Test;
  */
 class BoundsIT {
   private static final Packet BROADCAST = Packet.parse("eth 0a:77 > broadcast");
+  private static final Packet TO_UNKNOWN =
+      Packet.parse("eth 0a:77 > 0a:88 ip 10.0.0.1 > 10.0.0.2 udp 1 > 2");
   private static final String TO_B =
       "eth 0a:01 > 0e:00:00:00:03:e8 ip 10.1.0.10 > 10.2.0.10 ttl 255 udp 1 > 2";
   private static final Packet PING =
@@ -65,14 +76,71 @@ class BoundsIT {
   }
 
   @Test
-  void theLargestFloodAndOneThatIsCut() throws ListenException {
-    for (int more : List.of(0, 1)) {
-      var rows = LargeNetworks.crowd(Floods.CHASSIS + more, Floods.PORTS + more);
-      try (var at = new SingleSwitchNetwork(pool, rows, Map.of(1, "p0"))) {
-        assertEquals(2 * more, at.problems().size(), () -> at.problems().toString());
-        sameCost(at, 1, BROADCAST);
-        sameCost(at, 1, Packet.parse("eth 0a:77 > 0a:88 ip 10.0.0.1 > 10.0.0.2 udp 1 > 2"));
+  void theLargestFloodWithoutBatches() throws ListenException {
+    var rows = LargeNetworks.crowd(Floods.TUNNEL_BATCH, Floods.PORTS);
+    try (var at = new SingleSwitchNetwork(pool, rows, Map.of(1, "p0"))) {
+      sameCost(at, 1, BROADCAST);
+      sameCost(at, 1, TO_UNKNOWN);
+    }
+  }
+
+  /** Only some ports exist on the switch, and dummy ports stand in for some of the tunnels. */
+  @Test
+  void theLargestFloodThroughRulesIsCutAtTheLimits() throws ListenException {
+    var rows = LargeNetworks.crowd(Floods.CHASSIS + 1, Floods.PORTS + 1);
+    var rule = Acl.newBuilder().addSwitches("s").setDirection("to-lport").setMatch("udp");
+    rows.add(Edit.put(rule.setAction("allow-related").build()));
+    var ports = new HashMap<Integer, String>();
+    for (int n : List.of(1, 2, 500, Floods.PORTS, Floods.PORTS + 1)) {
+      ports.put(n, "p" + n);
+    }
+    for (int key : List.of(2, 500, Floods.CHASSIS, Floods.CHASSIS + 1)) {
+      ports.put(TunnelPort.ofport(key, TunnelType.GENEVE), "to" + key);
+    }
+    try (var at = new SingleSwitchNetwork(pool, List.of(Tenants.newestFormat()), rows, ports)) {
+      assertEquals(2, at.problems().size(), () -> at.problems().toString());
+      for (var packet : List.of(BROADCAST, TO_UNKNOWN)) {
+        var expected = new HashMap<String, List<Packet>>();
+        List.of("p2", "p500", "p" + Floods.PORTS, "to2", "to500", "to" + Floods.CHASSIS)
+            .forEach(port -> expected.put(port, List.of(packet)));
+        assertEquals(expected, at.send("p1", packet));
       }
+    }
+  }
+
+  /** The gateway's own BFD session is its clock, as on real hosts. */
+  @Test
+  void aGatewayAnnouncesMoreRoutersThanOnePassHasLookUpsFor() throws Exception {
+    int routers = 600;
+    var rows = new ArrayList<>(LargeNetworks.sharedPorts(routers));
+    try (var at =
+        new SingleSwitchNetwork(pool, List.of(Tenants.newestFormat()), rows, Map.of(1, "wire"))) {
+      var patch =
+          "-- add-port br-int %1$s -- set Interface %1$s type=patch options:peer=%2$s ofport_request=%3$d ";
+      var clock =
+          patch.formatted("packets", "session", WatchPort.packets(1))
+              + patch.formatted("session", "packets", WatchPort.session(1))
+              + "bfd:enable=true bfd:min_rx=200 bfd:min_tx=200";
+      at.host().configure(clock.split(" ", -1));
+      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+      // Each router has a second MAC address.
+      int addresses = 2 * routers;
+      var sources = new HashSet<String>();
+      while (sources.size() < addresses && System.nanoTime() < deadline) {
+        TimeUnit.MILLISECONDS.sleep(50);
+        at.host()
+            .sent()
+            .getOrDefault("wire", List.of())
+            .forEach(frame -> sources.add(frame.hex().substring(12, 24)));
+      }
+      assertEquals(addresses, sources.size());
+      TimeUnit.SECONDS.sleep(1);
+      at.host().sent();
+      long begun = System.nanoTime();
+      TimeUnit.SECONDS.sleep(3);
+      int rounds = at.host().sent().getOrDefault("wire", List.of()).size() / addresses;
+      long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun);
+      assertTrue(rounds >= 1 && rounds <= seconds + 3, rounds + " rounds in " + seconds + " s");
     }
   }
 

@@ -15,31 +15,59 @@ import java.util.UUID;
  * first router of a network: "physnet1:aa:bb:cc:dd:ee:01,physnet2:…" (ovn-controller(8)).
  *
  * @param given those of the row, by network
- * @param first the first address that follows from the name
+ * @param blocks the addresses that follow from the name
  * @param faults what is wrong with the text, worded for operators
  */
-public record ChassisMacs(Map<String, Long> given, long first, List<String> faults) {
+public record ChassisMacs(Map<String, Long> given, List<Block> blocks, List<String> faults) {
   public static final String KEY = "ovn-chassis-mac-mappings";
 
   /**
    * Number of addresses of a host. If more routers are connected to one network, the others share
    * the last address.
    */
-  public static final int MOST = 64;
+  public static final int MOST = 8_192;
 
-  /** The first 12 bits of those that follow from the name. */
-  private static final long PREFIX = 0x0adL << 36;
+  /** Number of addresses in the first block, which is enough for most networks. */
+  public static final int FEW = 64;
+
+  /**
+   * Consecutive addresses, whose last bits are the number of a router.
+   *
+   * @param size a power of two
+   */
+  public record Block(long first, int size) {}
+
+  /**
+   * The form of a block.
+   *
+   * @param prefix the same on all hosts
+   * @param own the bits that follow from the name
+   */
+  public record Form(long prefix, long own, int size) {
+    private Block of(long hash) {
+      return new Block(prefix | (hash & own), size);
+    }
+  }
+
+  private static final Form SMALL = new Form(0x0ad0_0000_0000L, 0x000f_ffff_ffffL & -FEW, FEW);
+  private static final Form LARGE = new Form(0x1a00_0000_0000L, 0x00ff_ffff_ffffL & -MOST, MOST);
+
+  /** The form of the block with the address for a router. */
+  public static Form form(int router) {
+    return router < FEW ? SMALL : LARGE;
+  }
 
   public static ChassisMacs of(Chassis chassis) {
     var name = ("MAC addresses of " + chassis.getName()).getBytes(StandardCharsets.UTF_8);
     long hash = UUID.nameUUIDFromBytes(name).getLeastSignificantBits();
-    long first = PREFIX | (hash & 0xfffffffffL & -MOST);
+
     var macs = new LinkedHashMap<String, Long>();
     var faults = new ArrayList<String>();
     for (var part : chassis.getOtherConfigOrDefault(KEY, "").split(",", -1)) {
       parse(part.strip(), macs, faults);
     }
-    return new ChassisMacs(Map.copyOf(macs), first, List.copyOf(faults));
+    return new ChassisMacs(
+        Map.copyOf(macs), List.of(SMALL.of(hash), LARGE.of(hash)), List.copyOf(faults));
   }
 
   private static void parse(String mapping, Map<String, Long> macs, List<String> faults) {
@@ -67,7 +95,7 @@ public record ChassisMacs(Map<String, Long> given, long first, List<String> faul
    */
   public long mac(String network, int router) {
     int number = Math.min(router, MOST - 1);
-    return number == 0 ? given.getOrDefault(network, first) : derived(number);
+    return number == 0 ? given.getOrDefault(network, derived(0)) : derived(number);
   }
 
   /** Returns the address that the row contains for a physical network. */
@@ -77,6 +105,6 @@ public record ChassisMacs(Map<String, Long> given, long first, List<String> faul
 
   /** Returns the address for the packets of a router in networks for which none is given. */
   public long derived(int router) {
-    return first + router;
+    return blocks.get(router < FEW ? 0 : 1).first() + router;
   }
 }

@@ -92,7 +92,21 @@ final class ActionBytes implements Action.Visitor<MessageBuffer> {
 
   @Override
   public MessageBuffer select(Action.Select select) {
-    return out.u16(Protocol.ACTION_GROUP).u16(8).u32(select.group());
+    return group(select);
+  }
+
+  @Override
+  public MessageBuffer recirculate(Action.Recirculate recirculate) {
+    return group(recirculate);
+  }
+
+  @Override
+  public MessageBuffer apart(Action.Apart apart) {
+    return group(apart);
+  }
+
+  private MessageBuffer group(Action.Group group) {
+    return out.u16(Protocol.ACTION_GROUP).u16(8).u32(group.group());
   }
 
   /** Open vSwitch calls the ports a bundle, of which the first one that is up is active. */

@@ -82,6 +82,7 @@ public final class Protocol {
   public static final int GROUP_ADD_OR_MODIFY = 0x8000;
 
   public static final int GROUP_SELECT = 1;
+  public static final int GROUP_INDIRECT = 2;
   public static final int METER_ADD = 0;
   public static final int METER_MODIFY = 1;
   public static final int METER_DELETE = 2;

@@ -93,16 +93,17 @@ public final class Requests {
   }
 
   /** Adds a group, or writes its buckets again if it exists. */
-  public static void group(MessageBuffer out, int xid, Action.Select select) {
+  public static void group(MessageBuffer out, int xid, Action.Group select) {
+    boolean indirect = select instanceof Action.Apart;
     int start = out.size();
     header(out, Protocol.GROUP_MOD, xid, 0)
         .u16(Protocol.GROUP_ADD_OR_MODIFY)
-        .u8(Protocol.GROUP_SELECT)
+        .u8(indirect ? Protocol.GROUP_INDIRECT : Protocol.GROUP_SELECT)
         .zeros(1)
         .u32(select.group());
     for (int member = 0; member < select.members(); member++) {
       int bucket = out.size();
-      out.u16(0).u16(1).u32(Protocol.ANY).u32(Protocol.ANY).zeros(4);
+      out.u16(0).u16(indirect ? 0 : 1).u32(Protocol.ANY).u32(Protocol.ANY).zeros(4);
       new ActionBytes(out, 0).write(select.chosen(member));
       out.setU16(bucket, out.size() - bucket);
     }

@@ -32,7 +32,7 @@ public final class Bundle {
   private final List<Run> added = new ArrayList<>();
   private final List<Flow> tooLong = new ArrayList<>();
   private final Meters.Needed meters = new Meters.Needed();
-  private final Set<Action.Select> groups = new HashSet<>();
+  private final Set<Action.Group> groups = new HashSet<>();
   private final Set<Integer> zones = new LinkedHashSet<>();
   private final Set<BackendUse> ended = new LinkedHashSet<>();
   private final List<Unit> before = new ArrayList<>();
@@ -76,7 +76,7 @@ public final class Bundle {
   }
 
   /** Groups that the added and kept flows need. */
-  public Set<Action.Select> groups() {
+  public Set<Action.Group> groups() {
     return groups;
   }
 

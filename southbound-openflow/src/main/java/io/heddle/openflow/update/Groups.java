@@ -16,17 +16,17 @@ import java.util.Set;
  * needs any more does no harm. This class does no input or output.
  */
 public final class Groups {
-  private final Set<Action.Select> installed = new HashSet<>();
+  private final Set<Action.Group> installed = new HashSet<>();
 
-  /** Adds the selections of a flow. */
-  static void collect(Flow flow, Set<Action.Select> to) {
+  /** Adds the groups of a flow. */
+  static void collect(Flow flow, Set<Action.Group> to) {
     collect(flow.actions(), to);
   }
 
-  private static void collect(List<Action> actions, Set<Action.Select> to) {
+  private static void collect(List<Action> actions, Set<Action.Group> to) {
     for (int i = 0; i < actions.size(); i++) {
       var action = actions.get(i);
-      if (action instanceof Action.Select select) {
+      if (action instanceof Action.Group select) {
         to.add(select);
       } else if (action instanceof Action.Clone clone) {
         collect(clone.actions(), to);
@@ -40,11 +40,11 @@ public final class Groups {
   }
 
   /** Returns messages that add missing groups. */
-  public Optional<byte[]> also(int xid, Set<Action.Select> needed) {
+  public Optional<byte[]> also(int xid, Set<Action.Group> needed) {
     var out = new MessageBuffer(64);
     needed.stream()
         .filter(installed::add)
-        .sorted(Comparator.comparingInt(Action.Select::group))
+        .sorted(Comparator.comparingInt(Action.Group::group))
         .forEach(select -> Requests.group(out, xid, select));
     return out.size() == 0 ? Optional.empty() : Optional.of(out.toArray());
   }

@@ -177,8 +177,12 @@ record ReadFlow(Flow.Key key, long cookie, List<Action> actions, Optional<Table>
   }
 
   private static Action select(int group) {
+    if (group == Action.Recirculate.GROUP) {
+      return new Action.Recirculate();
+    }
     int members = group & (1 << Action.Select.WIDTH) - 1;
-    return new Action.Select(members, table((byte) (group >>> Action.Select.WIDTH)));
+    var next = table((byte) (group >>> Action.Select.WIDTH));
+    return members == 1 ? new Action.Apart(next) : new Action.Select(members, next);
   }
 
   private static Action vlan(Action.Vlan vlan, int type, ByteBuffer in) {

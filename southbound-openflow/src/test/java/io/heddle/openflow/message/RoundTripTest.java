@@ -229,7 +229,7 @@ class RoundTripTest {
             case 17 -> new Action.Isolate();
             case 18 -> new Action.Queue(1 + random.nextInt(0xffff));
             case 19 -> any(Action.Vlan.values());
-            case 16 -> new Action.Select(1 + random.nextInt(0xfff), anyTable());
+            case 16 -> new Action.Select(2 + random.nextInt(0xffe), anyTable());
             case 14 ->
                 new Action.FirstLive(
                     Stream.generate(() -> 1 + random.nextInt(0xfeff))

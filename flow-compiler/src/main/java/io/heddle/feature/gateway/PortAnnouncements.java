@@ -1,0 +1,177 @@
+package io.heddle.feature.gateway;
+
+import static io.heddle.flow.Action.load;
+import static io.heddle.flow.Action.resubmit;
+
+import com.google.common.hash.Hashing;
+import io.heddle.engine.Domain;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
+import io.heddle.flow.Action;
+import io.heddle.flow.Action.FirstLive;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.Limit;
+import io.heddle.flow.Match;
+import io.heddle.flow.Meter;
+import io.heddle.flow.Stage;
+import io.heddle.flow.Table;
+import io.heddle.model.problem.Impact;
+import io.heddle.plan.Emission;
+import io.heddle.plan.Feature;
+import io.heddle.plan.Layer;
+import io.heddle.topology.Topology.ChassisKey;
+import io.heddle.topology.Topology.ChassisName;
+import io.heddle.topology.Topology.Site;
+import io.heddle.topology.Uplinks;
+import io.heddle.v1.LogicalRouterPort;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Makes one frame for each port that a gateway shares with others, at each tick of the gateway's
+ * clock ({@link Heartbeats}). {@link SharedPorts} sends those of the ports that it speaks for.
+ *
+ * <p>The ports are divided into batches by their names, so that a new port changes one small flow.
+ * A gateway with many ports gives each batch limits of its own in Open vSwitch, and announces them
+ * only once a second, because the physical network floods these frames.
+ */
+public final class PortAnnouncements implements Feature {
+  /** The most ports for which Open vSwitch has look-ups in one pass. */
+  static final int AT_ONCE = 300;
+
+  static final int BATCHES = 64;
+
+  /** The burst makes up for the time between a second and the next tick. */
+  private static final Limit PACE = new Limit(Meter.ofAnnouncements(), Limit.Unit.PACKETS, 1, 2);
+
+  /** Connection tracking only serves to begin a new pass. It stores nothing. */
+  private static final Action APART =
+      new Action.Ct(
+          new Action.Zone.Number(0),
+          false,
+          Optional.of(Table.ANNOUNCE_BATCH),
+          Optional.empty(),
+          List.of());
+
+  private record Batch(UUID gateway, int number) {}
+
+  /**
+   * The frame for one port.
+   *
+   * @param uplink key of the switch's port into the physical network
+   */
+  private record Frame(int datapath, int uplink, long source, long destination) {
+    private Action send() {
+      return Action.clone(
+          Action.ctClear(),
+          load(Field.DATAPATH, datapath),
+          load(Field.OUTPORT, uplink),
+          load(Field.ETH_SRC, source),
+          load(Field.ETH_DST, destination),
+          resubmit(Stage.SPEECH));
+    }
+  }
+
+  private static final Relation<Batch, Frame> FRAMES =
+      new Relation<>("ANNOUNCED_PORTS", LogicalRouterPort.class, PortAnnouncements::frames);
+
+  /** The number of ports in each batch of a gateway. */
+  private record Size(int batch, int ports) {}
+
+  private static final Relation<UUID, Size> SIZES =
+      new Relation<>(
+          "ANNOUNCED_BATCHES",
+          Domain.keys(FRAMES),
+          (batch, network) ->
+              List.of(
+                  new Pair<>(
+                      batch.gateway(),
+                      new Size(batch.number(), network.related(FRAMES, batch).size()))));
+
+  static int batch(String port) {
+    return Math.floorMod(Hashing.farmHashFingerprint64().hashUnencodedChars(port).asInt(), BATCHES);
+  }
+
+  private static List<Pair<Batch, Frame>> frames(UUID uuid, Reads network) {
+    var frames = new ArrayList<Pair<Batch, Frame>>();
+    SharedPorts.forEachSeat(
+        uuid,
+        network,
+        (port, at, seat) -> {
+          var gateway = seat.gateways().get(seat.own());
+          var site = new Site(at.logicalSwitch(), gateway);
+          int uplink = network.first(Uplinks.UPLINKS, site).orElseThrow().key();
+          long claim = Claims.of(at, network.ask(new ChassisKey(gateway)));
+
+          frames.add(
+              new Pair<>(
+                  new Batch(gateway, batch(port.name())),
+                  new Frame(at.datapath(), uplink, port.mac(), claim)));
+        });
+    return frames;
+  }
+
+  @Override
+  public List<Relation<?, ?>> relations() {
+    return List.of(FRAMES, SIZES);
+  }
+
+  @Override
+  public List<Rule<?>> rules() {
+    return List.of(
+        Rule.forEach(Domain.keys(SIZES), PortAnnouncements::emitGateway),
+        Rule.forEach(Domain.keys(FRAMES), PortAnnouncements::emitBatch));
+  }
+
+  private static void emitGateway(UUID gateway, Reads network, Emission.Sink out) {
+    var sizes = network.related(SIZES, gateway);
+    int ports = sizes.stream().mapToInt(Size::ports).sum();
+    boolean many = ports > AT_ONCE;
+    var actions = new ArrayList<Action>();
+    if (many) {
+      actions.add(new Action.Police(PACE));
+    }
+    actions.addAll(GatewayPeers.reached(gateway, Field.CHASSIS, network));
+    sizes.stream()
+        .map(Size::batch)
+        .sorted()
+        .map(
+            batch ->
+                Action.clone(
+                    Action.ctClear(),
+                    load(Field.DATAPATH, batch),
+                    many ? APART : resubmit(Table.ANNOUNCE_BATCH)))
+        .forEach(actions::add);
+    var layer = new Layer.Host(gateway);
+    // A session that is still down belongs to a switch that has just started.
+    out.flow(layer, Flow.of(Table.ANNOUNCE, 20, FirstLive.none(Field.CHASSIS)));
+    out.flow(layer, Flow.of(Table.ANNOUNCE, 10, Family.IPV4.packets(), actions));
+    int announced = sizes.stream().mapToInt(size -> Math.min(size.ports(), AT_ONCE)).sum();
+    if (announced < ports) {
+      out.problem(
+          Impact.DEGRADED,
+          "Chassis",
+          network.ask(new ChassisName(gateway)),
+          ("announces only " + announced + " of " + ports)
+              + " router ports after a failover, the limit; assign some to other gateways");
+    }
+  }
+
+  private static void emitBatch(Batch batch, Reads network, Emission.Sink out) {
+    var frames =
+        network.related(FRAMES, batch).stream()
+            .sorted(Comparator.comparingInt(Frame::datapath).thenComparingLong(Frame::destination))
+            .limit(AT_ONCE)
+            .map(Frame::send)
+            .toList();
+    out.flow(
+        new Layer.Host(batch.gateway()),
+        Flow.of(Table.ANNOUNCE_BATCH, 10, Match.of(Field.DATAPATH, batch.number()), frames));
+  }
+}
