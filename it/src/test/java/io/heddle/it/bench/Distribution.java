@@ -11,24 +11,24 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Heddle as distributed, unpacked by make build, in a process with ports of its own. */
-final class Distribution implements AutoCloseable {
+public final class Distribution implements AutoCloseable {
   private static final Path HOME = Path.of("..", ".run", "heddle").toAbsolutePath().normalize();
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   private final Path folder;
   private final Map<String, String> settings;
-  final int openflow = FreePort.next();
-  final int grpc = FreePort.next();
+  public final int openflow = FreePort.next();
+  public final int grpc = FreePort.next();
   private final int ssh = FreePort.next();
-  final int ovsdb = FreePort.next();
-  final int northbound = FreePort.next();
+  public final int ovsdb = FreePort.next();
+  public final int northbound = FreePort.next();
   private final int southbound = FreePort.next();
   private Process process;
 
   /**
    * @param settings additional environment variables
    */
-  Distribution(Path folder, Map<String, String> settings) throws IOException {
+  public Distribution(Path folder, Map<String, String> settings) throws IOException {
     this.folder = folder;
     this.settings = settings;
     begin();
@@ -64,7 +64,7 @@ final class Distribution implements AutoCloseable {
     return folder.resolve("controller.log");
   }
 
-  void awaitReady() {
+  public void awaitReady() {
     Northbound.await("the controller", PATIENCE, this::ready);
   }
 
@@ -102,7 +102,7 @@ final class Distribution implements AutoCloseable {
     }
   }
 
-  ProcessHandle handle() {
+  public ProcessHandle handle() {
     return process.toHandle();
   }
 

@@ -1,6 +1,7 @@
 package io.heddle.it.bench;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status.Code;
@@ -18,6 +19,7 @@ import io.heddle.v1.api.NorthboundGrpc;
 import io.heddle.v1.api.Stage;
 import io.heddle.v1.api.WaitForRequest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -29,14 +31,14 @@ import java.util.function.Function;
  * A client that knows all members. If one does not answer, it asks the next until one does, and
  * pauses only after a full round.
  */
-final class MembersClient implements AutoCloseable {
+public final class MembersClient implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration PAUSE = Duration.ofMillis(20);
 
   private final List<ManagedChannel> channels;
   private int current;
 
-  MembersClient(List<Integer> ports) {
+  public MembersClient(List<Integer> ports) {
     channels =
         ports.stream()
             .<ManagedChannel>map(
@@ -98,7 +100,7 @@ final class MembersClient implements AutoCloseable {
   }
 
   /** Number of chassis connected to the members that own them; 0 if a member is down. */
-  long connected() {
+  public long connected() {
     try {
       return channels.stream()
           .map(channel -> api(channel).getStatus(GetStatusRequest.getDefaultInstance()))
@@ -113,7 +115,7 @@ final class MembersClient implements AutoCloseable {
     }
   }
 
-  List<MemberStatus> members() {
+  public List<MemberStatus> members() {
     return ask(channel ->
             ClusterGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS)
@@ -122,11 +124,23 @@ final class MembersClient implements AutoCloseable {
   }
 
   /** Each member's share of the chassis, by name. */
-  Map<String, Integer> shares() {
-    var request = ListRequest.newBuilder().setKind("Division").build();
-    var rows = ask(channel -> api(channel).list(request)).getRowsList();
+  public Map<String, Integer> shares() {
+    return rows(Division.class).stream().findFirst().map(Division::getSharesMap).orElse(Map.of());
+  }
+
+  /** All rows of a kind. */
+  public <T extends Message> List<T> rows(Class<T> type) {
+    var request = ListRequest.newBuilder().setKind(type.getSimpleName());
+    var rows = new ArrayList<T>();
     try {
-      return rows.isEmpty() ? Map.of() : rows.get(0).getRow().unpack(Division.class).getSharesMap();
+      do {
+        var page = ask(channel -> api(channel).list(request.build()));
+        for (var row : page.getRowsList()) {
+          rows.add(row.getRow().unpack(type));
+        }
+        request.setPageToken(page.getNextPageToken());
+      } while (!request.getPageToken().isEmpty());
+      return rows;
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException(e);
     }

@@ -1,0 +1,171 @@
+package io.heddle.it.scale;
+
+import static io.heddle.it.Northbound.await;
+import static io.heddle.it.bench.BenchFigures.median;
+import static io.heddle.it.bench.BenchFigures.percentile;
+import static io.heddle.it.bench.BenchFigures.print;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.math.IntMath;
+import io.heddle.it.packets.SwitchPool;
+import io.heddle.model.TunnelPlan;
+import io.heddle.northbound.ovsdb.cloud.OvnRows;
+import io.heddle.northbound.ovsdb.cloud.Shape;
+import io.heddle.northbound.ovsdb.cloud.Tenants;
+import io.heddle.v1.SharedTunnel;
+import java.io.IOException;
+import java.math.RoundingMode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A cloud of many hosts, most of them {@link StandIn}s, with Neutron's rows and a cluster of Heddle
+ * as distributed. The gateways are stand-ins, and the last hosts are real.
+ *
+ * <p>Properties, all beginning with {@code heddle.bench.}: {@code hosts}; {@code real} hosts among
+ * them; {@code tenants}; {@code vms} per tenant; {@code members}; the {@code heap} of each; {@code
+ * repetitions} of each change; the VMs that {@code boot} together; {@code idle} for the seconds of
+ * rest and then of measuring the quiet network; and {@code encapsulation}, which is empty for one
+ * tunnel port per peer.
+ */
+class CloudBench {
+  private static final int HOSTS = Integer.getInteger("heddle.bench.hosts", 1_000);
+  private static final int REAL = Integer.getInteger("heddle.bench.real", 10);
+  private static final int TENANTS = Integer.getInteger("heddle.bench.tenants", 5_000);
+  private static final int VMS = Integer.getInteger("heddle.bench.vms", 10);
+  private static final int MEMBERS = Integer.getInteger("heddle.bench.members", 3);
+  private static final int REPETITIONS = Integer.getInteger("heddle.bench.repetitions", 200);
+  private static final int BOOTING = Integer.getInteger("heddle.bench.boot", 5_000);
+  private static final Duration IDLE =
+      Duration.ofSeconds(Integer.getInteger("heddle.bench.idle", 90));
+  private static final String HEAP = System.getProperty("heddle.bench.heap", "6g");
+  private static final String ENCAPSULATION =
+      System.getProperty("heddle.bench.encapsulation", "geneve");
+
+  private final Tenants shape = new Tenants(HOSTS, TENANTS, VMS);
+  private final List<HostPlan> plans = HostPlan.of(shape, HOSTS, REPETITIONS + 1);
+
+  @TempDir Path folder;
+
+  @Test
+  @Timeout(14_400)
+  void cloud() throws Exception {
+    print(
+        "%,d hosts, %d of them real; %,d tenants, %,d ports; %d members",
+        HOSTS, REAL, TENANTS, TENANTS * VMS, MEMBERS);
+    try (var pool = new SwitchPool(REAL);
+        var members = new Members(folder, MEMBERS, Map.of("HEDDLE_HEAP", HEAP));
+        var standIns = new StandIns()) {
+      try (var client = members.client()) {
+        join(members, client, standIns, pool);
+        double before = members.processorSeconds();
+        print("from an empty network until all ports are up: %.1f s", client.load(shape));
+        print("processor time of that: %.1f s", members.processorSeconds() - before);
+        describeHosts(standIns);
+        change(members, client, standIns);
+        var leases =
+            standIns.boot(IntMath.divide(BOOTING, HOSTS - REAL - Shape.GATEWAYS, RoundingMode.UP));
+        print(
+            "DHCP for %,d VMs that boot together: median %.0f ms, the last after %.0f ms",
+            leases.length, median(leases), percentile(leases, 100));
+        long modifications = standIns.sum(bridge -> bridge.flows().modifications());
+        double seconds = standIns.reconnect(client);
+        print(
+            "all stand-ins reconnect at once: in sync after %.1f s, %,d flows changed",
+            seconds, standIns.sum(bridge -> bridge.flows().modifications()) - modifications);
+      }
+      Thread.sleep(IDLE.toMillis());
+      print(
+          "quiet network: %.1f %% of a processor for each member",
+          members.idlePercent(IDLE) / MEMBERS);
+      print(
+          "memory of a member: %,d MB resident, %,d MB of live heap",
+          members.megabytes() / MEMBERS, members.liveMegabytes());
+      if (MEMBERS > 1) {
+        loseLeader(members);
+      }
+    }
+  }
+
+  /**
+   * The first host joins alone. The others then use its encapsulation without a trial, which the
+   * real hosts would not pass, because their tunnels lead nowhere.
+   */
+  private void join(Members members, NorthboundClient client, StandIns standIns, SwitchPool pool)
+      throws Exception {
+    var real = plans.subList(HOSTS - REAL, HOSTS).stream().map(plan -> plan.build(pool)).toList();
+    client.write(List.of(OvnRows.global("options", Map.of(TunnelPlan.OPTION, ENCAPSULATION))));
+    standIns.start(plans.subList(0, 1), members.manager());
+    awaitTunnels(members, 1);
+    long start = System.nanoTime();
+    standIns.start(plans.subList(1, HOSTS - REAL), members.manager());
+    real.forEach(members::adopt);
+    members.awaitHosts(HOSTS);
+    awaitTunnels(members, HOSTS);
+    client.install(List.of());
+    print("all hosts join at once: in sync after %.1f s", (System.nanoTime() - start) / 1e9);
+  }
+
+  private static void awaitTunnels(Members members, int hosts) throws InterruptedException {
+    long start = System.nanoTime();
+    try (var api = members.api()) {
+      while (!ENCAPSULATION.isEmpty()
+          && api.rows(SharedTunnel.class).stream()
+                  .filter(row -> row.getUse().equals("settled"))
+                  .count()
+              < hosts) {
+        assertTrue(
+            System.nanoTime() - start < Members.PATIENCE.toNanos(), "the tunnels do not settle");
+        Thread.sleep(500);
+      }
+    }
+  }
+
+  private static void describeHosts(StandIns standIns) {
+    var last = standIns.all().get(standIns.all().size() - 1);
+    long tunnels = last.interfaces().stream().filter(one -> one.contains(" geneve ")).count();
+    print(
+        "a host has %,d tunnel ports and %,d flows, a gateway %,d flows",
+        tunnels,
+        last.ask(bridge -> bridge.flows().size()),
+        standIns.all().get(0).ask(bridge -> bridge.flows().size()));
+  }
+
+  private void change(Members members, NorthboundClient client, StandIns standIns)
+      throws IOException {
+    for (var change : shape.changes().entrySet()) {
+      long bundles = standIns.sum(StandInSwitch::bundles);
+      double before = members.processorSeconds();
+      var times = client.repeat(change.getValue(), REPETITIONS);
+      print(
+          "%s: median %.1f ms, p99 %.1f ms; processor time %.1f ms, bundles for %.1f hosts",
+          change.getKey(),
+          median(times),
+          percentile(times, 99),
+          1e3 * (members.processorSeconds() - before) / REPETITIONS,
+          (standIns.sum(StandInSwitch::bundles) - bundles) / (double) REPETITIONS);
+    }
+  }
+
+  /** Another member must have taken over each host before a change counts as installed. */
+  private void loseLeader(Members members) throws IOException {
+    var leader = members.leader().orElseThrow();
+    long start = System.nanoTime();
+    members.kill(leader);
+    await(
+        "a new leader",
+        Members.PATIENCE,
+        () -> members.leader().filter(name -> !name.equals(leader)).isPresent());
+    try (var client = members.client()) {
+      client.install(shape.changes().get(Shape.NEW_PORT).apply(REPETITIONS));
+    }
+    print(
+        "the leader is killed: a new port is installed everywhere after %.1f s",
+        (System.nanoTime() - start) / 1e9);
+  }
+}

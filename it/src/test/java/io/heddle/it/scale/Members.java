@@ -1,0 +1,130 @@
+package io.heddle.it.scale;
+
+import static io.heddle.it.Northbound.await;
+
+import io.heddle.it.bench.Distribution;
+import io.heddle.it.bench.MembersClient;
+import io.heddle.it.lab.Command;
+import io.heddle.it.packets.DummySwitch;
+import io.heddle.model.FreePort;
+import io.heddle.v1.api.MemberStatus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Heddle as distributed: a single controller, or the members of a cluster on loopback. */
+final class Members implements ControlPlane {
+  static final Duration PATIENCE = Duration.ofMinutes(20);
+
+  private final Map<String, Distribution> running = new TreeMap<>();
+
+  /**
+   * Returns when each member has its share of the hosts.
+   *
+   * @param settings additional environment variables
+   */
+  Members(Path folder, int count, Map<String, String> settings) throws Exception {
+    var names = IntStream.rangeClosed(1, count).mapToObj(n -> "m" + n).toList();
+    var list =
+        names.stream()
+            .map(name -> name + "=127.0.0.1:" + FreePort.next())
+            .collect(Collectors.joining(","));
+    try {
+      for (var name : names) {
+        var all = new HashMap<>(settings);
+        if (count > 1) {
+          all.putAll(Map.of("HEDDLE_CLUSTER_MEMBER", name, "HEDDLE_CLUSTER_MEMBERS", list));
+        }
+        running.put(name, new Distribution(Files.createDirectories(folder.resolve(name)), all));
+      }
+      running.values().forEach(Distribution::awaitReady);
+      try (var api = api()) {
+        var even = names.stream().collect(Collectors.toMap(name -> name, name -> 100));
+        await("equal shares", PATIENCE, () -> count == 1 || api.shares().equals(even));
+      }
+    } catch (Exception | AssertionError e) {
+      close();
+      throw e;
+    }
+  }
+
+  MembersClient api() {
+    return new MembersClient(running.values().stream().map(member -> member.grpc).toList());
+  }
+
+  /** The manager that a host knows at first. */
+  String manager() {
+    return "tcp:127.0.0.1:" + running.values().iterator().next().ovsdb;
+  }
+
+  @Override
+  public NorthboundClient client() throws IOException {
+    return new NorthboundClient(running.values().iterator().next().northbound);
+  }
+
+  @Override
+  public void adopt(DummySwitch host) {
+    host.configure("set-manager", manager());
+  }
+
+  /** Waits until the bridges of so many hosts are connected to their owners. */
+  void awaitHosts(int hosts) throws InterruptedException {
+    long start = System.nanoTime();
+    try (var api = api()) {
+      for (long connected; (connected = api.connected()) != hosts; ) {
+        if (System.nanoTime() - start > PATIENCE.toNanos()) {
+          throw new IllegalStateException(connected + " of " + hosts + " hosts are connected");
+        }
+        // The answer lists all hosts.
+        Thread.sleep(100 + hosts / 2);
+      }
+    }
+  }
+
+  Optional<String> leader() {
+    try (var api = api()) {
+      return api.members().stream()
+          .filter(MemberStatus::getLeads)
+          .findFirst()
+          .map(MemberStatus::getName);
+    }
+  }
+
+  /** Ends a member with SIGKILL. */
+  void kill(String member) {
+    running.remove(member).handle().destroyForcibly();
+  }
+
+  /** Returns the largest heap that a member still uses after a full collection, in megabytes. */
+  long liveMegabytes() {
+    var jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    return processes().stream()
+        .map(
+            process ->
+                Command.run(
+                    List.of(jcmd, "" + process.pid(), "GC.class_histogram"), Map.of(), PATIENCE))
+        .mapToLong(
+            classes -> Long.parseLong(classes.substring(classes.lastIndexOf(' ')).strip()) >> 20)
+        .max()
+        .orElseThrow();
+  }
+
+  @Override
+  public List<ProcessHandle> processes() {
+    return running.values().stream().map(Distribution::handle).toList();
+  }
+
+  @Override
+  public void close() {
+    processes().forEach(ProcessHandle::destroyForcibly);
+    processes().forEach(process -> process.onExit().join());
+  }
+}

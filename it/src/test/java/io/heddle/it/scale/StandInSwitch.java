@@ -1,0 +1,280 @@
+package io.heddle.it.scale;
+
+import static io.heddle.it.bench.BenchFigures.print;
+
+import com.google.common.base.Throwables;
+import io.heddle.feature.fabric.TunnelProbes;
+import io.heddle.flow.Bits;
+import io.heddle.flow.Field;
+import io.heddle.flow.Punt;
+import io.heddle.openflow.message.Protocol;
+import io.heddle.packet.Packet;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.EventLoop;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+
+/**
+ * The OpenFlow side of a {@link StandIn}: roles, bundles, flows, meters and the mapping of tunnel
+ * options. It accepts every flow, and returns every tunnel probe as if its tunnels worked.
+ */
+final class StandInSwitch {
+  private static final int PIECE = 60_000;
+  private static final int MOST_METERS = 1 << 18;
+
+  private final long datapathId;
+  private final StandInFlows flows = new StandInFlows();
+  private final StandInVms vms;
+  private final Set<Integer> meters = new HashSet<>();
+  private final ByteBuf tunnelOptions = Unpooled.buffer();
+  private Optional<Connection> master = Optional.empty();
+  private long generation = Long.MIN_VALUE;
+  private long bundles;
+  private long readBacks;
+
+  StandInSwitch(long datapathId, EventLoop thread) {
+    this.datapathId = datapathId;
+    this.vms = new StandInVms(thread, (frame, registers) -> punt(Punt.DHCP, frame, registers));
+  }
+
+  /** Returns the handlers for a new connection. */
+  List<ChannelHandler> handlers() {
+    return List.of(new LengthFieldBasedFrameDecoder(0xffff, 2, 2, -4, 0), new Connection());
+  }
+
+  StandInFlows flows() {
+    return flows;
+  }
+
+  /** The number of bundles that it has committed. */
+  long bundles() {
+    return bundles;
+  }
+
+  /** How often a controller has read all its flows. */
+  long readBacks() {
+    return readBacks;
+  }
+
+  /** Starts some VMs at once; each future has the milliseconds until a lease. */
+  List<CompletableFuture<Double>> boot(int count) {
+    return flows.dhcpMatches().stream()
+        .flatMap(match -> StandInVms.Vm.of(match).stream())
+        .distinct()
+        .limit(count)
+        .map(vms::boot)
+        .toList();
+  }
+
+  /**
+   * Closes a connection. A lost one is expected, but not a message that the stand-in cannot read.
+   */
+  static void failed(ChannelHandlerContext context, Throwable cause) {
+    if (!(cause instanceof IOException)) {
+      print("a stand-in has failed: %s", Throwables.getStackTraceAsString(cause));
+    }
+    var unused = context.close();
+  }
+
+  /** Sends a packet-in in the format NXT_PACKET_IN2, unless there is no master. */
+  private void punt(Punt reason, byte[] frame, Map<Field, Long> registers) {
+    var fields = Unpooled.buffer();
+    registers.forEach(
+        (field, value) ->
+            fields.writeInt(field.header()).writeBytes(Bits.of(value).bytes(field.length())));
+    var out = extension(0, Protocol.NICIRA, Protocol.NX_PACKET_IN2);
+    property(out, 0, frame);
+    property(out, 6, ByteBufUtil.getBytes(fields));
+    property(out, 7, reason.name().getBytes(StandardCharsets.US_ASCII));
+    master.ifPresent(connection -> connection.send(out));
+  }
+
+  private static void property(ByteBuf out, int type, byte[] value) {
+    out.writeShort(type)
+        .writeShort(4 + value.length)
+        .writeBytes(value)
+        .writeZero(-(4 + value.length) & 7);
+  }
+
+  private static ByteBuf message(int type, int xid) {
+    return Unpooled.buffer()
+        .writeByte(Protocol.VERSION)
+        .writeByte(type)
+        .writeShort(0)
+        .writeInt(xid);
+  }
+
+  private static ByteBuf extension(int xid, int vendor, int type) {
+    return message(Protocol.EXPERIMENTER, xid).writeInt(vendor).writeInt(type);
+  }
+
+  private final class Connection extends SimpleChannelInboundHandler<ByteBuf> {
+    private final List<StandInFlows.Modification> bundle = new ArrayList<>();
+    private Channel channel;
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+      channel = context.channel();
+      send(message(Protocol.HELLO, 0));
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+      master = master.filter(connection -> connection != this);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      failed(context, cause);
+    }
+
+    void send(ByteBuf message) {
+      var unused = channel.writeAndFlush(message.setShort(2, message.readableBytes()));
+    }
+
+    private boolean isMaster() {
+      return master.equals(Optional.of(this));
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, ByteBuf in) {
+      int xid = in.getInt(4);
+      switch (in.getUnsignedByte(1)) {
+        case Protocol.ECHO_REQUEST -> send(message(Protocol.ECHO_REPLY, xid));
+        case Protocol.FEATURES_REQUEST ->
+            send(message(Protocol.FEATURES_REPLY, xid).writeLong(datapathId).writeZero(16));
+        case Protocol.BARRIER_REQUEST -> send(message(Protocol.BARRIER_REPLY, xid));
+        case Protocol.ROLE_REQUEST -> role(in);
+        case Protocol.MULTIPART_REQUEST -> multipart(in.getUnsignedShort(8), xid);
+        case Protocol.EXPERIMENTER -> experimenter(in, xid);
+        case Protocol.PACKET_OUT -> packetOut(in);
+        case Protocol.METER_MOD -> {
+          meters.remove(in.getInt(12));
+          if (in.getShort(8) != Protocol.METER_DELETE) {
+            meters.add(in.getInt(12));
+          }
+        }
+        default -> {}
+      }
+    }
+
+    private void refuse(ByteBuf request, int type, int code) {
+      send(
+          message(Protocol.ERROR, request.getInt(4))
+              .writeShort(type)
+              .writeShort(code)
+              .writeBytes(request, 0, Math.min(64, request.readableBytes())));
+    }
+
+    /** OpenFlow 1.3, section 6.3.6. */
+    private void role(ByteBuf request) {
+      int role = request.getInt(8);
+      long asked = request.getLong(16);
+      if (role != Protocol.ROLE_NO_CHANGE) {
+        if (generation != Long.MIN_VALUE && asked - generation < 0) {
+          refuse(request, Protocol.ERROR_ROLE_REQUEST_FAILED, Protocol.ROLE_STALE);
+          return;
+        }
+        generation = asked;
+        master = master.filter(connection -> connection != this);
+      }
+      if (role == Protocol.ROLE_MASTER) {
+        var deposed =
+            extension(0, Protocol.ONF, Protocol.ONF_ROLE_STATUS).writeInt(Protocol.ROLE_SLAVE);
+        master.ifPresent(former -> former.send(deposed.writeZero(4).writeLong(generation)));
+        master = Optional.of(this);
+      }
+      var reply = message(Protocol.ROLE_REPLY, request.getInt(4));
+      send(
+          reply
+              .writeInt(isMaster() ? Protocol.ROLE_MASTER : Protocol.ROLE_SLAVE)
+              .writeZero(4)
+              .writeLong(generation));
+    }
+
+    private void experimenter(ByteBuf in, int xid) {
+      switch (in.getInt(12)) {
+        case Protocol.ONF_BUNDLE_ADD ->
+            bundle.add(StandInFlows.read(in.slice(24, in.readableBytes() - 24)));
+        case Protocol.ONF_BUNDLE_CONTROL -> control(in, xid);
+        case Protocol.NX_TLV_TABLE_MOD -> tunnelOptions.writeBytes(in, 24, in.readableBytes() - 24);
+        case Protocol.NX_TLV_TABLE_REQUEST ->
+            send(
+                extension(xid, Protocol.NICIRA, Protocol.NX_TLV_TABLE_REPLY)
+                    .writeZero(16)
+                    .writeBytes(tunnelOptions.slice()));
+        default -> {}
+      }
+    }
+
+    private void control(ByteBuf request, int xid) {
+      int type = request.getShort(20);
+      if (!isMaster()) {
+        refuse(request, Protocol.ERROR_BAD_REQUEST, Protocol.BAD_REQUEST_IS_SLAVE);
+      } else {
+        if (type == Protocol.BUNDLE_COMMIT) {
+          bundle.forEach(flows::apply);
+          bundles++;
+        }
+        // The type of each reply follows that of its request.
+        var reply =
+            extension(xid, Protocol.ONF, Protocol.ONF_BUNDLE_CONTROL).writeInt(request.getInt(16));
+        send(reply.writeShort(type + 1).writeShort(request.getShort(22)));
+      }
+      bundle.clear();
+    }
+
+    private void multipart(int type, int xid) {
+      var pieces = new ArrayDeque<ByteBuf>();
+      IntFunction<ByteBuf> room =
+          bytes -> {
+            if (!pieces.isEmpty() && pieces.peek().readableBytes() + bytes > PIECE) {
+              send(pieces.pop().setShort(10, Protocol.REPLY_MORE));
+            }
+            if (pieces.isEmpty()) {
+              pieces.push(message(Protocol.MULTIPART_REPLY, xid).writeShort(type).writeZero(6));
+            }
+            return pieces.peek();
+          };
+      if (type == Protocol.MULTIPART_FLOW) {
+        readBacks++;
+        flows.dump(room);
+      } else if (type == Protocol.MULTIPART_METER_FEATURES) {
+        room.apply(16).writeInt(MOST_METERS).writeZero(12);
+      } else if (type == Protocol.MULTIPART_METER_CONFIG) {
+        meters.forEach(id -> room.apply(8).writeShort(8).writeShort(0).writeInt(id));
+      } else if (type == Protocol.MULTIPART_METER) {
+        meters.forEach(id -> room.apply(56).writeInt(id).writeShort(56).writeZero(50));
+      }
+      send(room.apply(0));
+    }
+
+    private void packetOut(ByteBuf in) {
+      int start = 24 + in.getUnsignedShort(16);
+      var frame =
+          Unpooled.wrappedBuffer(ByteBufUtil.getBytes(in, start, in.readableBytes() - start));
+      if (frame.getUnsignedShort(12) == TunnelProbes.ETHERTYPE) {
+        // The only register that a probe loads is the key of the other chassis.
+        punt(Punt.TUNNEL_PROBE, frame.array(), Map.of(Field.CHASSIS, in.getLong(24 + 16)));
+      } else {
+        vms.received(Packet.of(frame.array()));
+      }
+    }
+  }
+}
