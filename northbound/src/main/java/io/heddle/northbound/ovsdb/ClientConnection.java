@@ -97,10 +97,13 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> implem
     session.advance();
   }
 
-  /** An idle connection gets an echo request. If it stays idle as long again, it is closed. */
+  /**
+   * An idle connection gets an echo request. If it stays idle as long again, it is closed. A client
+   * is not idle while its transaction runs: ovsdb-client answers no echo request until that ends.
+   */
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event instanceof IdleStateEvent) {
+    if (event instanceof IdleStateEvent && !session.awaitsServer()) {
       if (asked) {
         close("the client did not answer a probe within the limit probe of " + limits.probe());
       } else {

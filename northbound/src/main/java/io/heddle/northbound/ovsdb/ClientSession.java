@@ -287,6 +287,12 @@ final class ClientSession {
     return params.get(0).getAsString();
   }
 
+  /** Whether the client could take a reply that the server has not finished yet. */
+  boolean awaitsServer() {
+    return client.isReady()
+        && (transactions.committing() > 0 || (!answers.isEmpty() && !isDue(answers.peek())));
+  }
+
   boolean owns(String lock) {
     return server.locks().owns(this, lock);
   }
