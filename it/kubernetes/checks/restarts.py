@@ -57,7 +57,8 @@ class Restarts(unittest.TestCase):
                 on("n1", "rm /run/kube-apiserver.hold")
             until("API server", lambda: get("/api/v1/namespaces/red/pods/a1"))
             # Not a new pod: the kubelets take up to a minute to return to the API server.
-            later = service(self, "later", servers=pods("a2"))
+            # The API server refuses services ("range is full") until it has read the ranges of their addresses.
+            later = until("service", lambda: service(self, "later", servers=pods("a2")))
             expect(Case(client, p, later.addresses[f], 80, {"a2"}) for client in pods("b1 b2") for f, p in KINDS)
 
     def test_node(self):
