@@ -76,7 +76,6 @@ final class Instance implements AutoCloseable {
    */
   static Instance launch(Path data, Ports ports, String hosts, Map<String, String> more)
       throws Exception {
-    QuickStart.addKeys(data);
     var variables = new HashMap<>(more);
     variables.putIfAbsent("HEDDLE_JAVA_OPTS", QuickStart.JAVA_OPTIONS);
     return spawn(data, ports, hosts, variables);

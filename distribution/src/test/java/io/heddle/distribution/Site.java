@@ -54,14 +54,10 @@ final class Site implements AutoCloseable {
     var debian = DebianPackage.get();
     connect("controller", address);
     var shell = open("controller", CONTROLLER, debian.installed(), DebianPackage.SCRIPTS);
-    // Once the shell answers, its /etc/default is a folder that this process sees too.
-    shell.succeed("true");
-    QuickStart.addKeys(folder.resolve("controller/etc/default/data"));
     shell.succeed(
         """
             apt-get() { [ "$*" = 'install -y ./%s' ] && systemctl start heddle; }
             echo 'HEDDLE_JAVA_OPTS="%s"' >>/etc/default/heddle
-            mv /etc/default/data /var/lib/heddle
             """
             .formatted(debian.file().getFileName(), QuickStart.JAVA_OPTIONS));
   }

@@ -4,16 +4,20 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
-import java.security.NoSuchAlgorithmException;
-import java.security.interfaces.RSAPublicKey;
+import java.security.interfaces.ECPublicKey;
+import java.security.spec.ECGenParameterSpec;
 import java.util.Base64;
+import java.util.stream.Stream;
 
 /**
  * Creates the keys of the console at the first start, so that there is no password and no key
@@ -24,11 +28,13 @@ import java.util.Base64;
 final class ConsoleKeys {
   static final String USER = "heddle";
 
-  /**
-   * Bits of an RSA key. ECDSA does not work, because the container's login module reads the
-   * coordinates of ECDSA keys as signed numbers.
-   */
-  private static final int BITS = 3072;
+  /** ECDSA, because a small machine takes up to ten seconds to find an RSA key. */
+  private static final String TYPE = "ecdsa-sha2-nistp256";
+
+  private static final int COORDINATE_BYTES = 32;
+
+  /** The first byte of a point with both coordinates. */
+  private static final byte UNCOMPRESSED = 4;
 
   private static final String ROLES = "admin,manager,viewer,systembundles,ssh";
 
@@ -41,7 +47,7 @@ final class ConsoleKeys {
       var host = folder.resolve("host_key");
       if (!Files.exists(host)) {
         var pair = generate();
-        write(folder.resolve("host_key.ssh"), "ssh-rsa " + encoded(pair) + "\n");
+        write(folder.resolve("host_key.ssh"), TYPE + " " + encoded(pair) + "\n");
         write(host, pem(pair));
       }
       var login = folder.resolve("key");
@@ -60,12 +66,28 @@ final class ConsoleKeys {
 
   private static KeyPair generate() {
     try {
-      var generator = KeyPairGenerator.getInstance("RSA");
-      generator.initialize(BITS);
-      return generator.generateKeyPair();
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has RSA", e);
+      var generator = KeyPairGenerator.getInstance("EC");
+      generator.initialize(new ECGenParameterSpec("secp256r1"));
+      return Stream.generate(generator::generateKeyPair)
+          .filter(ConsoleKeys::isReadable)
+          .findFirst()
+          .orElseThrow();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java runtime has the curve secp256r1", e);
     }
+  }
+
+  /**
+   * Whether the coordinates have their full length as signed numbers, which is how the container's
+   * login module reads them.
+   */
+  private static boolean isReadable(KeyPair pair) {
+    return coordinates(pair).allMatch(bytes -> bytes.length == COORDINATE_BYTES);
+  }
+
+  private static Stream<byte[]> coordinates(KeyPair pair) {
+    var point = ((ECPublicKey) pair.getPublic()).getW();
+    return Stream.of(point.getAffineX(), point.getAffineY()).map(BigInteger::toByteArray);
   }
 
   /**
@@ -78,16 +100,17 @@ final class ConsoleKeys {
         + "\n-----END PRIVATE KEY-----\n";
   }
 
-  /** The public key in the format of RFC 4253, section 6.6, encoded as Base64. */
+  /** The public key in the format of RFC 5656, section 3.1, encoded as Base64. */
   private static String encoded(KeyPair pair) {
-    var key = (RSAPublicKey) pair.getPublic();
+    var point = ByteBuffer.allocate(1 + 2 * COORDINATE_BYTES).put(UNCOMPRESSED);
+    coordinates(pair).forEach(point::put);
     var bytes = new ByteArrayOutputStream();
     try (var out = new DataOutputStream(bytes)) {
       for (var part :
           new byte[][] {
-            "ssh-rsa".getBytes(StandardCharsets.US_ASCII),
-            key.getPublicExponent().toByteArray(),
-            key.getModulus().toByteArray()
+            TYPE.getBytes(StandardCharsets.US_ASCII),
+            "nistp256".getBytes(StandardCharsets.US_ASCII),
+            point.array()
           }) {
         out.writeInt(part.length);
         out.write(part);
