@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Applies access rules to frames that enter or leave a switch by a port. In each tier the matching
@@ -49,10 +48,10 @@ public final class AccessRules implements Feature {
 
   @Override
   public List<Relation<?, ?>> relations() {
-    return Stream.concat(
-            Stream.of(Acls.APPLIED, RuleClauses.SAME, Cases.CASES, Acls.STORED, Functions.GROUPS),
-            RuleClauses.CLAUSES.relations().stream())
-        .toList();
+    return Relation.all(
+        List.of(Acls.APPLIED, RuleClauses.SAME, Cases.CASES, Acls.STORED, Functions.GROUPS),
+        RuleClauses.CLAUSES.relations(),
+        List.of(Acls.FAULTS, Rivals.BEFORE));
   }
 
   @Override

@@ -21,6 +21,7 @@ import io.heddle.rule.RulePackets;
 import io.heddle.rule.RulePlaces;
 import io.heddle.rule.RuleSet;
 import io.heddle.rule.SwitchNames;
+import io.heddle.rule.Templates;
 import io.heddle.rule.WrittenMatch;
 import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.PortGroups;
@@ -367,7 +368,7 @@ public final class Acls {
     var set = network.ask(new MeaningOf(acl)).set();
     return WrittenMatch.of(match(acl, network), Optional.empty(), network)
         .expression()
-        .flatMap(match -> NamedPorts.fault(match, set, switches(acl, network), network));
+        .flatMap(match -> NamedPorts.fault(match, set, () -> switches(acl, network), network));
   }
 
   /** The switches where a rule applies. */
@@ -381,16 +382,27 @@ public final class Acls {
         .collect(Collectors.toSet());
   }
 
+  /** What is wrong with each rule in any of its scopes. */
+  static final Relation<UUID, String> FAULTS =
+      new Relation<>(
+          "ACL_FAULTS",
+          Domain.keys(APPLIED),
+          (applied, network) ->
+              network.ask(new PacketsOf(applied)).faults().stream()
+                  .map(fault -> new Pair<>(applied.acl(), fault))
+                  .toList());
+
   /** What is wrong with a rule. */
   static List<String> faults(UUID acl, Reads network) {
-    var layers = scopes(acl, network).stream().map(scope -> layer(scope, network)).toList();
+    var match = match(acl, network);
+    // Only variables make the faults of a match depend on where it applies.
+    var layers =
+        Templates.isMatch(match)
+            ? scopes(acl, network).stream().map(scope -> layer(scope, network)).toList()
+            : List.<Layer>of();
     boolean restricts = network.ask(new MeaningOf(acl)).restricts();
-    var faults =
-        new LinkedHashSet<String>(
-            WrittenMatch.faults(match(acl, network), restricts, layers, network));
-    for (var applied : network.ask(new AppliedOf(acl))) {
-      faults.addAll(network.ask(new PacketsOf(applied)).faults());
-    }
+    var faults = new LinkedHashSet<String>(WrittenMatch.faults(match, restricts, layers, network));
+    network.related(FAULTS, acl).stream().sorted().forEach(faults::add);
     return List.copyOf(faults);
   }
 }

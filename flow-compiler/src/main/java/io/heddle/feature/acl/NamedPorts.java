@@ -16,6 +16,7 @@ import io.heddle.v1.LogicalSwitchPort;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Finds ports in the match of a rule that no packet comes from or goes to. */
@@ -39,9 +40,10 @@ final class NamedPorts {
   /**
    * Describes the first comparison that is the same for all packets; empty if there is none.
    *
-   * @param switches where the rule applies
+   * @param switches where the rule applies; asked only if the match names a port
    */
-  static Optional<String> fault(Expression match, RuleSet set, Set<UUID> switches, Reads network) {
+  static Optional<String> fault(
+      Expression match, RuleSet set, Supplier<Set<UUID>> switches, Reads network) {
     return comparisons(match)
         .filter(compare -> compare.symbol() instanceof Symbol.Port)
         .flatMap(
@@ -66,14 +68,16 @@ final class NamedPorts {
     return expression instanceof Compare compare ? Stream.of(compare) : Stream.empty();
   }
 
-  private static Stream<String> missing(Compare compare, Set<UUID> switches, Reads network) {
+  private static Stream<String> missing(
+      Compare compare, Supplier<Set<UUID>> switches, Reads network) {
     return compare.values().stream()
         .flatMap(
             value -> value instanceof Value.Text text ? Stream.of(text.text()) : Stream.empty())
         .flatMap(name -> missing(name, switches, network).stream());
   }
 
-  private static Optional<String> missing(String name, Set<UUID> switches, Reads network) {
+  private static Optional<String> missing(
+      String name, Supplier<Set<UUID>> switches, Reads network) {
     var ports = network.index(LogicalSwitchPort.class, "name", name);
     if (ports.isEmpty()) {
       return Optional.of(
@@ -93,11 +97,12 @@ final class NamedPorts {
               + "; use its addresses instead");
     }
     // A group without ports has no switch yet.
+    var applies = switches.get();
     boolean elsewhere =
-        !switches.isEmpty()
+        !applies.isEmpty()
             && ports.stream()
                 .flatMap(port -> network.ask(new PortOf(port)).stream())
-                .anyMatch(port -> !switches.contains(port.logicalSwitch()));
+                .anyMatch(port -> !applies.contains(port.logicalSwitch()));
     return elsewhere
         ? Optional.of(
             "match: the rule does not apply in the switch of port "

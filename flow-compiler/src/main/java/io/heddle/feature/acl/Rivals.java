@@ -1,8 +1,10 @@
 package io.heddle.feature.acl;
 
+import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.acl.Acls.Applied;
-import io.heddle.feature.acl.Acls.AppliedOf;
 import io.heddle.feature.acl.Acls.MeaningOf;
 import io.heddle.feature.acl.Acls.PacketsOf;
 import io.heddle.feature.acl.Acls.Verdict;
@@ -16,12 +18,22 @@ import java.util.UUID;
 final class Rivals {
   private Rivals() {}
 
+  /** For each rule, those that decide in its place in some scope and do something else. */
+  static final Relation<UUID, UUID> BEFORE =
+      new Relation<>(
+          "RIVAL_ACLS",
+          Domain.keys(Acls.APPLIED),
+          (applied, network) ->
+              decider(applied, network)
+                  .filter(other -> !effect(other, network).equals(effect(applied.acl(), network)))
+                  .map(other -> new Pair<>(applied.acl(), other))
+                  .stream()
+                  .toList());
+
   /** The rule that decides in place of this one; empty if both do the same. */
   static Optional<UUID> before(UUID acl, Reads network) {
-    return network.ask(new AppliedOf(acl)).stream()
-        .flatMap(applied -> decider(applied, network).stream())
-        .filter(other -> !effect(other, network).equals(effect(acl, network)))
-        .findFirst();
+    var rivals = network.related(BEFORE, acl);
+    return rivals.isEmpty() ? Optional.empty() : Optional.of(Acls.decider(rivals, network));
   }
 
   /** Rules with the same match have all products in common, so the first one is enough. */
