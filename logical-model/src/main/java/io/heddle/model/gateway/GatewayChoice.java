@@ -192,7 +192,10 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
           sides(change)
               .flatMap(row -> row.as(HaChassis.class).getGroupsList().stream())
               .flatMap(group -> ports(after, GROUP, group));
-    } else if (type == LostGateway.class || (type == Chassis.class && isRenamed(change))) {
+    } else if (type == LostGateway.class
+        || (type == Chassis.class
+            && isRenamed(change)
+            && sides(change).anyMatch(row -> isNamed(row.name(), after)))) {
       return all(after);
     }
     return ports.collect(Collectors.toSet());
@@ -205,6 +208,15 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
             .toList();
     boolean same = names.size() == 2 && names.get(0).equals(names.get(1));
     return same ? Stream.of() : ports(after, "logical_router", change.uuid().toString());
+  }
+
+  /** Whether rows name the chassis as a gateway. */
+  private static boolean isNamed(String chassis, Snapshot snapshot) {
+    return !snapshot.index(GatewayChassis.class, "chassis_name", chassis).isEmpty()
+        || !snapshot.index(HaChassis.class, "chassis_name", chassis).isEmpty()
+        || snapshot.rows(LogicalRouter.class).values().stream()
+            .map(row -> row.as(LogicalRouter.class).getOptionsOrDefault("chassis", ""))
+            .anyMatch(chassis::equals);
   }
 
   private static boolean isRenamed(Change change) {
