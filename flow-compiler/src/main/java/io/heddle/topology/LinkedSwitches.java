@@ -1,5 +1,6 @@
 package io.heddle.topology;
 
+import com.google.common.collect.Sets;
 import io.heddle.model.PortClaims;
 import io.heddle.model.net.SwitchPeer;
 import io.heddle.model.state.Snapshot;
@@ -22,7 +23,7 @@ public final class LinkedSwitches {
     var found = new LinkedHashSet<>(Set.of(logicalSwitch));
     var pending = new ArrayDeque<>(List.of(logicalSwitch));
     while (!pending.isEmpty()) {
-      ports(snapshot, pending.remove())
+      links(snapshot, pending.remove())
           .flatMap(port -> peer(snapshot, port).stream())
           .map(peer -> UUID.fromString(peer.getLogicalSwitch()))
           .filter(found::add)
@@ -36,6 +37,15 @@ public final class LinkedSwitches {
     return ports(snapshot, logicalSwitch)
         .flatMap(port -> PortClaims.of(port, snapshot).holder().stream())
         .map(claim -> UUID.fromString(claim.as(PortBinding.class).getChassis()));
+  }
+
+  /** The ports of type "switch" of a switch, without reading the thousands that it may have. */
+  private static Stream<LogicalSwitchPort> links(Snapshot snapshot, UUID logicalSwitch) {
+    var own = snapshot.index(LogicalSwitchPort.class, "logical_switch", logicalSwitch.toString());
+    var links = snapshot.index(LogicalSwitchPort.class, "type", "switch");
+    var both =
+        own.size() < links.size() ? Sets.intersection(own, links) : Sets.intersection(links, own);
+    return both.stream().flatMap(port -> snapshot.get(LogicalSwitchPort.class, port).stream());
   }
 
   private static Stream<LogicalSwitchPort> ports(Snapshot snapshot, UUID logicalSwitch) {
