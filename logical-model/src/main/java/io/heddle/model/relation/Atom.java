@@ -112,7 +112,9 @@ public sealed interface Atom extends Comparable<Atom> {
 
   @Override
   default int compareTo(Atom other) {
-    if (this instanceof Whole a && other instanceof Whole b) {
+    if (this == other) {
+      return 0;
+    } else if (this instanceof Whole a && other instanceof Whole b) {
       return Long.compare(a.value, b.value);
     } else if (this instanceof Real a && other instanceof Real b) {
       return Double.compare(a.value, b.value);
