@@ -27,6 +27,9 @@ public final class ClusterProblems implements AutoCloseable {
   private static final Duration TICK = Duration.ofMillis(200);
   private static final Duration AGAIN = Duration.ofSeconds(5);
 
+  /** The pause after a message for each problem in it, so that long lists are sent less often. */
+  private static final Duration PAUSE = Duration.ofMillis(1);
+
   private final Problems problems;
   private final Membership membership;
   private final MemberMessenger messenger;
@@ -37,6 +40,7 @@ public final class ClusterProblems implements AutoCloseable {
   private Set<String> receivers = Set.of();
   private long changes;
   private long sentAt;
+  private int sent;
 
   public ClusterProblems(Problems problems, Membership membership, MemberMessenger messenger) {
     this.problems = problems;
@@ -56,13 +60,14 @@ public final class ClusterProblems implements AutoCloseable {
       long now = System.nanoTime();
       boolean due =
           !live.equals(receivers)
-              || changes != problems.changes()
+              || (changes != problems.changes() && now - sentAt >= sent * PAUSE.toNanos())
               || now - sentAt >= AGAIN.toNanos();
       if (due && !live.isEmpty()) {
         changes = problems.changes();
         sentAt = now;
         var message = ListProblemsResponse.newBuilder();
         problems.own().forEach(problem -> message.addProblems(ProblemMessages.of(problem)));
+        sent = message.getProblemsCount();
         messenger.send(SUBJECT, message.build().toByteArray());
       }
       receivers = live;
