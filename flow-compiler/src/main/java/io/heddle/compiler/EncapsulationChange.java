@@ -113,8 +113,14 @@ public final class EncapsulationChange implements AutoCloseable {
     var owners = ownership.apply(snapshot);
     var waiting = new HashSet<Begun>();
     var edits = new ArrayList<Operation>();
+    var settled = plan.wanted().map(TunnelProtocol::toString);
     for (var row : rows) {
-      var chassis = UUID.fromString(row.as(SharedTunnel.class).getChassis());
+      var tunnel = row.as(SharedTunnel.class);
+      if (settled.equals(Optional.of(tunnel.getEncapsulation()))
+          && TunnelUse.of(tunnel.getUse()) == TunnelUse.SETTLED) {
+        continue;
+      }
+      var chassis = UUID.fromString(tunnel.getChassis());
       var host = snapshot.row(Chassis.class, chassis).orElseThrow();
       if (!owners.owns(host.name())) {
         // This member can regain its chassis without a commit.

@@ -5,12 +5,14 @@ import io.heddle.model.net.TunnelUse;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.v1.Chassis;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.SharedTunnel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -26,6 +28,8 @@ import java.util.UUID;
  *   <li>All switches have the flows that do so: "settled".
  *   <li>Two settled hosts need no other tunnel between them.
  * </ol>
+ *
+ * <p>An instance is for one thread.
  */
 public final class TunnelPlan {
   /** The option of {@link NbGlobal}. */
@@ -42,35 +46,26 @@ public final class TunnelPlan {
   private final Optional<TunnelProtocol> wanted;
   private final boolean valid;
   private final boolean encrypted;
+  private final Snapshot snapshot;
+
+  /** The tunnels of the hosts that were asked for, so that one host does not read those of all. */
   private final Map<UUID, Map<TunnelProtocol, SharedTunnel>> tunnels = new HashMap<>();
 
-  /** The oldest revision since which a host is known to prefer the wanted protocol. */
-  private long inUseSince = Long.MAX_VALUE;
+  private final Map<String, Optional<TunnelProtocol>> protocols = new HashMap<>();
 
   private TunnelPlan(Snapshot snapshot) {
     this.encrypted = isEncrypted(snapshot);
     var text = option(snapshot);
     this.wanted = TunnelProtocol.parse(text);
     this.valid = text.isEmpty() || wanted.isPresent();
-    for (var row : snapshot.rows(SharedTunnel.class).values()) {
-      var tunnel = row.as(SharedTunnel.class);
-      var chassis = UUID.fromString(tunnel.getChassis());
-      TunnelProtocol.parse(tunnel.getEncapsulation())
-          .ifPresent(
-              protocol ->
-                  tunnels.computeIfAbsent(chassis, c -> new HashMap<>()).put(protocol, tunnel));
-      if (TunnelUse.of(tunnel.getUse()).isPreferred()
-          && TunnelProtocol.parse(tunnel.getEncapsulation()).filter(this::isWanted).isPresent()) {
-        inUseSince = Math.min(inUseSince, row.version());
-      }
-    }
+    this.snapshot = snapshot;
   }
 
   public static TunnelPlan of(Snapshot snapshot) {
     return new TunnelPlan(snapshot);
   }
 
-  /** Returns {@link #wanted()} without reading the rows of all hosts. */
+  /** Returns {@link #wanted()}. */
   static Optional<TunnelProtocol> wanted(Snapshot snapshot) {
     return TunnelProtocol.parse(option(snapshot));
   }
@@ -115,12 +110,32 @@ public final class TunnelPlan {
    * to lose.
    */
   public boolean isNew(Row chassis) {
-    return chassis.created() > inUseSince;
+    return snapshot.rows(SharedTunnel.class).values().stream()
+        .filter(row -> row.version() < chassis.created())
+        .map(row -> row.as(SharedTunnel.class))
+        .anyMatch(
+            tunnel ->
+                TunnelUse.of(tunnel.getUse()).isPreferred()
+                    && protocol(tunnel).filter(this::isWanted).isPresent());
   }
 
   /** The shared tunnels of a host. */
   public Map<TunnelProtocol, SharedTunnel> of(UUID chassis) {
-    return tunnels.getOrDefault(chassis, Map.of());
+    return tunnels.computeIfAbsent(chassis, this::read);
+  }
+
+  private Map<TunnelProtocol, SharedTunnel> read(UUID chassis) {
+    var found = new HashMap<TunnelProtocol, SharedTunnel>();
+    for (var uuid : snapshot.index(SharedTunnel.class, "chassis", chassis.toString())) {
+      snapshot
+          .get(SharedTunnel.class, uuid)
+          .ifPresent(tunnel -> protocol(tunnel).ifPresent(protocol -> found.put(protocol, tunnel)));
+    }
+    return found;
+  }
+
+  private Optional<TunnelProtocol> protocol(SharedTunnel tunnel) {
+    return protocols.computeIfAbsent(tunnel.getEncapsulation(), TunnelProtocol::parse);
   }
 
   /** Returns whether two hosts need tunnels between only them. */
@@ -138,6 +153,14 @@ public final class TunnelPlan {
     return uses.contains(Optional.of(TunnelUse.FAILED)) || unproven
         ? Separate.NEEDED
         : Separate.KEPT;
+  }
+
+  /** Whether {@link #separate} may be {@code NEEDED} for any two hosts. */
+  public boolean mayNeedSeparate() {
+    var unusable = Set.of(TunnelUse.FAILED.toString(), TunnelUse.SPARE.toString());
+    return wanted.isEmpty()
+        || snapshot.rows(SharedTunnel.class).values().stream()
+            .anyMatch(row -> unusable.contains(row.as(SharedTunnel.class).getUse()));
   }
 
   private boolean preferTheSame(UUID one, UUID other) {
@@ -163,12 +186,12 @@ public final class TunnelPlan {
   public boolean isReplaced(TunnelProtocol protocol) {
     return valid
         && !isWanted(protocol)
-        && tunnels.entrySet().stream()
-            .filter(host -> use(host.getKey(), protocol).filter(TunnelUse::isPreferred).isPresent())
+        && snapshot.rows(Chassis.class).keySet().stream()
+            .filter(host -> use(host, protocol).filter(TunnelUse::isPreferred).isPresent())
             .allMatch(
                 host ->
                     wanted.isPresent()
-                        ? use(host.getKey(), wanted.get()).equals(Optional.of(TunnelUse.SETTLED))
-                        : host.getValue().get(protocol).getReplaceable());
+                        ? use(host, wanted.get()).equals(Optional.of(TunnelUse.SETTLED))
+                        : of(host).get(protocol).getReplaceable());
   }
 }

@@ -56,6 +56,7 @@ final class OpenflowConnection implements ChannelReceiver {
   private long since = System.nanoTime();
   private long heard = since;
   private boolean echoAsked;
+  private long askedAt;
   private boolean reported;
   private boolean ended;
   private volatile SwitchState state;
@@ -279,7 +280,7 @@ final class OpenflowConnection implements ChannelReceiver {
   }
 
   private void tick(long now) {
-    keepAlive(Duration.ofNanos(now - heard));
+    keepAlive(now);
     if (session.isPresent()) {
       session.get().tick(now);
       publish(true);
@@ -307,11 +308,15 @@ final class OpenflowConnection implements ChannelReceiver {
     }
   }
 
-  private void keepAlive(Duration silence) {
-    if (silence.compareTo(settings.silenceLimit()) > 0) {
-      channel.fail("it sent nothing for " + settings.silenceLimit());
-    } else if (silence.compareTo(settings.keepalive()) > 0 && !echoAsked) {
+  /** The switch has its time to answer even if a busy member asks late. */
+  private void keepAlive(long now) {
+    if (echoAsked) {
+      if (now - askedAt > settings.silenceLimit().minus(settings.keepalive()).toNanos()) {
+        channel.fail("it sent nothing for " + settings.silenceLimit());
+      }
+    } else if (now - heard > settings.keepalive().toNanos()) {
       echoAsked = true;
+      askedAt = now;
       outbox.sendNow(Requests.echo(0));
     }
   }

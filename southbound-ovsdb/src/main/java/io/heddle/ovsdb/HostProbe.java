@@ -11,6 +11,9 @@ final class HostProbe {
   private final OvsdbConnection connection;
   private final BooleanSupplier open;
 
+  /** Whether the host was probed in its present silence. Used only by the timer. */
+  private boolean probed;
+
   HostProbe(SessionContext context, OvsdbConnection connection, BooleanSupplier open) {
     this.context = context;
     this.connection = connection;
@@ -28,14 +31,16 @@ final class HostProbe {
     }
     var timing = context.settings().timing();
     var silence = Duration.ofNanos(System.nanoTime() - connection.heardNanos());
-    if (silence.compareTo(timing.deadAfter()) > 0) {
+    // A late timer must not drop a host that has not been asked.
+    if (probed && silence.compareTo(timing.deadAfter()) > 0) {
       connection.close(
           ConnectionEnd.fault(
               "it sent nothing for %d s; check the host and the network to it"
                   .formatted(silence.toSeconds())));
       return;
     }
-    if (silence.compareTo(timing.probeInterval()) >= 0) {
+    probed = silence.compareTo(timing.probeInterval()) >= 0;
+    if (probed) {
       var unused = connection.echo();
     }
     beat();

@@ -381,8 +381,23 @@ final class HostSession implements OvsdbConnection.Listener {
         comparison.host().root().map(HostRows.OpenVSwitch::version).orElse(""));
   }
 
+  /**
+   * The host has the time limit for each request. Otherwise a member that many hosts connect to at
+   * once would drop them for its own delay, and they would all begin again.
+   */
   private void requireTables() {
-    if (!tablesReceived) {
+    if (tablesReceived || !open) {
+      return;
+    }
+    var left =
+        context
+            .settings()
+            .timing()
+            .handshake()
+            .minusNanos(System.nanoTime() - connection.askedNanos());
+    if (left.compareTo(Duration.ZERO) > 0) {
+      context.later(left, () -> execute(this::requireTables));
+    } else {
       connection.close(
           ConnectionEnd.fault(
               "it did not send its tables within "

@@ -50,6 +50,12 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
   /** Changes that concern all hosts are collected for this long before the hosts are compared. */
   private static final Duration GATHERING = Duration.ofMillis(50);
 
+  /**
+   * Pause between two such comparisons for each connection. Without it, a thousand hosts that join
+   * together would occupy the workers with comparing all others again and again.
+   */
+  private static final Duration PAUSE_PER_HOST = Duration.ofMillis(3);
+
   private static final Duration SWEEP = Duration.ofSeconds(1);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
   private static final String ABSENT = "ovsdb/absent";
@@ -131,6 +137,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     private final Store.Subscription subscription;
     private final AtomicBoolean gathering = new AtomicBoolean();
     private final Map<UUID, Long> absentSince = new HashMap<>();
+    private volatile long nextCheckOfAll = System.nanoTime();
     private Snapshot newest;
 
     Running(
@@ -255,9 +262,12 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
 
     private void checkAll() {
       if (gathering.compareAndSet(false, true)) {
+        var pause = Duration.ofNanos(nextCheckOfAll - System.nanoTime());
         context.later(
-            GATHERING,
+            pause.compareTo(GATHERING) > 0 ? pause : GATHERING,
             () -> {
+              nextCheckOfAll =
+                  System.nanoTime() + PAUSE_PER_HOST.toNanos() * context.sessions().size();
               gathering.set(false);
               dialer.reconcile();
               context.sessions().forEach(HostSession::networkChanged);

@@ -75,7 +75,10 @@ final class TunnelMesh {
       Row chassis, JoinRequest request, HostState host, Bridge bridge, Snapshot snapshot) {
     var mesh = new TunnelMesh(host, bridge);
     var plan = TunnelPlan.of(snapshot);
-    mesh.compare(wanted(chassis, request, plan, snapshot), plan.encrypted());
+    // With shared tunnels, a host usually has none of these and needs none.
+    if (plan.mayNeedSeparate() || !mesh.candidates(Map.of()).isEmpty()) {
+      mesh.compare(wanted(chassis, request, plan, snapshot), plan.encrypted());
+    }
     return mesh;
   }
 

@@ -66,6 +66,8 @@ public final class OvsdbConnection {
   private final CompletableFuture<Listener> listener = new CompletableFuture<>();
   private final CompletableFuture<DatabaseSchema> schema = new CompletableFuture<>();
 
+  private volatile long askedNanos = System.nanoTime();
+
   OvsdbConnection(Channel channel, Optional<TlsPeer> authenticated, Executor executor) {
     this.channel = channel;
     this.authenticated = authenticated;
@@ -104,6 +106,11 @@ public final class OvsdbConnection {
     return link.heardNanos();
   }
 
+  /** {@link System#nanoTime} when {@link #monitor} last sent a request. */
+  public long askedNanos() {
+    return askedNanos;
+  }
+
   /**
    * Sends the listener first all rows, then every change.
    *
@@ -116,6 +123,7 @@ public final class OvsdbConnection {
         .thenCompose(
             json -> {
               schema.complete(schema(json));
+              askedNanos = System.nanoTime();
               return call(rpc.monitor(() -> request(schema.join(), columns)));
             })
         .thenAccept(rows -> told.changed(OvsdbValues.changes(schema.join(), present(rows))));

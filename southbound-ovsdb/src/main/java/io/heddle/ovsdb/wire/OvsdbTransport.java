@@ -50,9 +50,6 @@ public final class OvsdbTransport implements AutoCloseable {
   /** Threads that read and write; messages are handled on other threads. */
   private static final int THREADS = 2;
 
-  /** Limit on connections that wait to be accepted. */
-  private static final int BACKLOG = 128;
-
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   private final int maxMessageBytes;
@@ -86,7 +83,6 @@ public final class OvsdbTransport implements AutoCloseable {
             .group(loops)
             .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_REUSEADDR, true)
-            .option(ChannelOption.SO_BACKLOG, BACKLOG)
             .childHandler(
                 initializer(
                     channel -> {
