@@ -99,13 +99,15 @@ public final class MembersClient implements AutoCloseable {
         });
   }
 
-  /** Number of chassis connected to the members that own them; 0 if a member is down. */
+  /** Number of chassis that are connected to their owners; 0 if a member is down. */
   public long connected() {
     try {
       return channels.stream()
           .map(channel -> api(channel).getStatus(GetStatusRequest.getDefaultInstance()))
           .flatMap(status -> status.getChassisList().stream())
           .filter(chassis -> chassis.getConnected())
+          .map(chassis -> chassis.getName())
+          .distinct()
           .count();
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() != Code.UNAVAILABLE) {

@@ -7,6 +7,7 @@ import static io.heddle.it.bench.BenchFigures.print;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.math.IntMath;
+import com.google.gson.JsonObject;
 import io.heddle.it.packets.SwitchPool;
 import io.heddle.model.TunnelPlan;
 import io.heddle.northbound.ovsdb.cloud.OvnRows;
@@ -39,16 +40,20 @@ class CloudBench {
   private static final int TENANTS = Integer.getInteger("heddle.bench.tenants", 5_000);
   private static final int VMS = Integer.getInteger("heddle.bench.vms", 10);
   private static final int MEMBERS = Integer.getInteger("heddle.bench.members", 3);
-  private static final int REPETITIONS = Integer.getInteger("heddle.bench.repetitions", 200);
+  private static final int REPETITIONS = Integer.getInteger("heddle.bench.repetitions", 100);
   private static final int BOOTING = Integer.getInteger("heddle.bench.boot", 5_000);
   private static final Duration IDLE =
-      Duration.ofSeconds(Integer.getInteger("heddle.bench.idle", 90));
+      Duration.ofSeconds(Integer.getInteger("heddle.bench.idle", 30));
   private static final String HEAP = System.getProperty("heddle.bench.heap", "6g");
   private static final String ENCAPSULATION =
       System.getProperty("heddle.bench.encapsulation", "geneve");
 
+  /** With Java's optimising compiler, as on a machine that fits such a cloud. */
+  private static final Map<String, String> SETTINGS =
+      Map.of("HEDDLE_HEAP", HEAP, "HEDDLE_JAVA_OPTS", "-XX:TieredStopAtLevel=4");
+
   private final Tenants shape = new Tenants(HOSTS, TENANTS, VMS);
-  private final List<HostPlan> plans = HostPlan.of(shape, HOSTS, REPETITIONS + 1);
+  private final List<HostPlan> plans = HostPlan.of(shape, HOSTS, REPETITIONS);
 
   @TempDir Path folder;
 
@@ -59,26 +64,25 @@ class CloudBench {
         "%,d hosts, %d of them real; %,d tenants, %,d ports; %d members",
         HOSTS, REAL, TENANTS, TENANTS * VMS, MEMBERS);
     try (var pool = new SwitchPool(REAL);
-        var members = new Members(folder, MEMBERS, Map.of("HEDDLE_HEAP", HEAP));
+        var members = new Members(folder, MEMBERS, SETTINGS);
         var standIns = new StandIns()) {
+      members.yieldToHosts();
+      write(members);
+      join(members, standIns, pool);
+      describeHosts(standIns);
       try (var client = members.client()) {
-        join(members, client, standIns, pool);
-        double before = members.processorSeconds();
-        print("from an empty network until all ports are up: %.1f s", client.load(shape));
-        print("processor time of that: %.1f s", members.processorSeconds() - before);
-        describeHosts(standIns);
         change(members, client, standIns);
-        var leases =
-            standIns.boot(IntMath.divide(BOOTING, HOSTS - REAL - Shape.GATEWAYS, RoundingMode.UP));
-        print(
-            "DHCP for %,d VMs that boot together: median %.0f ms, the last after %.0f ms",
-            leases.length, median(leases), percentile(leases, 100));
-        long modifications = standIns.sum(bridge -> bridge.flows().modifications());
-        double seconds = standIns.reconnect(client);
-        print(
-            "all stand-ins reconnect at once: in sync after %.1f s, %,d flows changed",
-            seconds, standIns.sum(bridge -> bridge.flows().modifications()) - modifications);
       }
+      var leases =
+          standIns.boot(IntMath.divide(BOOTING, HOSTS - REAL - Shape.GATEWAYS, RoundingMode.UP));
+      print(
+          "DHCP for %,d VMs that boot together: median %.0f ms, the last after %.0f ms",
+          leases.length, median(leases), percentile(leases, 100));
+      long modifications = standIns.sum(bridge -> bridge.flows().modifications());
+      double seconds = standIns.reconnect(members);
+      print(
+          "all stand-ins reconnect at once: in sync after %.1f s, %,d flows changed",
+          seconds, standIns.sum(bridge -> bridge.flows().modifications()) - modifications);
       Thread.sleep(IDLE.toMillis());
       print(
           "quiet network: %.1f %% of a processor for each member",
@@ -92,14 +96,24 @@ class CloudBench {
     }
   }
 
+  private void write(Members members) throws IOException {
+    long start = System.nanoTime();
+    try (var client = members.client()) {
+      client.write(List.of(OvnRows.global("options", Map.of(TunnelPlan.OPTION, ENCAPSULATION))));
+      for (var transaction : (Iterable<List<JsonObject>>) shape.network()::iterator) {
+        client.write(transaction);
+      }
+      client.install(List.of());
+    }
+    print("all tenants are written and compiled after %.1f s", (System.nanoTime() - start) / 1e9);
+  }
+
   /**
    * The first host joins alone. The others then use its encapsulation without a trial, which the
    * real hosts would not pass, because their tunnels lead nowhere.
    */
-  private void join(Members members, NorthboundClient client, StandIns standIns, SwitchPool pool)
-      throws Exception {
+  private void join(Members members, StandIns standIns, SwitchPool pool) throws Exception {
     var real = plans.subList(HOSTS - REAL, HOSTS).stream().map(plan -> plan.build(pool)).toList();
-    client.write(List.of(OvnRows.global("options", Map.of(TunnelPlan.OPTION, ENCAPSULATION))));
     standIns.start(plans.subList(0, 1), members.manager());
     awaitTunnels(members, 1);
     long start = System.nanoTime();
@@ -107,8 +121,9 @@ class CloudBench {
     real.forEach(members::adopt);
     members.awaitHosts(HOSTS);
     awaitTunnels(members, HOSTS);
-    client.install(List.of());
-    print("all hosts join at once: in sync after %.1f s", (System.nanoTime() - start) / 1e9);
+    members.persist(NorthboundClient::awaitPorts);
+    print(
+        "all hosts join at once: all ports are up after %.1f s", (System.nanoTime() - start) / 1e9);
   }
 
   private static void awaitTunnels(Members members, int hosts) throws InterruptedException {
@@ -121,7 +136,7 @@ class CloudBench {
               < hosts) {
         assertTrue(
             System.nanoTime() - start < Members.PATIENCE.toNanos(), "the tunnels do not settle");
-        Thread.sleep(500);
+        Thread.sleep(100 + 5L * hosts);
       }
     }
   }
@@ -139,21 +154,24 @@ class CloudBench {
   private void change(Members members, NorthboundClient client, StandIns standIns)
       throws IOException {
     for (var change : shape.changes().entrySet()) {
+      // A tenant takes as long as twenty other changes.
+      int repetitions =
+          change.getKey().equals(Tenants.NEW_TENANT) ? 1 + REPETITIONS / 10 : REPETITIONS;
       long bundles = standIns.sum(StandInSwitch::bundles);
       double before = members.processorSeconds();
-      var times = client.repeat(change.getValue(), REPETITIONS);
+      var times = client.repeat(change.getValue(), repetitions);
       print(
           "%s: median %.1f ms, p99 %.1f ms; processor time %.1f ms, bundles for %.1f hosts",
           change.getKey(),
           median(times),
           percentile(times, 99),
-          1e3 * (members.processorSeconds() - before) / REPETITIONS,
-          (standIns.sum(StandInSwitch::bundles) - bundles) / (double) REPETITIONS);
+          1e3 * (members.processorSeconds() - before) / repetitions,
+          (standIns.sum(StandInSwitch::bundles) - bundles) / (double) repetitions);
     }
   }
 
   /** Another member must have taken over each host before a change counts as installed. */
-  private void loseLeader(Members members) throws IOException {
+  private void loseLeader(Members members) throws IOException, InterruptedException {
     var leader = members.leader().orElseThrow();
     long start = System.nanoTime();
     members.kill(leader);
@@ -161,11 +179,9 @@ class CloudBench {
         "a new leader",
         Members.PATIENCE,
         () -> members.leader().filter(name -> !name.equals(leader)).isPresent());
-    try (var client = members.client()) {
-      client.install(shape.changes().get(Shape.NEW_PORT).apply(REPETITIONS));
-    }
+    members.persist(client -> client.install(List.of()));
     print(
-        "the leader is killed: a new port is installed everywhere after %.1f s",
+        "the leader is killed: a commit is installed everywhere after %.1f s",
         (System.nanoTime() - start) / 1e9);
   }
 }

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,11 @@ import java.util.function.Supplier;
  * stand-in's thread.
  */
 final class Links {
+  /**
+   * Ends connections that the controller has never accepted. Open vSwitch finds them by its probes.
+   */
+  private static final int SILENCE_SECONDS = 60;
+
   private final Bootstrap bootstrap;
   private final EventLoop thread;
   private final Map<String, Channel> channels = new HashMap<>();
@@ -38,6 +44,7 @@ final class Links {
                 new ChannelInitializer<>() {
                   @Override
                   protected void initChannel(Channel channel) {
+                    channel.pipeline().addLast(new ReadTimeoutHandler(SILENCE_SECONDS));
                     handlers.get().forEach(channel.pipeline()::addLast);
                   }
                 });

@@ -1,7 +1,9 @@
 package io.heddle.it.scale;
 
 import static io.heddle.it.Northbound.await;
+import static io.heddle.it.bench.BenchFigures.print;
 
+import com.google.gson.JsonIOException;
 import io.heddle.it.bench.Distribution;
 import io.heddle.it.bench.MembersClient;
 import io.heddle.it.lab.Command;
@@ -9,12 +11,15 @@ import io.heddle.it.packets.DummySwitch;
 import io.heddle.model.FreePort;
 import io.heddle.v1.api.MemberStatus;
 import java.io.IOException;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -56,6 +61,26 @@ final class Members implements ControlPlane {
     }
   }
 
+  /**
+   * Lowers the priority of the members' threads. Real hosts have processors of their own, and
+   * answer in time however busy the members are.
+   */
+  void yieldToHosts() throws IOException {
+    for (var process : processes()) {
+      var words = new ArrayList<>(List.of("renice", "-n", "10", "-p"));
+      try (var threads = Files.list(Path.of("/proc", "" + process.pid(), "task"))) {
+        threads.forEach(thread -> words.add(thread.getFileName().toString()));
+      }
+      // It fails for threads that have just ended.
+      new ProcessBuilder(words)
+          .redirectErrorStream(true)
+          .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+          .start()
+          .onExit()
+          .join();
+    }
+  }
+
   MembersClient api() {
     return new MembersClient(running.values().stream().map(member -> member.grpc).toList());
   }
@@ -68,6 +93,31 @@ final class Members implements ControlPlane {
   @Override
   public NorthboundClient client() throws IOException {
     return new NorthboundClient(running.values().iterator().next().northbound);
+  }
+
+  /** What a client does; doing it twice must have the same result. */
+  interface Session {
+    void run(NorthboundClient client) throws IOException, InterruptedException;
+  }
+
+  /**
+   * Runs it with a new client, and again whenever the member closes the connection. Members do that
+   * if a commit takes too long, as it does while they are short of processors.
+   */
+  void persist(Session session) throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    while (true) {
+      try (var client = client()) {
+        session.run(client);
+        return;
+      } catch (NoSuchElementException | SocketException | JsonIOException closed) {
+        if (System.nanoTime() - start > PATIENCE.toNanos()) {
+          throw closed;
+        }
+        print("a client connects again");
+        Thread.sleep(1_000);
+      }
+    }
   }
 
   @Override
@@ -84,7 +134,7 @@ final class Members implements ControlPlane {
           throw new IllegalStateException(connected + " of " + hosts + " hosts are connected");
         }
         // The answer lists all hosts.
-        Thread.sleep(100 + hosts / 2);
+        Thread.sleep(100 + 5L * hosts);
       }
     }
   }

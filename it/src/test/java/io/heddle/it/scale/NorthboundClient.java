@@ -82,6 +82,13 @@ final class NorthboundClient implements AutoCloseable {
     for (var transaction : (Iterable<List<JsonObject>>) shape.network()::iterator) {
       write(transaction);
     }
+    awaitPorts();
+    return (System.nanoTime() - start) / 1e9;
+  }
+
+  /** Waits until the ports of all VMs are up on all hosts. */
+  void awaitPorts() throws IOException, InterruptedException {
+    long start = System.nanoTime();
     install(List.of());
     var down = array(array("up", "!=", true), array("type", "==", ""));
     for (int left; (left = select("Logical_Switch_Port", down, "_uuid").size()) > 0; ) {
@@ -92,7 +99,6 @@ final class NorthboundClient implements AutoCloseable {
       Thread.sleep(100 + left / 20);
     }
     install(List.of());
-    return (System.nanoTime() - start) / 1e9;
   }
 
   /** Makes a change several times, and returns the milliseconds of each. */

@@ -40,7 +40,7 @@ class RaceBench {
   private static final int PODS = Integer.getInteger("heddle.bench.pods", 50);
   private static final int REPETITIONS = Integer.getInteger("heddle.bench.repetitions", 15);
   private static final Duration IDLE =
-      Duration.ofSeconds(Integer.getInteger("heddle.bench.idle", 60));
+      Duration.ofSeconds(Integer.getInteger("heddle.bench.idle", 30));
   private static final String ONLY = System.getProperty("heddle.bench.only", "");
 
   @TempDir Path folder;

@@ -84,7 +84,7 @@ class StandInBench {
             name);
       }
       long modifications = standIns.sum(bridge -> bridge.flows().modifications());
-      standIns.reconnect(client);
+      standIns.reconnect(members);
       assertEquals(
           modifications,
           standIns.sum(bridge -> bridge.flows().modifications()),

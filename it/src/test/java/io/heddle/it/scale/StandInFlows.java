@@ -2,6 +2,7 @@ package io.heddle.it.scale;
 
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import io.heddle.openflow.message.Protocol;
 import io.netty.buffer.ByteBuf;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
-import java.util.stream.Stream;
 
 /**
  * The flows of a {@link StandInSwitch}, by cookie. Of most flows it keeps only the table, the
@@ -27,17 +27,19 @@ final class StandInFlows {
   /** An empty match, and an instruction with a note, which replaces all that is not kept. */
   private static final int SHORTEST_BODY = 32;
 
-  /** The notes that Heddle reads back, and the beginning of the note of a DHCP packet-in. */
-  private static final List<ByteBuf> KEPT =
-      Stream.of("zone", "back", "DHCP")
-          .map(text -> Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.US_ASCII)))
-          .toList();
+  /** The notes that Heddle reads back. */
+  private static final int ZONE = word("zone");
+
+  private static final int BACK_END = word("back");
+
+  /** The beginning of the note of a DHCP packet-in. */
+  private static final int DHCP = word("DHCP");
 
   /** Shared by all switches; there are few different ones. */
   private static final Interner<Stored> STORED = Interners.newStrongInterner();
 
   /**
-   * @param body the match and the instructions; empty unless they contain one of {@link #KEPT}
+   * @param body the match and the instructions; empty unless they contain one of these notes
    */
   private record Stored(int table, int priority, int length, ByteString body) {}
 
@@ -52,15 +54,31 @@ final class StandInFlows {
     if (mod.getByte(25) != Protocol.FLOW_ADD) {
       return new Modification(cookie, Optional.empty());
     }
-    var body = mod.slice(HEAD, mod.readableBytes() - HEAD);
-    boolean kept = KEPT.stream().anyMatch(text -> ByteBufUtil.indexOf(text, body) >= 0);
+    var body = ByteBufUtil.getBytes(mod, HEAD, mod.readableBytes() - HEAD);
+    boolean kept = contains(body, ZONE) || contains(body, BACK_END) || contains(body, DHCP);
     var flow =
         new Stored(
             mod.getUnsignedByte(24),
             mod.getUnsignedShort(30),
-            body.readableBytes(),
-            kept ? ByteString.copyFrom(body.nioBuffer()) : ByteString.EMPTY);
+            body.length,
+            kept ? ByteString.copyFrom(body) : ByteString.EMPTY);
     return new Modification(cookie, Optional.of(kept ? flow : STORED.intern(flow)));
+  }
+
+  private static int word(String text) {
+    return Ints.fromByteArray(text.getBytes(StandardCharsets.US_ASCII));
+  }
+
+  /** Netty's search would take most of the time of a stand-in. */
+  private static boolean contains(byte[] bytes, int word) {
+    int last = 0;
+    for (byte next : bytes) {
+      last = (last << 8) | (next & 0xff);
+      if (last == word) {
+        return true;
+      }
+    }
+    return false;
   }
 
   void apply(Modification change) {
@@ -91,9 +109,8 @@ final class StandInFlows {
   /** Returns the matches of the flows that send DHCP messages to the controller. */
   List<ByteBuf> dhcpMatches() {
     return flows.values().stream()
-        .filter(flow -> !flow.body().isEmpty())
+        .filter(flow -> contains(flow.body().toByteArray(), DHCP))
         .map(flow -> Unpooled.wrappedBuffer(flow.body().asReadOnlyByteBuffer()))
-        .filter(body -> ByteBufUtil.indexOf(KEPT.get(2), body) >= 0)
         .map(body -> body.slice(4, body.getUnsignedShort(2) - 4))
         .toList();
   }

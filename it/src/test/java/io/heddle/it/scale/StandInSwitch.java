@@ -18,6 +18,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import io.netty.handler.timeout.ReadTimeoutException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -86,7 +87,7 @@ final class StandInSwitch {
    * Closes a connection. A lost one is expected, but not a message that the stand-in cannot read.
    */
   static void failed(ChannelHandlerContext context, Throwable cause) {
-    if (!(cause instanceof IOException)) {
+    if (!(cause instanceof IOException || cause instanceof ReadTimeoutException)) {
       print("a stand-in has failed: %s", Throwables.getStackTraceAsString(cause));
     }
     var unused = context.close();

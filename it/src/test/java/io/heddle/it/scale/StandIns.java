@@ -35,7 +35,7 @@ final class StandIns implements AutoCloseable {
    *
    * @return the seconds that this has taken, with the second that hosts wait before they connect
    */
-  double reconnect(NorthboundClient client) throws IOException {
+  double reconnect(Members members) throws IOException, InterruptedException {
     var before = all.stream().map(one -> one.ask(StandInSwitch::readBacks)).toList();
     long start = System.nanoTime();
     all.forEach(StandIn::interrupt);
@@ -44,7 +44,7 @@ final class StandIns implements AutoCloseable {
       long earlier = before.get(i);
       await("a read-back", Members.PATIENCE, () -> one.ask(StandInSwitch::readBacks) > earlier);
     }
-    client.install(List.of());
+    members.persist(client -> client.install(List.of()));
     return (System.nanoTime() - start) / 1e9;
   }
 
