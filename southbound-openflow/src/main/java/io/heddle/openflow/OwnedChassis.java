@@ -30,6 +30,9 @@ import java.util.stream.Collectors;
 final class OwnedChassis {
   private static final String ABSENT = "openflow/absent";
 
+  /** Absence limits after its start until a member expects to have seen all running switches. */
+  private static final int STARTING = 2;
+
   private final Progress progress;
   private final Problems problems;
   private final Duration absenceLimit;
@@ -99,11 +102,11 @@ final class OwnedChassis {
 
   /**
    * A running switch is connected with all members, so a switch that was not seen here lately has
-   * been away since then.
+   * been away since then. But it may need several attempts to reach a member that has just started.
    */
   private long lastSeen(UUID chassis, long now) {
     long start = begun.orElse(now);
-    return Math.max(start, seen.getOrDefault(chassis, start));
+    return seen.getOrDefault(chassis, Math.min(now, start + STARTING * absenceLimit.toNanos()));
   }
 
   private boolean isGone(long since, long now) {

@@ -65,6 +65,7 @@ final class Switchboard {
   private final WaitingConnections waiting;
   private final Map<UUID, OpenflowConnection> assigned = new HashMap<>();
   private final OwnedChassis own;
+  private long appliedEpoch;
   private final ConnectionProblems connectionProblems;
 
   Switchboard(
@@ -157,6 +158,7 @@ final class Switchboard {
   /** Applies the ownership to progress and problems at once, before the connections react to it. */
   private void divided() {
     var now = directory.ownership();
+    appliedEpoch = now.epoch();
     own.divided(directory.network(), now, assigned.keySet(), System.nanoTime());
     assigned.forEach(
         (chassis, connection) -> {
@@ -178,6 +180,10 @@ final class Switchboard {
 
   private void changed(List<UUID> changed) {
     var now = directory.ownership();
+    if (now.epoch() != appliedEpoch) {
+      // Otherwise a chassis that moves to another member would count as gone.
+      divided();
+    }
     changed.forEach(chassis -> own.changed(directory.network(), now, chassis, System.nanoTime()));
     for (var chassis : changed) {
       var connection = Optional.ofNullable(assigned.get(chassis));

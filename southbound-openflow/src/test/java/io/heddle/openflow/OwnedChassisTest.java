@@ -164,6 +164,21 @@ class OwnedChassisTest {
     assertEquals(List.of(problem("hv2", "member m1, which owns the chassis")), problems.list());
   }
 
+  /**
+   * As in a rolling upgrade: the next member stops while a switch still tries to reach this one.
+   */
+  @Test
+  void waitsForAnUnseenSwitchAfterATakeoverSoonAfterTheStart() {
+    own.divided(network(), NOTHING, Set.of(hv1), at(0));
+    own.divided(network(), AGAIN, Set.of(hv1), at(12));
+    progress.reported("m2", new Progress.Report(3, 10));
+    own.installed(hv1, 10);
+    own.tick(network(), AGAIN, Set.of(hv1), at(21));
+    assertFalse(installed().isDone());
+    own.tick(network(), AGAIN, Set.of(hv1), at(22));
+    assertTrue(installed().isDone());
+  }
+
   @Test
   void waitsForNewChassisAndNotForDeletedOnes() {
     own.divided(network(), ALL, Set.of(hv1, hv2), at(0));
