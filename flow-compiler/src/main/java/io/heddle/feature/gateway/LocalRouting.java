@@ -11,7 +11,6 @@ import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.net.ChassisMacs;
 import io.heddle.model.net.ChassisMacs.Block;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
-import io.heddle.topology.Nodes;
 import io.heddle.topology.Presence;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;
@@ -177,6 +176,20 @@ public final class LocalRouting {
         .toList();
   }
 
+  /** The ports by which chassis route into each switch; those of gateways are not among them. */
+  private static final Relation<UUID, RouterPort> ROUTING_PORTS =
+      new Relation<>(
+          "ROUTING_PORTS",
+          Domain.keys(Topology.ROUTER_ENDS),
+          (end, network) ->
+              network.ask(new RouterPortBehind(end)).stream()
+                  .filter(port -> network.ask(new PlaceOf(port.uuid())).routesIntoNetwork())
+                  .map(
+                      port ->
+                          new Pair<>(
+                              network.ask(new PortOf(end)).orElseThrow().logicalSwitch(), port))
+                  .toList());
+
   /**
    * The ports by which chassis route into a switch, by number. Each number has a MAC address of its
    * own on each chassis, so that receivers know which port a packet comes from.
@@ -184,9 +197,7 @@ public final class LocalRouting {
   public record Numbered(UUID logicalSwitch) implements Query<List<RouterPort>> {
     @Override
     public List<RouterPort> answer(Reads network) {
-      return network.related(Nodes.ROUTER_PORTS_OF, logicalSwitch).stream()
-          .flatMap(at -> network.ask(new RouterPortBehind(at)).stream())
-          .filter(port -> network.ask(new PlaceOf(port.uuid())).routesIntoNetwork())
+      return network.related(ROUTING_PORTS, logicalSwitch).stream()
           .sorted(Comparator.comparingInt(RouterPort::datapath).thenComparingInt(RouterPort::key))
           .toList();
     }
@@ -239,5 +250,6 @@ public final class LocalRouting {
                 .toList();
           });
 
-  static final List<Relation<?, ?>> RELATIONS = List.of(SWITCHES_BY_ROUTING, BLOCKS, SENDERS);
+  static final List<Relation<?, ?>> RELATIONS =
+      List.of(ROUTING_PORTS, SWITCHES_BY_ROUTING, BLOCKS, SENDERS);
 }
