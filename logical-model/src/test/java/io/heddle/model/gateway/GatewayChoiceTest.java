@@ -17,6 +17,8 @@ import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LostGateway;
 import java.util.List;
+import java.util.Set;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -94,6 +96,22 @@ class GatewayChoiceTest {
     assertEquals("c", active());
     rows.observe(Edit.delete(Chassis.class, "c"));
     assertEquals("b", active());
+  }
+
+  @Test
+  void aNewChassisAffectsPortsOnlyIfItIsAGateway() {
+    gateway("a", 10);
+    assertEquals(Set.of(), affectedByNew("b"));
+    var port = Set.of(rows.uuid(LogicalRouterPort.class, "p"));
+    assertEquals(port, affectedByNew("a"));
+    rows.commit(
+        Edit.put(LogicalRouter.newBuilder().setName("r").putOptions("chassis", "c").build()));
+    assertEquals(port, affectedByNew("c"));
+  }
+
+  private Set<UUID> affectedByNew(String chassis) {
+    hosts(chassis);
+    return GatewayChoice.affected(rows.snapshot, rows.changes.get(0));
   }
 
   @Test
