@@ -11,13 +11,14 @@ final class HostProbe {
   private final OvsdbConnection connection;
   private final BooleanSupplier open;
 
-  /** Whether the host was probed in its present silence. Used only by the timer. */
-  private boolean probed;
+  /** {@link System#nanoTime} of the last periodic probe. Used only by the timer. */
+  private long probedAt;
 
   HostProbe(SessionContext context, OvsdbConnection connection, BooleanSupplier open) {
     this.context = context;
     this.connection = connection;
     this.open = open;
+    this.probedAt = connection.heardNanos();
   }
 
   /** Starts periodic probes, which continue while the connection is open. */
@@ -32,15 +33,15 @@ final class HostProbe {
     var timing = context.settings().timing();
     var silence = Duration.ofNanos(System.nanoTime() - connection.heardNanos());
     // A late timer must not drop a host that has not been asked.
-    if (probed && silence.compareTo(timing.deadAfter()) > 0) {
+    if (probedAt - connection.heardNanos() > 0 && silence.compareTo(timing.deadAfter()) > 0) {
       connection.close(
           ConnectionEnd.fault(
               "it sent nothing for %d s; check the host and the network to it"
                   .formatted(silence.toSeconds())));
       return;
     }
-    probed = silence.compareTo(timing.probeInterval()) >= 0;
-    if (probed) {
+    if (silence.compareTo(timing.probeInterval()) >= 0) {
+      probedAt = System.nanoTime();
       var unused = connection.echo();
     }
     beat();

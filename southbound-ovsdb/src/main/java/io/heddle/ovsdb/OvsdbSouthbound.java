@@ -14,6 +14,9 @@ import io.heddle.ovsdb.wire.OvsdbConnection;
 import io.heddle.ovsdb.wire.OvsdbTransport;
 import io.heddle.ovsdb.wire.SocketAddresses;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.Encap;
+import io.heddle.v1.PortBinding;
+import io.heddle.v1.SharedTunnel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -23,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -51,10 +55,14 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
   private static final Duration GATHERING = Duration.ofMillis(50);
 
   /**
-   * Pause between two such comparisons for each connection. Without it, a thousand hosts that join
-   * together would occupy the workers with comparing all others again and again.
+   * Pause between two such comparisons for each connection, if hosts caused them. Without it, a
+   * thousand hosts that join together would occupy the workers with comparing all others again and
+   * again.
    */
   private static final Duration PAUSE_PER_HOST = Duration.ofMillis(3);
+
+  private static final Set<Class<?>> OF_HOSTS =
+      Set.of(Chassis.class, Encap.class, SharedTunnel.class, PortBinding.class);
 
   private static final Duration SWEEP = Duration.ofSeconds(1);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
@@ -137,6 +145,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     private final Store.Subscription subscription;
     private final AtomicBoolean gathering = new AtomicBoolean();
     private final Map<UUID, Long> absentSince = new HashMap<>();
+    private final AtomicBoolean pausing = new AtomicBoolean();
     private volatile long nextCheckOfAll = System.nanoTime();
     private Snapshot newest;
 
@@ -251,7 +260,10 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
       } else {
         context.pending().committed(after.revision(), concerned.parts().keySet());
       }
-      if (concerned.all()) {
+      if (concerned.all()
+          && changes.stream().allMatch(change -> OF_HOSTS.contains(change.kind().type()))) {
+        checkAllAfterPause();
+      } else if (concerned.all()) {
         checkAll();
       } else {
         concerned.parts().keySet().stream()
@@ -261,14 +273,27 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     }
 
     private void checkAll() {
-      if (gathering.compareAndSet(false, true)) {
-        var pause = Duration.ofNanos(nextCheckOfAll - System.nanoTime());
+      checkAll(gathering, GATHERING);
+    }
+
+    /** For hosts that join or leave, which thousands may do together. */
+    private void checkAllAfterPause() {
+      var pause = Duration.ofNanos(nextCheckOfAll - System.nanoTime());
+      if (pause.compareTo(GATHERING) > 0) {
+        checkAll(pausing, pause);
+      } else {
+        checkAll();
+      }
+    }
+
+    private void checkAll(AtomicBoolean scheduled, Duration delay) {
+      if (scheduled.compareAndSet(false, true)) {
         context.later(
-            pause.compareTo(GATHERING) > 0 ? pause : GATHERING,
+            delay,
             () -> {
               nextCheckOfAll =
                   System.nanoTime() + PAUSE_PER_HOST.toNanos() * context.sessions().size();
-              gathering.set(false);
+              scheduled.set(false);
               dialer.reconcile();
               context.sessions().forEach(HostSession::networkChanged);
             });
