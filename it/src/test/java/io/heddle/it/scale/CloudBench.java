@@ -154,7 +154,7 @@ class CloudBench {
   private void change(Members members, NorthboundClient client, StandIns standIns)
       throws IOException {
     for (var change : shape.changes().entrySet()) {
-      // A tenant takes as long as twenty other changes.
+      // A tenant takes as long as ten other changes.
       int repetitions =
           change.getKey().equals(Tenants.NEW_TENANT) ? 1 + REPETITIONS / 10 : REPETITIONS;
       long bundles = standIns.sum(StandInSwitch::bundles);
