@@ -187,8 +187,12 @@ public final class Floods {
     @Override
     public Share answer(Reads network) {
       var switches = network.ask(new Segments.Members(first.uuid()));
-      return share(
-          sum(switches, network), switches.stream().anyMatch(one -> Need.LEAVING.in(one, network)));
+      // Within the limits, the numbers of chassis and ports do not matter.
+      var size =
+          network
+              .ask(new SegmentTooLarge(first))
+              .orElse(new Size(switches.size(), 0, 0, Optional.empty(), PORTS));
+      return share(size, switches.stream().anyMatch(one -> Need.LEAVING.in(one, network)));
     }
   }
 
