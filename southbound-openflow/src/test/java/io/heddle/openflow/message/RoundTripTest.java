@@ -156,6 +156,8 @@ class RoundTripTest {
   private static Set<Class<?>> kindsOf(Class<?>... sealed) {
     return Arrays.stream(sealed)
         .flatMap(c -> Arrays.stream(c.getPermittedSubclasses()))
+        .flatMap(
+            c -> c.isSealed() && c.isInterface() ? kindsOf(c).stream() : Stream.<Class<?>>of(c))
         .collect(Collectors.toSet());
   }
 
@@ -229,7 +231,13 @@ class RoundTripTest {
             case 17 -> new Action.Isolate();
             case 18 -> new Action.Queue(1 + random.nextInt(0xffff));
             case 19 -> any(Action.Vlan.values());
-            case 16 -> new Action.Select(2 + random.nextInt(0xffe), anyTable());
+            case 16 ->
+                any(
+                    new Action[] {
+                      new Action.Select(2 + random.nextInt(0xffe), anyTable()),
+                      new Action.Recirculate(),
+                      new Action.Apart(Table.DELIVER_BATCH)
+                    });
             case 14 ->
                 new Action.FirstLive(
                     Stream.generate(() -> 1 + random.nextInt(0xfeff))
