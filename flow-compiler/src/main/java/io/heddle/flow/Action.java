@@ -208,9 +208,9 @@ public sealed interface Action {
   }
 
   /**
-   * Looks a copy up in a table whose flows {@link Recirculate}, and continues with the next action.
-   * This is a group of type "indirect", because after a {@link Clone} that recirculates Open
-   * vSwitch performs no further action.
+   * Looks a copy up in a table with flows that {@link Recirculate}, and continues with the next
+   * action. This is a group of type "indirect", because after a {@link Clone} that recirculates
+   * Open vSwitch performs no further action.
    */
   record Apart(Table next) implements Group {
     @Override

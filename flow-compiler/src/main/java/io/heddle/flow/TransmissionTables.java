@@ -70,7 +70,7 @@ public sealed interface TransmissionTables permits Table {
   /** Makes frames that show a physical network where the addresses of its routers are. */
   Table ANNOUNCE = Table.at(Stage.ANNOUNCEMENTS, 0).matching(CHASSIS, ETH_TYPE).recirculating();
 
-  /** Makes these frames for one batch of ports, whose number is in place of the datapath. */
+  /** Makes these frames for one batch of ports. Its number is in place of the datapath. */
   Table ANNOUNCE_BATCH = Table.at(Stage.ANNOUNCEMENTS, 1).matching(DATAPATH);
 
   /** Finds out whether another gateway speaks for a router in the physical network. */

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * a UUID, or an unmodifiable list or map of these.
  */
 final class StandInTables {
-  /** The tables whose rows go with their last reference, by the column that has it. */
+  /** The tables that lose a row with its last reference, by the column that has it. */
   private static final Map<String, String> OWNED =
       Map.of(
           "ports",

@@ -31,7 +31,7 @@ public record ChassisMacs(Map<String, Long> given, List<Block> blocks, List<Stri
   public static final int FEW = 64;
 
   /**
-   * Consecutive addresses, whose last bits are the number of a router.
+   * Consecutive addresses. Their last bits are the number of a router.
    *
    * @param size a power of two
    */
