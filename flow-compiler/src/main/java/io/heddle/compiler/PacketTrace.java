@@ -6,6 +6,7 @@ import io.heddle.model.PortClaims;
 import io.heddle.model.Reachability;
 import io.heddle.model.Reachability.Step;
 import io.heddle.model.Reachability.StepKind;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.packet.Packet;
@@ -31,11 +32,15 @@ public record PacketTrace(long revision, TracedNetwork fabric, Trace trace) {
    *
    * @param states the states of the packet's connection, as in "est,rpl": one for each look-up, and
    *     the last for all others. None means a new connection
-   * @throws IllegalArgumentException if there is no such port, or it is on no chassis
+   * @throws IllegalArgumentException if there is no such port, or it is on no chassis or a remote
+   *     one
    */
   public static PacketTrace of(Network network, String port, Packet packet, List<String> states) {
     var snapshot = network.snapshot();
     var binding = binding(snapshot, port).as(PortBinding.class);
+    if (RemoteChassis.is(UUID.fromString(binding.getChassis()), snapshot)) {
+      throw new IllegalArgumentException("Port " + port + " is on a remote chassis.");
+    }
     var fabric = TracedNetwork.of(snapshot, chassis -> network.plan(chassis).toList());
     var trace =
         Tracer.trace(
@@ -74,11 +79,13 @@ public record PacketTrace(long revision, TracedNetwork fabric, Trace trace) {
         .forEach(
             drop ->
                 steps.add(new Step(false, "", StepKind.DECISION, TraceText.drop(fabric, drop))));
-    boolean arrives = !trace.deliveries().isEmpty();
+    boolean delivered = !trace.deliveries().isEmpty();
+    boolean arrives = delivered || !trace.departures().isEmpty();
+    var end = delivered ? "the packet is delivered" : "the packet is sent to a remote chassis";
     return new Reachability.Answer(
         revision,
         arrives,
-        arrives ? "the packet is delivered" : Explainer.loss(snapshot, fabric, trace),
+        arrives ? end : Explainer.loss(snapshot, fabric, trace),
         steps,
         TraceText.of(fabric, trace));
   }

@@ -6,6 +6,7 @@ import io.heddle.model.Ownership;
 import io.heddle.model.PortClaims;
 import io.heddle.model.Progress;
 import io.heddle.model.ProviderPort;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.Store;
 import io.heddle.model.gateway.ServedMachines;
 import io.heddle.model.schema.Row;
@@ -38,11 +39,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes which ports are up: ports whose chassis has confirmed a revision in which they are bound
- * to it, ports that lead to routers or switches, and machines in physical networks that a chassis
- * serves. A bound port also waits until the other chassis can reach it, but no longer than {@link
- * #OTHERS}. A port that was up before this controller started, or before it became the chassis'
- * owner, stays up while its binding stays. In a cluster the owner of a port's chassis writes its
- * status; one member writes the status of all ports without a chassis.
+ * to it, ports on remote chassis, ports that lead to routers or switches, and machines in physical
+ * networks that a chassis serves. A bound port also waits until the other chassis can reach it, but
+ * no longer than {@link #OTHERS}. A port that was up before this controller started, or before it
+ * became the chassis' owner, stays up while its binding stays. In a cluster the owner of a port's
+ * chassis writes its status; one member writes the status of all ports without a chassis.
  */
 public final class PortStatus implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PortStatus.class);
@@ -293,6 +294,10 @@ public final class PortStatus implements AutoCloseable {
     if (binding.isEmpty()) {
       return Optional.of(false).filter(up -> isOwn.test(NOWHERE));
     }
+    if (RemoteChassis.is(
+        UUID.fromString(binding.get().as(PortBinding.class).getChassis()), snapshot)) {
+      return Optional.of(true).filter(up -> isOwn.test(NOWHERE));
+    }
     return up(snapshot, epoch, isOwn, uuid, port, binding.get());
   }
 
@@ -323,7 +328,10 @@ public final class PortStatus implements AutoCloseable {
       movedBy.remove(uuid);
       return Optional.of(true);
     }
-    boolean bound = needed > Math.max(startedAt, epoch);
+    // The host may still have OVN's flows for the port.
+    boolean bound =
+        needed > Math.max(startedAt, epoch)
+            && !(port.getUp() && RemoteChassis.speaksOvn(chassis, snapshot));
     return bound || !port.hasUp() ? Optional.of(false) : Optional.empty();
   }
 

@@ -1,7 +1,9 @@
 package io.heddle.explain;
 
 import io.heddle.flow.IpAddress;
+import io.heddle.flow.ReservedPorts;
 import io.heddle.model.Reachability.Step;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.state.Snapshot;
 import io.heddle.packet.Packet;
 import io.heddle.trace.LearnedState;
@@ -56,6 +58,8 @@ public final class Explainer {
     try {
       var verdict = explainer.follow();
       return new Explanation(true, verdict, explainer.steps, explainer.legs);
+    } catch (Departure departure) {
+      return new Explanation(true, departure.getMessage(), explainer.steps, explainer.legs);
     } catch (Obstacle obstacle) {
       return new Explanation(false, obstacle.getMessage(), explainer.steps, explainer.legs);
     }
@@ -91,10 +95,22 @@ public final class Explainer {
 
   private record Route(PortEnd.Held source, IpAddress destination) {}
 
-  private String follow() throws Obstacle {
+  /** The packet has reached a remote chassis, whose flows Heddle does not know. */
+  private static final class Departure extends Exception {
+    Departure(String sentence) {
+      super(sentence);
+    }
+  }
+
+  private String follow() throws Obstacle, Departure {
     var names = new Names(snapshot);
     var from = names.sender(question.from());
     var binding = from.binding(snapshot);
+    if (RemoteChassis.is(chassis(binding), snapshot)) {
+      throw new Obstacle(
+          "%s is on the remote chassis %s; trace its packets with the controller of that host"
+              .formatted(from.name(), network.host(chassis(binding)).name()));
+    }
     var to = names.destination(question, from);
     var receiver = Optional.<UUID>empty();
     if (to.port().isPresent()) {
@@ -149,6 +165,21 @@ public final class Explainer {
         .formatted(from.name(), six ? "IPv6" : "IPv4", question.to(), to.addresses().get(0).text());
   }
 
+  /** Copies of a flood count only on the host of the receiver. */
+  private void endAtRemote(boolean reply, Trace trace, Optional<UUID> receiver) throws Departure {
+    for (var sent : trace.departures()) {
+      var chassis = sent.tunnel().chassis();
+      if (sent.outport() < ReservedPorts.FLOOD || receiver.equals(Optional.of(chassis))) {
+        var way = reply ? "%s reaches %s (%s), and replies go to" : "%s sends to %s (%s) by";
+        throw new Departure(
+            way.formatted(question.from(), question.to(), question.service())
+                + " the remote chassis "
+                + network.host(chassis).name()
+                + ", where the trace ends");
+      }
+    }
+  }
+
   /** Where a packet begins. */
   private record Start(UUID chassis, int ofport, LearnedState learned) {}
 
@@ -167,7 +198,7 @@ public final class Explainer {
    */
   private Arrival send(
       boolean reply, Start start, Packet packet, Optional<PortEnd> target, Optional<UUID> receiver)
-      throws Obstacle {
+      throws Obstacle, Departure {
     Predicate<Delivery> expected =
         target
             .map(PortEnd::carrier)
@@ -186,6 +217,9 @@ public final class Explainer {
       var onward =
           left.flatMap(at -> physical.carry(at, now.learned(), receiver))
               .or(() -> functions.carry(now));
+      if (onward.isEmpty()) {
+        endAtRemote(reply, now, receiver);
+      }
       if (onward.isEmpty() && left.isPresent() && target.isEmpty()) {
         return new Arrival(left.get(), now.learned());
       }

@@ -111,7 +111,11 @@ final class TraceWords {
 
   private String sent(Tunnelled sent) {
     var to = network.host(sent.tunnel().chassis()).name();
-    return "sent to " + to + " by " + sent.tunnel().type();
+    return "sent to "
+        + (sent.tunnel().remote() ? "the remote chassis " : "")
+        + to
+        + " by "
+        + sent.tunnel().type();
   }
 
   private Step delivered(boolean reply, Hop hop, Delivered delivered) {

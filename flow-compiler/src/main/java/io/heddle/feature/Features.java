@@ -58,6 +58,7 @@ import io.heddle.feature.mirror.Mirrors;
 import io.heddle.feature.multicast.MulticastGroups;
 import io.heddle.feature.multicast.MulticastRelay;
 import io.heddle.feature.multicast.MulticastSnooping;
+import io.heddle.feature.multicast.RemoteGroups;
 import io.heddle.feature.nat.AddressTranslation;
 import io.heddle.feature.neighbour.ArpProxy;
 import io.heddle.feature.neighbour.MacBindings;
@@ -71,6 +72,10 @@ import io.heddle.feature.qos.QosRules;
 import io.heddle.feature.qos.Queues;
 import io.heddle.feature.ra.MachineSolicitations;
 import io.heddle.feature.ra.RouterAdvertisements;
+import io.heddle.feature.remote.FromRemoteHosts;
+import io.heddle.feature.remote.RemoteSwitches;
+import io.heddle.feature.remote.RemoteTunnels;
+import io.heddle.feature.remote.ToRemoteGateways;
 import io.heddle.feature.security.PortSecurity;
 import io.heddle.feature.sender.Senders;
 import io.heddle.feature.virtual.VirtualAddresses;
@@ -149,6 +154,11 @@ public final class Features {
           new EscapedMacs(),
           new SharedTunnels(),
           new TunnelProbes(),
+          new RemoteTunnels(),
+          new RemoteSwitches(),
+          new ToRemoteGateways(),
+          new FromRemoteHosts(),
+          new RemoteGroups(),
           new RouterPipeline(),
           new Martians(),
           new RouterPorts(),

@@ -1,5 +1,6 @@
 package io.heddle.flow;
 
+import static io.heddle.flow.Field.ARP_OP;
 import static io.heddle.flow.Field.ARP_SPA;
 import static io.heddle.flow.Field.ARP_TPA;
 import static io.heddle.flow.Field.CHASSIS;
@@ -9,12 +10,14 @@ import static io.heddle.flow.Field.ETH_DST;
 import static io.heddle.flow.Field.ETH_SRC;
 import static io.heddle.flow.Field.ETH_TYPE;
 import static io.heddle.flow.Field.FLAGS;
+import static io.heddle.flow.Field.ICMPV6_CODE;
 import static io.heddle.flow.Field.ICMPV6_TYPE;
 import static io.heddle.flow.Field.INPORT;
 import static io.heddle.flow.Field.IN_PORT;
 import static io.heddle.flow.Field.IPV4_DST;
 import static io.heddle.flow.Field.IPV6_DST;
 import static io.heddle.flow.Field.IP_PROTO;
+import static io.heddle.flow.Field.IP_TTL;
 import static io.heddle.flow.Field.OUTPORT;
 import static io.heddle.flow.Field.TUNNEL_SRC_IPV4;
 import static io.heddle.flow.Field.TUNNEL_SRC_IPV6;
@@ -107,7 +110,65 @@ public sealed interface ArrivalTables permits Table {
 
   /** Separates MAC addresses that stand for next hops from real ones of the same form. */
   Table TUNNEL_UNESCAPE =
-      Table.at(Stage.ARRIVAL, 8).matching(FLAGS, ETH_DST).otherwise(Stage.TUNNEL_ARRIVAL);
+      Table.at(Stage.ARRIVAL, 8)
+          .matching(FLAGS, ETH_DST, CHASSIS)
+          .otherwise(Stage.TUNNEL_ARRIVAL)
+          .banded(UnescapeBands.class);
+
+  /** The priorities of {@link Table#TUNNEL_UNESCAPE}, from the highest. */
+  interface UnescapeBands {
+    /** Frames with such an address; first, because any chassis may still use Heddle's dialect. */
+    Band ADDRESSES = Band.at(10);
+
+    /** The other frames from a chassis that speaks OVN's dialect. */
+    Band OVN_DIALECT = Band.at(5);
+  }
+
+  /** Translates the output ports of frames from chassis that speak OVN's dialect. */
+  Table REMOTE_IN =
+      Table.at(Stage.ARRIVAL, 9)
+          .matching(
+              DATAPATH,
+              OUTPORT,
+              ETH_DST,
+              ETH_TYPE,
+              ARP_OP,
+              IP_PROTO,
+              IP_TTL,
+              IPV4_DST,
+              IPV6_DST,
+              ICMPV6_TYPE,
+              ICMPV6_CODE)
+          .banded(RemoteInBands.class);
+
+  /** The priorities of {@link Table#REMOTE_IN}, from the highest. */
+  interface RemoteInBands {
+    /**
+     * ARP requests and neighbour solicitations for a router; first, because its switch answers
+     * them.
+     */
+    Band QUESTIONS = Band.at(70);
+
+    /**
+     * Multicast from another zone for routers that forward it; above the flows that keep floods
+     * from routers.
+     */
+    Band RELAYED = Band.of(60, 61);
+
+    /** Other frames for routers. Floods come first. */
+    Band FOR_ROUTERS = Band.of(50, 51);
+
+    /**
+     * Frames for the groups that each switch of OVN has; above the flows for all keys of groups.
+     */
+    Band GROUPS = Band.of(30, 31);
+
+    /** Packets for the members of a multicast group. */
+    Band MEMBERS = Band.of(10, 12);
+
+    /** All other frames, which need no translation. */
+    Band OTHERS = Band.at(0);
+  }
 
   /** Delivers packets from tunnels, and learns where unknown senders are. */
   Table TUNNEL_IN =

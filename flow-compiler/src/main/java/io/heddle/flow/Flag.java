@@ -51,7 +51,11 @@ public enum Flag {
   /** The packet is a reply with swapped addresses, which access rules judge as a request. */
   REVERSED(15, Table.SWITCH_IN_ADMISSION, Table.CONTROL),
   /** The switch filters in the usual way, whose flows all such switches share. */
-  USUAL_FILTER(16, Table.SWITCH_IN_CLASSIFY, Table.SWITCH_OUT_SESSION);
+  USUAL_FILTER(16, Table.SWITCH_IN_CLASSIFY, Table.SWITCH_OUT_SESSION),
+  /**
+   * The packet goes to a gateway that speaks OVN's dialect, with the MAC address of its next hop.
+   */
+  REDIRECTED(17, Table.TO_GATEWAY, Table.REMOTE_OUT);
 
   private final int number;
   private final Lifetime lifetime;

@@ -83,7 +83,7 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
       case DATAPATH -> life(Table.PHYSICAL_IN, Table.MIRROR_FILTER, Table.TUNNEL_IN);
       case INPORT -> life(Table.PHYSICAL_IN, Table.MIRROR_FILTER);
       case OUTPORT -> life(Table.PHYSICAL_IN, Table.MIRROR_FILTER, Table.LOCATE);
-      case CHASSIS -> life(Table.PHYSICAL_IN, Table.DIRECT_OUT, Table.UPLINK);
+      case CHASSIS -> life(Table.PHYSICAL_IN, Table.LIVE_GATEWAY, Table.UPLINK);
       case NEXTHOP_IPV4, NEXTHOP_IPV6 ->
           Optional.of(
               Lifetime.of(Table.TUNNEL_IN, Table.CONTROL)

@@ -125,12 +125,18 @@ public sealed interface RoutingTables permits Table {
   /** Finds the active gateway of packets that leave a router by a gateway port. */
   Table ACTIVE_GATEWAY =
       Table.at(Stage.NEXT_HOP, 0)
-          .matching(DATAPATH, ETH_SRC)
+          .matching(DATAPATH, ETH_SRC, NEXTHOP_IPV4, NEXTHOP_IPV6)
           .otherwiseNext()
           .banded(ActiveGatewayBands.class);
 
   /** The priorities of {@link Table#ACTIVE_GATEWAY}, from the highest. */
   interface ActiveGatewayBands {
+    /**
+     * Packets that a host with OVN's dialect has sent here; first, because it has chosen the
+     * gateway.
+     */
+    Band REDIRECTED = Band.at(40);
+
     /**
      * Packets that this host sends into the physical network itself; above those that need a
      * gateway.
@@ -202,6 +208,12 @@ public sealed interface RoutingTables permits Table {
 
     /** Packets that reach their gateway by the physical network; above the ways by tunnel. */
     Band BY_PHYSICAL_NETWORK = Band.at(60);
+
+    /**
+     * Packets for a gateway that speaks OVN's dialect; above the ways to gateways that find next
+     * hops.
+     */
+    Band REDIRECTED = Band.at(55);
 
     /**
      * Packets whose next hop is of the other IP version, or an IPv6 address other than their
@@ -313,6 +325,9 @@ public sealed interface RoutingTables permits Table {
      */
     Band OWN_EXTERNAL_ADDRESSES = Band.of(60, 63);
 
+    /** Packets that a host with OVN's dialect has given their MAC address; above all next hops. */
+    Band REDIRECTED = Band.at(55);
+
     /** Addresses of the switch's ports. */
     Band PORTS = Band.at(50);
 
@@ -363,7 +378,14 @@ public sealed interface RoutingTables permits Table {
   /** The priorities of {@link Table#LOCATE_NETWORK}, from the highest. */
   interface LocateNetworkBands {
     /**
-     * Packets that came here to find their next hop; first, so that they go to no third chassis.
+     * Packets for a gateway that speaks OVN's dialect; first, because only it can ask for next
+     * hops.
+     */
+    Band REDIRECTED = Band.at(250);
+
+    /**
+     * Packets that came here to find their next hop; above the ways to other chassis, so that they
+     * go to no third chassis.
      */
     Band FROM_TUNNELS = Band.at(200);
 
@@ -372,6 +394,12 @@ public sealed interface RoutingTables permits Table {
      * chassis.
      */
     Band PHYSICAL_NETWORKS = Band.at(150);
+
+    /**
+     * Next hops in a switch with ports on chassis that speak OVN's dialect, which find none for
+     * others.
+     */
+    Band OVN_DIALECT = Band.at(120);
 
     /** Addresses of ports outside the designated chassis. */
     Band PORTS_ELSEWHERE = Band.at(100);

@@ -36,7 +36,7 @@ public enum Stage {
   /** Packets get the MAC address of their next hop. */
   NEXT_HOP(12),
 
-  /** Mirrors get copies of the packets that routers send into a switch. */
+  /** Packets that routers send into a switch are copied for mirrors, or go to a remote gateway. */
   FROM_ROUTERS(2),
   /** Frames go to a network function, or return from it. */
   FUNCTIONS(4),
@@ -92,9 +92,13 @@ public enum Stage {
   /** Packets to other chassis are measured, and copied for each chassis. */
   TRANSMISSION(10),
   /** Packets leave by tunnels. */
-  TUNNELS(8),
+  TUNNELS(7),
+  /** Hosts look at their BFD sessions with gateways that speak OVN's dialect. */
+  TUNNEL_SESSIONS(1),
   /** Gateways that return wait until the one that replaced them gives way. */
-  REPLACED(2),
+  REPLACED(1),
+  /** The first of these gateways that answers is chosen. */
+  LIVE_GATEWAYS(1),
   /** Frames to a group are copied for each of its ports on this chassis. */
   DELIVERY(2),
   /** Frames leave by one logical port, if the rules for frames to this port accept them. */

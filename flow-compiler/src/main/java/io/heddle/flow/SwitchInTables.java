@@ -66,8 +66,26 @@ public sealed interface SwitchInTables permits Table {
               ND_TLL)
           .otherwise(Stage.SWITCH_ADMISSION);
 
-  /** Copies packets that a router sends into a switch by a port with mirrors. */
-  Table FROM_ROUTER = Table.at(Stage.FROM_ROUTERS, 0).matching(DATAPATH, ETH_SRC);
+  /**
+   * Copies packets that a router sends into a switch by a port with mirrors, and takes out those
+   * for a gateway that speaks OVN's dialect.
+   */
+  Table FROM_ROUTER =
+      Table.at(Stage.FROM_ROUTERS, 0)
+          .matching(DATAPATH, FLAGS, ETH_SRC)
+          .banded(FromRouterBands.class);
+
+  /** The priorities of {@link Table#FROM_ROUTER}, from the highest. */
+  interface FromRouterBands {
+    /** Packets for such a gateway; first, because they enter the switch only there. */
+    Band REDIRECTED = Band.at(200);
+
+    /** Packets of a port with mirrors. */
+    Band MIRRORED = Band.at(100);
+
+    /** All other packets, in a switch with either of these. */
+    Band OTHERS = Band.of(9, 10);
+  }
 
   /** Sends frames to a port of a network function, and finds the origin of frames from one. */
   Table FUNCTION = Table.at(Stage.FUNCTIONS, 0).matching(DATAPATH, ETH_SRC);

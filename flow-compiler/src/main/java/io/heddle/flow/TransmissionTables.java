@@ -247,6 +247,9 @@ public sealed interface TransmissionTables permits Table {
     /** The copy for this chassis, which has its frame already. */
     Band THIS_CHASSIS = Band.at(120);
 
+    /** Packets for a chassis that speaks OVN's dialect; above all ways with Heddle's. */
+    Band OVN_DIALECT = Band.at(115);
+
     /** Routed packets that take a physical network; above all tunnels. */
     Band DIRECT = Band.at(110);
 
@@ -263,11 +266,40 @@ public sealed interface TransmissionTables permits Table {
     Band SPARE_TUNNELS = Band.of(70, 79);
   }
 
+  /** Removes Heddle's marks from frames for chassis that speak OVN's dialect. */
+  Table REMOTE_MARKS = Table.at(Stage.TUNNELS, 1).matching(ETH_DST, Field.VLAN_TCI);
+
   /** Addresses packets to another chassis in the physical network that carries them. */
   Table DIRECT_OUT = Table.at(Stage.TUNNELS, 2).matching(DATAPATH, CHASSIS);
 
-  /** Sends them there. */
+  /**
+   * Gives packets for chassis that speak OVN's dialect the datapath and the ports that OVN expects.
+   */
+  Table REMOTE_OUT =
+      Table.at(Stage.TUNNELS, 3)
+          .matching(DATAPATH, OUTPORT, FLAGS, ETH_SRC)
+          .banded(RemoteOutBands.class);
+
+  /** The priorities of {@link Table#REMOTE_OUT}, from the highest. */
+  interface RemoteOutBands {
+    /**
+     * Packets for a gateway; above the flow that drops those without a port. Packets with the MAC
+     * address of their next hop come first.
+     */
+    Band GATEWAYS = Band.of(100, 101);
+
+    /** Packets for ports and groups that only Heddle has. */
+    Band RESERVED_PORTS = Band.at(50);
+
+    /** All other packets, which need no translation. */
+    Band OTHERS = Band.at(0);
+  }
+
+  /** Sends packets that need no tunnel into that physical network. */
   Table DIRECT_LINK = Table.at(Stage.TUNNELS, 4).matching(DATAPATH);
+
+  /** Sends translated packets through the Geneve tunnel to their chassis. */
+  Table REMOTE_TUNNEL = Table.at(Stage.TUNNELS, 5).matching(CHASSIS);
 
   /** Finds the router that answers for packets that fit through no tunnel. */
   Table TUNNEL_ERROR =
@@ -292,4 +324,10 @@ public sealed interface TransmissionTables permits Table {
    * itself; the controller writes none here.
    */
   Table REPLACED = Table.at(Stage.REPLACED, 0).filledBySwitch();
+
+  /** Looks at the BFD session with one gateway of several, if some of them speak OVN's dialect. */
+  Table TUNNEL_SESSION = Table.at(Stage.TUNNEL_SESSIONS, 0).matching(CHASSIS);
+
+  /** Chooses that gateway if its session is up. */
+  Table LIVE_GATEWAY = Table.at(Stage.LIVE_GATEWAYS, 0).matching(CHASSIS);
 }

@@ -44,7 +44,9 @@ public final class SwitchNeeds {
     /** The controller reads the DNS queries that enter. */
     NAMES,
     /** Packets from routers are copied for mirrors. */
-    ROUTER_COPIES;
+    ROUTER_COPIES,
+    /** Packets from routers may be on their way to a gateway that speaks OVN's dialect. */
+    REDIRECTED;
 
     /** Whether a switch has this need. The caller runs again only if that changes. */
     public boolean in(UUID logicalSwitch, Reads network) {
@@ -70,9 +72,17 @@ public final class SwitchNeeds {
                 needs.apply(uuid, network).stream().map(need -> new Pair<>(uuid, need)).toList()));
   }
 
+  private record SortsRouted(UUID logicalSwitch) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      var needs = network.related(NEEDS, logicalSwitch);
+      return needs.contains(Need.ROUTER_COPIES) || needs.contains(Need.REDIRECTED);
+    }
+  }
+
   /** The stage where packets from routers enter a switch. */
   public static Stage afterRouters(UUID logicalSwitch, Reads network) {
-    return Need.ROUTER_COPIES.in(logicalSwitch, network)
+    return network.ask(new SortsRouted(logicalSwitch))
         ? Stage.FROM_ROUTERS
         : entrance(logicalSwitch, network);
   }

@@ -24,6 +24,14 @@ public final class Presence {
   /** Further layers that a chassis needs. */
   public static final Relation<UUID, Layer> LAYERS = Relation.union("LAYERS_OF_CHASSIS");
 
+  /**
+   * Further switches whose flows each chassis in a domain needs, while any speaks OVN's dialect.
+   */
+  public static final Relation<Layer, UUID> DOMAIN_SWITCHES = Relation.union("SWITCHES_OF_DOMAINS");
+
+  /** Further layers that these chassis need. */
+  public static final Relation<Layer, Layer> DOMAIN_LAYERS = Relation.union("LAYERS_OF_DOMAINS");
+
   private Presence() {}
 
   /** The layers of the networks that a chassis takes part in. */
@@ -34,17 +42,25 @@ public final class Presence {
       switches.addAll(network.related(Machines.SWITCHES_BY_MACHINE, chassis));
       switches.addAll(network.related(SWITCHES, chassis));
       var layers = new HashSet<>(network.related(LAYERS, chassis));
-      for (var logicalSwitch : switches) {
-        for (var member : network.ask(new Segments.Members(logicalSwitch))) {
-          layers.add(new Layer.Datapath(member));
-          layers.addAll(network.related(SWITCH_LAYERS, member));
+      switches.forEach(logicalSwitch -> add(logicalSwitch, layers, network));
+      if (network.ask(new Remotes.Any())) {
+        for (var domain : layers.stream().filter(Layer.Domain.class::isInstance).toList()) {
+          network.related(DOMAIN_SWITCHES, domain).forEach(more -> add(more, layers, network));
+          layers.addAll(network.related(DOMAIN_LAYERS, domain));
         }
-        layers.add(network.ask(new ConnectedDatapaths.DomainOf(logicalSwitch)));
       }
       for (long groups : network.related(PortGroups.SETS_AT, chassis)) {
         layers.add(new Layer.Groups(groups));
       }
       return Set.copyOf(layers);
+    }
+
+    private static void add(UUID logicalSwitch, Set<Layer> layers, Reads network) {
+      for (var member : network.ask(new Segments.Members(logicalSwitch))) {
+        layers.add(new Layer.Datapath(member));
+        layers.addAll(network.related(SWITCH_LAYERS, member));
+      }
+      layers.add(network.ask(new ConnectedDatapaths.DomainOf(logicalSwitch)));
     }
   }
 

@@ -12,6 +12,7 @@ public final class Relations {
           List.of(GlobalOptions.OPTIONS),
           Topology.RELATIONS,
           Routing.RELATIONS,
+          Remotes.RELATIONS,
           Underlay.RELATIONS,
           Uplinks.RELATIONS,
           PortGroups.RELATIONS,
@@ -22,7 +23,12 @@ public final class Relations {
 
   /** The unions that topics contribute to. */
   public static final List<Relation<?, ?>> UNIONS =
-      List.of(Presence.SWITCHES, Presence.SWITCH_LAYERS, Presence.LAYERS);
+      List.of(
+          Presence.SWITCHES,
+          Presence.SWITCH_LAYERS,
+          Presence.LAYERS,
+          Presence.DOMAIN_SWITCHES,
+          Presence.DOMAIN_LAYERS);
 
   public static final List<Partition<?>> PARTITIONS =
       List.of(ConnectedDatapaths.CONNECTED, ConnectedDatapaths.DOMAINS, Segments.SEGMENTS);

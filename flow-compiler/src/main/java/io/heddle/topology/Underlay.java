@@ -7,6 +7,7 @@ import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.flow.IpAddress;
 import io.heddle.model.Mtu;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.TunnelPlan;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.TunnelProtocol;
@@ -82,14 +83,25 @@ public final class Underlay {
 
   private static Stream<Encap> encaps(UUID chassis, Reads network) {
     return network.index(Encap.class, "chassis", chassis.toString()).stream()
-        .flatMap(uuid -> network.get(Encap.class, uuid).stream());
+        .flatMap(uuid -> network.get(Encap.class, uuid).stream())
+        .filter(encap -> isAllowed(encap, network));
+  }
+
+  /** See {@link RemoteChassis#allows}. */
+  public static boolean isAllowed(Encap encap, Reads network) {
+    return !isRemote(encap, network) || RemoteChassis.allows(encap, network);
+  }
+
+  private static boolean isRemote(Encap encap, Reads network) {
+    return Remotes.isRemote(UUID.fromString(encap.getChassis()), network);
   }
 
   /** The working ports of a chassis that lead to all others. */
   private static Stream<SharedTunnel> shared(UUID chassis, Reads network) {
     return network.index(SharedTunnel.class, "chassis", chassis.toString()).stream()
         .flatMap(uuid -> network.get(SharedTunnel.class, uuid).stream())
-        .filter(tunnel -> TunnelUse.of(tunnel.getUse()) != TunnelUse.FAILED);
+        .filter(tunnel -> TunnelUse.of(tunnel.getUse()) != TunnelUse.FAILED)
+        .filter(tunnel -> !Remotes.isRemote(chassis, network));
   }
 
   /**
@@ -172,13 +184,17 @@ public final class Underlay {
     }
   }
 
-  /** The MTU inside the tunnels of a chassis, in bytes. */
+  /** The MTU inside the tunnels of a chassis, in bytes; {@link Mtu#LARGEST} if it sets no limit. */
   public record MtuOf(UUID chassis) implements Query<Integer> {
     @Override
     public Integer answer(Reads network) {
       var wanted = network.ask(new Wanted());
       return encaps(chassis, network)
-          .mapToInt(encap -> Mtu.carried(encap, wanted))
+          .mapToInt(
+              encap ->
+                  !isRemote(encap, network) || Mtu.limits(encap, network)
+                      ? Mtu.carried(encap, wanted)
+                      : Mtu.LARGEST)
           .min()
           .orElse(Mtu.USUAL_UNDERLAY);
     }
@@ -189,7 +205,10 @@ public final class Underlay {
       new Relation<>(
           "CARRIED",
           Chassis.class,
-          (uuid, network) -> List.of(new Pair<>(new Domain.Once(), network.ask(new MtuOf(uuid)))));
+          (uuid, network) -> {
+            int mtu = network.ask(new MtuOf(uuid));
+            return mtu == Mtu.LARGEST ? List.of() : List.of(new Pair<>(new Domain.Once(), mtu));
+          });
 
   /** Each after those that it reads. */
   static final List<Relation<?, ?>> RELATIONS =

@@ -1,15 +1,19 @@
 package io.heddle.topology;
 
 import io.heddle.engine.Domain;
+import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.model.PortQueue;
+import io.heddle.model.RemoteChassis;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Topology.Site;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Ports of switches that lead to physical networks, and the chassis connected to these. */
 public final class Uplinks {
@@ -51,8 +55,7 @@ public final class Uplinks {
                             .get(LogicalSwitchPort.class, uuid)
                             .flatMap(PortQueue::of)
                             .isPresent();
-                return network.index(PortBinding.class, "logical_port", port.name()).stream()
-                    .flatMap(claim -> network.get(PortBinding.class, claim).stream())
+                return claims(port, network)
                     .map(
                         claim ->
                             new Pair<>(
@@ -64,6 +67,33 @@ public final class Uplinks {
                                     queued ? claim.getCtZone() : 0)))
                     .toList();
               }));
+
+  /**
+   * The interfaces of a port. A chassis with OVN's dialect has one for each of its networks, also
+   * if it reports none.
+   */
+  private static Stream<PortBinding> claims(Topology.Port port, Reads network) {
+    var claims =
+        network.index(PortBinding.class, "logical_port", port.name()).stream()
+            .flatMap(claim -> network.get(PortBinding.class, claim).stream())
+            .toList();
+    if (!network.ask(new Remotes.Any())) {
+      return claims.stream();
+    }
+    var row = network.get(LogicalSwitchPort.class, port.uuid()).orElseThrow();
+    var reported = claims.stream().map(PortBinding::getChassis).collect(Collectors.toSet());
+    var assumed =
+        network.related(Remotes.IN_NETWORK, row.getOptionsOrDefault("network_name", "")).stream()
+            .map(UUID::toString)
+            .filter(chassis -> !reported.contains(chassis))
+            .map(
+                chassis ->
+                    PortBinding.newBuilder()
+                        .setChassis(chassis)
+                        .setOfport(RemoteChassis.UNKNOWN_OFPORT)
+                        .build());
+    return Stream.concat(claims.stream(), assumed);
+  }
 
   /** Chassis that are connected to a switch's physical network. */
   public static final Relation<UUID, UUID> CONNECTED_CHASSIS =

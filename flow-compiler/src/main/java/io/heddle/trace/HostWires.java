@@ -1,6 +1,7 @@
 package io.heddle.trace;
 
 import io.heddle.flow.IpAddress;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.TunnelPlan;
 import io.heddle.model.WatchedHosts;
 import io.heddle.model.net.AddressText;
@@ -63,11 +64,15 @@ final class HostWires {
       for (var remote : snapshot.rows(Chassis.class).values()) {
         if (!remote.uuid().equals(chassis)
             && types(remote.uuid()).contains(type)
-            && plan.separate(chassis, remote.uuid()) != TunnelPlan.Separate.REPLACED) {
+            && plan.separate(chassis, remote.uuid()) != TunnelPlan.Separate.REPLACED
+            && !isDown(row, remote.as(Chassis.class))) {
           wires.put(
               TunnelPort.ofport(remote.as(Chassis.class).getChassisKey(), type),
               new Wire.Tunnel(
-                  type.toString(), remote.uuid(), TunnelPort.ofport(row.getChassisKey(), type)));
+                  type.toString(),
+                  remote.uuid(),
+                  TunnelPort.ofport(row.getChassisKey(), type),
+                  RemoteChassis.is(remote)));
         }
       }
     }
@@ -82,6 +87,12 @@ final class HostWires {
                                 new Wire.SharedTunnel(protocol, own, receivers(protocol)))));
     watches(chassis, wires);
     return new Host(chassis, row.getName(), wires);
+  }
+
+  /** Whether the tunnel has a BFD session of its own, as with OVN's dialect, that is down. */
+  private boolean isDown(Chassis own, Chassis other) {
+    return RemoteChassis.speaksOvn(other)
+        && !failures.answersByTunnel(other.getName(), own.getName());
   }
 
   /** Adds the ports by which a host watches others; a session that is down has no port here. */
@@ -119,7 +130,8 @@ final class HostWires {
 
   private Stream<Encap> encaps(UUID chassis) {
     return snapshot.index(Encap.class, "chassis", chassis.toString()).stream()
-        .map(uuid -> snapshot.get(Encap.class, uuid).orElseThrow());
+        .map(uuid -> snapshot.get(Encap.class, uuid).orElseThrow())
+        .filter(encap -> RemoteChassis.allows(encap, snapshot));
   }
 
   private Optional<IpAddress> address(UUID chassis) {

@@ -200,7 +200,9 @@ final class PacketResults {
 
   /** Whether packets go on if they match no flow of the table. */
   private static boolean searched(Table table) {
-    return table.learned() || table.stage() == Stage.SERVICE_LOOKUP;
+    return table.learned()
+        || table.stage() == Stage.SERVICE_LOOKUP
+        || table.stage() == Stage.TUNNEL_SESSIONS;
   }
 
   private static Drop end(Hop hop, Looked last) {

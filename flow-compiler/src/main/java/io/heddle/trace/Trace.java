@@ -117,7 +117,15 @@ public record Trace(List<Hop> hops, LearnedState learned) {
    */
   public record Tunnelled(
       UUID from, int ofport, TracedNetwork.Wire.Tunnel tunnel, long key, long ports, Packet packet)
-      implements Step {}
+      implements Step {
+    public int inport() {
+      return (int) (ports >>> Short.SIZE);
+    }
+
+    public int outport() {
+      return (int) ports & 0xffff;
+    }
+  }
 
   /**
    * The packet was sent to the controller, unless its meter's limit is exceeded.
@@ -175,6 +183,16 @@ public record Trace(List<Hop> hops, LearnedState learned) {
     return hops.stream()
         .filter(hop -> hop.failure().isEmpty() && hop.tunnel().filter(copies::contains).isEmpty())
         .flatMap(hop -> PacketResults.arrivals(hop))
+        .toList();
+  }
+
+  /** The packets that went to remote chassis, where the trace ends. */
+  public List<Tunnelled> departures() {
+    return hops.stream()
+        .flatMap(PacketResults::sent)
+        .filter(Tunnelled.class::isInstance)
+        .map(Tunnelled.class::cast)
+        .filter(sent -> sent.tunnel().remote())
         .toList();
   }
 

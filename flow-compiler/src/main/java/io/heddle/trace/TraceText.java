@@ -74,6 +74,7 @@ public final class TraceText {
     var dropped = trace.delivered() ? List.<Drop>of() : trace.drops();
     return Stream.of(
             deliveries.stream().map(d -> at(d.host(), d.ofport()) + ": " + d.packet()),
+            trace.departures().stream().map(sent -> departure(fabric, sent)),
             trace.handovers().stream().map(TraceText::handover),
             dropped.stream().map(d -> drop(fabric, d)).distinct())
         .flatMap(lines -> lines)
@@ -93,6 +94,18 @@ public final class TraceText {
   /** A decision without its place, for example {@code access rule web (…)}. */
   public static String reason(TracedNetwork fabric, Decision decision) {
     return DecisionText.of(fabric, decision);
+  }
+
+  /** For example {@code hv1 to remote ovn2, VNI 3, port 1 to 2: eth …}. */
+  public static String departure(TracedNetwork fabric, Tunnelled sent) {
+    return "%s to remote %s, VNI %d, port %d to %d: %s"
+        .formatted(
+            fabric.host(sent.from()).name(),
+            fabric.host(sent.tunnel().chassis()).name(),
+            sent.key(),
+            sent.inport(),
+            sent.outport(),
+            sent.packet());
   }
 
   /** For example {@code hv1 to controller ICMPV4_TIME_EXCEEDED: eth …}. */

@@ -47,8 +47,16 @@ public final class TracedNetwork {
     /** An end of a patch by which the host watches another one ({@link WatchPort}). */
     record Watch(UUID chassis) implements Wire {}
 
-    /** A tunnel, with the host and port at its other end. */
-    record Tunnel(String type, UUID chassis, int ofport) implements Wire {}
+    /**
+     * A tunnel, with the host and port at its other end.
+     *
+     * @param remote whether another controller manages that host, so that traces end here
+     */
+    record Tunnel(String type, UUID chassis, int ofport, boolean remote) implements Wire {
+      public Tunnel(String type, UUID chassis, int ofport) {
+        this(type, chassis, ofport, false);
+      }
+    }
 
     /**
      * A tunnel port that leads to all hosts with such a port.

@@ -97,7 +97,7 @@ public final class Tracer {
 
   private Hop take(PipelineRun visit, Table first, int ofport, Optional<Tunnelled> tunnel) {
     var hop = visit.hop(first, ofport, tunnel);
-    travelling.addAll(visit.sent());
+    visit.sent().stream().filter(sent -> !sent.tunnel().remote()).forEach(travelling::add);
     learned = visit.learned();
     return hop;
   }

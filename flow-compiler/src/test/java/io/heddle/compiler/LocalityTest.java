@@ -9,6 +9,7 @@ import io.heddle.engine.Query;
 import io.heddle.feature.gateway.LocalRouting.MacsOf;
 import io.heddle.model.Edit;
 import io.heddle.plan.Layer;
+import io.heddle.topology.Remotes.SpeaksOvn;
 import io.heddle.topology.Topology.AbilitiesOf;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.ChassisName;
@@ -287,7 +288,7 @@ class LocalityTest {
     world.network().observe(ran::add);
     var step = world.commit(Edit.observation(TestNetwork.chassis("new", chassis, "geneve")));
     assertEquals(1, step.placements().size(), "the tunnels of others are one layer");
-    assertTrue(ran.size() < 28, () -> "one chassis ran " + ran.size() + " queries: " + ran);
+    assertTrue(ran.size() < 30, () -> "one chassis ran " + ran.size() + " queries: " + ran);
     return ran.size();
   }
 
@@ -313,7 +314,8 @@ class LocalityTest {
             new ChassisKey(chassis),
             new ChassisName(chassis),
             new AbilitiesOf(chassis),
-            new MacsOf(chassis)),
+            new MacsOf(chassis),
+            new SpeaksOvn(chassis)),
         Set.copyOf(ran),
         "what reads the row and nothing else");
   }

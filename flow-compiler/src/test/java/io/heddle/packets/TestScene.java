@@ -334,9 +334,12 @@ public final class TestScene {
     var deliveries = trace.deliveries();
     var dropped = trace.delivered() ? List.<Trace.Drop>of() : trace.drops();
     var sent =
-        Stream.concat(
-            deliveries.stream().map(TestScene::text),
-            trace.handovers().stream().map(TestScene::text));
+        Stream.of(
+                deliveries.stream().map(TestScene::text),
+                trace.departures().stream()
+                    .map(one -> shortened(TraceText.departure(fabric(), one))),
+                trace.handovers().stream().map(TestScene::text))
+            .flatMap(lines -> lines);
     var drops = shortened(dropped.stream().map(d -> TraceText.drop(fabric(), d)).distinct());
     return Stream.concat(sent.sorted(), drops.stream()).toList();
   }

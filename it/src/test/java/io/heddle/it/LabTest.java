@@ -110,12 +110,13 @@ abstract class LabTest {
           "type=vxlan",
           "options:key=77",
           "options:dst_port=4799",
-          "options:remote_ip=" + underlay(other));
+          "options:remote_ip=" + tunnelAddress(other));
     }
     host.vsctl("set", "Open_vSwitch", ".", "external_ids:ovn-bridge-mappings=phys:br-ex");
   }
 
-  private static String underlay(Host host) {
+  /** The address of a host's tunnels. */
+  static String tunnelAddress(Host host) {
     return host.vsctl("get", "Open_vSwitch", ".", "external_ids:ovn-encap-ip")
         .strip()
         .replace("\"", "");

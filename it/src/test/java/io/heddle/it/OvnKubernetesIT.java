@@ -87,19 +87,16 @@ class OvnKubernetesIT extends LabTest {
 
   /**
    * With interconnect and a single zone, the cluster's router also has a port for each node in one
-   * more switch. What has no effect there is a problem, and the pods still reach each other.
+   * more switch. The pods still reach each other, and these rows cause no problem.
    */
   private void transitSwitch() throws IOException {
     RecordedRows.replay(
         controller.ports().northbound(), List.of(RECORDING.resolve("6-transit-switch.json")));
     northbound.awaitInstalled();
     both("client", "web2", "web2 client");
-    var option = "other_config[interconn-ts]";
-    Northbound.await(
-        "a problem with " + option,
-        Duration.ofSeconds(30),
-        () -> northbound.problems().stream().anyMatch(found -> found.toString().contains(option)));
-    assertTrue(northbound.problems().stream().noneMatch(p -> p.toString().contains("rtots")));
+    for (var name : List.of("interconn-ts", "rtots")) {
+      assertTrue(northbound.problems().stream().noneMatch(p -> p.toString().contains(name)), name);
+    }
   }
 
   /** The program that answers ovnkube-node in the place of ovn-controller. */

@@ -1,13 +1,13 @@
 package io.heddle.metrics;
 
 import io.heddle.flow.Meter;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.schema.Row;
 import io.heddle.openflow.PuntCounts;
 import io.heddle.openflow.SwitchState;
 import io.heddle.openflow.SwitchState.Role;
 import io.heddle.ovsdb.OvsdbHost;
-import io.heddle.v1.Chassis;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import java.util.EnumMap;
@@ -104,7 +104,7 @@ final class HostMetrics implements Topic {
             .filter(host -> host.state() == OvsdbHost.State.CONNECTED)
             .collect(
                 Collectors.toMap(OvsdbHost::chassis, Function.identity(), (one, other) -> other));
-    for (var row : snapshot.rows(Chassis.class).values()) {
+    for (var row : RemoteChassis.others(snapshot)) {
       var labels = Tags.of("host", row.name());
       var ovsdb = hosts.get(row.name());
       values.add(Metric.CONNECTED, labels.and("protocol", "ovsdb"), ovsdb == null ? 0 : 1);

@@ -2,6 +2,7 @@ package io.heddle.model;
 
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
+import io.heddle.model.schema.RowSource;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Encap;
 import java.util.Optional;
@@ -58,11 +59,21 @@ public final class Mtu {
     return underlay(encap) - outer - header - ETHERNET;
   }
 
+  /**
+   * Returns whether an encapsulation limits the MTU. A remote chassis does so only by the option.
+   */
+  public static boolean limits(Encap encap, RowSource rows) {
+    return encap.containsOptions(OPTION)
+        || !RemoteChassis.is(UUID.fromString(encap.getChassis()), rows);
+  }
+
   /** Returns the MTU that fits between all chassis. Empty if there are no tunnels. */
   public static OptionalInt carried(Snapshot snapshot) {
     var wanted = TunnelPlan.wanted(snapshot);
     return snapshot.rows(Encap.class).values().stream()
-        .mapToInt(row -> carried(row.as(Encap.class), wanted))
+        .map(row -> row.as(Encap.class))
+        .filter(encap -> limits(encap, snapshot))
+        .mapToInt(encap -> carried(encap, wanted))
         .min();
   }
 

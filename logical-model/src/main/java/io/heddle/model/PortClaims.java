@@ -42,9 +42,12 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
    * @param announcements protocols of the frames by which the port's VM shows that it has moved to
    *     another of these chassis; empty for all of them
    * @param version the {@code iface-id-ver} that its interface must have; empty for any
+   * @param remote whether it is on the first of the chassis, a {@link RemoteChassis}, without an
+   *     interface
    */
-  public record Requested(List<String> chassis, List<String> announcements, String version) {
-    public static final Requested ANYWHERE = new Requested(List.of(), List.of(), "");
+  public record Requested(
+      List<String> chassis, List<String> announcements, String version, boolean remote) {
+    public static final Requested ANYWHERE = new Requested(List.of(), List.of(), "", false);
 
     /** A claim from before {@link FormatVersion#INTERFACE_VERSIONS} stays until it is renewed. */
     public boolean hasVersion(Row claim) {
@@ -66,10 +69,14 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
   /** Returns where the port may be. */
   public static Requested requested(LogicalSwitchPort port) {
     var chassis = RequestedChassis.of(port);
+    if (port.getType().equals(RemoteChassis.PORT_TYPE)) {
+      return new Requested(chassis.stream().limit(1).toList(), List.of(), "", true);
+    }
     var version = port.getOptionsOrDefault(VERSION, "");
     return chassis.isEmpty() && version.isEmpty()
         ? Requested.ANYWHERE
-        : new Requested(chassis, chassis.size() > 1 ? words(port, ACTIVATION) : List.of(), version);
+        : new Requested(
+            chassis, chassis.size() > 1 ? words(port, ACTIVATION) : List.of(), version, false);
   }
 
   /** Returns the elements of an option that is a list, separated by commas. */
@@ -134,6 +141,10 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
   }
 
   private static PortClaims of(String port, Requested requested, RowSource rows) {
+    if (requested.remote()) {
+      return new PortClaims(
+          RemoteChassis.claim(port, requested.chassis(), rows).stream().toList(), List.of());
+    }
     var claiming = rows.index(PortBinding.class, "logical_port", port);
     if (claiming.isEmpty()) {
       return NONE;
@@ -288,7 +299,10 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
     return found;
   }
 
-  /** Returns the ports claimed by chassis that a name or hostname may now match differently. */
+  /**
+   * Returns the ports of chassis that a name may now match differently, or that became or ceased to
+   * be remote.
+   */
   private static Set<String> renamed(Snapshot after, Change change) {
     if (change.before().map(PortClaims::names).equals(change.after().map(PortClaims::names))) {
       return Set.of();
@@ -303,11 +317,17 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
         .flatMap(row -> after.index(PortBinding.class, "chassis", row.uuid().toString()).stream())
         .flatMap(claim -> after.get(PortBinding.class, claim).stream())
         .forEach(claim -> ports.add(claim.getLogicalPort()));
+    if (sides(change).anyMatch(RemoteChassis::is)) {
+      var requested = new HashSet<>(names);
+      sides(change).forEach(row -> requested.add(row.as(Chassis.class).getHostname()));
+      ports.addAll(named(RequestedChassis.INDEX, requested, after));
+    }
     return ports;
   }
 
-  private static List<String> names(Row chassis) {
-    return List.of(chassis.name(), chassis.as(Chassis.class).getHostname());
+  private static List<Object> names(Row chassis) {
+    return List.of(
+        chassis.name(), chassis.as(Chassis.class).getHostname(), RemoteChassis.is(chassis));
   }
 
   private static Stream<Row> sides(Change change) {

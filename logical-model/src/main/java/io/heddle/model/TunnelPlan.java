@@ -140,6 +140,9 @@ public final class TunnelPlan {
 
   /** Returns whether two hosts need tunnels between only them. */
   public Separate separate(UUID one, UUID other) {
+    if (RemoteChassis.speaksOvn(one, snapshot) || RemoteChassis.speaksOvn(other, snapshot)) {
+      return Separate.NEEDED;
+    }
     if (wanted.isEmpty()) {
       // An invalid option changes nothing, but new hosts need a tunnel.
       return valid || !isPreferred(one) || !isPreferred(other) ? Separate.NEEDED : Separate.KEPT;
@@ -160,7 +163,9 @@ public final class TunnelPlan {
     var unusable = Set.of(TunnelUse.FAILED.toString(), TunnelUse.SPARE.toString());
     return wanted.isEmpty()
         || snapshot.rows(SharedTunnel.class).values().stream()
-            .anyMatch(row -> unusable.contains(row.as(SharedTunnel.class).getUse()));
+            .anyMatch(row -> unusable.contains(row.as(SharedTunnel.class).getUse()))
+        || snapshot.rows(Chassis.class).values().stream()
+            .anyMatch(row -> RemoteChassis.speaksOvn(row.as(Chassis.class)));
   }
 
   private boolean preferTheSame(UUID one, UUID other) {

@@ -35,13 +35,14 @@ public record WatchedHosts(List<Row> byTunnel, List<Row> overLinks) {
     }
     var byTunnel = new ArrayList<>(gateways);
     chassis(snapshot)
-        .filter(row -> !gateways.contains(row))
+        .filter(row -> !gateways.contains(row) && !RemoteChassis.is(row))
         .limit(1)
         .filter(row -> key(row) <= WatchPort.MOST)
         .forEach(byTunnel::add);
     var others =
         gateways.stream()
             .filter(row -> !row.equals(chassis) && key(row) <= WatchPort.MOST_OVER_LINK)
+            .filter(row -> !RemoteChassis.is(row))
             .toList();
     return new WatchedHosts(byTunnel, others);
   }

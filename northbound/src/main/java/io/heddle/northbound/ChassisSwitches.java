@@ -2,6 +2,7 @@ package io.heddle.northbound;
 
 import io.heddle.model.Edit;
 import io.heddle.model.Membership;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.Store;
 import io.heddle.model.allocation.SubnetPool;
 import io.heddle.model.problem.Problem;
@@ -68,7 +69,7 @@ public final class ChassisSwitches extends LeaderWriter {
       return true;
     }
     if (type == Chassis.class) {
-      return deleted || change.before().isEmpty();
+      return !change.before().map(RemoteChassis::is).equals(change.after().map(RemoteChassis::is));
     }
     if (type == LogicalRouter.class) {
       return !pool(change.before()).equals(pool(change.after()));
@@ -161,10 +162,10 @@ public final class ChassisSwitches extends LeaderWriter {
             .formatted(chassis, port));
   }
 
-  /** The names of all chassis in order, so that the first ones get the first subnets. */
+  /** The names of all but remote chassis in order, so that the first ones get the first subnets. */
   private static Set<String> names(Snapshot snapshot) {
     var names = new TreeMap<String, Row>();
-    snapshot.rows(Chassis.class).values().forEach(row -> names.put(row.name(), row));
+    RemoteChassis.others(snapshot).forEach(row -> names.put(row.name(), row));
     return names.keySet();
   }
 

@@ -1,6 +1,7 @@
 package io.heddle.openflow;
 
 import io.heddle.model.Ownership;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.RoleGenerations;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
@@ -54,9 +55,12 @@ final class ChassisDirectory {
     return network.row(Schema.rows().kind(Chassis.class), chassis);
   }
 
-  /** The chassis whose rows claim this datapath ID. */
+  /** The chassis whose rows claim this datapath ID, except remote ones. */
   List<UUID> withDatapathId(String datapathId) {
-    return List.copyOf(network.index(Chassis.class, "datapath_id", datapathId));
+    var now = network;
+    return now.index(Chassis.class, "datapath_id", datapathId).stream()
+        .filter(chassis -> !RemoteChassis.is(chassis, now))
+        .toList();
   }
 
   /** Explains why a switch with this datapath ID belongs to no chassis. */

@@ -2,6 +2,7 @@ package io.heddle.openflow;
 
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
@@ -115,7 +116,9 @@ final class OwnedChassis {
 
   /** A chassis without a datapath ID has no bridge yet that could connect. */
   private static boolean isOwn(Row row, Ownership ownership) {
-    return !row.as(Chassis.class).getDatapathId().isEmpty() && ownership.owns(row.name());
+    return !row.as(Chassis.class).getDatapathId().isEmpty()
+        && !RemoteChassis.is(row)
+        && ownership.owns(row.name());
   }
 
   /** Handles an added, changed or deleted chassis row. */

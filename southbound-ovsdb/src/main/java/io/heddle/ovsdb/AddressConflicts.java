@@ -2,6 +2,7 @@ package io.heddle.ovsdb;
 
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Edit;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Frees tunnel addresses that another host needs. A host that reconnects with a new system-id still
  * has the address of its former chassis; the former chassis is deleted once it is absent. If both
- * hosts are connected, the first keeps the address.
+ * hosts are connected, the first keeps the address. So does a remote chassis.
  *
  * <p>With TLS, a host may change only its own chassis, and any host can claim any address. So it
  * replaces another chassis only if it connects from that address, or had that chassis' name on the
@@ -82,6 +83,7 @@ final class AddressConflicts {
                     address ->
                         holder(snapshot, address)
                             .filter(holder -> !holder.uuid().equals(chassis))
+                            .filter(holder -> !RemoteChassis.is(holder))
                             .ifPresent(
                                 holder ->
                                     operations.addAll(

@@ -1,7 +1,9 @@
 package io.heddle.ovsdb;
 
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostText;
+import io.heddle.ovsdb.host.Observation;
 import io.heddle.ovsdb.wire.ConnectionEnd;
 import io.heddle.ovsdb.wire.OvsdbConnection;
 import io.heddle.v1.Chassis;
@@ -10,7 +12,8 @@ import java.util.UUID;
 
 /**
  * Decides whether a connection may configure the chassis that its host names. The certificate has
- * to match the name, and of several connections with the same name only the first may.
+ * to match the name, and of several connections with the same name only the first may. None may
+ * while the chassis is remote.
  */
 final class HostAdmission {
   /**
@@ -74,6 +77,9 @@ final class HostAdmission {
               + " but its external_ids:system-id is "
               + HostText.quote(name)
               + "; correct one of them");
+    }
+    if (Observation.chassis(snapshot, name).filter(RemoteChassis::is).isPresent()) {
+      return Optional.of(EXPLAINED);
     }
     var holder = context.assignment().claim(name, session);
     if (holder.isEmpty()) {

@@ -22,7 +22,10 @@ public record OvsdbHost(
     String openVSwitch) {
   /** State of a connection. */
   public enum State {
-    /** The host has not reported its chassis yet, or its settings cannot be used. */
+    /**
+     * The host has not reported its chassis yet, its settings cannot be used, or the chassis is
+     * remote.
+     */
     JOINING,
     /** This member observes and configures the chassis over this connection. */
     CONNECTED,

@@ -3,6 +3,7 @@ package io.heddle.ovsdb;
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.Store;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
@@ -323,7 +324,12 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
       var snapshot = context.store().snapshot();
       var ownership = context.ownership().apply(snapshot);
       var rows = new HashMap<>(snapshot.rows(Chassis.class));
-      rows.values().removeIf(row -> connected.contains(row.uuid()) || !ownership.owns(row.name()));
+      rows.values()
+          .removeIf(
+              row ->
+                  connected.contains(row.uuid())
+                      || !ownership.owns(row.name())
+                      || RemoteChassis.is(row));
       absentSince.keySet().retainAll(rows.keySet());
       rows.forEach(
           (uuid, row) -> {

@@ -53,6 +53,9 @@ public final class Rejections implements Feature {
   /** The tag with its ID and the bit that is set if there is a tag. */
   private static final Bits TAG = Bits.of(0x1fff);
 
+  /** The answers while they are in a tunnel. */
+  public static final Match IN_TUNNEL = Match.ALL.and(Field.VLAN_TCI, TAG, TAG);
+
   private static final Bits TAGGED = Bits.of(0x1000);
   private static final Bits GROUP = Bits.of(PortAddresses.GROUP);
 
@@ -89,17 +92,18 @@ public final class Rejections implements Feature {
             .then(Table.REPLICATE));
     out.flow(
         layer, Flow.of(Table.TRANSMIT, TransmitBands.REJECTIONS, exempt, tag).then(Stage.TUNNELS));
-    var tagged = Match.ALL.and(Field.VLAN_TCI, TAG, TAG);
+
     out.flow(
         layer,
         Flow.of(
                 Table.TUNNEL_EXEMPT,
                 TunnelExemptBands.REJECTIONS,
-                tagged,
+                IN_TUNNEL,
                 load(Field.VLAN_TCI, 0),
                 Action.set(Flag.EXEMPT))
             .proceed());
-    out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.FORGED_REJECTIONS, tagged));
+    out.flow(
+        layer, Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.FORGED_REJECTIONS, IN_TUNNEL));
 
     // These get no answer, so they must not use up the port's meter.
     var rejected = Match.of(Field.PUNT, Punt.REJECTED.number());

@@ -6,6 +6,7 @@ import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.flow.ArrivalTables.UnescapeBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
@@ -42,11 +43,18 @@ public final class EscapedMacs implements Feature {
       out.flow(layer, Flow.of(Table.TUNNEL_ESCAPE, 20, FRAMES.and(Field.OUTPORT, none)).proceed());
     }
     out.flow(layer, Flow.of(Table.TUNNEL_ESCAPE, 10, FRAMES, NextHopMacs.ESCAPE).proceed());
-    out.flow(layer, Flow.of(Table.TUNNEL_UNESCAPE, 10, ESCAPED, NextHopMacs.UNESCAPE).proceed());
+    out.flow(
+        layer,
+        Flow.of(Table.TUNNEL_UNESCAPE, UnescapeBands.ADDRESSES, ESCAPED, NextHopMacs.UNESCAPE)
+            .proceed());
     var withoutPort = FRAMES.and(Flag.LOOK_UP_AGAIN, true);
     out.flow(
         layer,
-        Flow.of(Table.TUNNEL_UNESCAPE, 10, withoutPort, load(Field.OUTPORT, ReservedPorts.NEXTHOP))
+        Flow.of(
+                Table.TUNNEL_UNESCAPE,
+                UnescapeBands.ADDRESSES,
+                withoutPort,
+                load(Field.OUTPORT, ReservedPorts.NEXTHOP))
             .proceed());
   }
 

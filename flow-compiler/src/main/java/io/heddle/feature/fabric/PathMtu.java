@@ -151,6 +151,9 @@ public final class PathMtu implements Feature {
   /** Measures the packets for a chassis against its MTU, on all chassis with a larger one. */
   private static void emitReceiver(UUID chassis, Reads network, Emission.Sink out) {
     int mtu = network.ask(new Underlay.MtuOf(chassis));
+    if (mtu == Mtu.LARGEST) {
+      return;
+    }
     var there = Match.of(Field.CHASSIS, network.ask(new ChassisKey(chassis)));
     var flow =
         measuring(Table.TRANSMIT, TransmitBands.NARROWER_CHASSIS, there, mtu).then(Stage.TUNNELS);

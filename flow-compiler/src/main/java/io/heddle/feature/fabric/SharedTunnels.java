@@ -20,6 +20,7 @@ import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
+import io.heddle.topology.Remotes;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Underlay;
 import io.heddle.v1.Chassis;
@@ -50,7 +51,7 @@ public final class SharedTunnels implements Feature {
 
   private static void emit(UUID chassis, Reads network, Emission.Sink out) {
     var protocols = network.related(Underlay.SHARED, new Domain.Once());
-    if (protocols.isEmpty()) {
+    if (protocols.isEmpty() || Remotes.isRemote(chassis, network)) {
       return;
     }
     var addresses = network.ask(new Underlay.Addresses(chassis));

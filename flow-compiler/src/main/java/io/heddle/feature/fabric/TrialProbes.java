@@ -1,6 +1,7 @@
 package io.heddle.feature.fabric;
 
 import io.heddle.model.Ownership;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.TunnelPlan;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelUse;
@@ -101,7 +102,7 @@ final class TrialProbes {
       chassis.clear();
       byKey.clear();
       protocols.clear();
-      snapshot.rows(Chassis.class).forEach((uuid, row) -> chassis.put(uuid, row.as(Chassis.class)));
+      RemoteChassis.others(snapshot).forEach(row -> chassis.put(row.uuid(), row.as(Chassis.class)));
       chassis.forEach((uuid, row) -> byKey.put(row.getChassisKey(), uuid));
     }
   }

@@ -5,6 +5,7 @@ import io.heddle.flow.Field;
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Mtu;
 import io.heddle.model.Ownership;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.Store;
 import io.heddle.model.TunnelPlan;
 import io.heddle.model.activity.LossyTunnels;
@@ -124,7 +125,7 @@ final class TunnelCheck implements PacketInHandler {
     if (snapshot.revision() != revision) {
       revision = snapshot.revision();
       chassis = new HashMap<>();
-      snapshot.rows(Chassis.class).forEach((uuid, row) -> chassis.put(uuid, row.as(Chassis.class)));
+      RemoteChassis.others(snapshot).forEach(row -> chassis.put(row.uuid(), row.as(Chassis.class)));
       // Tunnels that IPsec forbids are missing on purpose, and reported as such.
       types = TunnelPlan.of(snapshot).encrypted() ? Map.of() : types(snapshot);
       var wanted = TunnelPlan.of(snapshot).wanted();

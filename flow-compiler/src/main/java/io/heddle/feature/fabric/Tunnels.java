@@ -4,6 +4,7 @@ import static io.heddle.flow.Action.output;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.flow.Action;
 import io.heddle.flow.ArrivalTables.PhysicalInBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
@@ -19,6 +20,7 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Topology.ChassisKey;
+import io.heddle.topology.Underlay;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import java.util.ArrayList;
@@ -55,7 +57,7 @@ public final class Tunnels implements Feature {
   private static void emitTunnel(UUID uuid, Reads network, Emission.Sink out) {
     var encap = network.get(Encap.class, uuid).orElseThrow();
     var type = TunnelType.required(encap.getType());
-    if (!TunnelType.SEPARATE.contains(type)) {
+    if (!TunnelType.SEPARATE.contains(type) || !Underlay.isAllowed(encap, network)) {
       return;
     }
     int key = network.ask(new ChassisKey(UUID.fromString(encap.getChassis())));
@@ -75,9 +77,14 @@ public final class Tunnels implements Feature {
 
   /** Sends frames through the tunnel to the chassis with this key. */
   static Flow sent(TunnelType type, int key, Match match, Priority priority) {
+    return Flow.of(Table.TUNNEL_OUT, priority, match, through(type, TunnelPort.ofport(key, type)));
+  }
+
+  /** The actions that send a frame through the tunnel with this OpenFlow port. */
+  public static List<Action> through(TunnelType type, int ofport) {
     var actions = new ArrayList<>(TunnelHeader.written(type));
     actions.add(TunnelHeader.UNMARKED);
-    actions.add(output(TunnelPort.ofport(key, type)));
-    return Flow.of(Table.TUNNEL_OUT, priority, match, actions);
+    actions.add(output(ofport));
+    return actions;
   }
 }

@@ -11,6 +11,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.model.net.WatchPort;
+import io.heddle.topology.Remotes;
 import io.heddle.topology.Topology.ChassisKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,11 +46,14 @@ public final class ActiveGateway {
    * For one of the gateways into a physical network. It is active unless an earlier one answers by
    * tunnel or there: if only the tunnel between the two is broken, other hosts use that one, and
    * the network must not learn a second place of the router. {@link Stage#RETURNED} can choose
-   * another gateway.
+   * another gateway. Beside a gateway with OVN's dialect, only tunnels count.
    *
    * @param seat its place among the gateways with a link into this network
    */
   public static List<Action> at(int own, List<UUID> gateways, Seat seat, Reads network) {
+    if (Remotes.among(gateways, network)) {
+      return at(own, gateways, network);
+    }
     var ports = new ArrayList<>(sessions(gateways.subList(0, own), network));
     seat.earlier()
         .forEach(chassis -> ports.add(WatchPort.linkSession(network.ask(new ChassisKey(chassis)))));
@@ -66,6 +70,9 @@ public final class ActiveGateway {
     int last = network.ask(new ChassisKey(gateways.get(otherwise)));
     if (watched == 0 || gateways.size() == 1) {
       return List.of(load(Field.CHASSIS, last));
+    }
+    if (Remotes.among(gateways, network)) {
+      return TunnelSessions.first(gateways.subList(0, watched), last, network);
     }
     var ports = new ArrayList<>(sessions(gateways.subList(0, watched), network));
     ports.add(WatchPort.packets(last));

@@ -12,6 +12,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Stage;
 import io.heddle.model.net.WatchPort;
 import io.heddle.topology.Addressing;
+import io.heddle.topology.Remotes;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.ChassisKey;
@@ -173,14 +174,14 @@ public final class GatewayPeers {
     }
   }
 
-  /** The chassis that are no gateways. Gateways watch the first one. */
+  /** The chassis that are neither gateways nor remote. Gateways watch the first one. */
   public static final Relation<Domain.Once, Witness> WITNESSES =
       Relation.inOrder(
           new Relation<Domain.Once, Witness>(
               "WITNESSES",
               Chassis.class,
               (uuid, network) ->
-                  network.ask(new Watched(uuid))
+                  network.ask(new Watched(uuid)) || Remotes.isRemote(uuid, network)
                       ? List.of()
                       : List.of(
                           new Pair<>(

@@ -30,6 +30,7 @@ import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
+import io.heddle.topology.Remotes;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
@@ -143,7 +144,7 @@ public final class GatewayPorts implements Feature {
       var layer = new Layer.Host(gateways.get(i));
       if (gateways.size() > 1) {
         var chosen = new ArrayList<>(active(i, gateways, port.uuid(), network));
-        if (i < gateways.size() - 1) {
+        if (i < gateways.size() - 1 && !Remotes.among(gateways, network)) {
           chosen.addAll(ReplacedGateways.nobodyWhileWaiting());
         }
         out.flow(layer, chosen(ActiveGatewayBands.GATEWAYS, leaving, chosen));

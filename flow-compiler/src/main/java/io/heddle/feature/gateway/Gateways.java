@@ -10,6 +10,7 @@ import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.GatewayChoice.Origin;
 import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.net.WatchPort;
+import io.heddle.topology.Remotes;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.ChassisKey;
@@ -147,12 +148,17 @@ public final class Gateways {
     }
   }
 
-  /** The chassis with the least key among those that are connected to a switch's network. */
+  /**
+   * The chassis with the least key among those that are connected to a switch's network; remote
+   * ones come last.
+   */
   private record Designated(UUID logicalSwitch) implements Query<Optional<UUID>> {
     @Override
     public Optional<UUID> answer(Reads network) {
       return network.related(Uplinks.CONNECTED_CHASSIS, logicalSwitch).stream()
-          .min(Comparator.comparingInt(chassis -> network.ask(new ChassisKey(chassis))));
+          .min(
+              Comparator.comparing((UUID chassis) -> Remotes.isRemote(chassis, network))
+                  .thenComparingInt(chassis -> network.ask(new ChassisKey(chassis))));
     }
   }
 

@@ -22,6 +22,7 @@ import io.heddle.model.net.WatchPort;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
+import io.heddle.topology.Remotes;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Underlay.Addresses;
 import io.heddle.topology.Underlay.Encapsulations;
@@ -62,6 +63,7 @@ public final class Heartbeats implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(new Domain.Once(), (once, network, out) -> emitReturn(out)),
+        Rule.forEach(Domain.keys(Remotes.ALL), (once, network, out) -> TunnelSessions.emit(out)),
         Rule.forEach(Domain.rows(Chassis.class), Heartbeats::emit));
   }
 
@@ -105,19 +107,11 @@ public final class Heartbeats implements Feature {
     }
     int port = WatchPort.packets(key);
     var sent = Match.of(Field.IN_PORT, port);
-    out.flow(
-        new Layer.Pipeline(),
-        Flow.of(
-                Table.PHYSICAL_IN,
-                PhysicalInBands.INTERFACES,
-                sent,
-                Action.ctClear(),
-                load(Field.DATAPATH, 0),
-                load(Field.INPORT, 0),
-                load(Field.OUTPORT, 0),
-                load(Field.CHASSIS, key),
-                load(Field.ETH_DST, REQUEST))
-            .then(Stage.TUNNELS));
+    boolean ovn = network.ask(new Remotes.SpeaksOvn(chassis));
+    out.flow(new Layer.Pipeline(), ovn ? answered(sent, chassis, network) : request(sent, key));
+    if (network.ask(new Remotes.Any())) {
+      TunnelSessions.emit(chassis, network, out);
+    }
     out.flow(
         new Layer.Pipeline(),
         Flow.of(Table.TUNNEL_IN, TunnelInBands.FOR_CHASSIS, returned(key), output(port)));
@@ -125,8 +119,39 @@ public final class Heartbeats implements Feature {
       out.flow(
           new Layer.Host(chassis),
           Flow.of(Table.PHYSICAL_IN, PhysicalInBands.TICKS, sent, tick(key, port)));
+    }
+    if (gateway && !ovn) {
       emitOtherLink(chassis, key, network, out);
     }
+  }
+
+  private static Flow request(Match sent, int key) {
+    var actions = inNetworkZero(List.of(load(Field.CHASSIS, key), load(Field.ETH_DST, REQUEST)));
+    return Flow.of(Table.PHYSICAL_IN, PhysicalInBands.INTERFACES, sent, actions)
+        .then(Stage.TUNNELS);
+  }
+
+  /**
+   * OVN returns no heartbeats, so this host does while the tunnel's own session is up. The patch's
+   * session then stays up when the chassis changes its dialect.
+   */
+  private static Flow answered(Match sent, UUID chassis, Reads network) {
+    var actions = inNetworkZero(List.of(load(Field.ETH_DST, REPLY), Action.mayReturn()));
+    actions.addAll(TunnelSessions.first(List.of(chassis), network));
+    return Flow.of(Table.PHYSICAL_IN, PhysicalInBands.INTERFACES, sent, actions)
+        .then(Stage.TUNNEL_ARRIVAL);
+  }
+
+  private static List<Action> inNetworkZero(List<Action> more) {
+    var actions =
+        new ArrayList<>(
+            List.of(
+                Action.ctClear(),
+                load(Field.DATAPATH, 0),
+                load(Field.INPORT, 0),
+                load(Field.OUTPORT, 0)));
+    actions.addAll(more);
+    return actions;
   }
 
   /** The gateway's own session serves as a clock for its announcements. */

@@ -19,11 +19,13 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
+import io.heddle.topology.Remotes;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.Site;
 import io.heddle.topology.Uplinks;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Flows by which gateways watch each other over their physical network, as hosts watch them by
@@ -66,7 +68,9 @@ public final class LinkHeartbeats implements Feature {
     var to = network.first(GatewayPeers.LINKS, link).orElseThrow().logicalSwitch();
     var here = network.first(Uplinks.UPLINKS, new Site(to, link.from()));
     var there = network.first(Uplinks.UPLINKS, new Site(to, link.to()));
-    if (here.isPresent() && there.isPresent()) {
+    boolean remote =
+        Stream.of(link.from(), link.to()).anyMatch(one -> Remotes.isRemote(one, network));
+    if (here.isPresent() && there.isPresent() && !remote) {
       int from = network.ask(new ChassisKey(link.from()));
       int peer = network.ask(new ChassisKey(link.to()));
       emitQuestion(link, from, peer, here.get().ofport(), network, out);

@@ -33,6 +33,7 @@ import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Mac;
+import io.heddle.topology.Remotes;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortBehind;
@@ -165,6 +166,12 @@ public final class SharedPorts implements Feature {
 
   private static void emitSpeaker(
       Match leaving, int uplink, Seat seat, Layer layer, Reads network, Emission.Sink out) {
+    if (Remotes.among(seat.gateways(), network)) {
+      // OVN's gateways watch each other only by tunnel.
+      var earlier = TunnelSessions.first(seat.earlier(), network);
+      out.flow(layer, Flow.of(Table.SPEAKER, 10, leaving, earlier).then(Table.SPEAK));
+      return;
+    }
     var cutOff = leaving.and(FirstLive.none(Field.CHASSIS));
     out.flow(
         layer,

@@ -23,6 +23,7 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.PortVlans.Passes;
+import io.heddle.topology.Remotes;
 import io.heddle.topology.Segments;
 import io.heddle.topology.Segments.Linked;
 import io.heddle.topology.Segments.PeerOf;
@@ -182,7 +183,10 @@ public final class MacLearning implements Feature {
                 Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key()),
                 learn(port.name(), memory, new Spec.LoadField(Field.INPORT, Field.OUTPORT)))
             .proceed());
-    emitHeard(port, learnSomewhere(port.name(), memory), network, out);
+    // OVN's hosts take only frames whose port the sender has found.
+    if (!network.ask(new Remotes.InSegment(port.logicalSwitch()))) {
+      emitHeard(port, learnSomewhere(port.name(), memory), network, out);
+    }
   }
 
   /** Frames that have passed a network function come from the chassis of their real sender. */

@@ -13,6 +13,7 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
+import io.heddle.flow.SwitchInTables.FromRouterBands;
 import io.heddle.flow.Table;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
@@ -191,7 +192,7 @@ public final class Mirrors implements Feature {
     var layer = network.ask(new DomainOf(logicalSwitch));
     var entrance = SwitchNeeds.entrance(logicalSwitch, network);
     var here = Match.of(Field.DATAPATH, network.ask(new DatapathKey(logicalSwitch)));
-    out.flow(layer, Flow.of(Table.FROM_ROUTER, 10, here).then(entrance));
+    out.flow(layer, Flow.of(Table.FROM_ROUTER, FromRouterBands.OTHERS.top(), here).then(entrance));
     for (var port : ports) {
       network
           .ask(new RouterPortBehind(port.uuid()))
@@ -201,7 +202,10 @@ public final class Mirrors implements Feature {
                 var copy =
                     Action.clone(load(Field.INPORT, port.key()), resubmit(Stage.SENT_COPIES));
                 var from = here.and(Field.ETH_SRC, router.mac());
-                out.flow(layer, Flow.of(Table.FROM_ROUTER, 100, from, copy).then(entrance));
+                out.flow(
+                    layer,
+                    Flow.of(Table.FROM_ROUTER, FromRouterBands.MIRRORED, from, copy)
+                        .then(entrance));
               });
     }
   }

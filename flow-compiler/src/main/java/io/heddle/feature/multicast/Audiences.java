@@ -7,6 +7,7 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.multicast.Audience.Part;
+import io.heddle.topology.Remotes;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Behind;
 import io.heddle.topology.Topology.Placed;
@@ -127,10 +128,12 @@ final class Audiences {
         return List.of();
       }
       var found = new ArrayList<Listener>(2);
-      if (Snooping.isTrue(options, "mcast_flood")) {
+      // The reports of VMs on a remote chassis go to another controller.
+      boolean remote = Remotes.isRemote(placed.binding().chassis(), network);
+      if (remote || Snooping.isTrue(options, "mcast_flood")) {
         found.addAll(Listener.of(Audience.ofAllGroups(placed.port().logicalSwitch()), placed));
       }
-      if (Snooping.isTrue(options, "mcast_flood_reports")) {
+      if (remote || Snooping.isTrue(options, "mcast_flood_reports")) {
         found.addAll(Listener.of(Audience.ofReports(placed.port().logicalSwitch()), placed));
       }
       return List.copyOf(found);

@@ -3,6 +3,7 @@ package io.heddle.feature.multicast;
 import io.heddle.flow.Bits;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.Match;
 import io.heddle.model.net.AddressText;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,11 @@ final class Groups {
 
   /** A network of addresses. */
   record Range(IpAddress first, int length) {
+    /** Restricts a match to packets for these groups. */
+    Match to(Match packets) {
+      return first.in(first.family().destination(), length, packets);
+    }
+
     boolean contains(IpAddress ip) {
       return ip.family() == first.family() && ip.network(length).equals(first);
     }

@@ -5,7 +5,6 @@ import static io.heddle.flow.Action.load;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.l2.Copies;
-import io.heddle.feature.multicast.Groups.Range;
 import io.heddle.flow.Bits;
 import io.heddle.flow.EgressTables.DeliverBands;
 import io.heddle.flow.Field;
@@ -111,23 +110,23 @@ public final class MulticastSnooping implements Feature {
     var here = Match.of(Field.DATAPATH, network.ask(new DatapathKey(uuid)));
     var layer = new Layer.Datapath(uuid);
     for (var range : Groups.ALL) {
-      out.flow(layer, lookup(OTHER_GROUPS, to(range, here), ReservedPorts.FLOOD, Stage.MULTICAST));
+      out.flow(layer, lookup(OTHER_GROUPS, range.to(here), ReservedPorts.FLOOD, Stage.MULTICAST));
     }
     for (var range : Groups.FLOODED) {
-      out.flow(layer, flood(FLOODED_GROUPS, to(range, here)));
+      out.flow(layer, flood(FLOODED_GROUPS, range.to(here)));
     }
   }
 
   private static void emitLookup(
       Match here, Snooping settings, Stage next, Layer layer, Emission.Sink out) {
-    var flooded = Groups.FLOODED.stream().map(range -> to(range, here));
+    var flooded = Groups.FLOODED.stream().map(range -> range.to(here));
     int others = settings.floodsUnregistered() ? ReservedPorts.FLOOD : ReservedPorts.MEMBERS;
     Messages.queries(here).forEach(match -> out.flow(layer, flood(QUERIES, match)));
     Messages.reports(here)
         .forEach(match -> out.flow(layer, lookup(REPORTS, match, ReservedPorts.REPORTS, next)));
     flooded.forEach(match -> out.flow(layer, flood(FLOODED_GROUPS, match)));
     Groups.ALL.forEach(
-        range -> out.flow(layer, lookup(OTHER_GROUPS, to(range, here), others, next)));
+        range -> out.flow(layer, lookup(OTHER_GROUPS, range.to(here), others, next)));
   }
 
   private static Flow flood(Priority priority, Match match) {
@@ -139,10 +138,6 @@ public final class MulticastSnooping implements Feature {
     var frames = match.and(Field.ETH_DST, GROUP_BIT, GROUP_BIT).and(Flag.INCOMPLETE, false);
     return Flow.of(Table.SWITCH_IN_LOOKUP, priority, frames, load(Field.OUTPORT, outport))
         .then(next);
-  }
-
-  private static Match to(Range groups, Match here) {
-    return groups.first().in(groups.first().family().destination(), groups.length(), here);
   }
 
   /**

@@ -12,6 +12,7 @@ import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.MemberMessenger;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.Store;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.Problem;
@@ -28,6 +29,7 @@ import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.topology.LinkedSwitches;
+import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.MacBinding;
@@ -128,10 +130,19 @@ public final class NeighbourDiscovery implements PacketInHandler {
         .ifPresent(
             link ->
                 NeighbourFrames.binding(packet)
-                    .ifPresent(
-                        binding ->
-                            learnAndReport(
-                                new Neighbour(link.name(), binding.ip()), binding.mac())));
+                    .ifPresent(binding -> heard(link, binding.ip(), binding.mac())));
+  }
+
+  /**
+   * A router on a remote chassis may have asked, but the answer ends on the host where it enters.
+   */
+  private void heard(Link link, IpAddress ip, long mac) {
+    var neighbour = new Neighbour(link.name(), ip);
+    if (!table.knows(neighbour)
+        && snapshot.rows(Chassis.class).values().stream().anyMatch(RemoteChassis::is)) {
+      var unused = table.seek(link.router(), neighbour, System.nanoTime());
+    }
+    learnAndReport(neighbour, mac);
   }
 
   /** Updates the address for all routers in the switch that know it. */

@@ -20,7 +20,6 @@ import io.heddle.flow.Priority;
 import io.heddle.flow.Punt;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.RoutingTables.NeighbourBands;
-import io.heddle.flow.Stage;
 import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.SwitchNeeds;
@@ -129,7 +128,10 @@ public final class ProxyReplies implements Feature {
                 next.and(Field.ETH_SRC, router.mac()),
                 load(Field.PUNT, resolve.number()),
                 load(Field.OUTPORT, ReservedPorts.NEXTHOP))
-            .then(Stage.CONTROL));
+            .then(
+                SwitchNeeds.Need.REDIRECTED.in(in, network)
+                    ? Table.LOCATE_NETWORK
+                    : Table.CONTROL));
   }
 
   /** The MAC address of an option has one place in the physical network, like that of the port. */

@@ -1,5 +1,6 @@
 package io.heddle.it.bench;
 
+import io.heddle.it.lab.Host;
 import io.heddle.it.oracle.OracleFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +12,7 @@ import java.util.List;
  * The two databases and ovn-northd of OVN 25.03, which programs on this machine reach by Unix
  * sockets.
  */
-final class OvnCentral implements AutoCloseable {
+public final class OvnCentral implements AutoCloseable {
   private final Path folder;
   private final List<Process> processes = new ArrayList<>();
 
@@ -24,7 +25,7 @@ final class OvnCentral implements AutoCloseable {
    *
    * @param southbound further addresses at which the southbound database listens
    */
-  OvnCentral(Path folder, String... southbound) throws IOException, InterruptedException {
+  public OvnCentral(Path folder, String... southbound) throws IOException, InterruptedException {
     this.folder = folder;
     try {
       begin("nb");
@@ -68,8 +69,16 @@ final class OvnCentral implements AutoCloseable {
     return builder.redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
   }
 
+  /** Starts ovn-controller on a host of a lab whose ovn-remote leads here. */
+  public static void startController(Host host) {
+    var start =
+        "OVN_RUNDIR=$OVS_RUNDIR exec \"$0\" -vconsole:off --detach --no-chdir --pidfile"
+            + " --log-file=$OVS_LOGDIR/ovn-controller.log unix:$OVS_RUNDIR/db.sock";
+    host.run("sh", "-c", start, OracleFiles.program("ovn-controller"));
+  }
+
   /** The address of a database, "nb" or "sb". */
-  String database(String name) {
+  public String database(String name) {
     return "unix:" + path(name + ".sock");
   }
 

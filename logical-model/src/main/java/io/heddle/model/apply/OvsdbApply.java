@@ -46,6 +46,10 @@ final class OvsdbApply {
     if (execution.changes().isEmpty()) {
       return unchanged(before, execution.results());
     }
+    var refusal = database.refusal(before, execution.changes());
+    if (refusal.isPresent()) {
+      return refused(before, execution.results(), refusal.get().error(), refusal.get().details());
+    }
     var draft = new Draft(before, writer(database));
     for (var write : database.writes(before, execution.changes())) {
       if (write.row().isPresent()) {

@@ -1,8 +1,8 @@
 package io.heddle.model.counter;
 
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
-import io.heddle.v1.Chassis;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -46,7 +46,7 @@ public record CounterReport(Set<UUID> chassis, Map<UUID, RowCount> rows) {
 
   /** Names of the chassis that are missing in this report, in alphabetical order. */
   public List<String> silent(Snapshot snapshot) {
-    return snapshot.rows(Chassis.class).values().stream()
+    return RemoteChassis.others(snapshot).stream()
         .filter(row -> !chassis.contains(row.uuid()))
         .map(Row::name)
         .sorted()

@@ -1,5 +1,6 @@
 package io.heddle.model.gateway;
 
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
 import io.heddle.model.state.Change;
@@ -159,10 +160,11 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
   /**
    * Whether a candidate has taken over from a preferred one: it does not reach that one, and more
    * chassis miss that one than miss the candidate. So the last reports of a failed chassis, and a
-   * failure between these two alone, change nothing.
+   * failure between these two alone, change nothing. A remote candidate reports nothing itself.
    */
   private static boolean replaces(UUID candidate, UUID preferred, RowSource rows) {
-    return !rows.index(LostGateway.class, "chassis,gateway", candidate + "," + preferred).isEmpty()
+    return (!rows.index(LostGateway.class, "chassis,gateway", candidate + "," + preferred).isEmpty()
+            || RemoteChassis.is(candidate, rows))
         && reports(preferred, rows) > reports(candidate, rows);
   }
 

@@ -17,6 +17,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** The databases of OVN, each a view of Heddle's rows. */
@@ -104,6 +105,11 @@ public enum OvnDatabase {
     }
 
     @Override
+    public Optional<OvsdbError> refusal(Snapshot before, List<RowChange> changes) {
+      return Southbound.refusal(before, changes);
+    }
+
+    @Override
     public List<OvnWrites.Write> writes(Snapshot before, List<RowChange> changes) {
       return Southbound.writes(before, changes);
     }
@@ -187,6 +193,11 @@ public enum OvnDatabase {
 
   /** Replaces operations that clients may not perform in this database by errors. */
   public abstract List<Operation> permitted(List<Operation> operations, Snapshot snapshot);
+
+  /** Returns the error for changes of a permitted transaction that clients may not make. */
+  public Optional<OvsdbError> refusal(Snapshot before, List<RowChange> changes) {
+    return Optional.empty();
+  }
 
   /** Translates the changes of a transaction on the snapshot into writes of Heddle's rows. */
   public abstract List<OvnWrites.Write> writes(Snapshot before, List<RowChange> changes);

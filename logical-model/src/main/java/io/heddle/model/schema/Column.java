@@ -158,10 +158,14 @@ public final class Column {
 
   /** Returns the values of {@link #oneOf} that exist in this format version. */
   public List<String> oneOf(int formatVersion) {
-    return unknown(formatVersion)
-        .map(Widening::getOneOfList)
-        .map(later -> oneOf().stream().filter(value -> !later.contains(value)).toList())
-        .orElseGet(this::oneOf);
+    if (unknown(formatVersion).isEmpty()) {
+      return oneOf();
+    }
+    var values = new ArrayList<>(oneOf());
+    options.getWidenedList().stream()
+        .filter(widening -> widening.getSince() > formatVersion)
+        .forEach(later -> values.removeAll(later.getOneOfList()));
+    return List.copyOf(values);
   }
 
   /** Returns the largest value that this format version allows. */

@@ -129,6 +129,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, the southbound database keeps its tables Connection and SSL. */
   public static final int STORED_LISTENERS = 7;
 
+  /** From this version on, clients of the southbound database can write remote chassis. */
+  public static final int REMOTE_CHASSIS = 7;
+
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
 

@@ -287,9 +287,9 @@ class UnusableRowsTest {
     assertTrue(told.get(0).endsWith(" options[default_acl_drop]: " + why), told.toString());
   }
 
-  /** A switch that is shared between availability zones, which Heddle does not support. */
+  /** A switch that is shared between zones by VXLAN, which Heddle does not support. */
   private static Operation shared(int number) {
-    var config = new Datum.Pairs(TreeMap.of(Atom.of("interconn-ts"), Atom.of("ts")));
+    var config = new Datum.Pairs(TreeMap.of(Atom.of("ic-vxlan_mode"), Atom.of("ts")));
     return new Operation.Insert(
         "Logical_Switch",
         new UUID(5, number),
@@ -311,8 +311,8 @@ class UnusableRowsTest {
     assertTrue(
         told.get(2)
             .endsWith(
-                " other_config[interconn-ts]: no effect: Heddle does not connect OVN's availability"
-                    + " zones yet; remove it if you set it yourself; this applies to 1000 other rows too"),
+                " other_config[ic-vxlan_mode]: no effect: Heddle has only Geneve tunnels to other"
+                    + " zones; remove it if you set it yourself; this applies to 1000 other rows too"),
         told.toString());
     assertTrue(
         told.get(1)

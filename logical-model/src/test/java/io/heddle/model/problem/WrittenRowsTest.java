@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Problems that are reported for the rows that users wrote. */
 class WrittenRowsTest {
   private static final String UNSHARED =
-      "other_config[interconn-ts]: no effect: Heddle does not connect OVN's availability zones yet;"
+      "other_config[ic-vxlan_mode]: no effect: Heddle has only Geneve tunnels to other zones;"
           + " remove it if you set it yourself";
 
   private final Problems board = new Problems();
@@ -38,12 +38,12 @@ class WrittenRowsTest {
         .toList();
   }
 
-  /** A switch that is shared between availability zones, which Heddle does not support. */
+  /** A switch that is shared between zones by VXLAN, which Heddle does not support. */
   private static Operation shared(int number) {
     return Edit.put(
         LogicalSwitch.newBuilder()
             .setName("s" + number)
-            .putOtherConfig("interconn-ts", "ts")
+            .putOtherConfig("ic-vxlan_mode", "ts")
             .build());
   }
 

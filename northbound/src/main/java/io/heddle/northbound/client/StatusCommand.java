@@ -102,7 +102,7 @@ final class StatusCommand implements Callable<Integer> {
   private static void add(TextTable table, ChassisStatus chassis) {
     table.add(
         chassis.getName(),
-        chassis.getConnected() ? "yes" : "no",
+        chassis.getRemote() ? "remote" : chassis.getConnected() ? "yes" : "no",
         chassis.getConnected() ? Long.toUnsignedString(chassis.getInstalled()) : "-",
         chassis.getPlan().isEmpty() ? "-" : RowText.safe(chassis.getPlan()),
         chassis.getUuid());

@@ -1,10 +1,10 @@
 package io.heddle.northbound.grpc;
 
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.Store;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.activity.ActivityReport;
 import io.heddle.model.schema.Row;
-import io.heddle.v1.Chassis;
 import io.heddle.v1.HostActivity;
 import io.heddle.v1.api.Activity;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +34,7 @@ final class ActivityRequests {
         .addAllMembers(report.members())
         .addAllSilentMembers(report.silent())
         .addAllMissingChassis(
-            store.snapshot().rows(Chassis.class).values().stream()
+            RemoteChassis.others(store.snapshot()).stream()
                 .map(Row::name)
                 .filter(name -> !known.contains(name))
                 .sorted()

@@ -6,6 +6,7 @@ import io.heddle.model.Cluster;
 import io.heddle.model.Mtu;
 import io.heddle.model.PlanHashes;
 import io.heddle.model.Progress;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.Store;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.problem.Impact;
@@ -189,8 +190,8 @@ final class ReadRequests {
   /** The installed revisions of chassis that other members control, by UUID. */
   private CompletableFuture<Map<String, Long>> elsewhere() {
     boolean away =
-        store.snapshot().rows(Chassis.class).keySet().stream()
-            .anyMatch(chassis -> progress.installed(chassis).isEmpty());
+        RemoteChassis.others(store.snapshot()).stream()
+            .anyMatch(chassis -> progress.installed(chassis.uuid()).isEmpty());
     return away
         ? activity
             .read()
@@ -241,6 +242,7 @@ final class ReadRequests {
         .setUuid(chassis.uuid().toString())
         .setName(chassis.name())
         .setConnected(installed.isPresent())
+        .setRemote(RemoteChassis.is(chassis))
         .setInstalled(installed.orElse(0L))
         .setPlan(plans.text(chassis.uuid()))
         .build();

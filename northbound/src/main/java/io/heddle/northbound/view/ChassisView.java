@@ -1,6 +1,7 @@
 package io.heddle.northbound.view;
 
 import com.google.gson.JsonObject;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
 import io.heddle.v1.Chassis;
@@ -76,13 +77,14 @@ public record ChassisView(long revision, List<Host> hosts) {
     var state = host.activity();
     boolean ovsdb = !state.getOvsdb().isEmpty();
     boolean openflow = !state.getOpenflow().isEmpty();
+    var absent = RemoteChassis.is(host.row()) ? "remote" : "-";
     return List.of(
         host.row().name(),
         host.row().as(Chassis.class).getHostname(),
         String.join(", ", host.encaps()),
         state.getMtu() == 0 ? "" : Integer.toUnsignedString(state.getMtu()),
-        ovsdb ? state.getOvsdb() : "-",
-        openflow ? state.getOpenflow() : "-",
+        ovsdb ? state.getOvsdb() : absent,
+        openflow ? state.getOpenflow() : absent,
         host.installed().isPresent() ? Long.toUnsignedString(host.installed().getAsLong()) : "",
         openflow ? Integer.toUnsignedString(state.getFlows()) : "",
         ovsdb ? Integer.toUnsignedString(state.getTunnels()) : "");

@@ -3,6 +3,7 @@ package io.heddle.northbound.view;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.heddle.model.PortClaims;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.net.SimilarNames;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
@@ -58,7 +59,7 @@ public record SwitchesView(long revision, int mtu, List<Row> switches, RowSource
             size,
             each.name(),
             String.join(", ", port.getAddressesList()),
-            chassis(current) + more,
+            chassis(current) + (isRemote(current) ? " (remote)" : "") + more,
             current.getInterface(),
             port.getUp() ? "up" : "down");
       }
@@ -90,7 +91,11 @@ public record SwitchesView(long revision, int mtu, List<Row> switches, RowSource
       var object = new JsonObject();
       object.addProperty("chassis", chassis(binding));
       object.addProperty("interface", binding.getInterface());
-      object.addProperty("ofport", binding.getOfport());
+      if (isRemote(binding)) {
+        object.addProperty("remote", true);
+      } else {
+        object.addProperty("ofport", binding.getOfport());
+      }
       bindings.add(object);
     }
     var object = RowJson.of(port);
@@ -108,6 +113,11 @@ public record SwitchesView(long revision, int mtu, List<Row> switches, RowSource
     return PortClaims.of(port.as(LogicalSwitchPort.class), rows).accepted().stream()
         .map(claim -> claim.as(PortBinding.class))
         .toList();
+  }
+
+  private boolean isRemote(PortBinding binding) {
+    return !binding.getChassis().isEmpty()
+        && RemoteChassis.is(UUID.fromString(binding.getChassis()), rows);
   }
 
   private String chassis(PortBinding binding) {

@@ -229,7 +229,7 @@ class HeddlectlTest {
     var ran = ok("apply", path);
     assertEquals("revision 3: 3 rows\n", ran.out());
     var why =
-        "LogicalRouter web: options[ic-zone]: no effect: Heddle does not connect OVN's availability"
+        "LogicalRouter web: options[ic-zone]: no effect: Heddle does not exchange routes with other"
             + " zones yet; remove it if you set it yourself";
     assertEquals(
         List.of(
@@ -237,8 +237,8 @@ class HeddlectlTest {
             "warning: " + why,
             "warning: "
                 + path
-                + " row 3 (StaticRoute): options[origin]: no effect: Heddle does not connect OVN's"
-                + " availability zones yet; remove it if you set it yourself"),
+                + " row 3 (StaticRoute): options[origin]: no effect: Heddle does not exchange routes"
+                + " with other zones yet; remove it if you set it yourself"),
         ran.err().lines().toList());
     assertTrue(ok("apply", path, "--json").err().contains(why), "each time");
   }

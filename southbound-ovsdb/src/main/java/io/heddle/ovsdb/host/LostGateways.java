@@ -1,6 +1,7 @@
 package io.heddle.ovsdb.host;
 
 import io.heddle.model.Edit;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.net.WatchPort;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
@@ -12,6 +13,7 @@ import io.heddle.v1.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -55,17 +57,22 @@ final class LostGateways {
     if (sessions.stream().allMatch(LostGateways::neverUp)) {
       return Set.of();
     }
-    var ports =
-        sessions.stream()
-            .filter(row -> "false".equals(row.bfdStatus().get("forwarding")))
-            .map(row -> row.ofport().orElse(0))
-            .collect(Collectors.toSet());
-    return ports.isEmpty()
+    var down = new HashMap<Integer, Interface>();
+    sessions.stream()
+        .filter(row -> "false".equals(row.bfdStatus().get("forwarding")))
+        .forEach(row -> down.put(row.ofport().orElse(0), row));
+    return down.isEmpty()
         ? Set.of()
         : snapshot.rows(Chassis.class).values().stream()
-            .filter(row -> ports.contains(WatchPort.session(row.as(Chassis.class).getChassisKey())))
+            .filter(row -> isLost(row.as(Chassis.class), down))
             .map(Row::uuid)
             .collect(Collectors.toSet());
+  }
+
+  /** OVN's gateways have no sessions with hosts that do not use their routers. */
+  private static boolean isLost(Chassis gateway, Map<Integer, Interface> down) {
+    var session = down.get(WatchPort.session(gateway.getChassisKey()));
+    return session != null && !(RemoteChassis.speaksOvn(gateway) && neverUp(session));
   }
 
   private static boolean neverUp(Interface row) {

@@ -1,5 +1,6 @@
 package io.heddle.ovsdb.host;
 
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.gateway.AnnouncementPeriod;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
@@ -77,11 +78,10 @@ record OtherConfig(Map<String, String> entries, List<String> faults) {
     return change.before().map(OtherConfig::beside).equals(change.after().map(OtherConfig::beside));
   }
 
-  private static Chassis beside(Row chassis) {
-    return chassis.as(Chassis.class).toBuilder()
-        .clearOtherConfig()
-        .clearExternalIds()
-        .clearDatapathCapabilities()
-        .build();
+  private static List<Object> beside(Row chassis) {
+    var row = chassis.as(Chassis.class);
+    var rest =
+        row.toBuilder().clearOtherConfig().clearExternalIds().clearDatapathCapabilities().build();
+    return List.of(rest, RemoteChassis.is(row), RemoteChassis.speaksOvn(row));
   }
 }

@@ -1,5 +1,6 @@
 package io.heddle.ovsdb.host;
 
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.TunnelPlan;
 import io.heddle.model.TunnelPlan.Separate;
 import io.heddle.model.net.TunnelPort;
@@ -53,7 +54,12 @@ final class TunnelMesh {
    * @param needed whether it is created if it is missing
    */
   private record Tunnel(
-      End end, String ip, int ofport, Map<String, String> options, boolean needed) {
+      End end,
+      String ip,
+      int ofport,
+      Map<String, String> options,
+      Map<String, String> bfd,
+      boolean needed) {
     String mark() {
       return end.chassis + "@" + ip;
     }
@@ -109,7 +115,9 @@ final class TunnelMesh {
     for (var row : snapshot.rows(Encap.class).values()) {
       var encap = row.as(Encap.class);
       var remote = UUID.fromString(encap.getChassis());
-      if (!own.containsKey(encap.getType()) || remote.equals(chassis.uuid())) {
+      if (!own.containsKey(encap.getType())
+          || remote.equals(chassis.uuid())
+          || !RemoteChassis.allows(encap, snapshot)) {
         continue;
       }
       var separate = plan.separate(chassis.uuid(), remote);
@@ -120,7 +128,14 @@ final class TunnelMesh {
                 chassis.as(Chassis.class), request, own.get(encap.getType()), encap.getIp(), csum);
         snapshot
             .get(Chassis.class, remote)
-            .map(to -> tunnel(to, encap, options, separate == Separate.NEEDED))
+            .map(
+                to ->
+                    tunnel(
+                        to,
+                        encap,
+                        options,
+                        bfd(chassis, to, encap, snapshot),
+                        separate == Separate.NEEDED))
             .ifPresent(tunnel -> wanted.put(tunnel.end(), tunnel));
       }
     }
@@ -133,13 +148,24 @@ final class TunnelMesh {
         .flatMap(uuid -> snapshot.get(Encap.class, uuid).stream());
   }
 
+  private static Map<String, String> bfd(Row chassis, Chassis to, Encap encap, Snapshot snapshot) {
+    return TunnelType.required(encap.getType()) == TunnelType.GENEVE
+        ? TunnelSessions.between(chassis.as(Chassis.class), to, snapshot)
+        : Map.of();
+  }
+
   private static Tunnel tunnel(
-      Chassis remote, Encap encap, Map<String, String> options, boolean needed) {
+      Chassis remote,
+      Encap encap,
+      Map<String, String> options,
+      Map<String, String> bfd,
+      boolean needed) {
     return new Tunnel(
         new End(remote.getName(), encap.getType()),
         encap.getIp(),
         TunnelPort.ofport(remote.getChassisKey(), TunnelType.required(encap.getType())),
         options,
+        bfd,
         needed);
   }
 
@@ -218,6 +244,9 @@ final class TunnelMesh {
     if (!row.options().equals(options)) {
       columns = columns.with("options", options);
     }
+    if (!row.bfd().equals(tunnel.bfd())) {
+      columns = columns.with("bfd", tunnel.bfd());
+    }
     if (!row.ofportRequest().equals(OptionalInt.of(tunnel.ofport()))) {
       columns = columns.with("ofport_request", (long) tunnel.ofport());
     }
@@ -260,6 +289,9 @@ final class TunnelMesh {
             .with("type", tunnel.end().type())
             .with("options", tunnel.options())
             .with("ofport_request", (long) tunnel.ofport());
+    if (!tunnel.bfd().isEmpty()) {
+      columns = columns.with("bfd", tunnel.bfd());
+    }
     edits.add(
         new HostEdit.AddPort(
             bridge.uuid(),

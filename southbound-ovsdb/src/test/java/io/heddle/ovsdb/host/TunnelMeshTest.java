@@ -14,6 +14,8 @@ import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
+import io.heddle.v1.HaChassis;
+import io.heddle.v1.HaChassisGroup;
 import io.heddle.v1.NbGlobal;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -49,6 +51,39 @@ class TunnelMeshTest {
     var geneve = tunnel("ovn-hv2-0");
     assertEquals(options("192.0.2.1", "192.0.2.2"), geneve.options());
     assertEquals(Map.of("ovn-chassis-id", "hv2@192.0.2.2", "heddle", "tunnel"), port("ovn-hv2-0"));
+  }
+
+  /** The settings are those of bfd_run in OVN's controller/bfd.c. */
+  @Test
+  void aRemoteChassisHasOnlyGeneveWithASessionWhileOneEndIsAGateway() {
+    var remote = network.chassis("hv2", "192.0.2.2", "geneve", "vxlan");
+    var marked = Chassis.newBuilder().putOtherConfig("is-remote", "true").build();
+    network.observe(Edit.update(remote.uuid(), marked, "other_config"));
+    converge();
+    assertEquals(List.of("ovn-hv2-0 geneve 192.0.2.2 " + ofport("hv2", "geneve")), tunnels());
+    assertEquals(Map.of(), tunnel("ovn-hv2-0").bfd());
+
+    network.observe(
+        Edit.put(NbGlobal.newBuilder().putOptions("bfd-min-rx", "300").build()),
+        Edit.put(HaChassisGroup.newBuilder().setName("gateways").build()),
+        Edit.put(HaChassis.newBuilder().addGroups("gateways").setChassisName("hv1").build()));
+    converge();
+    assertEquals(
+        Map.of(
+            "enable",
+            "true",
+            "check_tnl_key",
+            "true",
+            "min_rx",
+            "300",
+            "bfd_remote_dst_mac",
+            "00:23:20:00:00:01"),
+        tunnel("ovn-hv2-0").bfd());
+
+    network.observe(Edit.update(remote.uuid(), Chassis.getDefaultInstance(), "other_config"));
+    converge();
+    assertEquals(2, tunnels().size());
+    assertEquals(Map.of(), tunnel("ovn-hv2-0").bfd());
   }
 
   @Test

@@ -122,9 +122,14 @@ final class ChassisTable implements RowDerivation {
   @Override
   public Write write(OvsdbRow row, Snapshot before) {
     var chassis = before.get(Chassis.class, row.uuid()).orElseThrow();
-    var ids = SouthboundData.pairs(row.get("external_ids"));
-    ids.entrySet().removeAll(chassis.getOtherConfigMap().entrySet());
-    var written = chassis.toBuilder().clearExternalIds().putAllExternalIds(ids);
+    var written = chassis.toBuilder().clearExternalIds().putAllExternalIds(written(row, chassis));
     return new Write(Schema.rows().kind(Chassis.class), row.uuid(), Optional.of(written));
+  }
+
+  /** Returns the external_ids that a client wrote, without those that the table had added. */
+  static Map<String, String> written(OvsdbRow row, Chassis before) {
+    var ids = SouthboundData.pairs(row.get("external_ids"));
+    ids.entrySet().removeAll(before.getOtherConfigMap().entrySet());
+    return ids;
   }
 }

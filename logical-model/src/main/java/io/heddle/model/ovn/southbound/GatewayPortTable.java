@@ -1,6 +1,7 @@
 package io.heddle.model.ovn.southbound;
 
 import com.google.protobuf.Message;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.relation.Datum;
 import io.heddle.model.schema.Row;
@@ -106,11 +107,11 @@ final class GatewayPortTable implements RowDerivation {
   }
 
   /**
-   * Returns a number that no port of the router has, because Heddle needs none: the keys of ports
-   * are given out from below.
+   * Returns the key for remote chassis, or else a number that no port of the router has: the keys
+   * of ports are given out from below.
    */
   private static int tunnelKey(LogicalRouterPort port) {
-    return LAST_KEY - port.getTunnelKey();
+    return RemoteChassis.redirectKey(port.getOptionsMap()).orElse(LAST_KEY - port.getTunnelKey());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.heddle.model.ovn.southbound;
 
+import com.google.common.base.Suppliers;
 import io.heddle.model.ovn.northbound.OvnWrites.Write;
 import io.heddle.model.ovn.northbound.SnapshotTables;
 import io.heddle.model.relation.BaseType;
@@ -32,8 +33,7 @@ import java.util.stream.Stream;
 
 /**
  * A view of Heddle's rows as OVN_Southbound, for clients that inspect there how the network is
- * implemented. Only data that these clients exchange with each other are stored, and Heddle itself
- * does not use them.
+ * implemented. Only remote chassis and data that these clients exchange with each other are stored.
  */
 public final class Southbound {
   public static final DatabaseSchema SCHEMA = SouthboundSchema.DATABASE;
@@ -198,15 +198,24 @@ public final class Southbound {
 
   /** See {@link io.heddle.model.ovn.OvnDatabase#permitted}. */
   public static List<Operation> permitted(List<Operation> operations, Snapshot snapshot) {
+    var remote = Suppliers.memoize(() -> RemoteChassisWrites.mayApply(operations, snapshot));
     return operations.stream()
         .map(
             operation ->
                 operation instanceof Operation.Writing writing
+                        && !(RemoteChassisWrites.concerns(writing)
+                            && !permits(writing)
+                            && remote.get())
                     ? refusal(writing, snapshot)
                         .<Operation>map(Operation.Faulty::of)
                         .orElse(writing)
                     : operation)
         .toList();
+  }
+
+  /** See {@link io.heddle.model.ovn.OvnDatabase#refusal}. */
+  public static Optional<OvsdbError> refusal(Snapshot before, List<RowChange> changes) {
+    return RemoteChassisWrites.refusal(before, changes).map(why -> OvsdbError.of(REFUSED, why));
   }
 
   private static Optional<OvsdbError> refusal(Operation.Writing operation, Snapshot snapshot) {
@@ -251,7 +260,8 @@ public final class Southbound {
   /** Returns whether the operation changes data that agents on hosts report, on any host. */
   public static boolean isOfAgents(Operation operation) {
     return (operation instanceof Operation.Update || operation instanceof Operation.Mutate)
-        && AGENTS.contains(((Operation.Writing) operation).table());
+        && AGENTS.contains(((Operation.Writing) operation).table())
+        && permits((Operation.Writing) operation);
   }
 
   /** See {@link io.heddle.model.ovn.OvnDatabase#writes}. */
@@ -262,7 +272,9 @@ public final class Southbound {
             : ListenerTable.ALL.stream().flatMap(table -> table.writes(before, changes));
     var others =
         changes.stream()
-            .filter(change -> !LISTENERS.contains(change.table()))
+            .filter(
+                change ->
+                    !LISTENERS.contains(change.table()) && !RemoteChassisWrites.handles(change))
             .flatMap(
                 change -> {
                   var derivation = derivation(change.table()).orElseThrow();
@@ -271,6 +283,8 @@ public final class Southbound {
                       .map(row -> Stream.of(derivation.write(row, before)))
                       .orElseGet(() -> derivation.delete(change.uuid(), before));
                 });
-    return Stream.concat(listeners, others).toList();
+    return Stream.of(listeners, RemoteChassisWrites.writes(before, changes), others)
+        .flatMap(writes -> writes)
+        .toList();
   }
 }

@@ -1,0 +1,188 @@
+package io.heddle.feature.remote;
+
+import static io.heddle.flow.Action.load;
+
+import io.heddle.engine.Domain;
+import io.heddle.engine.Reads;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.l3.RouterEntrance;
+import io.heddle.feature.neighbour.NeighbourReply;
+import io.heddle.flow.Action;
+import io.heddle.flow.ArrivalTables.RemoteInBands;
+import io.heddle.flow.ArrivalTables.TunnelInBands;
+import io.heddle.flow.Bits;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flag;
+import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress;
+import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.Match;
+import io.heddle.flow.RoutingTables.ActiveGatewayBands;
+import io.heddle.flow.RoutingTables.NeighbourBands;
+import io.heddle.flow.Stage;
+import io.heddle.flow.Table;
+import io.heddle.model.RemoteChassis;
+import io.heddle.model.net.PortAddresses;
+import io.heddle.pipeline.SwitchNeeds;
+import io.heddle.plan.Emission;
+import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
+import io.heddle.plan.Layer;
+import io.heddle.topology.Remotes;
+import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing.PeerOf;
+import io.heddle.topology.Routing.RouterPort;
+import io.heddle.topology.Routing.RouterPortOf;
+import io.heddle.topology.Topology.Port;
+import io.heddle.topology.Topology.PortOf;
+import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.IntStream;
+
+/**
+ * Takes the packets that hosts with OVN's dialect send to a router on this chassis. Those for the
+ * port "cr-NAME" have their route and the MAC address of their next hop, so the gateway only
+ * translates their addresses.
+ *
+ * <p>OVN also sends ARP requests, neighbour solicitations and floods to routers. Here the switch
+ * answers for its routers, and they get no floods.
+ */
+public final class FromRemoteHosts implements Feature {
+  private static final Bits GROUP = Bits.of(PortAddresses.GROUP);
+
+  /** In both registers for next hops: the packet has its MAC address. Each route replaces one. */
+  private static final List<IpAddress> RESOLVED =
+      List.of(
+          new IpAddress(Family.IPV4, Bits.of(0x7f00_0001L)),
+          new IpAddress(Family.IPV6, Bits.of(1)));
+
+  @Override
+  public List<Rule<?>> rules() {
+    return List.of(Rule.forEach(Domain.rows(LogicalRouterPort.class), FromRemoteHosts::emit));
+  }
+
+  private static void emit(UUID uuid, Reads network, Emission.Sink out) {
+    var row = network.get(LogicalRouterPort.class, uuid).orElseThrow();
+    // The last host to change its dialect still needs the flows for this option.
+    boolean redirects = row.containsOptions(RemoteChassis.REDIRECT_KEY);
+    if (!redirects && !network.ask(new Remotes.Any())) {
+      return;
+    }
+    if (redirects && RemoteChassis.redirectKey(row.getOptionsMap()).isEmpty()) {
+      out.problem("LogicalRouterPort", row.getName(), invalidKey());
+    }
+    GatewayPort.of(uuid, network)
+        .filter(to -> to.redirect().isPresent())
+        .ifPresent(to -> emitRedirected(to, network, out));
+    network
+        .ask(new RouterPortOf(uuid))
+        .ifPresent(
+            port -> {
+              network.ask(new PeerOf(uuid)).ifPresent(peer -> emitPeer(port, peer, network, out));
+              network
+                  .ask(new Attachment(port.name()))
+                  .flatMap(at -> network.ask(new PortOf(at)))
+                  .ifPresent(at -> emitFrames(at, network, out));
+            });
+  }
+
+  private static String invalidKey() {
+    return "options:%s is ignored; set a number from 1 to %d"
+        .formatted(RemoteChassis.REDIRECT_KEY, RemoteChassis.LAST_KEY);
+  }
+
+  private static void emitRedirected(GatewayPort to, Reads network, Emission.Sink out) {
+    var arrived =
+        Match.of(Field.DATAPATH, to.port().datapath()).and(Field.OUTPORT, to.redirect().getAsInt());
+    var leave =
+        List.of(
+            Action.ctClear(),
+            load(Field.DATAPATH, to.at().datapath()),
+            load(Field.INPORT, to.at().key()),
+            load(Field.OUTPORT, 0),
+            Action.clear(Flag.FROM_TUNNEL),
+            Action.mayReturn());
+    var routed = new ArrayList<>(leave);
+    var resolved = to.leaving();
+    for (var mark : RESOLVED) {
+      routed.addAll(mark.asNexthop());
+      resolved = resolved.and(mark.family().nexthop(), mark.bits());
+    }
+    // Requests for next hops.
+    var asking = arrived.and(Field.ETH_DST, GROUP, GROUP);
+    var flows =
+        List.of(
+            Flow.of(Table.TUNNEL_IN, TunnelInBands.FOR_GATEWAYS, asking, leave)
+                .then(Stage.SERVICES),
+            Flow.of(Table.TUNNEL_IN, TunnelInBands.FOR_ROUTERS, arrived, routed)
+                .then(Stage.NEXT_HOP),
+            Flow.of(Table.ACTIVE_GATEWAY, ActiveGatewayBands.REDIRECTED, resolved)
+                .then(Table.GATEWAY),
+            Flow.of(Table.NEIGHBOUR, NeighbourBands.REDIRECTED, resolved)
+                .then(SwitchNeeds.afterRouters(to.at().logicalSwitch(), network)));
+    for (var gateway : to.gateways()) {
+      flows.forEach(flow -> out.flow(new Layer.Host(gateway), flow));
+    }
+  }
+
+  /** Packets that leave a router for another one that is on this chassis. */
+  private static void emitPeer(RouterPort port, RouterPort peer, Reads network, Emission.Sink out) {
+    var keys = keys(port.key(), GatewayPort.redirect(port.uuid(), network));
+    var chassis = new TreeSet<>(network.ask(new PlaceOf(peer.uuid())).chassis());
+    chassis.addAll(network.ask(new PlaceOf(port.uuid())).chassis());
+    for (var gateway : chassis) {
+      for (int key : keys) {
+        var packets = Match.of(Field.DATAPATH, port.datapath()).and(Field.OUTPORT, key);
+        out.flow(
+            new Layer.Host(gateway),
+            Flow.of(
+                Table.TUNNEL_IN,
+                TunnelInBands.FOR_ROUTERS,
+                packets,
+                RouterEntrance.by(peer, network)));
+      }
+    }
+  }
+
+  private static List<Integer> keys(int own, OptionalInt redirect) {
+    return IntStream.concat(IntStream.of(own), redirect.stream()).distinct().boxed().toList();
+  }
+
+  /** Frames in a switch for its port that leads to a router. */
+  private static void emitFrames(Port at, Reads network, Emission.Sink out) {
+    var options = network.get(LogicalSwitchPort.class, at.uuid()).orElseThrow().getOptionsMap();
+    var redirect = RemoteChassis.redirectKey(options);
+    if (options.containsKey(RemoteChassis.REDIRECT_KEY) && redirect.isEmpty()) {
+      out.problem("LogicalSwitchPort", at.name(), invalidKey());
+    }
+    var layer = new Layer.Datapath(at.logicalSwitch());
+    var reply = new NeighbourReply(at.datapath(), at.key(), 0, true);
+    for (int key : keys(at.key(), redirect)) {
+      var frames = Match.of(Field.DATAPATH, at.datapath()).and(Field.OUTPORT, key);
+      for (var any : RESOLVED) {
+        var questions = reply.questions(any, 0).and(Field.OUTPORT, key);
+        out.flow(
+            layer,
+            Flow.of(Table.REMOTE_IN, RemoteInBands.QUESTIONS, questions, load(Field.OUTPORT, 0))
+                .then(Stage.SERVICES));
+        var flooded = any.family().of(frames).and(Field.ETH_DST, GROUP, GROUP);
+        out.flow(layer, Flow.of(Table.REMOTE_IN, RemoteInBands.FOR_ROUTERS.top(), flooded));
+      }
+      if (key != at.key()) {
+        out.flow(
+            layer,
+            Flow.of(
+                    Table.REMOTE_IN,
+                    RemoteInBands.FOR_ROUTERS,
+                    frames,
+                    load(Field.OUTPORT, at.key()))
+                .then(Stage.TUNNEL_ARRIVAL));
+      }
+    }
+  }
+}
