@@ -258,7 +258,7 @@ final class AddressRequest {
 
   /** Allocates free addresses for all that the port still lacks. */
   void give() {
-    if (!asks()) {
+    if (!asks() || draft.followsOvn()) {
       return;
     }
     if (ipv4.isEmpty() && subnet().isPresent()) {

@@ -120,6 +120,11 @@ public final class NumberAllocation {
     return !column.allocated().orElseThrow().getRequested().isEmpty();
   }
 
+  /** Returns whether the column is a tunnel key that a migration imports. */
+  private boolean isOfOvn(Column column) {
+    return canRequest(column) && draft.followsOvn();
+  }
+
   private void take(Row row, Column column) {
     if (!isWanted(column, row)) {
       write(row, column, 0);
@@ -146,7 +151,8 @@ public final class NumberAllocation {
     if (!within && !(spare.areFor(allocation) && (wanted == kept || spare.offer(wanted)))) {
       draft.violation(
           row, column.name(), "must be from " + allocation.getMin() + " to " + allocation.getMax());
-    } else if (pool(name).isTaken(wanted) && wanted == kept && draft.honoursRequests()) {
+    } else if (pool(name).isTaken(wanted)
+        && ((wanted == kept && draft.honoursRequests()) || isOfOvn(column))) {
       // Another row requested it.
       write(row, column, 0);
     } else if (pool(name).isTaken(wanted)) {
@@ -172,7 +178,9 @@ public final class NumberAllocation {
     var pool = pool(name);
     boolean reserves = allocation.getFreeMax() != 0 && draft.honoursRequests();
     int max = reserves ? allocation.getFreeMax() : allocation.getMax();
-    int min = allocation.getMin();
+    // OVN allocates from below, so a key that a row has until it gets OVN's is rarely another
+    // row's.
+    int min = isOfOvn(column) ? max / 2 : allocation.getMin();
     var reserved = ReservedNumbers.of(allocation, draft);
     var free =
         pool.free(

@@ -76,6 +76,9 @@ public interface PendingTransaction {
    */
   boolean isTolerant();
 
+  /** Returns whether OVN allocates addresses and tunnel keys, during a migration. */
+  boolean followsOvn();
+
   /** Returns whether requested numbers are supported. */
   boolean honoursRequests();
 

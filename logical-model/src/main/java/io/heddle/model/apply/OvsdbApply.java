@@ -1,6 +1,9 @@
 package io.heddle.model.apply;
 
+import io.heddle.model.migration.Migrations;
 import io.heddle.model.ovn.OvnDatabase;
+import io.heddle.model.ovn.northbound.OvnWrites;
+import io.heddle.model.relation.Execution;
 import io.heddle.model.relation.OperationMessages;
 import io.heddle.model.relation.OperationResult;
 import io.heddle.model.relation.OvsdbError;
@@ -30,6 +33,9 @@ final class OvsdbApply {
   private OvsdbApply() {}
 
   static TransactionResult apply(Snapshot before, OvsdbTransaction transaction) {
+    if (transaction.hasImported()) {
+      return imported(before, transaction);
+    }
     if (transaction.getOperationsCount() > ModelLimits.OVSDB_OPERATIONS_PER_TRANSACTION) {
       return refused(
           before,
@@ -50,14 +56,46 @@ final class OvsdbApply {
     if (refusal.isPresent()) {
       return refused(before, execution.results(), refusal.get().error(), refusal.get().details());
     }
+    var following = Migrations.refusal(before).filter(why -> database == OvnDatabase.NORTHBOUND);
+    if (following.isPresent()) {
+      return refused(before, execution.results(), OvsdbError.NOT_ALLOWED, following.get());
+    }
     var draft = new Draft(before, writer(database));
-    for (var write : database.writes(before, execution.changes())) {
+    write(database.writes(before, execution.changes()), draft);
+    return settle(before, execution, draft);
+  }
+
+  /** Copies changes of OVN's own database. A whole network arrives at once, so it has no limits. */
+  private static TransactionResult imported(Snapshot before, OvsdbTransaction transaction) {
+    long follower = transaction.getImported().getFollower();
+    if (Migrations.of(before).filter(row -> row.getFollower() == follower).isEmpty()) {
+      return refused(before, List.of(), OvsdbError.NOT_OWNER, "this member does not follow OVN");
+    }
+    var database = OvnDatabase.NORTHBOUND;
+    var execution =
+        database.execute(before, OperationMessages.read(transaction), TransactionBudget.UNLIMITED);
+    if (!execution.committed()) {
+      return unchanged(before, execution.results());
+    }
+    var draft = new Draft(before, Draft.Writer.IMPORT);
+    var keys = new ImportedKeys(before, draft, transaction.getImported().getKeysList());
+    keys.reserve();
+    write(database.writes(before, execution.changes()), draft);
+    keys.write();
+    return settle(before, execution, draft);
+  }
+
+  private static void write(List<OvnWrites.Write> writes, Draft draft) {
+    for (var write : writes) {
       if (write.row().isPresent()) {
         draft.put(0, write.kind(), write.uuid(), write.row().get());
       } else {
         draft.delete(0, write.kind(), write.uuid());
       }
     }
+  }
+
+  private static TransactionResult settle(Snapshot before, Execution execution, Draft draft) {
     var violations = draft.settle();
     if (!violations.isEmpty()) {
       var why = violations.get(0).toString();

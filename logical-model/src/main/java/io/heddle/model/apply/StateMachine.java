@@ -3,6 +3,8 @@ package io.heddle.model.apply;
 import com.google.protobuf.FieldMask;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.heddle.model.migration.Migrations;
+import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.ModelLimits;
@@ -61,7 +63,10 @@ public final class StateMachine {
 
   private static TransactionResult execute(Snapshot before, Transaction transaction) {
     if (!transaction.getBackup().isEmpty()) {
-      return Restoration.apply(before, transaction.getBackup());
+      return Migrations.refusal(before)
+          .map(why -> new Outcome.Refused(Reason.INVALID, List.of(new Violation(-1, "", "", why))))
+          .map(refusal -> new TransactionResult(before, List.of(), refusal))
+          .orElseGet(() -> Restoration.apply(before, transaction.getBackup()));
     }
     return transaction.hasOvsdb()
         ? OvsdbApply.apply(before, transaction.getOvsdb())
@@ -164,6 +169,16 @@ public final class StateMachine {
     return kind.filter(k -> k.isKnown(formatVersion));
   }
 
+  /** Returns the reason why the author of the transaction cannot write a kind of row. */
+  private Optional<String> forbidden(Kind kind) {
+    if (transaction.getObservation()) {
+      return Optional.empty();
+    }
+    return kind.observed()
+        ? Optional.of("only Heddle writes rows of this kind")
+        : Migrations.refusal(before).filter(why -> OvnSchema.of(kind).isPresent());
+  }
+
   private static String noKind(String name) {
     var simple = name.substring(name.lastIndexOf('.') + 1);
     return Schema.rows().kind(simple).isPresent()
@@ -176,8 +191,9 @@ public final class StateMachine {
     if (kind.isEmpty()) {
       return violation(index, "", "row", noKind(put.getRow().getTypeUrl()));
     }
-    if (kind.get().observed() && !transaction.getObservation()) {
-      return violation(index, kind.get().name(), "", "only Heddle writes rows of this kind");
+    var forbidden = forbidden(kind.get());
+    if (forbidden.isPresent()) {
+      return violation(index, kind.get().name(), "", forbidden.get());
     }
     try {
       return put(index, put, kind.get(), kind.get().parse(put.getRow()));
@@ -231,8 +247,9 @@ public final class StateMachine {
     if (kind.isEmpty()) {
       return violation(index, "", "kind", noKind(ref.getKind()));
     }
-    if (kind.get().observed() && !transaction.getObservation()) {
-      return violation(index, kind.get().name(), "", "only Heddle writes rows of this kind");
+    var forbidden = forbidden(kind.get());
+    if (forbidden.isPresent()) {
+      return violation(index, kind.get().name(), "", forbidden.get());
     }
     if (ref.getUuid().isEmpty() && draft.named(kind.get(), ref.getName()).size() > 1) {
       return violation(

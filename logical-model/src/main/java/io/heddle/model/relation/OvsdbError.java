@@ -16,6 +16,7 @@ public record OvsdbError(String error, String details, Optional<String> syntax) 
   public static final String DOMAIN_ERROR = "domain error";
   public static final String DUPLICATE_UUID = "duplicate uuid";
   public static final String DUPLICATE_UUID_NAME = "duplicate uuid-name";
+  public static final String NOT_ALLOWED = "not allowed";
   public static final String NOT_OWNER = "not owner";
   public static final String OVSDB_ERROR = "ovsdb error";
   public static final String RANGE_ERROR = "range error";

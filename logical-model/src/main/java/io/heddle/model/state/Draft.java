@@ -19,6 +19,7 @@ import io.heddle.model.schema.RowIdentity;
 import io.heddle.model.schema.Uuids;
 import io.heddle.model.schema.Violation;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Migration;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.RowRef;
 import java.util.ArrayList;
@@ -46,7 +47,9 @@ public final class Draft implements PendingTransaction {
     /**
      * An OVSDB client, which may write everything that OVN accepts, even if Heddle cannot use it.
      */
-    OVN
+    OVN,
+    /** Like {@link #OVN}, for copies of OVN's own rows, with the addresses that OVN allocated. */
+    IMPORT
   }
 
   private final Snapshot before;
@@ -153,7 +156,12 @@ public final class Draft implements PendingTransaction {
 
   @Override
   public boolean isTolerant() {
-    return writer == Writer.OVN;
+    return writer == Writer.OVN || writer == Writer.IMPORT;
+  }
+
+  @Override
+  public boolean followsOvn() {
+    return !before.rows(Migration.class).isEmpty();
   }
 
   @Override
@@ -303,7 +311,7 @@ public final class Draft implements PendingTransaction {
 
   @Override
   public void fault(Row row, String field, String message) {
-    if (writer != Writer.OVN) {
+    if (!isTolerant()) {
       violation(row, field, message);
     }
   }

@@ -18,7 +18,7 @@ final class ProtectedColumns {
    */
   static Message apply(
       Kind kind, Optional<Row> old, Message value, Draft.Writer writer, int formatVersion) {
-    var kept = keep(kind, old, value, writer);
+    var kept = writer == Draft.Writer.IMPORT ? value : keep(kind, old, value, writer);
     return old.isPresent() ? kept : begin(kind, kept, formatVersion);
   }
 

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +15,7 @@ import java.util.regex.Pattern;
 
 /** The links from OVN's tables and columns to the manual, as ovn-notes.txt lists them. */
 final class OvnNotes {
-  private static final Path FILE = Path.of("src/test/resources/ovn-notes.txt");
+  private static final Path FILE = Path.of("src/main/resources/ovn-notes.txt");
   private static final Path DOCS = Path.of("..", "docs");
   private static final Pattern PAGE = Pattern.compile("]\\(([a-z-]+\\.md)");
 
@@ -24,23 +23,13 @@ final class OvnNotes {
   private static final Pattern RESTRICTIONS =
       Pattern.compile("(?m)^#+ (Restrictions.*|Differences from OVN)\n(?:(?!#).*\n)*?[-|] ");
 
-  private final Map<String, String> notes = new HashMap<>();
+  private final Map<String, String> notes = OvnCaveats.read();
   private final Set<String> unused = new TreeSet<>();
 
   OvnNotes() {
-    var table = "";
-    for (var line : read(FILE).lines().filter(l -> !l.isBlank() && !l.startsWith("//")).toList()) {
-      var parts = line.strip().split(" = ", 2);
-      assertTrue(PAGE.matcher(line).find(), () -> "no link to the manual: " + line);
-      if (line.startsWith(" ")) {
-        for (var name : parts[0].split(" ", -1)) {
-          notes.put(table + " " + name, parts[1]);
-        }
-      } else {
-        table = parts[0];
-        notes.put(table, parts[1]);
-      }
-    }
+    notes.forEach(
+        (subject, text) ->
+            assertTrue(PAGE.matcher(text).find(), () -> "no link to the manual: " + subject));
     unused.addAll(notes.keySet());
   }
 

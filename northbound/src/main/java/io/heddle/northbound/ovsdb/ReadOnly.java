@@ -11,8 +11,6 @@ import java.util.Optional;
 
 /** Refuses the writing operations of clients without write permission, as ovsdb-server does. */
 final class ReadOnly {
-  private static final String ERROR = "not allowed";
-
   private ReadOnly() {}
 
   /** Returns the operations with the forbidden ones replaced by operations that fail. */
@@ -38,7 +36,8 @@ final class ReadOnly {
   private static Operation.Faulty refused(String name) {
     return Operation.Faulty.of(
         OvsdbError.of(
-            ERROR, name + " operation not allowed when database server is in read only mode"));
+            OvsdbError.NOT_ALLOWED,
+            name + " operation not allowed when database server is in read only mode"));
   }
 
   /** The operation's name if it needs write permission. */

@@ -94,7 +94,7 @@ final class GroupCommit {
   CompletableFuture<Outcome> submit(Transaction transaction, Executor answering) {
     int size = transaction.getSerializedSize();
     int most =
-        transaction.getBackup().isEmpty()
+        transaction.getBackup().isEmpty() && !transaction.getOvsdb().hasImported()
             ? RaftLimits.TRANSACTION_BYTES
             : RaftLimits.RESTORATION_BYTES;
     if (size > most) {

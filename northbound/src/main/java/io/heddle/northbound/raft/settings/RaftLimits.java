@@ -5,7 +5,7 @@ public final class RaftLimits {
   /** Bytes of one encoded transaction. */
   public static final int TRANSACTION_BYTES = 32 << 20;
 
-  /** Bytes of one transaction that restores a backup; the backup in it is compressed. */
+  /** Bytes of one transaction that imports OVN's rows or restores a backup, which is compressed. */
   public static final int RESTORATION_BYTES = 128 << 20;
 
   /**
