@@ -54,7 +54,7 @@ public final class DatumReader {
    * @throws OvsdbErrorException if the value is not of the type, or has duplicates or too few or
    *     too many members
    */
-  Datum read(ColumnType type, JsonElement json) throws OvsdbErrorException {
+  public Datum read(ColumnType type, JsonElement json) throws OvsdbErrorException {
     if (type.isMap()) {
       return map(type, type.value().orElseThrow(), json);
     }

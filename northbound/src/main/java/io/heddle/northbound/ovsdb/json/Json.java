@@ -47,6 +47,11 @@ public final class Json {
     return value;
   }
 
+  /** Reads the next value of a stream from OVN, which has no limits. */
+  public static JsonElement next(JsonReader reader) throws IOException {
+    return new Json(Integer.MAX_VALUE).value(reader);
+  }
+
   private JsonElement value(JsonReader reader) throws IOException {
     if (--left < 0) {
       throw new IOException("more than the limit jsonValues of " + values);
