@@ -8,13 +8,18 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Punt;
 import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.migration.HostController;
+import io.heddle.model.migration.Migrations;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.packet.Packet;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Migration;
 import io.heddle.v1.Operation;
 import io.heddle.v1.PortBinding;
 import java.util.Map;
@@ -103,5 +108,22 @@ public final class RoutedHost {
       Injector back) {
     packetInReceiver.punted(
         chassis, new PuntedPacket(new Action.Punt(why), Packet.parse(packet), registers), back);
+  }
+
+  /** Begins or continues a migration in which this controller serves the host. */
+  public void servedBy(HostController controller) {
+    if (Migrations.row(store().snapshot()).isEmpty()) {
+      var old = store().snapshot().rows(ClusterVersion.class).keySet().stream().findFirst();
+      var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
+      commit(Edit.put(old.orElseGet(UUID::randomUUID), version));
+      var migration = Migration.newBuilder().setNorthbound("unix:/nb").setSouthbound("unix:/sb");
+      commit(Edit.put(migration.setState(Migrations.FOLLOWING).build()));
+    }
+    var row = Migrations.row(store().snapshot()).orElseThrow();
+    var name = store().snapshot().row(Chassis.class, chassis()).orElseThrow().name();
+    commit(
+        Edit.put(
+            row.uuid(),
+            row.as(Migration.class).toBuilder().putHosts(name, controller.text()).build()));
   }
 }

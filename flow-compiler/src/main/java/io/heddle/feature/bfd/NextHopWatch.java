@@ -7,6 +7,7 @@ import io.heddle.flow.IpAddress;
 import io.heddle.model.MemberMessenger;
 import io.heddle.model.Ownership;
 import io.heddle.model.Store;
+import io.heddle.model.migration.Migrations;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Change;
@@ -18,6 +19,7 @@ import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.v1.Bfd;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.Migration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -150,7 +152,8 @@ public final class NextHopWatch implements PacketInHandler {
     snapshot = after;
     for (var change : changes) {
       desiredSessions.follow(after, change);
-      ownersChanged |= Ownership.dependsOn(change.kind());
+      ownersChanged |=
+          Ownership.dependsOn(change.kind()) || change.kind().type() == Migration.class;
     }
     if (outdated()) {
       wake(System.nanoTime() + BfdLimits.SETTLING.toNanos());
@@ -242,8 +245,11 @@ public final class NextHopWatch implements PacketInHandler {
 
   private boolean isMine(DesiredSession desiredSession, Ownership owners) {
     return desiredSession instanceof Watch watch
-        && owners.owns(
-            snapshot.get(Chassis.class, watch.chassis()).map(Chassis::getName).orElse(""));
+        && snapshot
+            .get(Chassis.class, watch.chassis())
+            .map(Chassis::getName)
+            .filter(name -> owners.owns(name) && !Migrations.isOfOvn(snapshot, name))
+            .isPresent();
   }
 
   private void apply(UUID uuid, Ownership owners, long now) {

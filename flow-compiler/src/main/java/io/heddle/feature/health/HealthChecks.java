@@ -3,6 +3,7 @@ package io.heddle.feature.health;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.flow.IpAddress;
+import io.heddle.model.ServiceMonitors;
 import io.heddle.model.schema.RowSource;
 import io.heddle.rule.Templates;
 import io.heddle.topology.Endpoint;
@@ -12,7 +13,6 @@ import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerHealthCheck;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.ServiceMonitor;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -41,7 +41,7 @@ public final class HealthChecks {
   public record Target(String port, Endpoint backend, String protocol) {
     /** The UUID that the controller gives the target's {@link ServiceMonitor} row. */
     public UUID row() {
-      return UUID.nameUUIDFromBytes(key().getBytes(StandardCharsets.UTF_8));
+      return ServiceMonitors.uuid(key());
     }
 
     /** The key of the row in the index {@link #KEY}. */

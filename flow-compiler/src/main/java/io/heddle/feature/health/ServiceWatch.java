@@ -9,6 +9,7 @@ import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Ownership;
 import io.heddle.model.PortClaims;
 import io.heddle.model.Store;
+import io.heddle.model.migration.Migrations;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
@@ -24,6 +25,7 @@ import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerHealthCheck;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.LogicalSwitchPortHealthCheck;
+import io.heddle.v1.Migration;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.NetworkFunction;
 import io.heddle.v1.NetworkFunctionHealthCheck;
@@ -124,6 +126,7 @@ final class ServiceWatch implements PacketInHandler {
           .anyMatch(row -> ports.contains(row.name()));
     }
     return Ownership.dependsOn(change.kind())
+        || type == Migration.class
         || PortClaims.moved(after, change).stream().anyMatch(ports::contains);
   }
 
@@ -248,10 +251,11 @@ final class ServiceWatch implements PacketInHandler {
     rows.follow(services, owners, snapshot);
   }
 
-  private static boolean isMine(CheckedService service, Ownership owners) {
+  private boolean isMine(CheckedService service, Ownership owners) {
     return service
         .place()
         .filter(place -> place.mac() != 0 && owners.owns(place.chassisName()))
+        .filter(place -> !Migrations.isOfOvn(snapshot, place.chassisName()))
         .isPresent();
   }
 

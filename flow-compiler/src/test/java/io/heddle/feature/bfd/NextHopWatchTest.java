@@ -2,6 +2,7 @@ package io.heddle.feature.bfd;
 
 import static io.heddle.model.Eventually.becomes;
 import static io.heddle.model.Eventually.eventually;
+import static io.heddle.model.Eventually.stays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.flow.Punt;
@@ -12,6 +13,7 @@ import io.heddle.model.LocalMessenger;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Ownership;
 import io.heddle.model.activity.LossyTunnels;
+import io.heddle.model.migration.HostController;
 import io.heddle.model.problem.Problems;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInDispatcher;
@@ -20,6 +22,7 @@ import io.heddle.v1.Bfd;
 import io.heddle.v1.Division;
 import io.heddle.v1.PortBinding;
 import io.heddle.v1.StaticRoute;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -183,6 +186,20 @@ class NextHopWatchTest {
     var route = store.snapshot().rows(StaticRoute.class).keySet().iterator().next();
     host.commit(Edit.delete(StaticRoute.class, route));
     awaitStatus("admin_down");
+  }
+
+  @Test
+  void sessionsOfOvnsHostsKeepTheStatusFromOvn() {
+    route();
+    awaitStatus("down");
+    host.servedBy(HostController.OVN);
+    // The members notice the change a moment later.
+    stays("nothing happens", Duration.ofMillis(500), () -> status().equals("down"));
+    host.commit(Edit.update(session, Bfd.newBuilder().setStatus("up").build(), "status"));
+    stays("the status stays", Duration.ofSeconds(1), () -> status().equals("up"));
+
+    host.servedBy(HostController.HEDDLE);
+    awaitStatus("down");
   }
 
   @Test

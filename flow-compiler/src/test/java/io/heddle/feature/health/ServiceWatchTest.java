@@ -2,6 +2,7 @@ package io.heddle.feature.health;
 
 import static io.heddle.model.Eventually.becomes;
 import static io.heddle.model.Eventually.eventually;
+import static io.heddle.model.Eventually.stays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +18,7 @@ import io.heddle.model.LocalMessenger;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Ownership;
 import io.heddle.model.activity.LossyTunnels;
+import io.heddle.model.migration.HostController;
 import io.heddle.model.problem.Problems;
 import io.heddle.packet.HeaderOffsets;
 import io.heddle.packet.IpPackets;
@@ -34,6 +36,7 @@ import io.heddle.v1.LogicalSwitchPortHealthCheck;
 import io.heddle.v1.PortBinding;
 import io.heddle.v1.ServiceMonitor;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -216,6 +219,17 @@ class ServiceWatchTest {
         .map(row -> row.as(ServiceMonitor.class).getStatus())
         .findFirst()
         .orElse("none");
+  }
+
+  @Test
+  void backEndsOnOvnsHostsAreNotProbed() {
+    eventually("a probe was sent", () -> probes.get() > 0);
+    host.servedBy(HostController.OVN);
+    int sent = probes.get();
+    stays("at most one was under way", Duration.ofSeconds(3), () -> probes.get() <= sent + 1);
+
+    host.servedBy(HostController.HEDDLE);
+    eventually("probes are sent again", () -> probes.get() > sent + 1);
   }
 
   @Test
