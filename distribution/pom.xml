@@ -97,6 +97,19 @@
                   <classifier>heddlectl</classifier>
                   <destFileName>heddlectl.jar</destFileName>
                 </artifactItem>
+                <!-- For the compiler in "heddlectl migrate check". The container's logging needs OSGi. -->
+                <artifactItem>
+                  <groupId>org.slf4j</groupId>
+                  <artifactId>slf4j-api</artifactId>
+                  <version>${slf4j.version}</version>
+                  <outputDirectory>${project.build.directory}/assembly/lib/heddlectl/logging</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.slf4j</groupId>
+                  <artifactId>slf4j-simple</artifactId>
+                  <version>${slf4j.version}</version>
+                  <outputDirectory>${project.build.directory}/assembly/lib/heddlectl/logging</outputDirectory>
+                </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/assembly/lib/heddlectl</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>

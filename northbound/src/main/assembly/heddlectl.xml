@@ -22,6 +22,10 @@
         <include>io/heddle/northbound/view/**</include>
         <include>io/heddle/northbound/authority/**</include>
         <include>io/heddle/northbound/rowfile/**</include>
+        <include>io/heddle/northbound/migration/**</include>
+        <include>io/heddle/northbound/ovsdb/client/**</include>
+        <include>io/heddle/northbound/ovsdb/json/**</include>
+        <include>io/heddle/northbound/ProblemMessages.class</include>
         <include>io/heddle/northbound/access/BearerToken*.class</include>
         <include>io/heddle/northbound/access/Role.class</include>
         <include>io/heddle/v1/**</include>
@@ -47,6 +51,8 @@
       </unpackOptions>
       <includes>
         <include>io.heddle:logical-model</include>
+        <include>org.jetbrains.kotlin:kotlin-stdlib</include>
+        <include>org.jetbrains.kotlinx:*</include>
         <include>io.grpc:*</include>
         <include>io.perfmark:*</include>
         <include>com.google.*:*</include>

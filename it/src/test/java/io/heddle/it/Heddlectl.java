@@ -11,7 +11,7 @@ import java.nio.file.Path;
  * The command {@code heddlectl}. The bundle of {@code northbound} leaves it out, because it is a
  * program of its own, so its classes come from the folder of that module.
  */
-final class Heddlectl {
+public final class Heddlectl {
   private static final Path CLASSES = Path.of("../northbound/target/classes/");
   private static final Method RUN = load();
 
@@ -30,7 +30,7 @@ final class Heddlectl {
   }
 
   /** Runs the command with these arguments and returns its exit status. */
-  static int run(PrintWriter out, PrintWriter errors, String... arguments) {
+  public static int run(PrintWriter out, PrintWriter errors, String... arguments) {
     try {
       return (int) RUN.invoke(null, out, errors, arguments);
     } catch (ReflectiveOperationException e) {

@@ -38,6 +38,7 @@ import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.grpc.ApiLimits;
 import io.heddle.northbound.grpc.GrpcServer;
 import io.heddle.northbound.grpc.GrpcSettings;
+import io.heddle.northbound.migration.follower.OvnFollower;
 import io.heddle.northbound.ovsdb.OvsdbServer;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.northbound.raft.RaftStore;
@@ -221,6 +222,7 @@ public final class PlainController implements AutoCloseable {
                                   .tls(tls)
                                   .openFlowTls(tls.isPresent()))));
       ovsdb.start();
+      part(new OvnFollower(store, store.membership(), problems));
       part(
           new GrpcServer(
               store,

@@ -1,12 +1,6 @@
 package io.heddle.northbound.client;
 
-import io.heddle.northbound.client.Heddlectl.FailedException;
-import io.heddle.northbound.rowfile.UnusableFile;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,33 +28,13 @@ final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (Files.isDirectory(file)) {
-      throw new FailedException(
-          ErrorMessages.USAGE, List.of(file.toAbsolutePath() + " is a folder; name a file in it"));
-    }
+    var output = new OutputFile(file);
     byte[] rows;
     try (var client = heddlectl.connect(spec.commandLine())) {
       rows = client.backup(staleOk);
     }
-    // A new file first, so that the old one is replaced only by a complete one.
-    var next = file.toAbsolutePath().resolveSibling(file.getFileName() + ".new");
-    try {
-      Files.write(next, rows);
-      Files.move(next, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
-    } catch (IOException e) {
-      delete(next);
-      throw new FailedException(ErrorMessages.USAGE, List.of(UnusableFile.unwritable(file, e)));
-    }
+    output.write(rows);
     spec.commandLine().getOut().printf("Wrote %,d bytes to %s.%n", rows.length, file);
     return 0;
-  }
-
-  private static void delete(Path unfinished) {
-    try {
-      Files.deleteIfExists(unfinished);
-    } catch (IOException e) {
-      // The folder is unusable, which the command reports.
-      return;
-    }
   }
 }

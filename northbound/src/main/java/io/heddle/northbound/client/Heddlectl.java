@@ -69,6 +69,8 @@ public final class Heddlectl {
     COMMANDS.put("audit", AuditCommand.class);
     COMMANDS.put("backup", BackupCommand.class);
     COMMANDS.put("restore", RestoreCommand.class);
+    COMMANDS.put("migrate", MigrateCommand.class);
+    COMMANDS.put("export", ExportCommand.class);
     COMMANDS.put("cluster", ClusterCommand.class);
     COMMANDS.put("log", LogCommand.class);
     COMMANDS.put("certificates", CertificatesCommand.class);
@@ -158,7 +160,10 @@ public final class Heddlectl {
     var line = new CommandLine(heddlectl);
     commands(List.of(arguments)).forEach(line::addSubcommand);
     var version = line.getCommandSpec().version();
-    line.getSubcommands().values().forEach(c -> c.getCommandSpec().version(version));
+    for (var command : line.getSubcommands().values()) {
+      command.getCommandSpec().version(version);
+      command.getSubcommands().values().forEach(step -> step.getCommandSpec().version(version));
+    }
     var ordered = ArgumentOrder.commandFirst(List.of(arguments), COMMANDS.keySet());
     int status =
         line.setOut(out)

@@ -7,6 +7,7 @@ import io.heddle.northbound.access.Role;
 import io.heddle.v1.api.AuditGrpc;
 import io.heddle.v1.api.ClusterGrpc;
 import io.heddle.v1.api.NorthboundGrpc;
+import io.heddle.v1.api.OvnMigrationGrpc;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -33,6 +34,7 @@ final class MethodRoles {
               NorthboundGrpc.getTraceMethod(),
               NorthboundGrpc.getGetActivityMethod(),
               ClusterGrpc.getGetMembersMethod(),
+              OvnMigrationGrpc.getGetMigrationMethod(),
               ServerReflectionGrpc.getServerReflectionInfoMethod(),
               olderReflection()),
           Role.AGENT,
@@ -46,6 +48,11 @@ final class MethodRoles {
               ClusterGrpc.getRestoreMethod(),
               ClusterGrpc.getSetLogLevelMethod(),
               ClusterGrpc.getReadLogMethod(),
+              OvnMigrationGrpc.getStartMigrationMethod(),
+              OvnMigrationGrpc.getSetHostControllerMethod(),
+              OvnMigrationGrpc.getFinishMigrationMethod(),
+              OvnMigrationGrpc.getCancelMigrationMethod(),
+              OvnMigrationGrpc.getExportDatabaseMethod(),
               AuditGrpc.getListCommitsMethod()));
 
   private MethodRoles() {}

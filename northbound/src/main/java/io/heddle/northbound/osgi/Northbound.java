@@ -35,6 +35,7 @@ import io.heddle.northbound.access.AccessException;
 import io.heddle.northbound.grpc.ApiLimits;
 import io.heddle.northbound.grpc.GrpcServer;
 import io.heddle.northbound.grpc.GrpcSettings;
+import io.heddle.northbound.migration.follower.OvnFollower;
 import io.heddle.northbound.ovsdb.OvsdbServer;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.northbound.raft.RaftStore;
@@ -119,6 +120,7 @@ public final class Northbound {
   private final ConfigurationNumbers numbers;
   private final ChassisNumbers chassisNumbers;
   private final HostingChassis hostingChassis;
+  private final OvnFollower follower;
   private final ChassisSwitches chassisSwitches;
   private final ClusterCounters counters;
   private final ClusterActivity activity;
@@ -209,6 +211,7 @@ public final class Northbound {
     access.watch(AccessControl.WATCH, fault -> report(fault, problems));
     this.chassisNumbers = new ChassisNumbers(store, progress, Clock.systemUTC());
     this.hostingChassis = new HostingChassis(store, store.membership());
+    this.follower = new OvnFollower(store, store.membership(), problems);
     this.chassisSwitches = new ChassisSwitches(store, store.membership(), problems);
     this.divider = new ChassisDivider(store, store.membership());
     this.silent = new SilentMembers(store.cluster(), problems);
@@ -317,6 +320,7 @@ public final class Northbound {
     divider.close();
     cluster.unregister();
     chassisSwitches.close();
+    follower.close();
     hostingChassis.close();
     chassisNumbers.close();
     numbers.close();

@@ -306,6 +306,10 @@ public final class HeddleClient implements AutoCloseable {
     return ask(CALL_TIME, api -> api.getStatus(GetStatusRequest.getDefaultInstance()));
   }
 
+  public MigrationClient migration() {
+    return new MigrationClient(servers);
+  }
+
   /** Lists commits and who made them. */
   public ListCommitsResponse commits(ListCommitsRequest request) {
     return servers.ask(
