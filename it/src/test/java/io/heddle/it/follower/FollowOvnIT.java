@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.it.follower.RunningOvn.Version;
+import io.heddle.model.Edit;
 import io.heddle.model.FreePort;
 import io.heddle.model.migration.HostController;
 import io.heddle.model.problem.Impact;
@@ -17,6 +18,7 @@ import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.MacBinding;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -83,12 +85,17 @@ class FollowOvnIT extends FollowerTestBase {
   void continuesAfterRestartsOfBothSides() throws Exception {
     begin(Version.INSTALLED);
     heddle.start(ovn);
+    var learned = MacBinding.newBuilder().setLogicalPort("lr0-pub").setIp("198.51.100.9");
+    heddle.observe(Edit.put(learned.setMac("02:00:00:00:00:01").build()));
+    becomes("02:00:00:00:00:01", () -> ovn.run("sb --bare --columns=mac list MAC_Binding"));
     closeHeddle();
+    ovn.run("sb --all destroy MAC_Binding");
     ovn.run(
         "nb lsp-del vm1 -- lsp-add sw0 vm3 -- lsp-set-addresses vm3 dynamic; sb lsp-bind vm3 hv2 -- chassis-del hv1");
     openHeddle();
     assertFollows();
     becomes(List.of("hv2"), () -> heddle.claims("vm3"));
+    becomes(Map.of(), () -> heddle.store.snapshot().rows(MacBinding.class));
     assertFalse(heddle.succeed("migrate", "status").contains("hv1"));
 
     ovn.stop("nb");
@@ -226,7 +233,7 @@ class FollowOvnIT extends FollowerTestBase {
     ovn.stop("nb");
     ovn.startDatabases();
     ovn.run("nb ls-add last");
-    eventually("the fault ends", () -> !heddle.succeed("migrate", "status").contains("Fault"));
+    heddle.uuid(LogicalSwitch.class, "last");
     heddle.succeed("migrate", "finish");
 
     assertEquals(ovn.rows(ovn.northbound()), ovn.rows(heddle.northbound));

@@ -103,9 +103,10 @@ class MovedHostsIT extends FollowerTestBase {
   void chassisOfMovedHostsStayInOvn() throws Exception {
     moveOneHost(Version.OVN_25_03);
     // ovn-controller deletes its chassis when it is stopped as usual.
-    ovn.run("sb chassis-del hv1");
+    ovn.run("sb set Chassis hv2 transport_zones=east -- chassis-del hv1");
     assertBound("vm1", "hv1");
     assertEquals("\"true\"", ovn.run("sb get Chassis hv1 other_config:ct-no-masked-label"));
+    assertEquals("[east]", ovn.run("sb get Chassis hv1 transport_zones"));
     assertEquals("hv1", ovn.run("sb --bare --columns=chassis_name find Encap ip=192.0.2.1"));
 
     heddle.observe(Edit.put(ChassisPrivate.newBuilder().setChassis("hv1").setNbCfg(77).build()));

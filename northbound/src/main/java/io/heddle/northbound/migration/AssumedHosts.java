@@ -1,10 +1,10 @@
 package io.heddle.northbound.migration;
 
-import io.heddle.model.net.BridgeMappings;
 import com.google.protobuf.Message;
 import io.heddle.model.Edit;
 import io.heddle.model.ProviderPort;
 import io.heddle.model.apply.StateMachine;
+import io.heddle.model.net.BridgeMappings;
 import io.heddle.model.schema.RequestedChassis;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
@@ -46,8 +46,7 @@ final class AssumedHosts {
     var mappings = networks.stream().map(n -> n + ":" + n).collect(Collectors.joining(","));
     int number = 0;
     for (var name : names) {
-      var chassis =
-          Chassis.newBuilder().setName(name).putOtherConfig(BridgeMappings.KEY, mappings);
+      var chassis = Chassis.newBuilder().setName(name).putOtherConfig(BridgeMappings.KEY, mappings);
       var encap =
           Encap.newBuilder()
               .setChassis(name)

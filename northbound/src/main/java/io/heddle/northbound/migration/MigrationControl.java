@@ -140,9 +140,13 @@ public final class MigrationControl {
           return withState(snapshot, Migrations.FINISHING);
         });
     var left = await(Migrations.FINISHING, FINISH_TIME);
-    var still = Migrations.of(fresh());
+    commit(
+        snapshot ->
+            Migrations.row(snapshot).isEmpty()
+                ? Transaction.getDefaultInstance()
+                : withState(snapshot, Migrations.FOLLOWING));
+    var still = Migrations.of(store.snapshot());
     if (still.isPresent()) {
-      commit(snapshot -> withState(snapshot, Migrations.FOLLOWING));
       requireMoved(still.get());
       throw new MigrationException(
           "Heddle cannot take OVN's last changes: "
@@ -179,8 +183,9 @@ public final class MigrationControl {
         + (more > 0 ? " and " + more + " more" : "");
   }
 
+  /** The follower writes the fault again if it still exists. */
   private static Transaction withState(Snapshot snapshot, String state) throws MigrationException {
-    var next = migration(snapshot).toBuilder().setState(state).build();
+    var next = migration(snapshot).toBuilder().setState(state).clearFault().build();
     return Migrations.replace(Migrations.row(snapshot).orElseThrow(), next);
   }
 

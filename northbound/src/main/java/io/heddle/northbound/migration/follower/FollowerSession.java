@@ -35,7 +35,8 @@ final class FollowerSession implements AutoCloseable {
   /**
    * @param news called after each commit
    */
-  FollowerSession(Store store, OvnConnections ovn, long follower, Runnable news) {
+  FollowerSession(
+      Store store, OvnConnections ovn, long follower, FollowerMemory memory, Runnable news) {
     this.target = Target.of(store);
     this.ovn = ovn;
     this.network = ovn.network();
@@ -51,10 +52,10 @@ final class FollowerSession implements AutoCloseable {
         List.of(
             new RemoteHosts(network),
             new RemoteBindings(network),
-            new VirtualParents(network),
+            new VirtualParents(network, memory.virtualParents()),
             new OwnHosts(network),
             new OwnBindings(network),
-            new MacBindings(network),
+            new MacBindings(network, memory.macBindings()),
             new ProbeResults(network),
             new MulticastGroups(network),
             new RouterZones(network));

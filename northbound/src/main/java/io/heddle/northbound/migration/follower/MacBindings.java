@@ -31,7 +31,7 @@ final class MacBindings implements Step {
   private static final Duration AGAIN = Duration.ofSeconds(1);
 
   private final OvnNetwork network;
-  private final TwoWay<List<String>> addresses = new TwoWay<>();
+  private final TwoWay<List<String>> addresses;
 
   /** Each a router's port and an IP address. */
   private final Set<List<String>> unchecked = new LinkedHashSet<>();
@@ -39,7 +39,8 @@ final class MacBindings implements Step {
   private final Set<List<String>> deleted = new HashSet<>();
   private long deletedAt;
 
-  MacBindings(OvnNetwork network) {
+  MacBindings(OvnNetwork network, TwoWay<List<String>> addresses) {
+    this.addresses = addresses;
     this.network = network;
   }
 
@@ -63,7 +64,7 @@ final class MacBindings implements Step {
     }
   }
 
-  private static List<String> key(Row row) {
+  static List<String> key(Row row) {
     var binding = row.as(MacBinding.class);
     return List.of(binding.getLogicalPort(), binding.getIp());
   }

@@ -9,7 +9,7 @@ import io.heddle.model.migration.Migrations;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
-import io.heddle.northbound.ovsdb.client.Replica;
+import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Migration;
 import java.io.IOException;
 import java.time.Duration;
@@ -49,7 +49,7 @@ public final class OvnFollower implements AutoCloseable {
   private volatile boolean closed;
 
   // Used only by the thread.
-  private final Replica.Indexes indexes = new Replica.Indexes();
+  private FollowerMemory memory = FollowerMemory.of(Snapshot.empty());
   private final long number = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
 
   public OvnFollower(Store store, Membership membership, Problems problems) {
@@ -93,9 +93,12 @@ public final class OvnFollower implements AutoCloseable {
   /** Returns false after a failure. */
   private boolean follow(Migration migration) throws InterruptedException {
     try {
-      change(row -> row.setFollower(number));
-      try (var ovn = OvnConnections.open(migration, indexes, news::release);
-          var session = new FollowerSession(store, ovn, number, news::release)) {
+      if (migration.getFollower() != number) {
+        change(row -> row.setFollower(number));
+        memory = FollowerMemory.of(store.snapshot());
+      }
+      try (var ovn = OvnConnections.open(migration, memory.indexes(), news::release);
+          var session = new FollowerSession(store, ovn, number, memory, news::release)) {
         LOG.info(
             "Following OVN at {} and {}", migration.getNorthbound(), migration.getSouthbound());
         for (var now = continued(migration); now.isPresent(); now = continued(migration)) {

@@ -74,10 +74,24 @@ final class OwnHosts extends WholeStep {
               "options", Values.pairs(Map.of("csum", encap.getOptionsOrDefault("csum", "true"))));
       values.put("encaps", Values.row(round.insert(OvnNetwork.ENCAP, endpoint)));
     }
+    if (registered.isEmpty()) {
+      values.put("transport_zones", transportZones());
+    }
     registered.ifPresent(row -> round.update(row, values));
     return registered
         .map(DatabaseRow::uuid)
         .orElseGet(() -> round.insert(OvnNetwork.CHASSIS, values));
+  }
+
+  /** Returns all zones, because OVN's hosts have tunnels only to chassis in one of their own. */
+  private Datum transportZones() {
+    Datum zones = Datum.Atoms.EMPTY;
+    for (var chassis : network.chassis()) {
+      for (var zone : chassis.get("transport_zones").keys()) {
+        zones = zones.with(zone);
+      }
+    }
+    return zones;
   }
 
   /**

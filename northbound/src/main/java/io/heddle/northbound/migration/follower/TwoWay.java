@@ -14,8 +14,12 @@ final class TwoWay<K> {
    */
   boolean isHeddleRight(K key, String ovn, String heddle) {
     if (ovn.equals(heddle)) {
-      agreed.compute(key, (k, old) -> ovn.isEmpty() ? null : ovn);
+      agree(key, ovn);
     }
     return ovn.equals(agreed.getOrDefault(key, ""));
+  }
+
+  void agree(K key, String value) {
+    agreed.compute(key, (k, old) -> value.isEmpty() ? null : value);
   }
 }

@@ -9,10 +9,11 @@ import java.util.Map;
 final class VirtualParents extends PortStep {
   private static final String PARENT = "virtual_parent";
 
-  private final TwoWay<String> parents = new TwoWay<>();
+  private final TwoWay<String> parents;
 
-  VirtualParents(OvnNetwork network) {
+  VirtualParents(OvnNetwork network, TwoWay<String> parents) {
     super(network);
+    this.parents = parents;
   }
 
   @Override
@@ -25,7 +26,9 @@ final class VirtualParents extends PortStep {
     if (port.isEmpty() || ovn.equals(heddle)) {
       return;
     }
-    if (heddleIsRight) {
+    // OVN's hosts name only their own VMs, so any other parent is one that Heddle wrote earlier.
+    if (heddleIsRight
+        || (!heddle.isEmpty() && round.holder(ovn).filter(round::isOfHeddle).isPresent())) {
       round.update(binding.orElseThrow(), Map.of(PARENT, Values.optional(heddle)), PARENT);
     } else {
       var next = LogicalSwitchPort.newBuilder();
