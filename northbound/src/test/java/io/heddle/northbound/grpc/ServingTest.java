@@ -104,6 +104,7 @@ class ServingTest {
             "heddle.v1.Northbound",
             "heddle.v1.Audit",
             "heddle.v1.Cluster",
+            "heddle.v1.OvnMigration",
             "grpc.health.v1.Health",
             "grpc.reflection.v1.ServerReflection",
             "grpc.reflection.v1alpha.ServerReflection"),
