@@ -102,6 +102,7 @@
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.activity.OwnActivity",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.activity.LossyTunnels",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.Reachability",
+              osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.AccessAnalysis",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.LogLevels",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.tls.ListenerTls"
             </Provide-Capability>

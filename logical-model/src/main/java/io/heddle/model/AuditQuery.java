@@ -95,7 +95,8 @@ public record AuditQuery(
         record.getChangesList().stream().map(AuditQuery::words).collect(Collectors.joining(", ")));
   }
 
-  private static String who(Origin origin) {
+  /** Formats the identity of a client; empty if it was not authenticated. */
+  public static String who(Origin origin) {
     return switch (origin.getProof()) {
       case CERTIFICATE -> "certificate " + origin.getWho();
       case TOKEN -> "token " + origin.getWho();

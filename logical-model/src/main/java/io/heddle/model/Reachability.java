@@ -3,6 +3,7 @@ package io.heddle.model;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.counter.LivePath;
 import io.heddle.v1.RowId;
+import io.heddle.v1.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Answers whether a logical port reaches another one. The compiler registers itself here when it
- * starts. Before that, questions fail.
+ * Answers whether a logical port reaches another one, and what a transaction would do to the flows.
+ * The compiler registers itself here when it starts. Before that, questions fail.
  */
 public final class Reachability {
   /** Something that happens to a packet on a host. */
@@ -116,6 +117,16 @@ public final class Reachability {
       return CompletableFuture.failedFuture(
           new IllegalStateException("packets cannot be traced here"));
     }
+
+    /**
+     * Applies a transaction to the newest compiled revision, without committing it.
+     *
+     * @param revision that revision is at least this one
+     */
+    default CompletableFuture<Forecast> forecast(Transaction transaction, long revision) {
+      return CompletableFuture.failedFuture(
+          Store.UnavailableException.untouched("the compiler has not started yet"));
+    }
   }
 
   private volatile Source source =
@@ -130,6 +141,11 @@ public final class Reachability {
   /** Traces one packet; see {@link Source}. */
   public CompletableFuture<Answer> trace(String port, String packet, List<String> states) {
     return source.trace(port, packet, states);
+  }
+
+  /** Tells what a transaction would do; see {@link Source}. */
+  public CompletableFuture<Forecast> forecast(Transaction transaction, long revision) {
+    return source.forecast(transaction, revision);
   }
 
   /** Returns the steps as lines of text, with a line before those of the reply. */

@@ -36,6 +36,9 @@ public final class DeltaReplay {
       assertEquals(after.allIndexes(), found.allIndexes());
       assertEquals(after.pools, found.pools);
       assertEquals(after.receipts, found.receipts);
+      assertEquals(after.history.newest(), found.history.newest());
+      assertEquals(after.history.completeAfter(), found.history.completeAfter());
+      assertEquals(after.history.held().size(), found.history.held().size());
       assertSame(after.addresses, found.addresses);
       assertSame(after.invalid, found.invalid);
       assertEquals(

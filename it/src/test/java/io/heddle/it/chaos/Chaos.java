@@ -13,6 +13,7 @@ import io.heddle.it.Northbound;
 import io.heddle.it.lab.Host;
 import io.heddle.model.Edit;
 import io.heddle.model.schema.Schema;
+import io.heddle.model.state.History;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
 import io.heddle.v1.Chassis;
@@ -63,9 +64,10 @@ final class Chaos implements AutoCloseable {
   /**
    * Limit for a member's disk usage, however much was written: a few log files of 32 MB, and up to
    * four copies of the state, because a snapshot and a checkpoint are replaced only once the next
-   * one is complete. After half an hour the usage was 127 MB.
+   * one is complete. After half an hour the usage was 127 MB without the history, of which each
+   * copy has one.
    */
-  private static final long DISK_BYTES = 160L << 20;
+  private static final long DISK_BYTES = (160L << 20) + 4 * History.BYTES;
 
   /** Far longer than any operation takes that completes at all. */
   private static final Duration NEVER = Duration.ofMinutes(3);

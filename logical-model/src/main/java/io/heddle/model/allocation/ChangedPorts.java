@@ -58,10 +58,11 @@ public record ChangedPorts(PendingTransaction draft, UsedAddresses used) {
     return old.isEmpty() || now.isEmpty() || !same(old.get(), now.get());
   }
 
-  /** Ignores allocated addresses, which only the allocation itself writes. */
+  /** Allocated addresses differ only if a rollback writes them. */
   private static boolean same(LogicalSwitchPort one, LogicalSwitchPort other) {
     return one.getLogicalSwitch().equals(other.getLogicalSwitch())
         && UsedAddresses.end(one).equals(UsedAddresses.end(other))
+        && one.getDynamicAddresses().equals(other.getDynamicAddresses())
         && one.getAddressesList().equals(other.getAddressesList());
   }
 

@@ -130,7 +130,8 @@ public final class NumberAllocation {
       write(row, column, 0);
       return;
     }
-    var old = draft.old(new RowIdentity(row.kind(), row.uuid()));
+    var place = new RowIdentity(row.kind(), row.uuid());
+    var old = draft.old(place);
     if (old.isEmpty() && number(column, row.value()) == 0) {
       return;
     }
@@ -141,7 +142,7 @@ public final class NumberAllocation {
     int kept = stays ? number(column, old.get().value()) : 0;
     int written = number(column, row.value());
     boolean carriedOver = !stays && old.map(o -> number(column, o.value())).orElse(0) == written;
-    int wanted = written == 0 || carriedOver ? kept : written;
+    int wanted = (written == 0 || carriedOver) && !draft.restores(place) ? kept : written;
     if (wanted == 0) {
       write(row, column, 0);
       return;

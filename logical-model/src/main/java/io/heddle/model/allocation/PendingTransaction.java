@@ -67,6 +67,9 @@ public interface PendingTransaction {
   /** Writes the addresses allocated to a port for "dynamic"; empty for none. */
   void assign(UUID port, String text);
 
+  /** Returns whether a rollback writes the row, which then gets exactly the numbers in it. */
+  boolean restores(RowIdentity place);
+
   /** Returns whether rows are only reinterpreted, without having been written. */
   boolean rereads();
 

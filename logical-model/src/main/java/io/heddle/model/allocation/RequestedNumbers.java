@@ -55,6 +55,7 @@ public final class RequestedNumbers {
     }
     draft.places().forEach(this::refuseInvalid);
     var requests = requests(draft.places(), draft::row);
+    requests.removeIf(this::wasUnserved);
     requests.stream().filter(this::isHeld).forEach(this::meet);
     requests.stream().filter(request -> !isHeld(request)).forEach(this::meet);
   }
@@ -62,6 +63,15 @@ public final class RequestedNumbers {
   /** Returns whether the row already has the number that it requests. */
   boolean isMet(RowIdentity place) {
     return met.contains(place);
+  }
+
+  /** Returns whether a rollback restores a row that did not have the number that it requested. */
+  private boolean wasUnserved(Request request) {
+    return draft.restores(request.place())
+        && !request
+            .column()
+            .value(draft.row(request.place()).orElseThrow().value())
+            .equals(request.number());
   }
 
   private static List<Request> requests(

@@ -167,9 +167,12 @@ public final class SubnetAllocation {
     }
   }
 
-  /** Returns the block that the switch had before the draft. */
+  /**
+   * Returns the block that the switch had before the draft, or before the commit that it undoes.
+   */
   private OptionalLong old(Request request) {
-    var old = config(draft.old(request.place));
+    var place = request.place;
+    var old = config(draft.restores(place) ? draft.row(place) : draft.old(place));
     return SubnetPool.isNamed(old) ? request.pool.block(old) : OptionalLong.empty();
   }
 

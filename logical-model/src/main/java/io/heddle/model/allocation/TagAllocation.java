@@ -66,6 +66,7 @@ public final class TagAllocation {
         .old(place)
         .map(row -> row.as(LogicalSwitchPort.class))
         .filter(old -> asks(old) || isTag(old.getTagRequest()))
+        .filter(old -> !draft.restores(place))
         .filter(old -> port.hasTag() && old.hasTag() && old.getTag() == port.getTag())
         .isPresent();
   }

@@ -36,6 +36,7 @@ public final class StateDeltas {
     var after = applied.snapshot();
     boolean more =
         !transaction.getBackup().isEmpty()
+            || transaction.getRollback() != 0
             || after.addresses != before.addresses
             || after.invalid != before.invalid;
     if (more || applied.changes().isEmpty()) {
@@ -123,6 +124,7 @@ public final class StateDeltas {
     }
     var cursors = new LinkedHashMap<String, Integer>();
     effect.getCursorsList().forEach(cursor -> cursors.put(cursor.getPool(), cursor.getLast()));
-    return Optional.of(draft.replayed(cursors, request, effect.getReceipt()));
+    var replayed = draft.replayed(cursors, request, effect.getReceipt());
+    return Optional.of(HistoryUpdate.follow(before, effect.getAsked(), replayed));
   }
 }

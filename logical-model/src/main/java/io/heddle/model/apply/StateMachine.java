@@ -13,18 +13,17 @@ import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.schema.Uuids;
 import io.heddle.model.schema.Violation;
+import io.heddle.model.state.Configuration;
 import io.heddle.model.state.Draft;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Outcome.Reason;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.TransactionResult;
 import io.heddle.v1.Operation;
-import io.heddle.v1.Precondition;
 import io.heddle.v1.Put;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.RowId;
 import io.heddle.v1.RowRef;
-import io.heddle.v1.RowVersion;
 import io.heddle.v1.Transaction;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -50,15 +49,27 @@ public final class StateMachine {
 
   private StateMachine(Snapshot before, Transaction transaction) {
     this.before = before;
-    this.transaction = transaction;
     this.formatVersion = FormatVersion.of(before);
-    this.draft =
-        new Draft(
-            before, transaction.getObservation() ? Draft.Writer.OBSERVER : Draft.Writer.CLIENT);
+    this.transaction = NewerParts.without(transaction, formatVersion);
+    this.draft = new Draft(before, writer(this.transaction));
+  }
+
+  private static Draft.Writer writer(Transaction transaction) {
+    if (transaction.getRollback() != 0) {
+      // The earlier rows may be those of an OVSDB client.
+      return Draft.Writer.OVN;
+    }
+    return transaction.getObservation() ? Draft.Writer.OBSERVER : Draft.Writer.CLIENT;
   }
 
   public static TransactionResult apply(Snapshot before, Transaction transaction) {
-    return Reinterpretation.follow(before, execute(before, transaction));
+    return GuardAdmission.follow(before, transaction, preview(before, transaction));
+  }
+
+  /** Returns what {@link #apply} does once the transaction is checked against the guards. */
+  public static TransactionResult preview(Snapshot before, Transaction transaction) {
+    var applied = Reinterpretation.follow(before, execute(before, transaction));
+    return HistoryUpdate.follow(before, transaction, applied);
   }
 
   private static TransactionResult execute(Snapshot before, Transaction transaction) {
@@ -78,15 +89,45 @@ public final class StateMachine {
     if (known.isPresent()) {
       return unchanged(new Outcome.Committed(known.get()));
     }
-    var refused = exceeded().or(this::unmet);
+    var refused = exceeded().or(() -> new Preconditions(before).unmet(transaction));
     if (refused.isPresent()) {
       return unchanged(refused.get());
     }
-    for (int i = 0; i < transaction.getOperationsCount(); i++) {
-      targets.add(perform(i, transaction.getOperations(i)));
+    long undone = transaction.getRollback();
+    long confirmed = transaction.getConfirm();
+    boolean writes = transaction.getOperationsCount() > 0 || !transaction.getOwner().isEmpty();
+    if ((undone != 0 && confirmed != 0) || (writes && (undone != 0 || confirmed != 0))) {
+      violation(-1, "", undone != 0 ? "rollback" : "confirm", "needs a transaction of its own");
+    } else if (undone != 0) {
+      return rollback(undone);
+    } else if (confirmed == 0) {
+      write();
+    } else if (!Confirmations.end(draft, confirmed)) {
+      report(Confirmations.tooLate(before, confirmed));
+    }
+    return violations.isEmpty() ? commit() : unchanged(invalid());
+  }
+
+  private void write() {
+    var operations =
+        transaction.getOwner().isEmpty()
+            ? transaction.getOperationsList()
+            : Pruning.operations(before, transaction, this::report);
+    for (int i = 0; i < operations.size(); i++) {
+      targets.add(perform(i, operations.get(i)));
     }
     draft.settle().forEach(this::report);
-    return violations.isEmpty() ? commit() : unchanged(invalid());
+  }
+
+  private TransactionResult rollback(long revision) {
+    var refused = Rollback.of(before, revision, draft);
+    if (refused.isPresent()) {
+      return unchanged(refused.get());
+    }
+    for (var change : Configuration.changes(draft.changes())) {
+      targets.add(Optional.of(new Target(change.kind(), change.uuid())));
+    }
+    return commit();
   }
 
   private TransactionResult unchanged(Outcome outcome) {
@@ -104,52 +145,7 @@ public final class StateMachine {
         : Optional.of(new Outcome.Refused(Reason.LIMIT, tooMuch));
   }
 
-  private Optional<Outcome> unmet() {
-    var unmet = new ArrayList<Violation>();
-    for (int i = 0; i < transaction.getPreconditionsCount(); i++) {
-      var field = "preconditions[" + i + "]";
-      unmet(transaction.getPreconditions(i))
-          .ifPresent(why -> unmet.add(new Violation(-1, "", field, why)));
-    }
-    return unmet.isEmpty()
-        ? Optional.empty()
-        : Optional.of(new Outcome.Refused(Reason.CONFLICT, unmet));
-  }
-
-  private Optional<String> unmet(Precondition precondition) {
-    return switch (precondition.getConditionCase()) {
-      case REVISION ->
-          precondition.getRevision() == before.revision()
-              ? Optional.empty()
-              : Optional.of("the store is at revision " + before.revision());
-      case ROW -> unmet(precondition.getRow());
-      case CONDITION_NOT_SET -> Optional.of("the precondition is empty");
-    };
-  }
-
-  /**
-   * An ambiguous or malformed reference fails the precondition, even if it expects that the row
-   * does not exist.
-   */
-  private Optional<String> unmet(RowVersion expected) {
-    var ref = expected.getRow();
-    var kind = known(Schema.rows().kind(ref.getKind()));
-    if (kind.isEmpty()) {
-      return Optional.of(noKind(ref.getKind()));
-    }
-    if (!ref.getUuid().isEmpty() && Uuids.parse(ref.getUuid()).isEmpty()) {
-      return Optional.of(ref.getUuid() + " is not a UUID");
-    }
-    if (ref.getUuid().isEmpty() && before.named(kind.get(), ref.getName()).size() > 1) {
-      return Optional.of("several rows have the name " + describe(ref) + ": select one by UUID");
-    }
-    long version = before.find(kind.get(), ref).map(Row::version).orElse(0L);
-    return version == expected.getVersion()
-        ? Optional.empty()
-        : Optional.of(describe(ref) + " has version " + version);
-  }
-
-  private static String describe(RowRef ref) {
+  static String describe(RowRef ref) {
     return ref.getKind() + " " + (ref.getUuid().isEmpty() ? ref.getName() : ref.getUuid());
   }
 
@@ -179,7 +175,7 @@ public final class StateMachine {
         : Migrations.refusal(before).filter(why -> OvnSchema.of(kind).isPresent());
   }
 
-  private static String noKind(String name) {
+  static String noKind(String name) {
     var simple = name.substring(name.lastIndexOf('.') + 1);
     return Schema.rows().kind(simple).isPresent()
         ? "a row of kind " + simple + " " + NewerParts.CAUSE
@@ -325,6 +321,14 @@ public final class StateMachine {
     var changes = draft.changes();
     long revision = changes.isEmpty() ? before.revision() : before.revision() + 1;
     var receipt = Receipt.newBuilder().setRevision(revision);
+    if (transaction.getConfirmWithinSeconds() != 0 && !Configuration.changes(changes).isEmpty()) {
+      var full = Confirmations.exceeded(draft);
+      if (full.isPresent()) {
+        return unchanged(new Outcome.Refused(Reason.LIMIT, List.of(full.get())));
+      }
+      receipt.setConfirmBy(Confirmations.begin(draft, revision, transaction));
+      changes = draft.changes();
+    }
     for (var target : targets) {
       receipt.addRows(target.map(this::rowId).orElse(RowId.getDefaultInstance()));
     }

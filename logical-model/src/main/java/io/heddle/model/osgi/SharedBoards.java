@@ -1,5 +1,6 @@
 package io.heddle.model.osgi;
 
+import io.heddle.model.AccessAnalysis;
 import io.heddle.model.LogLevels;
 import io.heddle.model.Progress;
 import io.heddle.model.Reachability;
@@ -65,6 +66,7 @@ public final class SharedBoards {
     context.registerService(LossyTunnels.class, new LossyTunnels(), null);
     context.registerService(SwitchCounters.class, new SwitchCounters(), null);
     context.registerService(Reachability.class, new Reachability(), null);
+    context.registerService(AccessAnalysis.class, new AccessAnalysis(), null);
     context.registerService(LogLevels.class, new LogLevels(), null);
     context.registerService(ListenerTls.class, listenerTls, null);
   }

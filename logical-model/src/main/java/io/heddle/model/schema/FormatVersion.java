@@ -132,6 +132,12 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, clients of the southbound database can write remote chassis. */
   public static final int REMOTE_CHASSIS = 7;
 
+  /**
+   * From this version on, snapshots have a history, and transactions can have an owner, need a
+   * confirmation and roll commits back.
+   */
+  public static final int HISTORY = 7;
+
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
 

@@ -30,6 +30,12 @@ public final class ModelLimits {
   /** Characters of a request ID. */
   public static final int REQUEST_ID_LENGTH = 128;
 
+  /** Characters of the owner of a transaction's rows. */
+  public static final int OWNER_LENGTH = 255;
+
+  /** Commits that wait for a confirmation at the same time. */
+  public static final int UNCONFIRMED_COMMITS = 10;
+
   /** Request IDs with a stored receipt; the oldest are removed first. */
   public static final int REMEMBERED_REQUESTS = 10_000;
 

@@ -27,7 +27,7 @@ public record Violation(int operation, String row, String field, String message)
 
   @Override
   public String toString() {
-    var where = field.isEmpty() ? row : row + " " + field;
+    var where = field.isEmpty() || row.isEmpty() ? row + field : row + " " + field;
     return where.isEmpty() ? message : where + ": " + message;
   }
 }

@@ -32,6 +32,11 @@ public record Change(Kind kind, UUID uuid, Optional<Row> before, Optional<Row> a
     return row.isPresent() ? row.get().value().getSerializedSize() : 0;
   }
 
+  /** Returns the change that undoes this one. */
+  public Change inverse() {
+    return new Change(kind, uuid, after, before);
+  }
+
   /** Merges this change with a later one of the same row. */
   public Change then(Change other) {
     return new Change(kind, uuid, before, other.after);

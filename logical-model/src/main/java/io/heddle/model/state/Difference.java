@@ -11,11 +11,20 @@ import java.util.Optional;
 public final class Difference {
   private Difference() {}
 
+  @SuppressWarnings("ReferenceEquality") // Unchanged parts of snapshots are the same objects.
   public static List<Change> between(Snapshot before, Snapshot after) {
     var changes = new ArrayList<Change>();
     for (var kind : Schema.rows().kinds()) {
-      gone(kind, before, after, changes);
-      written(kind, before, after, changes);
+      if (before.rows(kind) == after.rows(kind)) {
+        continue;
+      }
+      var written = new ArrayList<Change>();
+      written(kind, before, after, written);
+      long added = written.stream().filter(change -> change.before().isEmpty()).count();
+      if (before.rows(kind).size() + added != after.rows(kind).size()) {
+        gone(kind, before, after, changes);
+      }
+      changes.addAll(written);
     }
     return changes;
   }

@@ -24,6 +24,7 @@ import io.heddle.v1.Receipt;
 import io.heddle.v1.RowRef;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -57,6 +58,7 @@ public final class Draft implements PendingTransaction {
   private final long revision;
   private final int formatVersion;
   private final Map<RowIdentity, Integer> touched = new LinkedHashMap<>();
+  private final Set<RowIdentity> restored = new HashSet<>();
   private final List<Violation> violations = new ArrayList<>();
   private final PendingRows rows;
   private final RowCheck rowCheck;
@@ -243,6 +245,23 @@ public final class Draft implements PendingTransaction {
     row(kind, uuid).ifPresent(rows::remove);
   }
 
+  /**
+   * Writes a row as it was at an earlier revision, with its numbers and addresses. A deleted row
+   * also gets its age back, because the oldest row wins a conflict.
+   */
+  public void restore(Row earlier) {
+    var place = new RowIdentity(earlier.kind(), earlier.uuid());
+    touched.put(place, 0);
+    restored.add(place);
+    long created = old(place).orElse(earlier).created();
+    rows.put(new Row(earlier.uuid(), earlier.value(), created, revision));
+  }
+
+  @Override
+  public boolean restores(RowIdentity place) {
+    return restored.contains(place);
+  }
+
   /** Writes a row from a state delta, exactly as the member wrote it that created the delta. */
   public void replay(Kind kind, UUID uuid, Message value) {
     var place = new RowIdentity(kind, uuid);
@@ -265,9 +284,11 @@ public final class Draft implements PendingTransaction {
 
   @Override
   public void write(Kind kind, UUID uuid, Message value) {
-    var old = old(new RowIdentity(kind, uuid));
+    var place = new RowIdentity(kind, uuid);
+    var old = old(place);
     if (old.isEmpty()) {
-      rows.put(new Row(uuid, value, revision, revision));
+      long created = restores(place) ? row(place).orElseThrow().created() : revision;
+      rows.put(new Row(uuid, value, created, revision));
     } else if (old.get().value().equals(value)) {
       rows.put(old.get());
     } else {

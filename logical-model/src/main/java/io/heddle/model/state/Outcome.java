@@ -3,6 +3,7 @@ package io.heddle.model.state;
 import io.heddle.model.relation.OperationResult;
 import io.heddle.model.schema.ModelLimits;
 import io.heddle.model.schema.Violation;
+import io.heddle.v1.GuardResult;
 import io.heddle.v1.Receipt;
 import java.util.List;
 
@@ -18,8 +19,17 @@ public sealed interface Outcome {
    */
   record Executed(long revision, List<OperationResult> results) implements Outcome {}
 
-  /** The transaction was rejected and has no effect. */
-  record Refused(Reason reason, List<Violation> violations) implements Outcome {}
+  /**
+   * The transaction was rejected and has no effect.
+   *
+   * @param guards those that refuse it, if that is the reason
+   */
+  record Refused(Reason reason, List<Violation> violations, List<GuardResult> guards)
+      implements Outcome {
+    public Refused(Reason reason, List<Violation> violations) {
+      this(reason, violations, List.of());
+    }
+  }
 
   enum Reason {
     /** The transaction is invalid, by itself or together with the existing rows. */
@@ -27,6 +37,10 @@ public sealed interface Outcome {
     /** A precondition failed: a row or the store has another version than expected. */
     CONFLICT,
     /** The transaction exceeds one of {@link ModelLimits}. */
-    LIMIT
+    LIMIT,
+    /** The transaction would break a guard, or leave it undecided. */
+    GUARD,
+    /** There are guards, and the transaction was not checked against them in the present state. */
+    STALE
   }
 }

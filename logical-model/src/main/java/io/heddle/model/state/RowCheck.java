@@ -67,7 +67,12 @@ final class RowCheck {
       NewerParts.check(
           row, formatVersion, (field, message) -> draft.violation(row, field, message));
     }
-    uniqueness.check(row, (field, message) -> draft.fault(row, field, message));
+    // OVSDB's indexes keep the rows of its clients unique, but a rollback does not pass them.
+    if (draft.restores(new RowIdentity(row.kind(), row.uuid()))) {
+      uniqueness.check(row, (field, message) -> draft.violation(row, field, message));
+    } else {
+      uniqueness.check(row, (field, message) -> draft.fault(row, field, message));
+    }
     checkBelonging(row);
     checkCount(row);
   }

@@ -29,8 +29,7 @@ public final class Snapshot implements AllRows {
           ExtensionsKt.persistentHashMapOf(),
           UsedAddresses.EMPTY,
           Receipts.NONE,
-          InvalidRows.NONE,
-          false);
+          InvalidRows.NONE);
 
   private final long revision;
   private final PersistentMap<Kind, PersistentMap<UUID, Row>> rows;
@@ -39,10 +38,12 @@ public final class Snapshot implements AllRows {
   public final UsedAddresses addresses;
   public final Receipts receipts;
   public final InvalidRows invalid;
+  public final History history;
 
   /** Whether this is the view without invalid values. */
   private final boolean onlyValid;
 
+  /** Creates a snapshot with an empty history; see {@link #with}. */
   Snapshot(
       long revision,
       PersistentMap<Kind, PersistentMap<UUID, Row>> rows,
@@ -51,7 +52,16 @@ public final class Snapshot implements AllRows {
       UsedAddresses addresses,
       Receipts receipts,
       InvalidRows invalid) {
-    this(revision, rows, indexes, pools, addresses, receipts, invalid, false);
+    this(
+        revision,
+        rows,
+        indexes,
+        pools,
+        addresses,
+        receipts,
+        invalid,
+        History.after(revision),
+        false);
   }
 
   private Snapshot(
@@ -62,6 +72,7 @@ public final class Snapshot implements AllRows {
       UsedAddresses addresses,
       Receipts receipts,
       InvalidRows invalid,
+      History history,
       boolean valid) {
     this.revision = revision;
     this.rows = rows;
@@ -70,6 +81,7 @@ public final class Snapshot implements AllRows {
     this.addresses = addresses;
     this.receipts = receipts;
     this.invalid = invalid;
+    this.history = history;
     this.onlyValid = valid;
   }
 
@@ -81,17 +93,24 @@ public final class Snapshot implements AllRows {
   public Snapshot valid() {
     return onlyValid || invalid.isEmpty()
         ? this
-        : new Snapshot(revision, rows, indexes, pools, addresses, receipts, invalid, true);
+        : new Snapshot(revision, rows, indexes, pools, addresses, receipts, invalid, history, true);
   }
 
   /** Returns the same rows with another revision. */
   public Snapshot at(long other) {
-    return new Snapshot(other, rows, indexes, pools, addresses, receipts, invalid);
+    return new Snapshot(other, rows, indexes, pools, addresses, receipts, invalid, history, false);
+  }
+
+  /** Returns the same rows with another history. */
+  public Snapshot with(History other) {
+    return new Snapshot(
+        revision, rows, indexes, pools, addresses, receipts, invalid, other, onlyValid);
   }
 
   /** Returns the same rows with another interpretation. */
   public Snapshot reading(UsedAddresses otherAddresses, InvalidRows otherInvalid) {
-    return new Snapshot(revision, rows, indexes, pools, otherAddresses, receipts, otherInvalid);
+    return new Snapshot(
+        revision, rows, indexes, pools, otherAddresses, receipts, otherInvalid, history, false);
   }
 
   public static Snapshot empty() {

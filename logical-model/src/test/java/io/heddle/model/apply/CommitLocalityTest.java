@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Edit;
+import io.heddle.model.Rollbacks;
 import io.heddle.model.Work;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
@@ -18,6 +19,7 @@ import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import io.heddle.v1.PortBinding;
 import io.heddle.v1.PortGroup;
+import io.heddle.v1.Transaction;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,8 +69,11 @@ class CommitLocalityTest {
 
     /** Returns the work of the leader and of one follower. */
     long commit(List<Operation> operations) {
+      return commit(Edit.observation(operations));
+    }
+
+    long commit(Transaction transaction) {
       var before = snapshot;
-      var transaction = Edit.observation(operations);
       var applied = work.of(() -> StateMachine.apply(before, transaction));
       assertInstanceOf(Outcome.Committed.class, applied.outcome());
       work.run(
@@ -98,6 +103,25 @@ class CommitLocalityTest {
     return Edit.put(
         new UUID(1, number),
         acl.setMatch("outport==@policy && ip4.src==$all_ip4 && ct_mark==" + number).build());
+  }
+
+  /** Unlike observations, the commits of clients enter the history. */
+  @Test
+  void historyAndRollbackAreLocal() {
+    var small = new Cluster(200);
+    var large = new Cluster(Integer.getInteger("locality.ports", 10_000));
+    for (int i = 0; i < 2_000; i++) {
+      large.commit(Edit.transaction(Edit.put(PortGroup.newBuilder().setName("g" + i).build())));
+    }
+    IntFunction<Transaction> add = n -> Edit.transaction(port("new" + n, 0, "dynamic"));
+    Work.assertLocal(
+        "a port of a client", n -> small.commit(add.apply(n)), n -> large.commit(add.apply(n)));
+    Work.assertLocal("a rollback", n -> undoDeletion(small, n), n -> undoDeletion(large, n));
+  }
+
+  private static long undoDeletion(Cluster cluster, int number) {
+    cluster.commit(Edit.transaction(Edit.delete(LogicalSwitchPort.class, "old" + number)));
+    return cluster.commit(Rollbacks.of(cluster.snapshot.revision()));
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Rollbacks;
 import io.heddle.model.migration.Migrations;
 import io.heddle.model.relation.Operation;
 import io.heddle.model.relation.OperationMessages;
@@ -16,6 +17,7 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.Guard;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Migration;
 import io.heddle.v1.OvsdbImport;
@@ -83,6 +85,20 @@ class ImportTest {
 
     assertEquals(Optional.of(5), key(second));
     assertNotEquals(Optional.of(5), key(first));
+  }
+
+  @Test
+  void guardsDoNotStopAnImportAndClientsCannotRollItBack() {
+    var guard = Guard.newBuilder().setName("g").setRule("deletes-at-most");
+    store.commit(Edit.observation(Edit.put(guard.build()))).join();
+    var uuid = UUID.randomUUID();
+    importSwitch(FOLLOWER, uuid, 5);
+    assertEquals(Optional.of(5), key(uuid));
+    var outcome =
+        StateMachine.preview(store.snapshot(), Rollbacks.of(store.snapshot().revision())).outcome();
+    assertEquals(
+        Migrations.refusal(store.snapshot()).orElseThrow(),
+        assertInstanceOf(Outcome.Refused.class, outcome).violations().get(0).message());
   }
 
   @Test

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.model.DeltaReplay;
 import io.heddle.model.Edit;
 import io.heddle.model.LastCommits;
+import io.heddle.model.Rollbacks;
 import io.heddle.model.Seeds;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.ovn.northbound.OvnChanges;
@@ -56,7 +57,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 
 /**
  * Random transactions have the same effect on Heddle's rows, seen through OVN's schema, as on plain
- * OVSDB tables. The changes that are reported for each commit are exactly the differences.
+ * OVSDB tables. The changes that are reported for each commit are exactly the differences, and a
+ * rollback undoes them.
  */
 class OvsdbHistoryTest {
   private static final int COMMITS = 250;
@@ -117,6 +119,9 @@ class OvsdbHistoryTest {
       var told = OvnChanges.of(snapshot, applied.snapshot(), applied.changes());
       assertEquals(changes(expected.changes()), changes(told), () -> "" + operations);
       told.forEach(OvsdbHistoryTest::assertNewVersion);
+      if (FormatVersion.of(snapshot) >= FormatVersion.HISTORY) {
+        Rollbacks.assertRestores(snapshot, applied.snapshot());
+      }
       plain = plain.after(expected.changes());
       snapshot = applied.snapshot();
       if (!applied.changes().isEmpty()) {

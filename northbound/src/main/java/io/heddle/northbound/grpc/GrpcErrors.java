@@ -11,6 +11,9 @@ import io.grpc.protobuf.StatusProto;
 import io.heddle.model.Store;
 import io.heddle.model.schema.Violation;
 import io.heddle.model.state.Outcome.Refused;
+import io.heddle.northbound.view.AccessView;
+import io.heddle.v1.AccessReport;
+import io.heddle.v1.GuardResult;
 import io.heddle.v1.Operation;
 import io.heddle.v1.Transaction;
 import java.util.ArrayList;
@@ -59,15 +62,36 @@ final class GrpcErrors {
    * transaction.
    */
   StatusRuntimeException of(Refused refused, Transaction transaction) {
+    if (!refused.guards().isEmpty()) {
+      return ofGuards(refused.guards());
+    }
     var fields =
         refused.violations().stream().flatMap(v -> fieldViolations(v, transaction)).toList();
     return badRequest(
         switch (refused.reason()) {
           case INVALID -> Code.INVALID_ARGUMENT;
-          case CONFLICT -> Code.ABORTED;
+          case CONFLICT, STALE -> Code.ABORTED;
+          case GUARD -> Code.FAILED_PRECONDITION;
           case LIMIT -> Code.RESOURCE_EXHAUSTED;
         },
         fields);
+  }
+
+  /** Contains as many guards as fit into the trailers. */
+  private StatusRuntimeException ofGuards(List<GuardResult> guards) {
+    var listed = AccessReport.newBuilder().addGuards(guards.get(0));
+    for (var guard : guards.subList(1, guards.size())) {
+      if (listed.build().getSerializedSize() + guard.getSerializedSize() < errorBytes) {
+        listed.addGuards(guard);
+      }
+    }
+    var others = guards.size() > 1 ? " (" + guards.size() + " guards refuse)" : "";
+    return StatusProto.toStatusRuntimeException(
+        Status.newBuilder()
+            .setCode(Code.FAILED_PRECONDITION.getNumber())
+            .setMessage(shorten(AccessView.sentence(guards.get(0)), SUMMARY_LENGTH) + others)
+            .addDetails(Any.pack(listed.build()))
+            .build());
   }
 
   StatusRuntimeException invalid(String field, String description) {

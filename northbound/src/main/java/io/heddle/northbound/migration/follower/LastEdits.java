@@ -16,6 +16,7 @@ import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.GuardCheck;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.MacBinding;
@@ -129,7 +130,10 @@ public final class LastEdits {
       operations.add(new Delete(table, List.of()));
     }
     operations.add(new Insert("NB_Global", UUID.randomUUID(), io.vavr.collection.HashMap.empty()));
-    return Transaction.newBuilder().setOvsdb(OperationMessages.write(operations)).build();
+    return Transaction.newBuilder()
+        .setOvsdb(OperationMessages.write(operations))
+        .setChecked(GuardCheck.newBuilder().setExempt(true))
+        .build();
   }
 
   /** The last transaction deletes the migration, so an interrupted end can be repeated. */

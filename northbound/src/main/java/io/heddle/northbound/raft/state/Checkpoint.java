@@ -2,6 +2,7 @@ package io.heddle.northbound.raft.state;
 
 import io.heddle.model.AuditLog;
 import io.heddle.model.LastCommits;
+import io.heddle.model.state.History;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
 import java.io.BufferedInputStream;
@@ -25,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * unreadable checkpoint is ignored, and none has to be flushed to disk.
  *
  * <p>The file: index (8 bytes), a {@link SnapshotFile}, {@link LastCommits}, {@link
- * PartialTransactions} and {@link AuditLog} in their own formats, and a CRC-32C (8) over all of
- * these. Older versions of Heddle write no audit log.
+ * PartialTransactions}, {@link AuditLog} and {@link History} in their own formats, and a CRC-32C
+ * (8) over all of these. Older versions of Heddle write no audit log and no history.
  *
  * @param index the log entry that was applied last
  * @param commits the last commits that led to the snapshot
@@ -56,6 +57,7 @@ public record Checkpoint(
       commits.write(out);
       parts.write(out);
       audit.write(out);
+      History.write(snapshot, out);
       out.writeLong(crc.getValue());
     }
     long size = Files.size(next);
@@ -78,6 +80,7 @@ public record Checkpoint(
           in.available() > Long.BYTES
               ? AuditLog.read(in)
               : AuditLog.EMPTY.incomplete(snapshot.revision());
+      snapshot = in.available() > Long.BYTES ? snapshot.with(History.read(in)) : snapshot;
       long found = crc.getValue();
       if (in.readLong() != found) {
         throw new IOException("its checksum is wrong");

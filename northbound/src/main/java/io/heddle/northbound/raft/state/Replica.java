@@ -10,6 +10,7 @@ import io.heddle.model.apply.StateMachine;
 import io.heddle.model.schema.Violation;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Difference;
+import io.heddle.model.state.History;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
@@ -281,6 +282,7 @@ public final class Replica {
       commits.write(rest);
       parts.write(rest);
       audit.write(rest);
+      History.write(current, rest);
       return new Saved(index, bytes.toByteArray());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -301,6 +303,7 @@ public final class Replica {
       var last = more ? LastCommits.read(in) : LastCommits.none(restored.revision());
       parts = more ? PartialTransactions.read(in) : PartialTransactions.NONE;
       audit = in.available() > 0 ? AuditLog.read(in) : audit.incomplete(restored.revision());
+      restored = in.available() > 0 ? restored.with(History.read(in)) : restored;
       var changes = Difference.between(current, restored);
       index = saved.index();
       awaitsSnapshot = false;

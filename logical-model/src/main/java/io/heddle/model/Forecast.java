@@ -1,0 +1,22 @@
+package io.heddle.model;
+
+import io.heddle.model.problem.Problem;
+import io.heddle.model.state.Snapshot;
+import io.heddle.model.state.TransactionResult;
+import io.heddle.v1.HostFlows;
+import java.util.List;
+
+/**
+ * What the compiler would make of a transaction that is not committed.
+ *
+ * @param before the snapshot to which the transaction was applied
+ * @param problemsBefore all problems that the compiler finds in that snapshot
+ * @param problemsAfter the same for the result
+ * @param hosts the chassis that would get other flows, sorted by name
+ */
+public record Forecast(
+    Snapshot before,
+    TransactionResult result,
+    List<Problem> problemsBefore,
+    List<Problem> problemsAfter,
+    List<HostFlows> hosts) {}

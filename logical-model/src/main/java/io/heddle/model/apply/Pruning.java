@@ -1,0 +1,222 @@
+package io.heddle.model.apply;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import io.heddle.model.schema.ExternalIds;
+import io.heddle.model.schema.Kind;
+import io.heddle.model.schema.ModelLimits;
+import io.heddle.model.schema.Row;
+import io.heddle.model.schema.RowIdentity;
+import io.heddle.model.schema.Schema;
+import io.heddle.model.schema.Uuids;
+import io.heddle.model.schema.Violation;
+import io.heddle.model.state.Configuration;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.Operation;
+import io.heddle.v1.Put;
+import io.heddle.v1.RowRef;
+import io.heddle.v1.Transaction;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Makes the puts of a transaction the whole truth for the rows of its owner. It marks the written
+ * rows, finds the existing rows that puts without a name mean, and deletes the owner's other rows.
+ * No index has the marks, because every commit would pay for it, so this reads all rows.
+ */
+final class Pruning {
+  /** The key of {@code external_ids} with the owner of a row. */
+  static final String MARK = "heddle-owner";
+
+  private final Snapshot before;
+  private final String owner;
+  private final Consumer<Violation> faults;
+
+  /** Existing rows that the transaction writes or deletes. */
+  private final Set<RowIdentity> mentioned = new HashSet<>();
+
+  /** Puts without a name or UUID that have found no row yet, by their place in the transaction. */
+  private final Map<Integer, Message> anonymous = new LinkedHashMap<>();
+
+  private final List<Operation> operations;
+
+  private Pruning(Snapshot before, Transaction transaction, Consumer<Violation> faults) {
+    this.before = before;
+    this.owner = transaction.getOwner();
+    this.faults = faults;
+    this.operations = new ArrayList<>(transaction.getOperationsList());
+  }
+
+  /** Returns the transaction's operations in their order, followed by the deletions. */
+  static List<Operation> operations(
+      Snapshot before, Transaction transaction, Consumer<Violation> faults) {
+    if (transaction.getOwner().length() > ModelLimits.OWNER_LENGTH) {
+      faults.accept(
+          new Violation(
+              -1, "", "owner", "has more than " + ModelLimits.OWNER_LENGTH + " characters"));
+      return List.of();
+    }
+    return new Pruning(before, transaction, faults).expand();
+  }
+
+  private List<Operation> expand() {
+    for (int i = 0; i < operations.size(); i++) {
+      read(i, operations.get(i));
+    }
+    var owned = rows(Schema.rows().kinds().stream().filter(Pruning::canBeOwned), owner);
+    match(owned, row -> Optional.of(content(row)));
+    match(
+        rows(anonymous.values().stream().map(Schema.rows()::kind).distinct(), ""),
+        row -> Optional.of(content(row)));
+    match(owned, row -> Configuration.name(row).map(name -> List.of(row.getClass(), name)));
+    for (var row : owned) {
+      if (!mentioned.contains(place(row))) {
+        var ref = RowRef.newBuilder().setKind(row.kind().name()).setUuid(row.uuid().toString());
+        operations.add(Operation.newBuilder().setDelete(ref).build());
+      }
+    }
+    return operations;
+  }
+
+  /** Rows of which there is only one, such as NbGlobal, belong to all. */
+  private static boolean canBeOwned(Kind kind) {
+    return !kind.observed() && kind.options().getMaxRows() != 1 && ExternalIds.existIn(kind);
+  }
+
+  /** Leaves invalid operations to the state machine, which reports them. */
+  private void read(int index, Operation operation) {
+    if (operation.hasDelete()) {
+      Schema.rows()
+          .kind(operation.getDelete().getKind())
+          .flatMap(kind -> before.find(kind, operation.getDelete()))
+          .ifPresent(row -> mentioned.add(place(row)));
+      return;
+    }
+    var put = operation.getPut();
+    var kind = Schema.rows().kind(put.getRow()).filter(Pruning::canBeOwned);
+    if (kind.isEmpty()) {
+      return;
+    }
+    if (put.hasUpdateMask()) {
+      faults.accept(new Violation(index, "", "update_mask", "cannot be combined with an owner"));
+      return;
+    }
+    try {
+      mark(index, put, kind.get(), kind.get().parse(put.getRow()));
+    } catch (InvalidProtocolBufferException reportedLater) {
+      return;
+    }
+  }
+
+  private void mark(int index, Put put, Kind kind, Message value) {
+    var marked = ExternalIds.with(value, MARK, owner);
+    operations.set(
+        index, Operation.newBuilder().setPut(put.toBuilder().setRow(Any.pack(marked))).build());
+    var ref =
+        RowRef.newBuilder().setUuid(put.getUuid()).setName(kind.nameOf(value).orElse("")).build();
+    if (ref.getUuid().isEmpty() && ref.getName().isEmpty()) {
+      anonymous.put(index, marked);
+      return;
+    }
+    before.find(kind, ref).ifPresent(row -> claim(index, row));
+  }
+
+  private void claim(int index, Row row) {
+    mentioned.add(place(row));
+    var present = ownerOf(row);
+    if (!present.isEmpty() && !present.equals(owner)) {
+      var why =
+          "belongs to the owner \"%s\", not to \"%s\"; use that owner, or write the row once without an owner";
+      faults.accept(
+          new Violation(index, Configuration.describe(row), "", why.formatted(present, owner)));
+    }
+  }
+
+  private static String ownerOf(Row row) {
+    return ExternalIds.of(row.value()).getOrDefault(MARK, "");
+  }
+
+  /** Returns the rows of an owner, oldest first, because all members must choose the same. */
+  private List<Row> rows(Stream<Kind> kinds, String of) {
+    return kinds
+        .flatMap(
+            kind ->
+                before.rows(kind).values().stream()
+                    .filter(row -> ownerOf(row).equals(of))
+                    .sorted(Comparator.comparingLong(Row::created).thenComparing(Row::uuid)))
+        .toList();
+  }
+
+  /** Gives anonymous puts the UUIDs of rows with the same key, each row to one put. */
+  private void match(List<Row> candidates, Function<Message, Optional<Object>> key) {
+    var kinds = anonymous.values().stream().map(Schema.rows()::kind).collect(Collectors.toSet());
+    var byKey = new HashMap<Object, ArrayDeque<Row>>();
+    for (var row : candidates) {
+      if (kinds.contains(row.kind()) && !mentioned.contains(place(row))) {
+        key.apply(row.value())
+            .ifPresent(k -> byKey.computeIfAbsent(k, any -> new ArrayDeque<>()).add(row));
+      }
+    }
+    anonymous
+        .entrySet()
+        .removeIf(
+            put -> {
+              var row = key.apply(put.getValue()).map(byKey::get).map(ArrayDeque::poll);
+              row.ifPresent(found -> identify(put.getKey(), found));
+              return row.isPresent();
+            });
+  }
+
+  private void identify(int index, Row row) {
+    mentioned.add(place(row));
+    var put = operations.get(index).getPut().toBuilder().setUuid(row.uuid().toString());
+    operations.set(index, Operation.newBuilder().setPut(put).build());
+  }
+
+  /** Returns what a file decides about a row, in the same form for the file and for the store. */
+  private Object content(Message row) {
+    var kind = Schema.rows().kind(row);
+    var content = new ArrayList<Object>(List.of(kind));
+    for (var column : Configuration.columns(kind)) {
+      if (column.name().equals("external_ids")) {
+        var ids = new HashMap<>(ExternalIds.of(row));
+        ids.remove(MARK);
+        content.add(ids);
+      } else if (column.references().isPresent()) {
+        var target = Schema.rows().kind(column.references().get()).orElseThrow();
+        content.add(
+            column.texts(row).stream()
+                .map(text -> resolved(target, text))
+                .collect(Collectors.toSet()));
+      } else if (column.allocated().isEmpty()) {
+        content.add(column.isRepeated() ? new HashSet<>(column.elements(row)) : column.value(row));
+      }
+    }
+    return content;
+  }
+
+  private String resolved(Kind kind, String reference) {
+    return Uuids.parse(reference)
+        .or(() -> before.find(kind, RowRef.newBuilder().setName(reference).build()).map(Row::uuid))
+        .map(UUID::toString)
+        .orElse(reference);
+  }
+
+  private static RowIdentity place(Row row) {
+    return new RowIdentity(row.kind(), row.uuid());
+  }
+}

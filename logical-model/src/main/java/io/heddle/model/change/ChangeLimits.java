@@ -1,0 +1,15 @@
+package io.heddle.model.change;
+
+/** Limits for the replies about plans and the history. */
+public final class ChangeLimits {
+  /** Bytes of the rows that a plan or a difference lists. */
+  public static final int LISTED_BYTES = 32 << 20;
+
+  /** New problems in a plan, and resolved ones. */
+  public static final int LISTED_PROBLEMS = 1_000;
+
+  /** Rows that are named for each commit of the history. */
+  public static final int NAMED_ROWS = 3;
+
+  private ChangeLimits() {}
+}

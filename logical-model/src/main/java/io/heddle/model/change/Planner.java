@@ -1,0 +1,123 @@
+package io.heddle.model.change;
+
+import io.heddle.model.AccessAnalysis;
+import io.heddle.model.Forecast;
+import io.heddle.model.Reachability;
+import io.heddle.model.problem.ChangedRows;
+import io.heddle.model.problem.Problem;
+import io.heddle.model.state.Change;
+import io.heddle.model.state.Outcome;
+import io.heddle.v1.ChangePlan;
+import io.heddle.v1.PlannedProblem;
+import io.heddle.v1.Precondition;
+import io.heddle.v1.Receipt;
+import io.heddle.v1.RowId;
+import io.heddle.v1.Transaction;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Tells what a transaction would do, from the state machine, the compiler and the analysis of
+ * access.
+ */
+public record Planner(Reachability compiler, AccessAnalysis analysis) {
+  /** The store would refuse the transaction. */
+  public static final class RefusedException extends RuntimeException {
+    private final transient Outcome.Refused refusal;
+
+    RefusedException(Outcome.Refused refusal) {
+      super(refusal.violations().toString());
+      this.refusal = refusal;
+    }
+
+    public Outcome.Refused refusal() {
+      return refusal;
+    }
+  }
+
+  /**
+   * A plan, and what is needed to carry it out.
+   *
+   * @param receipt what a commit at the plan's revision would return
+   */
+  public record Planned(ChangePlan plan, Transaction transaction, Receipt receipt) {
+    /**
+     * Returns a transaction that does exactly this, or is refused as stale. Its puts have UUIDs,
+     * because those of new rows depend on the revision, which facts raise.
+     */
+    public Transaction saved() {
+      var saved = transaction.toBuilder().clearRequestId();
+      for (int i = 0; i < Math.min(saved.getOperationsCount(), receipt.getRowsCount()); i++) {
+        if (saved.getOperations(i).hasPut()) {
+          saved.getOperationsBuilder(i).getPutBuilder().setUuid(receipt.getRows(i).getUuid());
+        }
+      }
+      return saved
+          .addPreconditions(
+              Precondition.newBuilder().setConfigurationRevision(plan.getConfigurationRevision()))
+          .build();
+    }
+  }
+
+  /**
+   * Plans a transaction, and waits for the compiler and the analysis meanwhile.
+   *
+   * @param revision the plan is for this revision or a later one
+   * @throws RefusedException if the transaction is invalid or a precondition is not met
+   * @throws java.util.concurrent.CompletionException if the compiler is not available
+   */
+  public Planned plan(Transaction transaction, long revision) {
+    var forecast = compiler.forecast(transaction, revision).join();
+    var result = forecast.result();
+    if (result.outcome() instanceof Outcome.Refused refused) {
+      throw new RefusedException(refused);
+    }
+    var receipt = ((Outcome.Committed) result.outcome()).receipt();
+    var before = forecast.before();
+    var access = analysis.compare(before, result.snapshot());
+    var named = receipt.getRowsList().stream().map(RowId::getUuid).collect(Collectors.toSet());
+    var rows = new Differences(before, result.changes());
+    var plan =
+        ChangePlan.newBuilder()
+            .setRevision(before.revision())
+            .setConfigurationRevision(before.history.newest())
+            .setOwner(transaction.getOwner())
+            .setDifference(rows.whole(change -> !named.contains(change.uuid().toString())))
+            .addAllHosts(forecast.hosts());
+    addProblems(forecast, plan);
+    return new Planned(plan.setAccess(access.join()).build(), transaction, receipt);
+  }
+
+  private static void addProblems(Forecast forecast, ChangePlan.Builder plan) {
+    var after = forecast.result().snapshot();
+    var changes = forecast.result().changes();
+    var old = new HashSet<>(forecast.problemsBefore());
+    old.addAll(
+        ChangedRows.problems(
+            after, forecast.before(), changes.stream().map(Change::inverse).toList()));
+    var now = new HashSet<>(forecast.problemsAfter());
+    now.addAll(ChangedRows.problems(forecast.before(), after, changes));
+    plan.addAllNewProblems(only(now, old, plan)).addAllResolvedProblems(only(old, now, plan));
+  }
+
+  private static List<PlannedProblem> only(
+      Set<Problem> these, Set<Problem> others, ChangePlan.Builder plan) {
+    var found =
+        these.stream().filter(problem -> !others.contains(problem)).sorted(Problem.ORDER).toList();
+    if (found.size() > ChangeLimits.LISTED_PROBLEMS) {
+      plan.setProblemsTruncated(true);
+    }
+    return found.stream().limit(ChangeLimits.LISTED_PROBLEMS).map(Planner::message).toList();
+  }
+
+  private static PlannedProblem message(Problem problem) {
+    return PlannedProblem.newBuilder()
+        .setKind(problem.kind())
+        .setName(problem.name())
+        .setMessage(problem.message())
+        .setImpact(problem.impact().text())
+        .build();
+  }
+}
