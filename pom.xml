@@ -46,6 +46,7 @@
 
     <antlr.version>4.13.2</antlr.version>
     <dnsjava.version>3.6.3</dnsjava.version>
+    <jdd.version>108</jdd.version>
     <atomix.version>3.1.12</atomix.version>
     <fabric8.version>8.0.0</fabric8.version>
     <grpc.version>1.86.0</grpc.version>
@@ -87,7 +88,7 @@
     <!-- For bundles that embed their libraries as jars, because some libraries are not bundles and others
          require different versions than those that work here. bundle.embed excludes libraries that the
          bundles share, and bundle.imports lists all packages that may come from the container. -->
-    <bundle.embed>*;scope=compile|runtime;artifactId=!logical-model|flow-compiler|protobuf-java|guava|failureaccess|listenablefuture|vavr|vavr-match|kotlinx-collections-immutable-jvm|kotlin-stdlib|antlr4-runtime|dnsjava|jspecify|ipaddress|slf4j-api|picocli|checker-qual|error_prone_annotations|j2objc-annotations|jsr305|animal-sniffer-annotations|annotations</bundle.embed>
+    <bundle.embed>*;scope=compile|runtime;artifactId=!logical-model|flow-compiler|protobuf-java|guava|failureaccess|listenablefuture|vavr|vavr-match|kotlinx-collections-immutable-jvm|kotlin-stdlib|antlr4-runtime|dnsjava|jdd|jspecify|ipaddress|slf4j-api|picocli|checker-qual|error_prone_annotations|j2objc-annotations|jsr305|animal-sniffer-annotations|annotations</bundle.embed>
     <bundle.imports>
       io.heddle.*,
       com.google.common.*,
@@ -253,6 +254,11 @@
         <groupId>com.github.seancfoley</groupId>
         <artifactId>ipaddress</artifactId>
         <version>${ipaddress.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bitbucket.vahidi</groupId>
+        <artifactId>jdd</artifactId>
+        <version>${jdd.version}</version>
       </dependency>
       <dependency>
         <groupId>dnsjava</groupId>

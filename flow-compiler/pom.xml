@@ -25,6 +25,10 @@
       <artifactId>dnsjava</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.bitbucket.vahidi</groupId>
+      <artifactId>jdd</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.antlr</groupId>
       <artifactId>antlr4-runtime</artifactId>
     </dependency>
@@ -77,6 +81,8 @@
         <configuration>
           <instructions>
             <_noimportjava>true</_noimportjava>
+            <!-- JDD is not a bundle, and only this module uses it. -->
+            <Embed-Dependency>jdd</Embed-Dependency>
             <!-- Services that the component class registers in code. -->
             <Provide-Capability>
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.plan.Plans",

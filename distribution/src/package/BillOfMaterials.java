@@ -38,6 +38,9 @@ final class BillOfMaterials {
   private static final Pattern EMBEDDED =
       Pattern.compile("([^,;]+);g=\"([^\"]+)\";a=\"([^\"]+)\";v=\"([^\"]+)\"(?:;c=\"([^\"]+)\")?");
 
+  /** SPDX identifiers by Maven name, for libraries whose jars contain no licence. */
+  private static final Map<String, String> LICENCES = Map.of("org.bitbucket.vahidi:jdd", "Zlib");
+
   private record Artifact(String group, String name, String version, String classifier) {
     /** From a path such as org/jline/jline/3.30.6/jline-3.30.6.jar. */
     static Artifact inRepository(Path path) {
@@ -280,25 +283,33 @@ final class BillOfMaterials {
 
   private static Map<String, Object> json(Component component) {
     var artifact = component.artifact();
-    return object(
-        "type",
-        "library",
-        "bom-ref",
-        artifact.purl(),
-        "group",
-        artifact.group(),
-        "name",
-        artifact.name(),
-        "version",
-        artifact.version(),
-        "purl",
-        artifact.purl(),
-        "hashes",
-        component.hashes().stream().map(hash -> object("alg", "SHA-256", "content", hash)).toList(),
-        "evidence",
+    var json =
         object(
-            "occurrences",
-            component.locations().stream().map(at -> object("location", at)).toList()));
+            "type",
+            "library",
+            "bom-ref",
+            artifact.purl(),
+            "group",
+            artifact.group(),
+            "name",
+            artifact.name(),
+            "version",
+            artifact.version(),
+            "purl",
+            artifact.purl(),
+            "hashes",
+            component.hashes().stream()
+                .map(hash -> object("alg", "SHA-256", "content", hash))
+                .toList(),
+            "evidence",
+            object(
+                "occurrences",
+                component.locations().stream().map(at -> object("location", at)).toList()));
+    var licence = LICENCES.get(artifact.group() + ":" + artifact.name());
+    if (licence != null) {
+      json.put("licenses", List.of(object("license", object("id", licence))));
+    }
+    return json;
   }
 
   private static Map<String, Object> object(Object... keysAndValues) {

@@ -38,6 +38,15 @@ class BillOfMaterialsIT {
         names::toString);
   }
 
+  @Test
+  void hasTheLicenceOfJdd() throws Exception {
+    var licences =
+        Libraries.bill(Instance.HOME).getComponents().stream()
+            .filter(component -> component.getName().equals("jdd"))
+            .map(component -> component.getLicenses().getLicenses().get(0).getId());
+    assertEquals(List.of("Zlib"), licences.toList());
+  }
+
   /** Karaf's features and the modules' libraries would each bring an older version. */
   @Test
   void updatesReachEveryCopyOfALibrary() throws Exception {

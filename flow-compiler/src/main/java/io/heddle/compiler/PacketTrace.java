@@ -3,10 +3,12 @@ package io.heddle.compiler;
 import io.heddle.explain.Explainer;
 import io.heddle.flow.ConnectionState;
 import io.heddle.model.PortClaims;
+import io.heddle.model.ProviderPort;
 import io.heddle.model.Reachability;
 import io.heddle.model.Reachability.Step;
 import io.heddle.model.Reachability.StepKind;
 import io.heddle.model.RemoteChassis;
+import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.packet.Packet;
@@ -15,11 +17,16 @@ import io.heddle.trace.Trace;
 import io.heddle.trace.TraceText;
 import io.heddle.trace.TracedNetwork;
 import io.heddle.trace.Tracer;
+import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The way of one packet that a logical port sends, through the compiled flows.
@@ -27,6 +34,9 @@ import java.util.UUID;
  * @param revision the revision of the flows
  */
 public record PacketTrace(long revision, TracedNetwork fabric, Trace trace) {
+  /** Number of hosts that are tried for a frame from a physical network. */
+  private static final int HOSTS = 16;
+
   /**
    * Traces a packet.
    *
@@ -37,19 +47,61 @@ public record PacketTrace(long revision, TracedNetwork fabric, Trace trace) {
    */
   public static PacketTrace of(Network network, String port, Packet packet, List<String> states) {
     var snapshot = network.snapshot();
-    var binding = binding(snapshot, port).as(PortBinding.class);
-    if (RemoteChassis.is(UUID.fromString(binding.getChassis()), snapshot)) {
+    var fabric = TracedNetwork.of(snapshot, chassis -> network.plan(chassis).toList());
+    var learned =
+        LearnedState.NOTHING.assuming(states.stream().map(ConnectionState::parse).toList());
+    var traces = new ArrayList<Trace>();
+    for (var binding : bindings(snapshot, port)) {
+      var trace =
+          Tracer.trace(
+              fabric, learned, UUID.fromString(binding.getChassis()), binding.getOfport(), packet);
+      if (trace.delivered()) {
+        return new PacketTrace(snapshot.revision(), fabric, trace);
+      }
+      traces.add(trace);
+    }
+    var longest =
+        Collections.max(
+            traces,
+            Comparator.comparingLong(
+                trace -> trace.hops().stream().flatMap(Trace.Hop::allSteps).count()));
+    return new PacketTrace(snapshot.revision(), fabric, longest);
+  }
+
+  /**
+   * The interfaces of a port. Many hosts have one into a physical network, but only some of them
+   * accept a given frame; gateways are the most likely ones.
+   */
+  private static List<PortBinding> bindings(Snapshot snapshot, String port) {
+    var holder = binding(snapshot, port).as(PortBinding.class);
+    if (RemoteChassis.is(UUID.fromString(holder.getChassis()), snapshot)) {
       throw new IllegalArgumentException("Port " + port + " is on a remote chassis.");
     }
-    var fabric = TracedNetwork.of(snapshot, chassis -> network.plan(chassis).toList());
-    var trace =
-        Tracer.trace(
-            fabric,
-            LearnedState.NOTHING.assuming(states.stream().map(ConnectionState::parse).toList()),
-            UUID.fromString(binding.getChassis()),
-            binding.getOfport(),
-            packet);
-    return new PacketTrace(snapshot.revision(), fabric, trace);
+    boolean physical =
+        snapshot.index(LogicalSwitchPort.class, "name", port).stream()
+            .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+            .anyMatch(row -> row.getType().equals(ProviderPort.LOCALNET));
+    if (!physical) {
+      return List.of(holder);
+    }
+    var gateways =
+        GatewayChoice.all(snapshot).stream()
+            .flatMap(
+                uuid ->
+                    GatewayChoice.of(
+                        uuid, snapshot.get(LogicalRouterPort.class, uuid).orElseThrow(), snapshot)
+                        .active(snapshot)
+                        .stream())
+            .map(UUID::toString)
+            .collect(Collectors.toSet());
+    var all =
+        snapshot.index(PortBinding.class, "logical_port", port).stream()
+            .flatMap(uuid -> snapshot.get(PortBinding.class, uuid).stream())
+            .sorted(
+                Comparator.comparing(
+                        (PortBinding binding) -> !gateways.contains(binding.getChassis()))
+                    .thenComparing(PortBinding::getChassis));
+    return Stream.concat(Stream.of(holder), all).distinct().limit(HOSTS).toList();
   }
 
   private static Row binding(Snapshot snapshot, String port) {

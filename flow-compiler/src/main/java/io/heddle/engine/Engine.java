@@ -121,6 +121,22 @@ public final class Engine {
     return changed;
   }
 
+  /**
+   * Answers a query that is no root. Its answer is kept until {@link #release}, but is brought up
+   * to date only when it is asked for again.
+   */
+  @SuppressWarnings("unchecked")
+  public <V> V ask(Query<V> query) {
+    var memo = graph.memo(query);
+    graph.validate(memo);
+    return (V) memo.held();
+  }
+
+  /** Lets the next update drop the answer of {@link #ask}, and all that only this query read. */
+  public void release(Query<?> query) {
+    graph.abandon(query);
+  }
+
   private void record(Memo root, Optional<Object> before) {
     if (root.markRecorded()) {
       recorded.add(new RecordedRoot(root, before));

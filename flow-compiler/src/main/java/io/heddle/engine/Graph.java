@@ -123,6 +123,11 @@ final class Graph implements Reads {
     }
   }
 
+  /** Drops an answer unless it is a root or other queries read it. */
+  void abandon(Query<?> query) {
+    cells.find(query).ifPresent(orphans::add);
+  }
+
   /** Brings the memo's answer up to date. */
   void validate(Memo memo) {
     if (memo.state() == Memo.State.SUSPECT) {

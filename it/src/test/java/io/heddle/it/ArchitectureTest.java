@@ -244,6 +244,32 @@ class ArchitectureTest {
   }
 
   @Test
+  void jddIsBehindOnePackage() {
+    ArchRule rule =
+        noClasses()
+            .that()
+            .resideOutsideOfPackage("io.heddle.reach.sets")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("jdd..");
+    rule.check(CLASSES);
+  }
+
+  /** It reads rows through the topics, and must also work for snapshots that are not compiled. */
+  @Test
+  void theAnalysisKnowsNoCompiler() {
+    ArchRule rule =
+        noClasses()
+            .that()
+            .resideInAPackage("io.heddle.reach..")
+            .should()
+            .dependOnClassesThat(
+                resideInAnyPackage(SOUTHBOUND)
+                    .or(resideInAnyPackage("io.heddle.compiler..", "io.heddle.northbound..")));
+    rule.check(CLASSES);
+  }
+
+  @Test
   void grpcIsBehindTheNorthbound() {
     ArchRule rule =
         noClasses()

@@ -392,6 +392,15 @@ public final class Acls {
                   .map(fault -> new Pair<>(applied.acl(), fault))
                   .toList());
 
+  /**
+   * Whether a rule without variables has no {@link #faults}, for engines without their relation.
+   */
+  public static boolean isFaultless(UUID acl, Reads network) {
+    return WrittenMatch.faults(match(acl, network), false, List.of(), network).isEmpty()
+        && network.ask(new AppliedOf(acl)).stream()
+            .allMatch(applied -> network.ask(new PacketsOf(applied)).faults().isEmpty());
+  }
+
   /** What is wrong with a rule. */
   static List<String> faults(UUID acl, Reads network) {
     var match = match(acl, network);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Reads the texts in the row of a load balancer. */
-final class ServiceRow {
+public final class ServiceRow {
   private static final String HAIRPIN = "hairpin_snat_ip";
 
   /**
@@ -28,7 +28,7 @@ final class ServiceRow {
    *
    * @param vips the services as text, without variables
    */
-  static Map<Frontend, List<Endpoint>> services(
+  public static Map<Frontend, List<Endpoint>> services(
       LoadBalancer row, Map<String, String> vips, List<String> faults) {
     var services = new LinkedHashMap<Frontend, List<Endpoint>>();
     vips.entrySet().stream()

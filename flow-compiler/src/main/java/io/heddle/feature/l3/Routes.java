@@ -182,7 +182,7 @@ public final class Routes {
   }
 
   /** The port whose network contains a next hop; a disabled one only if there is no other. */
-  static Optional<UUID> portTowards(UUID router, IpAddress nexthop, Reads network) {
+  public static Optional<UUID> portTowards(UUID router, IpAddress nexthop, Reads network) {
     return network
         .ask(new PortTowards(router, nexthop))
         .or(() -> DisabledPorts.towards(router, nexthop, network))

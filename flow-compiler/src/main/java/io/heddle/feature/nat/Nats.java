@@ -42,7 +42,7 @@ public final class Nats {
    * @param stateless whether the router translates each packet by itself, without connection
    *     tracking
    */
-  record Rule(
+  public record Rule(
       IpAddress external,
       IpAddress logical,
       int length,
@@ -51,7 +51,7 @@ public final class Nats {
       boolean ofDestinations,
       boolean stateless) {
     /** Whether the logical addresses include this one. */
-    boolean translates(IpAddress ip) {
+    public boolean translates(IpAddress ip) {
       return ip.family() == logical.family() && ip.network(length).equals(logical);
     }
 
@@ -59,7 +59,7 @@ public final class Nats {
      * Whether the external address is the logical one. Such a row only exempts the address from
      * rows for larger networks.
      */
-    boolean keepsAddress() {
+    public boolean keepsAddress() {
       return external.equals(logical) && length == external.family().width() && ports.isEmpty();
     }
 
@@ -81,7 +81,7 @@ public final class Nats {
   }
 
   /** The translation of a row. If it has faults too, it only keeps its sources from leaving. */
-  record Read(Optional<Rule> rule, List<String> faults) {}
+  public record Read(Optional<Rule> rule, List<String> faults) {}
 
   /** The translation that applies: a stateless row may have to track connections. */
   record RuleOf(UUID nat) implements Query<Read> {
@@ -96,7 +96,7 @@ public final class Nats {
   }
 
   /** The translation as the row has it. */
-  record Written(UUID nat) implements Query<Read> {
+  public record Written(UUID nat) implements Query<Read> {
     @Override
     public Read answer(Reads network) {
       var row = network.get(Nat.class, nat).orElseThrow();

@@ -1,0 +1,234 @@
+package io.heddle.reach;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.heddle.engine.Reads;
+import io.heddle.model.state.Snapshot;
+import io.heddle.reach.network.AccessModel;
+import io.heddle.reach.network.AnalysisLimits;
+import io.heddle.reach.network.Crossing;
+import io.heddle.reach.network.Direction;
+import io.heddle.reach.network.Mode;
+import io.heddle.reach.network.Packets;
+import io.heddle.reach.network.Party;
+import io.heddle.reach.network.PortClass;
+import io.heddle.reach.network.SenderWalk;
+import io.heddle.reach.network.SenderWalk.Departures;
+import io.heddle.reach.network.SwitchModel;
+import io.heddle.reach.network.SwitchWalk.WaysOf;
+import io.heddle.reach.network.Walk;
+import io.heddle.reach.sets.Estimate;
+import io.heddle.reach.sets.PacketSet;
+import io.heddle.reach.sets.PacketSpace;
+import io.heddle.v1.AccessChange;
+import io.heddle.v1.AccessReport;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+
+/**
+ * Finds the access that a change opens and closes. It compares only the pairs of parties between
+ * which something on the way has changed. One model serves both snapshots, so each step is done for
+ * one of them and then for the other.
+ */
+final class AccessDifference {
+  private static final Mode MODE = Mode.USUAL_WAY;
+
+  /** Two parties. */
+  record Ends(Party from, Party to) {}
+
+  /**
+   * The sets on both sides of the senders' ACLs.
+   *
+   * @param sent for each sender, the packets that it passes to each way
+   * @param ways for each target and switch, the packets that get there from each way
+   */
+  private record Halves(
+      Map<Party, Map<Object, PacketSet>> sent,
+      Map<Party, Map<UUID, Map<Object, PacketSet>>> ways) {}
+
+  private final AccessModel model;
+  private final Snapshot before;
+  private final Snapshot after;
+  private boolean truncated;
+
+  private AccessDifference(AccessModel model, Snapshot before, Snapshot after) {
+    this.model = model;
+    this.before = before;
+    this.after = after;
+  }
+
+  static AccessReport between(AccessModel model, Snapshot before, Snapshot after) {
+    return new AccessDifference(model, before, after).report();
+  }
+
+  private AccessReport report() {
+    var was = model.read(before, network -> network.ask(new Profile.Of()));
+    var is = model.read(after, network -> network.ask(new Profile.Of()));
+    var space = is.outsideSources().space();
+    var scope = new ChangeScope(was, is, space);
+    var targets =
+        limited(scope.targets, AnalysisLimits.COMPARISONS / Math.max(1, is.switches().size()));
+    var senders = limited(scope.senders, AnalysisLimits.COMPARISONS);
+    var later = model.read(after, network -> halves(is, senders, targets, network));
+    var earlier = model.read(before, network -> halves(was, senders, targets, network));
+    var pairs = limited(pairs(scope, earlier, later, space), AnalysisLimits.COMPARISONS);
+    var old =
+        model.read(before, network -> Maps.toMap(pairs, ends -> access(ends, scope, network)));
+    var now = model.read(after, network -> Maps.toMap(pairs, ends -> access(ends, scope, network)));
+    var changed = new EnumMap<AccessChange.Type, Map<Ends, PacketSet>>(AccessChange.Type.class);
+    for (var ends : pairs) {
+      var one = old.get(ends);
+      var other = now.get(ends);
+      var gained = other.sure().minus(one.possible());
+      var lost = one.sure().minus(other.possible());
+      var unclear =
+          one.sure()
+              .xor(other.sure())
+              .or(one.possible().xor(other.possible()))
+              .minus(gained)
+              .minus(lost);
+      Map.of(
+              AccessChange.Type.GAINED,
+              gained,
+              AccessChange.Type.LOST,
+              lost,
+              AccessChange.Type.NOT_DECIDED,
+              unclear)
+          .forEach(
+              (type, packets) -> {
+                if (!packets.isEmpty()) {
+                  changed.computeIfAbsent(type, none -> new LinkedHashMap<>()).put(ends, packets);
+                }
+              });
+    }
+    var changes = new ArrayList<AccessChange>();
+    for (var type :
+        List.of(AccessChange.Type.GAINED, AccessChange.Type.LOST, AccessChange.Type.NOT_DECIDED)) {
+      if (changed.containsKey(type)) {
+        var sentences =
+            model.read(
+                type == AccessChange.Type.LOST ? before : after,
+                network -> Sentences.of(type, changed.get(type), network));
+        changes.addAll(sentences.getChangesList());
+        truncated |= sentences.getTruncated();
+      }
+    }
+    return AccessReport.newBuilder()
+        .addAllChanges(limited(changes, AnalysisLimits.CHANGES))
+        .setTruncated(truncated)
+        .build();
+  }
+
+  private <T> List<T> limited(Collection<T> all, int most) {
+    truncated |= all.size() > most;
+    return all.stream().limit(most).toList();
+  }
+
+  private static Halves halves(
+      Profile profile, List<Party> senders, List<Party> targets, Reads network) {
+    return new Halves(
+        Maps.toMap(senders, party -> sent(party, network)),
+        Maps.toMap(
+            targets,
+            target ->
+                Maps.toMap(
+                    profile.switches().keySet(),
+                    in -> ways(profile.switches().get(in).senders(), target, network))));
+  }
+
+  private static Map<Object, PacketSet> sent(Party party, Reads network) {
+    var sets = new HashMap<Object, PacketSet>();
+    BiConsumer<Object, Estimate> add =
+        (key, packets) -> {
+          sets.merge(List.of(key, true), packets.sure(), PacketSet::or);
+          sets.merge(List.of(key, false), packets.possible(), PacketSet::or);
+        };
+    for (var in : party.switches(network)) {
+      var crossing = new Crossing(in, network);
+      var model = network.ask(new SwitchModel.Of(in));
+      for (var departure : network.ask(new Departures(party, in, MODE, false))) {
+        var from = departure.sample();
+        var passing = departure.packets().passing();
+        var late = crossing.balanced(from).passing();
+        // Later ACLs see the back end, so a change of them matters to a service with that back end.
+        var onward = model.balances() ? late : passing.and(late);
+        add.accept(List.of(SenderWalk.seen(from, MODE, network), model.unknown()), passing);
+        add.accept(in, onward);
+        model
+            .links()
+            .forEach(
+                link ->
+                    add.accept(link, onward.and(crossing.leaving(from, link.port()).passing())));
+        var services = network.ask(model.services());
+        add.accept(
+            List.of(in, "untracked"),
+            crossing.untracked(from, Direction.REQUEST).and(services.selected()));
+        services.may().forEach((rewrite, packets) -> sets.put(List.of(in, rewrite), packets));
+      }
+    }
+    return sets;
+  }
+
+  private static Map<Object, PacketSet> ways(Set<PortClass> senders, Party target, Reads network) {
+    var sets = new HashMap<Object, PacketSet>();
+    for (var from : senders) {
+      var ways = network.ask(new WaysOf(from, target, target, MODE));
+      var all =
+          List.of(
+              ways.direct().sure(),
+              ways.direct().possible(),
+              ways.balanced().sure(),
+              ways.balanced().possible());
+      for (int i = 0; i < all.size(); i++) {
+        if (!all.get(i).isEmpty()) {
+          sets.put(List.of(from, i), all.get(i));
+        }
+      }
+    }
+    return sets;
+  }
+
+  private static Set<Ends> pairs(
+      ChangeScope scope, Halves earlier, Halves later, PacketSpace space) {
+    var pairs = new LinkedHashSet<Ends>();
+    for (var target : later.ways().keySet()) {
+      var was = earlier.ways().get(target);
+      var is = later.ways().get(target);
+      for (var in : new TreeSet<>(Sets.union(was.keySet(), is.keySet()))) {
+        var packets =
+            ChangeScope.difference(
+                was.getOrDefault(in, Map.of()), is.getOrDefault(in, Map.of()), space);
+        scope.senders(in, packets).forEach(from -> pairs.add(new Ends(from, target)));
+      }
+    }
+    for (var from : later.sent().keySet()) {
+      var packets = ChangeScope.difference(earlier.sent().get(from), later.sent().get(from), space);
+      scope.receivers(packets).forEach(to -> pairs.add(new Ends(from, to)));
+    }
+    return pairs;
+  }
+
+  private static Estimate access(Ends ends, ChangeScope scope, Reads network) {
+    var walk = Walk.ofAll(ends.to(), MODE, network);
+    var parts = new ArrayList<Estimate>();
+    for (var in : ends.from().switches(network)) {
+      for (var departure : network.ask(new Departures(ends.from(), in, MODE, false))) {
+        parts.add(SenderWalk.of(departure, walk).estimate());
+      }
+    }
+    var all = Estimate.union(parts, walk.space);
+    return all.possible().isEmpty()
+        ? all
+        : all.and(Packets.of(network).ordinary).and(scope.compared(ends.from(), ends.to()));
+  }
+}

@@ -1,0 +1,178 @@
+package io.heddle.reach;
+
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.flow.IpAddress.Family;
+import io.heddle.model.RemoteChassis;
+import io.heddle.reach.network.Cause;
+import io.heddle.reach.network.Cause.Role;
+import io.heddle.reach.network.Packets;
+import io.heddle.reach.network.Part;
+import io.heddle.reach.network.Party;
+import io.heddle.reach.network.PortClass;
+import io.heddle.reach.network.PortEnd;
+import io.heddle.reach.network.SwitchModel;
+import io.heddle.reach.network.SwitchRules;
+import io.heddle.reach.sets.HeaderField;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Mirror;
+import io.heddle.v1.NetworkFunction;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The ends of a claim that the analysis does not cover, so that it cannot hold. */
+record Caveats(Claim claim) implements Query<Optional<Cause>> {
+  @Override
+  public Optional<Cause> answer(Reads network) {
+    return indirect(claim.from(), network)
+        .or(() -> indirect(claim.to(), network))
+        .or(() -> remote(network))
+        .or(() -> claim.always() ? unaddressed(network) : bypassed(network));
+  }
+
+  private static Optional<Cause> doubt(Stream<UUID> ports, String verb, Reads network) {
+    return ports
+        .sorted()
+        .findFirst()
+        .map(
+            port -> Cause.of(Role.DOUBTS, Cause.row(LogicalSwitchPort.class, port), verb, network));
+  }
+
+  private static Optional<Cause> indirect(Party party, Reads network) {
+    var ports =
+        party instanceof Party.Group || party instanceof Party.Listed
+            ? party.switches(network).stream().flatMap(in -> party.findParts(in, network))
+            : Stream.<Part>empty();
+    return doubt(
+        ports
+            .filter(part -> part.of().type() == PortClass.Type.INDIRECT)
+            .map(part -> part.of().port(network)),
+        "is of type virtual or external, so its packets pass other ports",
+        network);
+  }
+
+  /** The controller of a remote port need not have the same rows as this one. */
+  private Optional<Cause> remote(Reads network) {
+    return doubt(
+        network.index(LogicalSwitchPort.class, "type", RemoteChassis.PORT_TYPE).stream()
+            .filter(port -> claim.from().has(port, network) || claim.to().has(port, network))
+            .filter(port -> isFiltered(port, network)),
+        "is on a remote chassis, so another controller applies its ACLs, services and port security",
+        network);
+  }
+
+  private static boolean isFiltered(UUID port, Reads network) {
+    var of = PortClass.of(port, network);
+    return network.get(LogicalSwitchPort.class, port).orElseThrow().getPortSecurityCount() > 0
+        || SwitchModel.of(of, network).balances()
+        || network.ask(new SwitchRules.Of(of.logicalSwitch())).any();
+  }
+
+  /** Ports that send or receive packets past routes and ACLs. */
+  private Optional<Cause> bypassed(Reads network) {
+    var bypasses = network.ask(new Bypasses());
+    Predicate<UUID> sends = port -> claim.from().has(port, network);
+    Predicate<UUID> receives = port -> claim.to().has(port, network);
+    return doubt(
+            bypasses.sinks().stream().filter(receives), "gets packets for other ports", network)
+        .or(
+            () ->
+                doubt(
+                    bypasses.functions().stream().filter(sends.or(receives)),
+                    "carries the packets of other ports through a network function",
+                    network))
+        .or(
+            () ->
+                doubt(
+                    bypasses.uplinks().stream().filter(sends),
+                    "takes packets straight to VMs (direct_router)",
+                    network));
+  }
+
+  private record Bypassing(Set<UUID> uplinks, Set<UUID> sinks, Set<UUID> functions) {}
+
+  private record Bypasses() implements Query<Bypassing> {
+    @Override
+    public Bypassing answer(Reads network) {
+      var found = new Bypassing(new HashSet<>(), new HashSet<>(), new HashSet<>());
+      for (var uplink : network.related(PortClass.OF_TYPE, PortClass.Type.UPLINK)) {
+        var port = uplink.port(network);
+        if (network
+            .get(LogicalSwitchPort.class, port)
+            .orElseThrow()
+            .containsOptions("direct_router")) {
+          found.uplinks().add(port);
+        }
+      }
+      for (var uuid : network.all(Mirror.class)) {
+        var mirror = network.get(Mirror.class, uuid).orElseThrow();
+        if (mirror.getType().equals("lport")) {
+          found.sinks().addAll(network.index(LogicalSwitchPort.class, "name", mirror.getSink()));
+        }
+      }
+      for (var uuid : network.all(NetworkFunction.class)) {
+        var function = network.get(NetworkFunction.class, uuid).orElseThrow();
+        for (var port : List.of(function.getInport(), function.getOutport())) {
+          network
+              .row(LogicalSwitchPort.class, UUID.fromString(port))
+              .ifPresent(
+                  row -> {
+                    found.functions().add(row.uuid());
+                    found
+                        .functions()
+                        .addAll(network.index(LogicalSwitchPort.class, "parent_name", row.name()));
+                  });
+        }
+      }
+      return found;
+    }
+  }
+
+  /** A claim about all packets says nothing about a port that has none. */
+  private Optional<Cause> unaddressed(Reads network) {
+    var space = Packets.space(network);
+    var wanted = network.ask(new Claim.Wanted(claim)).possible();
+    var sources = wanted.only(HeaderField.SOURCE);
+    var destinations = wanted.only(HeaderField.DESTINATION);
+    var senders = vms(claim.from(), network).toList();
+    var families =
+        space.union(
+            Stream.of(Family.values())
+                .filter(
+                    family ->
+                        senders.isEmpty()
+                            || senders.stream()
+                                .anyMatch(
+                                    port ->
+                                        port.ips().stream().anyMatch(ip -> ip.family() == family)))
+                .map(space::of)
+                .toList());
+    var reached = destinations.and(families);
+    var silent =
+        senders.stream()
+            .filter(
+                port -> port.ips().stream().noneMatch(ip -> sources.has(HeaderField.SOURCE, ip)));
+    var deaf =
+        vms(claim.to(), network)
+            .filter(
+                port ->
+                    claim.via().isEmpty()
+                        && port.ips().stream()
+                            .noneMatch(ip -> reached.has(HeaderField.DESTINATION, ip)));
+    return doubt(
+        Stream.concat(silent, deaf).map(PortEnd::uuid),
+        "has no IP address for such connections",
+        network);
+  }
+
+  private static Stream<PortEnd> vms(Party party, Reads network) {
+    return party.parts(network).stream()
+        .filter(part -> part.of().type() == PortClass.Type.VM)
+        .flatMap(part -> part.ports(network).stream());
+  }
+}

@@ -1,0 +1,170 @@
+package io.heddle.reach;
+
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.flow.IpAddress;
+import io.heddle.reach.network.MatchSets;
+import io.heddle.reach.network.Mode;
+import io.heddle.reach.network.Packets;
+import io.heddle.reach.network.Part;
+import io.heddle.reach.network.PartAddresses;
+import io.heddle.reach.network.Party;
+import io.heddle.reach.network.Passage;
+import io.heddle.reach.network.PortClass;
+import io.heddle.reach.network.PortEnd;
+import io.heddle.reach.network.SenderWalk;
+import io.heddle.reach.network.SenderWalk.Departures;
+import io.heddle.reach.network.Walk;
+import io.heddle.reach.sets.Estimate;
+import io.heddle.reach.sets.Header;
+import io.heddle.reach.sets.HeaderField;
+import io.heddle.reach.sets.PacketSet;
+import io.heddle.rule.WrittenMatch;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * A statement about all packets from one party to another: none arrives, or all do and are
+ * answered.
+ *
+ * @param forges whether senders use any source address that port security permits
+ * @param match the packets, in OVN's language; valid
+ * @param via their destinations, if they are restricted
+ */
+record Claim(
+    Party from, Party to, boolean always, boolean forges, String match, List<IpAddress> via) {
+  /**
+   * A packet that contradicts a claim.
+   *
+   * @param certain whether it does so for sure
+   */
+  record Finding(Claim claim, boolean certain, UUID sender, Header packet) {
+    /** What happens to the packet, if its sender exists. */
+    Optional<Passage> explain(Reads network) {
+      var walk = Walk.ofOne(claim.to(), claim.mode(), network);
+      return network
+          .row(LogicalSwitchPort.class, sender)
+          .filter(any -> PortClass.of(sender, network).type().isEnd())
+          .map(any -> SenderWalk.of(sender, claim.forges(), walk.space.of(packet), walk));
+    }
+  }
+
+  Mode mode() {
+    return always ? Mode.CONVERSATION : Mode.ANY_WAY;
+  }
+
+  /** A packet that certainly contradicts the claim or, if there is none, one that may. */
+  Optional<Finding> find(Reads network) {
+    var found =
+        best(from.switches(network).stream().map(in -> () -> network.ask(new InSwitch(this, in))));
+    return forges && found.filter(Finding::certain).isPresent()
+        ? new Claim(from, to, always, false, match, via)
+            .find(network)
+            .filter(Finding::certain)
+            .or(() -> found)
+        : found;
+  }
+
+  private static Optional<Finding> best(Stream<Supplier<Optional<Finding>>> searches) {
+    var best = Optional.<Finding>empty();
+    for (var search : searches.toList()) {
+      var found = search.get();
+      if (found.filter(Finding::certain).isPresent()) {
+        return found;
+      }
+      best = best.isPresent() ? best : found;
+    }
+    return best;
+  }
+
+  /** The packets that the claim is about, whatever their source. */
+  record Wanted(Claim claim) implements Query<Estimate> {
+    @Override
+    public Estimate answer(Reads network) {
+      var packets = Packets.of(network);
+      var expression =
+          WrittenMatch.of(claim.match(), Optional.empty(), network).expression().orElseThrow();
+      var wanted =
+          MatchSets.anywhere(network)
+              .of(expression)
+              .and(claim.always() ? packets.conversations : packets.covered);
+      if (!claim.via().isEmpty()) {
+        return wanted.and(packets.space.addresses(HeaderField.DESTINATION, claim.via()));
+      }
+      return claim.always() ? wanted.and(destinations(network)) : wanted;
+    }
+
+    private PacketSet destinations(Reads network) {
+      return Packets.space(network)
+          .union(
+              claim.to().parts(network).stream()
+                  .map(
+                      part ->
+                          part.of().type().isOutside()
+                              ? network.ask(new PartAddresses.Outside(HeaderField.DESTINATION))
+                              : network
+                                  .ask(new PartAddresses.Received(part, Mode.CONVERSATION, true))
+                                  .own())
+                  .toList());
+    }
+  }
+
+  /** Tests the senders of a switch at once, and single ports only if that finds something. */
+  private record InSwitch(Claim claim, UUID logicalSwitch) implements Query<Optional<Finding>> {
+    @Override
+    public Optional<Finding> answer(Reads network) {
+      var walk = Walk.ofAll(claim.to(), claim.mode(), network);
+      var all = new ArrayList<Estimate>();
+      for (var departure :
+          network.ask(new Departures(claim.from(), logicalSwitch, claim.mode(), claim.forges()))) {
+        all.add(
+            claim.contradicting(
+                departure.packets().own(), SenderWalk.of(departure, walk), network));
+      }
+      var suspects = Estimate.union(all, walk.space);
+      if (suspects.possible().isEmpty()) {
+        return Optional.empty();
+      }
+      var best = Optional.<Finding>empty();
+      for (var part : claim.from().parts(logicalSwitch, network)) {
+        for (var port : part.ports(network)) {
+          var found = claim.find(part.one(port.uuid()), port, walk);
+          if (found.filter(one -> one.certain() || suspects.sure().isEmpty()).isPresent()) {
+            return found;
+          }
+          best = best.isPresent() ? best : found;
+        }
+      }
+      return best;
+    }
+  }
+
+  private Optional<Finding> find(Part part, PortEnd port, Walk walk) {
+    var network = walk.network;
+    var itself = walk.space.addresses(HeaderField.DESTINATION, port.ips());
+    var own = network.ask(new PartAddresses.Sent(part, mode(), forges)).own().minus(itself);
+    var found =
+        contradicting(own, SenderWalk.of(port.uuid(), forges, walk.space.all(), walk), network);
+    boolean certain = !found.sure().isEmpty();
+    return Optional.of(certain ? found.sure() : found.possible())
+        .filter(packets -> !packets.isEmpty())
+        .map(packets -> new Finding(this, certain, port.uuid(), Examples.choose(packets, network)));
+  }
+
+  /**
+   * @param own the packets from the senders' own addresses
+   */
+  private Estimate contradicting(PacketSet own, Passage passage, Reads network) {
+    var wanted = network.ask(new Wanted(this));
+    if (always) {
+      return wanted.and(own).minus(passage.estimate());
+    }
+    var arriving = wanted.and(passage.estimate());
+    return new Estimate(arriving.sure().and(Packets.of(network).ordinary), arriving.possible());
+  }
+}

@@ -1,0 +1,164 @@
+package io.heddle.reach;
+
+import com.google.protobuf.Message;
+import io.heddle.engine.Reads;
+import io.heddle.model.net.Prefix;
+import io.heddle.model.schema.Uuids;
+import io.heddle.reach.network.Cause;
+import io.heddle.reach.network.MatchSets;
+import io.heddle.reach.network.Packets;
+import io.heddle.reach.network.Party;
+import io.heddle.reach.network.PortClass;
+import io.heddle.v1.Guard;
+import io.heddle.v1.GuardResult;
+import io.heddle.v1.LogicalRouter;
+import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.PortGroup;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+
+/** Reads the row of a guard, and states it in words. */
+final class GuardText {
+  static final String DELETIONS = "deletes-at-most";
+
+  /** The row cannot be checked; the message says why. */
+  static final class UnusableException extends Exception {
+    UnusableException(String message) {
+      super(message, null, false, false);
+    }
+  }
+
+  private GuardText() {}
+
+  /** The beginning of all results of a guard. */
+  static GuardResult.Builder result(Guard guard) {
+    return GuardResult.newBuilder()
+        .setGuard(guard.getName())
+        .setStatement(statement(guard))
+        .setRefuses(!guard.getAction().equals("warn"));
+  }
+
+  private static String statement(Guard guard) {
+    if (guard.getRule().equals(DELETIONS)) {
+      var rows =
+          (guard.getLimit() == 1 ? "row" : "rows")
+              + (guard.getRows().isEmpty() ? "" : " of kind " + guard.getRows());
+      return "no commit deletes more than "
+          + Integer.toUnsignedString(guard.getLimit())
+          + " "
+          + rows;
+    }
+    var from = words(guard.getFrom());
+    var to = words(guard.getTo());
+    return (guard.getRule().equals("isolated")
+            ? from + " and " + to + " are isolated"
+            : String.join(" ", from, guard.getRule().replace('-', ' '), to))
+        + (guard.getViaCount() == 0 ? "" : " at " + String.join(", ", guard.getViaList()))
+        + (guard.getMatch().isBlank() ? "" : " with " + Cause.quoted(guard.getMatch()));
+  }
+
+  private static String words(String selector) {
+    return selector.equals("any") ? "any other port" : selector.replaceFirst(":", " ");
+  }
+
+  /** The claims of a guard about packets. */
+  static List<Claim> claims(Guard guard, Reads network) throws UnusableException {
+    if (!guard.getRows().isEmpty() || guard.getLimit() != 0) {
+      throw new UnusableException("rows and limit are only for " + DELETIONS + "; remove them");
+    }
+    boolean fromAny = guard.getFrom().equals("any");
+    boolean toAny = guard.getTo().equals("any");
+    if (fromAny && toAny) {
+      throw new UnusableException("from and to are both any; name the ports of one end");
+    }
+    var from =
+        fromAny
+            ? new Party.Others(party("to", guard.getTo(), network))
+            : party("from", guard.getFrom(), network);
+    var to = toAny ? new Party.Others(from) : party("to", guard.getTo(), network);
+    var match = guard.getMatch().isBlank() ? "ip" : guard.getMatch();
+    var fault = MatchSets.fault(match, network);
+    if (fault.isPresent()) {
+      throw new UnusableException("match: " + fault.get() + "; correct it");
+    }
+    boolean always = guard.getRule().equals("always-reaches");
+    boolean forges = !always && !guard.getIgnoreSpoofing();
+    var via =
+        guard.getViaList().stream()
+            .map(Prefix::of)
+            .map(prefix -> Packets.subnet(prefix).ip())
+            .toList();
+    var claim = new Claim(from, to, always, forges, match, via);
+    if (always) {
+      requirePackets(guard, claim, network);
+    }
+    return guard.getRule().equals("isolated")
+        ? List.of(claim, new Claim(to, from, false, forges, match, via))
+        : List.of(claim);
+  }
+
+  /** Otherwise the guard would hold after all servers are deleted. */
+  private static void requirePackets(Guard guard, Claim claim, Reads network)
+      throws UnusableException {
+    for (var end :
+        List.of(Map.entry(guard.getFrom(), claim.from()), Map.entry(guard.getTo(), claim.to()))) {
+      if (end.getValue().switches(network).stream()
+          .allMatch(in -> end.getValue().parts(in, network).isEmpty())) {
+        throw new UnusableException(words(end.getKey()) + " has no ports; add some");
+      }
+    }
+    if (network.ask(new Claim.Wanted(claim)).possible().isEmpty()) {
+      throw new UnusableException(
+          "it is about no TCP, UDP or SCTP packet and no ping; correct match, or give the ports addresses");
+    }
+  }
+
+  private static Party party(String field, String selector, Reads network)
+      throws UnusableException {
+    if (selector.equals("outside")) {
+      return new Party.Outside();
+    }
+    int colon = selector.indexOf(':');
+    var name = selector.substring(colon + 1);
+    return switch (selector.substring(0, colon + 1)) {
+      case "group:" -> new Party.Group(named(PortGroup.class, name, selector, network));
+      case "switch:" ->
+          new Party.InSwitch(named(LogicalSwitch.class, name, selector, network), false);
+      case "router:" -> new Party.BehindRouter(named(LogicalRouter.class, name, selector, network));
+      case "port:" ->
+          port(named(LogicalSwitchPort.class, name, selector, network), selector, network);
+      default ->
+          throw new UnusableException(
+              field
+                  + " is not group:NAME, switch:NAME, router:NAME, port:NAME, outside or any; set one of them");
+    };
+  }
+
+  private static Party port(UUID port, String selector, Reads network) throws UnusableException {
+    var type = PortClass.of(port, network).type();
+    if (type == PortClass.Type.LINK || type == PortClass.Type.PATCH) {
+      throw new UnusableException(
+          words(selector) + " leads to a router or switch; name the ports behind it");
+    }
+    return new Party.Listed(Set.of(port));
+  }
+
+  private static UUID named(
+      Class<? extends Message> type, String name, String selector, Reads network)
+      throws UnusableException {
+    var rows = new HashSet<>(network.index(type, "name", name));
+    Uuids.parse(name).filter(uuid -> network.row(type, uuid).isPresent()).ifPresent(rows::add);
+    if (rows.size() != 1) {
+      throw new UnusableException(
+          words(selector)
+              + (rows.isEmpty()
+                  ? " does not exist; create it, or name another"
+                  : " exists several times; name it by its UUID"));
+    }
+    return rows.iterator().next();
+  }
+}

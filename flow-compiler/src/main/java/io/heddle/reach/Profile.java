@@ -1,0 +1,240 @@
+package io.heddle.reach;
+
+import com.google.common.collect.Maps;
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.expression.Member;
+import io.heddle.expression.Value;
+import io.heddle.flow.IpAddress;
+import io.heddle.reach.network.AclRules;
+import io.heddle.reach.network.AclRules.Owned;
+import io.heddle.reach.network.AclRules.Rule;
+import io.heddle.reach.network.Direction;
+import io.heddle.reach.network.Mode;
+import io.heddle.reach.network.NatRewrites;
+import io.heddle.reach.network.Neighbours;
+import io.heddle.reach.network.Packets;
+import io.heddle.reach.network.Part;
+import io.heddle.reach.network.PartAddresses;
+import io.heddle.reach.network.PortClass;
+import io.heddle.reach.network.PortEnd;
+import io.heddle.reach.network.Rewrites;
+import io.heddle.reach.network.Rewrites.Origin;
+import io.heddle.reach.network.RouterAddresses;
+import io.heddle.reach.network.RouterExits;
+import io.heddle.reach.network.RouterModel;
+import io.heddle.reach.network.SenderWalk;
+import io.heddle.reach.network.SwitchModel;
+import io.heddle.reach.network.SwitchRules;
+import io.heddle.reach.sets.Estimate;
+import io.heddle.reach.sets.HeaderField;
+import io.heddle.reach.sets.PacketSet;
+import io.heddle.rule.AddressSets;
+import io.heddle.rule.RuleSet;
+import io.heddle.topology.Addressing;
+import io.heddle.topology.Routing;
+import io.heddle.v1.LogicalRouter;
+import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.PortGroup;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+
+/**
+ * Everything in a snapshot that access depends on, in parts that are cheap to compare. Parts that a
+ * change leaves alone are the same objects before and after it.
+ */
+record Profile(
+    Map<UUID, OfSwitch> switches,
+    Map<UUID, OfRouter> routers,
+    Map<Owned, OfRules> rules,
+    PacketSet outsideSources,
+    PacketSet outsideDestinations) {
+  /**
+   * @param setting what concerns all its ports
+   * @param senders its classes as later ACLs see them
+   * @param leadsOn whether packets cross it from one router to another
+   */
+  record OfSwitch(
+      Map<PortClass, List<PortEnd>> members,
+      List<Object> setting,
+      List<Owned> shared,
+      Set<PortClass> senders,
+      Rewrites services,
+      boolean leadsOn) {}
+
+  /**
+   * @param sets the packets of each of its decisions
+   * @param wiring how it is connected with other routers
+   */
+  record OfRouter(
+      Map<Object, PacketSet> sets,
+      List<Object> wiring,
+      List<Rewrites> destinations,
+      Set<UUID> switches) {}
+
+  /** The rules of one owner, each with the members of the sets that it names. */
+  record OfRules(List<Object> sending, List<Object> receiving) {}
+
+  record Of() implements Query<Profile> {
+    @Override
+    public Profile answer(Reads network) {
+      var switches = new HashMap<UUID, OfSwitch>();
+      var routers = new HashMap<UUID, OfRouter>();
+      var owners = new ArrayList<Owned>();
+      for (var uuid : network.all(LogicalSwitch.class)) {
+        switches.put(uuid, network.ask(new SwitchProfile(uuid)));
+        owners.add(new Owned(uuid, false));
+      }
+      network
+          .all(LogicalRouter.class)
+          .forEach(uuid -> routers.put(uuid, network.ask(new RouterProfile(uuid))));
+      network
+          .all(PortGroup.class)
+          .forEach(uuid -> owners.addAll(List.of(new Owned(uuid, false), new Owned(uuid, true))));
+      return new Profile(
+          switches,
+          routers,
+          Maps.toMap(owners, owned -> network.ask(new RulesProfile(owned))),
+          network.ask(new PartAddresses.Outside(HeaderField.SOURCE)),
+          network.ask(new PartAddresses.Outside(HeaderField.DESTINATION)));
+    }
+  }
+
+  private record SwitchProfile(UUID uuid) implements Query<OfSwitch> {
+    @Override
+    public OfSwitch answer(Reads network) {
+      var members = new HashMap<PortClass, List<PortEnd>>();
+      var senders = new HashSet<PortClass>();
+      for (var ports : network.related(PortClass.ENDS, uuid)) {
+        members.put(ports, Part.all(ports).ports(network));
+        senders.add(SenderWalk.seen(ports, Mode.USUAL_WAY, network));
+      }
+      var model = network.ask(new SwitchModel.Of(uuid));
+      var rules = network.ask(new SwitchRules.Of(uuid));
+      var shared = new ArrayList<>(rules.shared());
+      network.related(PortClass.SPECIAL, uuid).stream()
+          .sorted(PortClass.ORDER)
+          .forEach(
+              ports ->
+                  ports.identity().groups().forEach(group -> shared.add(new Owned(group, true))));
+      var unclear = network.ask(new Neighbours.Of(uuid, HeaderField.DESTINATION)).unclear();
+      return new OfSwitch(
+          members,
+          List.of(model, rules.drops(), unclear),
+          shared,
+          senders,
+          network.ask(model.services()),
+          network.ask(new SwitchModel.LeadsOn(uuid)));
+    }
+  }
+
+  private record RouterProfile(UUID uuid) implements Query<OfRouter> {
+    @Override
+    public OfRouter answer(Reads network) {
+      var model = network.ask(new RouterModel.Of(uuid));
+      var wires = network.ask(new RouterModel.WiringOf(uuid));
+      var sets = new HashMap<Object, PacketSet>();
+      var wiring = new ArrayList<Object>(List.of(model.idle(), model.central()));
+      var tables = new LinkedHashSet<RouterExits.Of>();
+      for (var port : network.ask(new RouterModel.PortsOf(uuid))) {
+        tables.add(RouterExits.Of.at(port, Direction.REQUEST, network));
+        if (wires.onward().contains(port.uuid())) {
+          wiring.add(
+              List.of(
+                  port,
+                  network.ask(new Routing.PeerOf(port.uuid())),
+                  network.ask(new RouterModel.LinkOf(port.uuid()))));
+        }
+      }
+      for (var table : tables) {
+        var exits = network.ask(table);
+        sets.put(table, exits.unknown());
+        exits
+            .byPort()
+            .forEach(
+                (port, hops) ->
+                    hops.forEach(
+                        (via, packets) ->
+                            put(
+                                List.of(table, port, via, owner(port, via, network)),
+                                packets,
+                                sets)));
+      }
+      var destinations = new ArrayList<Rewrites>();
+      var forwarded =
+          network.ask(new RouterAddresses.Forwarded(uuid, Optional.empty(), Direction.REQUEST));
+      put("stopped", forwarded.not().minus(Estimate.exactly(Packets.of(network).martian)), sets);
+      sets.put(
+          "addresses",
+          network.ask(new RouterAddresses.AsSet(uuid, HeaderField.DESTINATION, false)));
+      for (var gate : new TreeSet<>(model.gates())) {
+        var entering =
+            network.ask(
+                new NatRewrites.Destinations(
+                    uuid, Optional.of(gate).filter(any -> !model.central())));
+        destinations.add(entering);
+        entering.may().forEach((rewrite, packets) -> sets.put(List.of(gate, rewrite), packets));
+        for (var origin : Origin.values()) {
+          network
+              .ask(new NatRewrites.Sources(uuid, gate, origin))
+              .may()
+              .forEach((rewrite, packets) -> sets.put(List.of(gate, origin, rewrite), packets));
+        }
+      }
+      return new OfRouter(sets, wiring, destinations, Set.copyOf(wires.bySwitch().keySet()));
+    }
+
+    private static void put(Object key, Estimate packets, Map<Object, PacketSet> sets) {
+      sets.put(List.of(key, true), packets.sure());
+      sets.put(List.of(key, false), packets.possible());
+    }
+
+    /** The port that has the address of a next hop. */
+    private static Optional<UUID> owner(UUID port, Optional<IpAddress> via, Reads network) {
+      return via.flatMap(
+              ip -> Routing.switchBehind(port, network).map(in -> new Addressing.Address(in, ip)))
+          .flatMap(address -> network.first(Addressing.PORTS_WITH_IP, address))
+          .map(Addressing.Claim::port);
+    }
+  }
+
+  private record RulesProfile(Owned owned) implements Query<OfRules> {
+    @Override
+    public OfRules answer(Reads network) {
+      var profile = new OfRules(new ArrayList<>(), new ArrayList<>());
+      for (Rule rule : network.ask(new AclRules.RulesOf(owned))) {
+        var list = rule.set() == RuleSet.LEAVING ? profile.receiving() : profile.sending();
+        list.add(rule);
+        for (var value :
+            rule.expression().stream()
+                .flatMap(e -> e.comparisons())
+                .flatMap(c -> c.values().stream())
+                .toList()) {
+          if (value instanceof Value.AddressSet set) {
+            list.add(network.ask(new SetProfile(set.name())));
+          } else if (value instanceof Value.PortGroup group) {
+            list.add(Set.copyOf(network.index(PortGroup.class, "name", group.name())));
+          }
+        }
+      }
+      return profile;
+    }
+  }
+
+  private record Members(Optional<List<Member>> members, boolean incomplete) {}
+
+  private record SetProfile(String name) implements Query<Members> {
+    @Override
+    public Members answer(Reads network) {
+      return new Members(AddressSets.members(name, network), AddressSets.incomplete(name, network));
+    }
+  }
+}

@@ -1,0 +1,107 @@
+package io.heddle.reach.network;
+
+import io.heddle.engine.Engine;
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.RelationOrder;
+import io.heddle.feature.l3.StaticRoutes;
+import io.heddle.model.state.Difference;
+import io.heddle.model.state.Snapshot;
+import io.heddle.reach.sets.PacketSpace;
+import io.heddle.rule.AddressSets;
+import io.heddle.topology.Relations;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * The queries of the analysis with their answers, for one snapshot at a time. Moving to another
+ * snapshot, earlier or later, repeats only the queries that its differences affect. Not
+ * thread-safe, and unusable after an exception.
+ */
+public final class AccessModel {
+  /** Why answers are kept. Those of a question stay until the next one with the same purpose. */
+  public enum Purpose {
+    GUARDS,
+    PLAN,
+    OTHER
+  }
+
+  private final Engine engine = new Engine(relations(), Relations.PARTITIONS, List.of());
+  private final Map<Purpose, Set<Query<?>>> kept = new EnumMap<>(Purpose.class);
+  private final PacketSpace space;
+  private Set<Query<?>> asked = new HashSet<>();
+  private Snapshot snapshot = Snapshot.empty();
+
+  public AccessModel() {
+    engine.update(snapshot, List.of());
+    space = engine.ask(new Packets.Shared()).space;
+  }
+
+  private static List<Relation<?, ?>> relations() {
+    var all =
+        Relation.all(
+            Relations.ALL,
+            AddressSets.RELATIONS,
+            new StaticRoutes().exports(),
+            AclRules.RELATIONS,
+            PortClass.RELATIONS,
+            List.of(PortEnd.SHARED));
+    return RelationOrder.of(List.of(all));
+  }
+
+  /** Answers a question within the time limit. */
+  public <V> V answer(Purpose purpose, Function<AccessModel, V> question) {
+    space.allow(AnalysisLimits.TIME);
+    asked = new HashSet<>(Set.of(new Packets.Shared()));
+    var answer = question.apply(this);
+    var earlier = kept.getOrDefault(purpose, Set.of());
+    kept.put(purpose, asked);
+    earlier.stream()
+        .filter(query -> kept.values().stream().noneMatch(some -> some.contains(query)))
+        .forEach(engine::release);
+    return answer;
+  }
+
+  /** Answers a query, or returns the answer from an earlier snapshot if that is still valid. */
+  public <V> V ask(Snapshot at, Query<V> query) {
+    moveTo(at);
+    asked.add(query);
+    return engine.ask(query);
+  }
+
+  /** Runs a function that is no query, although it asks some. */
+  public <V> V read(Snapshot at, Function<Reads, V> function) {
+    return ask(at, new Once<>(function));
+  }
+
+  private static final class Once<V> implements Query<V> {
+    private final Function<Reads, V> function;
+
+    Once(Function<Reads, V> function) {
+      this.function = function;
+    }
+
+    @Override
+    public V answer(Reads network) {
+      return function.apply(network);
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Snapshots are compared only to save work.
+  private void moveTo(Snapshot next) {
+    if (next != snapshot) {
+      engine.update(next.valid(), snapshot.validChanges(next, Difference.between(snapshot, next)));
+      snapshot = next;
+    }
+  }
+
+  /** Number of queries run so far. */
+  public long queriesRun() {
+    return engine.queriesRun();
+  }
+}

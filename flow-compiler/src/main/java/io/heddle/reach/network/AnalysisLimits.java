@@ -1,0 +1,32 @@
+package io.heddle.reach.network;
+
+import java.time.Duration;
+
+/** Limits of the analysis of all packets. */
+public final class AnalysisLimits {
+  /** Time for one question. */
+  public static final Duration TIME = Duration.ofSeconds(20);
+
+  /** BDD nodes of some 30 bytes each. They also take at most an eighth of the heap. */
+  public static final int NODES = 16_000_000;
+
+  /** Routers on one path. */
+  public static final int ROUTERS_ON_PATH = 16;
+
+  /** Routers on all paths from one router's port to one destination. */
+  public static final int ROUTERS_ON_ALL_PATHS = 20_000;
+
+  /** Sentences in a plan. */
+  public static final int CHANGES = 100;
+
+  /** Pairs of a switch and a destination, and pairs of groups, that a plan compares. */
+  public static final int COMPARISONS = 30_000;
+
+  /** ACLs that one verification lists. */
+  public static final int UNUSED_ACLS = 1_000;
+
+  /** Time that the model stays in memory after a question, if there are no guards. */
+  public static final Duration IDLE = Duration.ofMinutes(10);
+
+  private AnalysisLimits() {}
+}

@@ -1,0 +1,229 @@
+package io.heddle.reach.network;
+
+import com.google.common.collect.Sets;
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.flow.IpAddress;
+import io.heddle.reach.sets.Estimate;
+import io.heddle.reach.sets.HeaderField;
+import io.heddle.reach.sets.PacketSet;
+import io.heddle.reach.sets.PacketSpace;
+import io.heddle.reach.sets.PacketSpace.Subnet;
+import io.heddle.topology.Addressing;
+import io.heddle.topology.Routing;
+import io.heddle.v1.LogicalRouter;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * The packets that some ports send or receive, by their address at this end.
+ *
+ * @param own those with an address that belongs to the ports
+ * @param passing those that the ports let pass
+ */
+public record PartAddresses(PacketSet own, Estimate passing) {
+  /**
+   * @param forges whether the ports send from all addresses that port security permits
+   */
+  public record Sent(Part part, Mode mode, boolean forges) implements Query<PartAddresses> {
+    @Override
+    public PartAddresses answer(Reads network) {
+      var packets = Packets.of(network);
+      var field = HeaderField.SOURCE;
+      var all = new Collected(field, mode, packets.space);
+      for (var port : part.ports(network)) {
+        all.addListed(port);
+        if (forges) {
+          all.add(port, port.permitted());
+        } else if (part.of().type().isOutside()) {
+          var linkLocal =
+              packets.space.subnets(
+                  field, mode == Mode.ANY_WAY ? List.of(Packets.LINK_LOCAL) : List.of());
+          all.addOthers(port, Estimate.exactly(network.ask(new Outside(field)).or(linkLocal)));
+        } else if (port.ips().isEmpty()) {
+          all.addOthers(
+              port, Estimate.exactly(network.ask(new Unowned(part.of().logicalSwitch(), field))));
+        }
+      }
+      return all.addresses();
+    }
+  }
+
+  /**
+   * @param routed whether a router has to find the MAC address of the packets' destination
+   */
+  public record Received(Part part, Mode mode, boolean routed) implements Query<PartAddresses> {
+    @Override
+    public PartAddresses answer(Reads network) {
+      var field = HeaderField.DESTINATION;
+      var all = new Collected(field, mode, Packets.space(network));
+      boolean outside = part.of().type().isOutside();
+      for (var port : part.ports(network)) {
+        all.addListed(port);
+        if (port.open() && (outside || mode == Mode.ANY_WAY || port.ips().isEmpty())) {
+          var others = Estimate.exactly(network.ask(new Unowned(part.of().logicalSwitch(), field)));
+          if (routed || mode != Mode.ANY_WAY) {
+            var neighbours = network.ask(new Neighbours.Of(part.of().logicalSwitch(), field));
+            others = others.minus(neighbours.routers()).doubting(neighbours.unclear());
+          }
+          // A sender may give such packets to its router instead.
+          boolean unsure =
+              routed
+                  || (mode == Mode.CONVERSATION
+                      && !SwitchModel.of(part.of(), network).links().isEmpty());
+          all.addOthers(port, unsure && !outside ? others.doubted() : others);
+        }
+      }
+      return all.addresses();
+    }
+  }
+
+  /** Collects addresses, because one set of many is far cheaper than a union of many sets. */
+  private static final class Collected {
+    private final HeaderField field;
+    private final Mode mode;
+    private final PacketSpace space;
+    private final List<Subnet> own = new ArrayList<>();
+    private final List<Subnet> sure = new ArrayList<>();
+    private final List<Subnet> possible = new ArrayList<>();
+    private final List<PacketSet> otherOwn = new ArrayList<>();
+    private final List<Estimate> others = new ArrayList<>();
+
+    Collected(HeaderField field, Mode mode, PacketSpace space) {
+      this.field = field;
+      this.mode = mode;
+      this.space = space;
+    }
+
+    void addListed(PortEnd port) {
+      var ips = new ArrayList<>(port.ips());
+      if (mode == Mode.ANY_WAY) {
+        ips.addAll(port.linkLocals());
+      }
+      ips.forEach(ip -> own.add(Subnet.of(ip)));
+      add(port, ips.stream().filter(port::permits).map(Subnet::of).toList());
+      port.shared().stream().filter(port::permits).map(Subnet::of).forEach(possible::add);
+    }
+
+    void add(PortEnd port, List<Subnet> subnets) {
+      possible.addAll(subnets);
+      if (port.doubt().isEmpty()) {
+        sure.addAll(subnets);
+      }
+    }
+
+    /** Adds addresses that are not in the port's row. */
+    void addOthers(PortEnd port, Estimate packets) {
+      otherOwn.add(packets.possible());
+      var permitted = packets.and(space.subnets(field, port.permitted()));
+      others.add(port.doubt().isEmpty() ? permitted : permitted.doubted());
+    }
+
+    PartAddresses addresses() {
+      var certain = space.subnets(field, sure);
+      others.add(
+          new Estimate(
+              certain, possible.size() == sure.size() ? certain : space.subnets(field, possible)));
+      otherOwn.add(own.equals(sure) ? certain : space.subnets(field, own));
+      return new PartAddresses(space.union(otherOwn), Estimate.union(others, space));
+    }
+  }
+
+  /** The packets with a valid address that no port of a switch has. */
+  record Unowned(UUID logicalSwitch, HeaderField field) implements Query<PacketSet> {
+    @Override
+    public PacketSet answer(Reads network) {
+      var packets = Packets.of(network);
+      var ips = new ArrayList<IpAddress>();
+      for (var ports :
+          Sets.union(
+              network.related(PortClass.ENDS, logicalSwitch),
+              network.related(PortClass.SPECIAL, logicalSwitch))) {
+        for (var port : network.related(PortClass.PORTS, ports)) {
+          network
+              .ask(new Addressing.AddressesOf(port))
+              .held()
+              .forEach(held -> ips.addAll(held.ips()));
+        }
+      }
+      return packets
+          .space
+          .ip()
+          .minus(packets.space.addresses(field, ips))
+          .minus(packets.martians(field));
+    }
+  }
+
+  /**
+   * The packets with an address that can be outside: one that is neither in a router's network
+   * without a physical network, nor that of a port or router in a switch with one.
+   */
+  public record Outside(HeaderField field) implements Query<PacketSet> {
+    @Override
+    public PacketSet answer(Reads network) {
+      var packets = Packets.of(network);
+      var switches = new Party.Outside().switches(network);
+      var inside = new ArrayList<>(List.of(Packets.LINK_LOCAL));
+      for (var router : network.all(LogicalRouter.class)) {
+        network
+            .ask(new RouterAddresses.Of(router))
+            .held(any -> true)
+            .forEach(ip -> inside.add(Subnet.of(ip)));
+        for (var port : network.ask(new RouterModel.PortsOf(router))) {
+          if (Routing.switchBehind(port.uuid(), network).filter(switches::contains).isEmpty()) {
+            port.networks().forEach(prefix -> inside.add(Packets.subnet(prefix)));
+          }
+        }
+      }
+      var outside =
+          packets
+              .space
+              .ip()
+              .minus(packets.space.subnets(field, inside))
+              .minus(packets.martians(field));
+      for (var in : switches) {
+        outside = outside.and(network.ask(new Unowned(in, field)));
+      }
+      return outside;
+    }
+  }
+
+  /** Explains why a port does not let a packet pass. */
+  Condition condition(Part part, HeaderField field, Reads network) {
+    return new Condition(
+        passing,
+        packet -> {
+          var role =
+              Cause.role(
+                  passing,
+                  packet,
+                  field == HeaderField.SOURCE ? Cause.Role.CARRIES : Cause.Role.RECEIVES);
+          var header = packet.first();
+          var ip = field == HeaderField.SOURCE ? header.source() : header.destination();
+          var port =
+              part.ports(network).stream()
+                  .max(
+                      Comparator.<PortEnd, Boolean>comparing(
+                              one ->
+                                  one.ips().contains(ip)
+                                      || one.linkLocals().contains(ip)
+                                      || one.shared().contains(ip))
+                          .thenComparing(one -> one.open() && one.permits(ip))
+                          .thenComparing(one -> one.doubt().isEmpty()))
+                  .orElseThrow();
+          var verb =
+              switch (role) {
+                case DROPS ->
+                    port.permitted().isEmpty()
+                        ? "is disabled or permits no address"
+                        : "does not permit the address " + ip.text();
+                case DOUBTS -> port.doubt().orElse("may or may not have the address " + ip.text());
+                default -> "passes it";
+              };
+          return Cause.of(role, Cause.row(LogicalSwitchPort.class, port.uuid()), verb, network);
+        });
+  }
+}

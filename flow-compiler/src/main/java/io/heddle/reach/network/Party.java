@@ -1,0 +1,233 @@
+package io.heddle.reach.network;
+
+import com.google.common.collect.ImmutableSet;
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.feature.gateway.Gateways;
+import io.heddle.model.schema.Row;
+import io.heddle.topology.PortGroups;
+import io.heddle.topology.Routing;
+import io.heddle.topology.Uplinks;
+import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The ports at one end of connections. A party is small, so that it can be the key of queries. */
+public sealed interface Party {
+  /** At least the switches in which it has ports. */
+  Collection<UUID> findSwitches(Reads network);
+
+  Stream<Part> findParts(UUID logicalSwitch, Reads network);
+
+  default Set<UUID> switches(Reads network) {
+    return network.ask(new SwitchesOf(this));
+  }
+
+  default List<Part> parts(UUID logicalSwitch, Reads network) {
+    return network.ask(new PartsOf(this, logicalSwitch));
+  }
+
+  default List<Part> parts(Reads network) {
+    return switches(network).stream().flatMap(in -> parts(in, network).stream()).toList();
+  }
+
+  default boolean has(UUID port, Reads network) {
+    var of = PortClass.of(port, network);
+    return parts(of.logicalSwitch(), network).stream()
+        .anyMatch(part -> part.of().equals(of) && part.listed().contains(port) == part.only());
+  }
+
+  record SwitchesOf(Party party) implements Query<Set<UUID>> {
+    @Override
+    public Set<UUID> answer(Reads network) {
+      return ImmutableSet.copyOf(new TreeSet<>(party.findSwitches(network)));
+    }
+  }
+
+  record PartsOf(Party party, UUID logicalSwitch) implements Query<List<Part>> {
+    @Override
+    public List<Part> answer(Reads network) {
+      return party
+          .findParts(logicalSwitch, network)
+          .filter(part -> part.of().type().isEnd())
+          .sorted(Comparator.comparing(Part::of, PortClass.ORDER))
+          .toList();
+    }
+  }
+
+  /** The ports of a port group. */
+  record Group(UUID group) implements Party {
+    @Override
+    public Collection<UUID> findSwitches(Reads network) {
+      return network.related(PortGroups.SWITCHES_WITH, group);
+    }
+
+    @Override
+    public Stream<Part> findParts(UUID logicalSwitch, Reads network) {
+      return network.related(PortClass.IN_GROUP, new PortGroups.Part(logicalSwitch, group)).stream()
+          .map(Part::all);
+    }
+  }
+
+  /** The VMs that are in exactly these groups, of which there is at least one. */
+  record Alike(List<UUID> groups) implements Party {
+    @Override
+    public Collection<UUID> findSwitches(Reads network) {
+      return groups.stream()
+          .map(group -> network.related(PortGroups.SWITCHES_WITH, group))
+          .min(Comparator.comparingInt(Set::size))
+          .orElseThrow();
+    }
+
+    @Override
+    public Stream<Part> findParts(UUID logicalSwitch, Reads network) {
+      return new Group(groups.get(0))
+          .findParts(logicalSwitch, network)
+          .filter(
+              part ->
+                  part.of().type() == PortClass.Type.VM
+                      && part.of().identity().groups().equals(groups));
+    }
+  }
+
+  /**
+   * The VMs of a switch.
+   *
+   * @param ungrouped whether it has only those that are in no group
+   */
+  record InSwitch(UUID uuid, boolean ungrouped) implements Party {
+    @Override
+    public Collection<UUID> findSwitches(Reads network) {
+      return network.row(LogicalSwitch.class, uuid).map(Row::uuid).stream().toList();
+    }
+
+    @Override
+    public Stream<Part> findParts(UUID logicalSwitch, Reads network) {
+      return vms(logicalSwitch, network)
+          .filter(part -> logicalSwitch.equals(uuid))
+          .filter(part -> !ungrouped || part.of().identity().groups().isEmpty());
+    }
+  }
+
+  /** The VMs of the switches that a router has ports in, except those with a physical network. */
+  record BehindRouter(UUID router) implements Party {
+    @Override
+    public Collection<UUID> findSwitches(Reads network) {
+      return network.index(LogicalRouterPort.class, "logical_router", router.toString()).stream()
+          .filter(
+              port ->
+                  !network.ask(new Gateways.PlaceOf(port)).isGateway() || !leadsOut(port, network))
+          .flatMap(port -> Routing.switchBehind(port, network).stream())
+          .toList();
+    }
+
+    private static boolean leadsOut(UUID port, Reads network) {
+      return Routing.switchBehind(port, network)
+          .filter(in -> !network.related(Uplinks.NETWORK_PORTS, in).isEmpty())
+          .isPresent();
+    }
+
+    @Override
+    public Stream<Part> findParts(UUID logicalSwitch, Reads network) {
+      return switches(network).contains(logicalSwitch)
+          ? vms(logicalSwitch, network)
+          : Stream.empty();
+    }
+  }
+
+  /** Single ports, which need not exist. */
+  record Listed(Set<UUID> ports) implements Party {
+    private Stream<PortClass.Member> members(Reads network) {
+      return ports.stream()
+          .filter(port -> network.row(LogicalSwitchPort.class, port).isPresent())
+          .map(port -> network.ask(new PortClass.MemberOf(port)));
+    }
+
+    @Override
+    public Collection<UUID> findSwitches(Reads network) {
+      return members(network).map(member -> member.of().logicalSwitch()).toList();
+    }
+
+    @Override
+    public Stream<Part> findParts(UUID logicalSwitch, Reads network) {
+      return members(network)
+          .filter(member -> member.of().logicalSwitch().equals(logicalSwitch))
+          .collect(
+              Collectors.groupingBy(
+                  PortClass.Member::of,
+                  Collectors.mapping(PortClass.Member::port, Collectors.toUnmodifiableSet())))
+          .entrySet()
+          .stream()
+          .map(members -> new Part(members.getKey(), true, members.getValue()));
+    }
+  }
+
+  /** The ports that lead to physical networks. */
+  record Outside() implements Party {
+    @Override
+    public Collection<UUID> findSwitches(Reads network) {
+      return Stream.of(PortClass.Type.UPLINK, PortClass.Type.BRIDGE)
+          .flatMap(type -> network.related(PortClass.OF_TYPE, type).stream())
+          .map(PortClass::logicalSwitch)
+          .toList();
+    }
+
+    @Override
+    public Stream<Part> findParts(UUID logicalSwitch, Reads network) {
+      return network.related(PortClass.SPECIAL, logicalSwitch).stream().map(Part::all);
+    }
+  }
+
+  /** All ports that are not in another party, those that lead outside too. */
+  record Others(Party excluded) implements Party {
+    @Override
+    public Collection<UUID> findSwitches(Reads network) {
+      return network.all(LogicalSwitch.class);
+    }
+
+    @Override
+    public Stream<Part> findParts(UUID logicalSwitch, Reads network) {
+      var taken = new HashMap<PortClass, Set<UUID>>();
+      for (var part : excluded.parts(logicalSwitch, network)) {
+        taken.put(
+            part.of(), part.ports(network).stream().map(PortEnd::uuid).collect(Collectors.toSet()));
+      }
+      return network.related(PortClass.ENDS, logicalSwitch).stream()
+          .map(Part::all)
+          .flatMap(
+              part ->
+                  taken.containsKey(part.of())
+                      ? part.without(taken.get(part.of()), network).stream()
+                      : Stream.of(part));
+    }
+  }
+
+  /** Another party without some ports. */
+  record Without(Party party, Set<UUID> ports) implements Party {
+    @Override
+    public Collection<UUID> findSwitches(Reads network) {
+      return party.switches(network);
+    }
+
+    @Override
+    public Stream<Part> findParts(UUID logicalSwitch, Reads network) {
+      return party.parts(logicalSwitch, network).stream()
+          .flatMap(part -> part.without(ports, network).stream());
+    }
+  }
+
+  private static Stream<Part> vms(UUID logicalSwitch, Reads network) {
+    return network.related(PortClass.ENDS, logicalSwitch).stream()
+        .filter(ports -> ports.type() == PortClass.Type.VM)
+        .map(Part::all);
+  }
+}

@@ -1,0 +1,82 @@
+package io.heddle.reach.network;
+
+import io.heddle.flow.IpAddress;
+import io.heddle.model.schema.RowIdentity;
+import io.heddle.reach.network.FirstMatch.Entry;
+import io.heddle.reach.sets.HeaderField;
+import io.heddle.reach.sets.PacketSet;
+import io.heddle.reach.sets.PacketSpace;
+import io.heddle.topology.Endpoint;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The translations of one address at one place: services, or NAT rules.
+ *
+ * @param may the packets that each translation may apply to
+ * @param untouched the packets that may stay as they are
+ * @param ambiguous the packets for which there are several of these outcomes
+ * @param selected all packets of {@code may}
+ * @param targets all packets with an address that a translation writes
+ */
+public record Rewrites(
+    HeaderField field,
+    Map<Rewrite, PacketSet> may,
+    PacketSet untouched,
+    PacketSet ambiguous,
+    PacketSet selected,
+    PacketSet targets) {
+  /** What has translated an address. */
+  public enum Origin {
+    NOTHING,
+    NAT,
+    SERVICE
+  }
+
+  /**
+   * One translation.
+   *
+   * @param targets the addresses of which each connection gets one; none if packets are dropped
+   * @param exact whether all of them are in use, and keep or get a known port
+   * @param anyPort whether the destination may get any port
+   */
+  public record Rewrite(
+      RowIdentity row, Origin origin, List<Endpoint> targets, boolean exact, boolean anyPort) {
+    static Rewrite to(RowIdentity row, IpAddress ip) {
+      return new Rewrite(row, Origin.NAT, List.of(new Endpoint(ip, 0)), true, false);
+    }
+
+    static Rewrite dropping(RowIdentity row) {
+      return new Rewrite(row, Origin.NAT, List.of(), true, false);
+    }
+  }
+
+  /**
+   * @param entries an empty outcome leaves packets as they are
+   */
+  static Rewrites of(HeaderField field, List<Entry<Optional<Rewrite>>> entries, PacketSpace space) {
+    var table = FirstMatch.of(entries, space);
+    var may = new LinkedHashMap<Rewrite, PacketSet>();
+    table
+        .may()
+        .forEach((outcome, packets) -> outcome.ifPresent(rewrite -> may.put(rewrite, packets)));
+    var targets =
+        may.keySet().stream()
+            .flatMap(rewrite -> rewrite.targets().stream())
+            .map(Endpoint::ip)
+            .toList();
+    return new Rewrites(
+        field,
+        may,
+        table.unmatched().or(table.may(Optional.empty())),
+        table.ambiguous(),
+        space.union(List.copyOf(may.values())),
+        space.addresses(field, targets));
+  }
+
+  boolean isEmpty() {
+    return may.isEmpty();
+  }
+}

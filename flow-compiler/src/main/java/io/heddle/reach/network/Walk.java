@@ -1,0 +1,147 @@
+package io.heddle.reach.network;
+
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.model.schema.RowIdentity;
+import io.heddle.reach.network.Cause.Role;
+import io.heddle.reach.sets.PacketSet;
+import io.heddle.reach.sets.PacketSpace;
+import io.heddle.topology.ConnectedDatapaths;
+import io.heddle.topology.Nodes;
+import io.heddle.topology.Nodes.Node;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * One search for the packets that reach a target. {@link SwitchWalk} and {@link RouterWalk} follow
+ * the packets, and each place returns those that get on from there. A scope is the set of packets
+ * that can be at a place; results are valid only within it.
+ *
+ * <p>The same code explains a single packet. Then it records what each row does, and uses no stored
+ * results of other walks.
+ */
+public final class Walk {
+  public final Reads network;
+  final Party target;
+  final Mode mode;
+  final boolean explains;
+  public final PacketSpace space;
+  private final AtomicInteger routers;
+
+  private Walk(Reads network, Party target, Mode mode, boolean explains, AtomicInteger routers) {
+    this.routers = routers;
+    this.network = network;
+    this.target = target;
+    this.mode = mode;
+    this.explains = explains;
+    this.space = Packets.space(network);
+  }
+
+  public static Walk ofAll(Party target, Mode mode, Reads network) {
+    return new Walk(network, target, mode, false, new AtomicInteger());
+  }
+
+  public static Walk ofOne(Party target, Mode mode, Reads network) {
+    return new Walk(network, target, mode, true, new AtomicInteger());
+  }
+
+  /** A part of this walk that is about all packets, and not about their replies. */
+  Walk oneWay() {
+    return new Walk(
+        network, target, mode == Mode.CONVERSATION ? Mode.USUAL_WAY : mode, false, routers);
+  }
+
+  /** Counts a router; returns false if the walk has passed too many. */
+  boolean mayEnterRouter() {
+    return routers.incrementAndGet() <= AnalysisLimits.ROUTERS_ON_ALL_PATHS;
+  }
+
+  Passage nothing() {
+    return Passage.of(space.none());
+  }
+
+  /** Adds a cause to the front of the trail. */
+  Passage noted(Passage rest, Supplier<Cause> cause) {
+    return explains ? rest.after(cause.get()) : rest;
+  }
+
+  Passage noted(Passage rest, Role role, RowIdentity row, String verb) {
+    return noted(rest, () -> Cause.of(role, row, verb, network));
+  }
+
+  /** Continues with the packets that pass a condition. */
+  Passage pass(PacketSet scope, Condition condition, Function<PacketSet, Passage> next) {
+    var passing = scope.and(condition.passing().possible());
+    var rest = passing.isEmpty() ? nothing() : next.apply(passing).and(condition.passing());
+    return noted(rest, () -> condition.cause().apply(scope));
+  }
+
+  Passage pass(PacketSet scope, List<Condition> conditions, Function<PacketSet, Passage> next) {
+    return conditions.isEmpty()
+        ? next.apply(scope)
+        : pass(
+            scope,
+            conditions.get(0),
+            rest -> pass(rest, conditions.subList(1, conditions.size()), next));
+  }
+
+  /** Requires that replies pass a place, if this walk is about conversations. */
+  Passage replied(Passage rest, PacketSet scope, Supplier<Condition> returning) {
+    if (mode != Mode.CONVERSATION || rest.onPath().isEmpty()) {
+      return rest;
+    }
+    var condition = returning.get();
+    var both = rest.replied(condition.passing(), space.none());
+    return explains && scope.overlaps(rest.onPath())
+        ? both.then(condition.cause().apply(scope))
+        : both;
+  }
+
+  /**
+   * The packets that get on in any of several ways. The trail is that of the shortest way that
+   * works, or else of the one that gets furthest.
+   */
+  Passage any(List<Passage> ways, PacketSet scope) {
+    var trail = List.<Cause>of();
+    if (explains) {
+      Comparator<Passage> better =
+          Comparator.<Passage, Boolean>comparing(way -> scope.overlaps(way.sure()))
+              .thenComparing(way -> scope.overlaps(way.possible()))
+              .thenComparing(way -> way.trail().size() * (scope.overlaps(way.sure()) ? -1 : 1));
+      trail = ways.stream().max(better).map(Passage::trail).orElse(trail);
+    }
+    return Passage.union(ways, trail, space);
+  }
+
+  /**
+   * Packets whose way is not known. They may reach the target if any link leads there.
+   *
+   * @param verb what the row does, and the analysis does not cover
+   */
+  Passage unknown(PacketSet scope, Query<Node> place, RowIdentity row, String verb) {
+    if (scope.isEmpty()) {
+      return nothing();
+    }
+    var part = network.part(ConnectedDatapaths.CONNECTED, network.ask(place));
+    return network.ask(new Connected(target)).contains(part)
+        ? noted(Passage.astray(scope), Role.DOUBTS, row, verb)
+        : nothing();
+  }
+
+  /** The sets of connected switches and routers in which a party has ports. */
+  private record Connected(Party party) implements Query<Set<Node>> {
+    @Override
+    public Set<Node> answer(Reads network) {
+      return party.switches(network).stream()
+          .map(
+              in ->
+                  network.part(ConnectedDatapaths.CONNECTED, network.ask(new Nodes.SwitchNode(in))))
+          .collect(Collectors.toUnmodifiableSet());
+    }
+  }
+}

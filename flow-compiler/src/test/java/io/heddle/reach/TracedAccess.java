@@ -1,0 +1,149 @@
+package io.heddle.reach;
+
+import io.heddle.flow.Field;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.PortAddresses;
+import io.heddle.model.state.Snapshot;
+import io.heddle.packet.Packet;
+import io.heddle.packets.TestScene;
+import io.heddle.reach.AccessPlan.Vm;
+import io.heddle.topology.Addressing;
+import io.heddle.trace.LearnedState;
+import io.heddle.trace.Trace;
+import io.heddle.trace.TracedNetwork;
+import io.heddle.trace.Tracer;
+import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.Nat;
+import io.heddle.v1.PortBinding;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * What the compiled flows of a {@link AccessPlan} network do with packets, according to the tracer.
+ * Frames into the provider network reach the other host, and the machine outside.
+ */
+final class TracedAccess {
+  static final String OUTSIDE = "ln";
+  static final List<String> PORTS =
+      Stream.concat(AccessPlan.VMS.stream().map(Vm::name), Stream.of(OUTSIDE)).toList();
+
+  /** Number of times that a frame crosses the provider network at most. */
+  private static final int CROSSINGS = 5;
+
+  /** A packet at a port. */
+  record Arrival(String port, Packet packet) {}
+
+  private final TracedNetwork fabric;
+  private final Snapshot snapshot;
+  private final Set<Long> inside = new HashSet<>();
+  private LearnedState learned = LearnedState.NOTHING;
+
+  TracedAccess(TestScene scene) {
+    this.fabric = scene.fabric();
+    this.snapshot = scene.snapshot();
+    AccessPlan.VMS.forEach(vm -> inside.add(PortAddresses.macBits(vm.mac())));
+    routerMacs(OUTSIDE).forEach(mac -> inside.add(PortAddresses.macBits(mac)));
+  }
+
+  static Optional<Vm> vm(String port) {
+    return AccessPlan.VMS.stream().filter(vm -> vm.name().equals(port)).findFirst();
+  }
+
+  static int network(String port) {
+    return vm(port).map(Vm::network).orElse(9);
+  }
+
+  /** The MAC addresses by which a port can send packets into routers. */
+  List<String> routerMacs(String port) {
+    var ports =
+        snapshot.rows(LogicalRouterPort.class).values().stream()
+            .map(row -> row.as(LogicalRouterPort.class))
+            .filter(row -> row.getName().endsWith("-s" + network(port)))
+            .map(LogicalRouterPort::getMac);
+    var floating =
+        snapshot.rows(Nat.class).values().stream()
+            .map(row -> row.as(Nat.class).getExternalMac())
+            .filter(mac -> !mac.isEmpty() && network(port) == 9);
+    return Stream.concat(ports, floating).distinct().toList();
+  }
+
+  /** Sends the first packet of a connection. */
+  List<Arrival> send(String port, Packet packet) {
+    learned = LearnedState.NOTHING;
+    return carry(port, packet);
+  }
+
+  /** Sends the reply to a packet of the last {@link #send}; returns whether it gets back. */
+  boolean answers(Arrival request, String sender, Packet sent) {
+    var before = learned;
+    var expected = reply(sent).toString().replaceFirst("eth \\S+ > \\S+", "");
+    boolean back =
+        carry(request.port(), reply(request.packet())).stream()
+            .anyMatch(
+                at ->
+                    at.port().equals(sender)
+                        && at.packet()
+                            .toString()
+                            .replaceFirst("eth \\S+ > \\S+", "")
+                            .replaceFirst(" (ttl|hops) \\d+", "")
+                            .equals(expected));
+    learned = before;
+    return back;
+  }
+
+  private static Packet reply(Packet request) {
+    return Packet.parse(
+        request
+            .toString()
+            .replaceFirst(" (ttl|hops) \\d+", "")
+            .replaceAll("(\\S+) > (\\S+)", "$2 > $1")
+            .replaceFirst("(tcp \\d+ > \\d+)", "$1 flags 0x12")
+            .replace("icmp echo", "icmp reply"));
+  }
+
+  private List<Arrival> carry(String port, Packet packet) {
+    var arrivals = new ArrayList<Arrival>();
+    inject(port, Optional.empty(), packet, 0, arrivals);
+    return arrivals;
+  }
+
+  private void inject(
+      String port, Optional<UUID> except, Packet packet, int crossings, List<Arrival> arrivals) {
+    for (var uuid : new TreeSet<>(snapshot.index(PortBinding.class, "logical_port", port))) {
+      var binding = snapshot.get(PortBinding.class, uuid).orElseThrow();
+      var chassis = UUID.fromString(binding.getChassis());
+      if (except.equals(Optional.of(chassis))) {
+        continue;
+      }
+      var trace = Tracer.trace(fabric, learned, chassis, binding.getOfport(), packet);
+      learned = trace.learned();
+      for (Trace.Delivery at : trace.arrivals()) {
+        var to = at.to().logicalPort();
+        if (to.equals(OUTSIDE)
+            && inside.contains(at.packet().get(Field.ETH_DST).orElseThrow().low())) {
+          if (crossings < CROSSINGS) {
+            inject(OUTSIDE, Optional.of(at.host().chassis()), at.packet(), crossings + 1, arrivals);
+          }
+        } else if (to.equals(OUTSIDE) || isOwn(vm(to).orElseThrow(), at.packet())) {
+          arrivals.add(new Arrival(to, at.packet()));
+        }
+      }
+    }
+  }
+
+  private static boolean isOwn(Vm vm, Packet packet) {
+    var linkLocal = Address.eui64(0xfe80L << 48, Address.mac(PortAddresses.macBits(vm.mac())));
+    var destination = packet.toString().split(" ", -1)[7];
+    return Set.of(
+            "10.0.%d.%d".formatted(vm.network(), vm.host()),
+            "fd00:%d::%d".formatted(vm.network(), vm.host()),
+            Addressing.ip(linkLocal).text())
+        .contains(destination);
+  }
+}
