@@ -1,9 +1,11 @@
 package io.heddle.compiler;
 
 import io.heddle.model.BackgroundTasks;
+import io.heddle.model.Forecast;
 import io.heddle.model.PlanHashes;
 import io.heddle.model.Progress;
 import io.heddle.model.Store;
+import io.heddle.model.apply.StateMachine;
 import io.heddle.model.problem.DifferentMacs;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
@@ -18,6 +20,7 @@ import io.heddle.plan.Plans.PlanChange;
 import io.heddle.plan.Unit;
 import io.heddle.plan.UnitKey;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.v1.Transaction;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -156,16 +159,20 @@ public final class CompileLoop implements Plans, AutoCloseable {
     try {
       return network.update(snapshot, changes);
     } catch (RuntimeException fault) {
-      LOG.error(
-          "an update failed at revision {}; compiling the whole network again",
-          snapshot.revision(),
-          fault);
-      network = Network.of(features, snapshot);
-      followers.keySet().stream()
-          .filter(network::placed)
-          .forEach(chassis -> followers.get(chassis).forEach(f -> begin(chassis, f)));
+      replaceEngine(snapshot, fault);
       return new Network.Step(Map.of(), Map.of(), true);
     }
+  }
+
+  private void replaceEngine(Snapshot snapshot, RuntimeException fault) {
+    LOG.error(
+        "an update failed at revision {}; compiling the whole network again",
+        snapshot.revision(),
+        fault);
+    network = Network.of(features, snapshot);
+    followers.keySet().stream()
+        .filter(network::placed)
+        .forEach(chassis -> followers.get(chassis).forEach(f -> begin(chassis, f)));
   }
 
   /** Returns the changes of the plans that have followers. */
@@ -278,6 +285,22 @@ public final class CompileLoop implements Plans, AutoCloseable {
   /** Runs a function on the compiler's thread, where the network does not change meanwhile. */
   public <T> CompletableFuture<T> read(Function<Network, T> reading) {
     return CompletableFuture.supplyAsync(() -> reading.apply(network), thread);
+  }
+
+  /** Tells what a transaction would do, once the revision is compiled. Commits wait meanwhile. */
+  CompletableFuture<Forecast> forecast(Transaction transaction, long revision) {
+    return progress.whenCompiled(revision).thenApplyAsync(done -> forecast(transaction), thread);
+  }
+
+  private Forecast forecast(Transaction transaction) {
+    var result = StateMachine.preview(compiled, transaction);
+    var changes = compiled.validChanges(result.snapshot(), result.changes());
+    try {
+      return network.tryOut(result.snapshot().valid(), changes).forecast(compiled, result);
+    } catch (RuntimeException fault) {
+      replaceEngine(compiled.valid(), fault);
+      throw fault;
+    }
   }
 
   /** See {@link Network#accepts}. */

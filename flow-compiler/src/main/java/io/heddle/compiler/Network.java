@@ -129,6 +129,16 @@ public final class Network {
   }
 
   /**
+   * Tells what {@link #update} would change. Only the engine goes to the other snapshot and back,
+   * so units, followers and the check of packet-ins never see it.
+   */
+  Trial tryOut(Snapshot other, List<Change> changes) {
+    var changed = engine.update(other, changes);
+    engine.update(snapshot, changes.stream().map(Change::inverse).toList());
+    return new Trial(this, problems, changed);
+  }
+
+  /**
    * Whether a chassis can have sent a packet-in. Any thread may call this. Before the first update
    * all can, because BFD sessions and neighbours must outlast the start of a controller.
    */

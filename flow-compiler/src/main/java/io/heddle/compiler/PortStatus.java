@@ -186,7 +186,15 @@ public final class PortStatus implements AutoCloseable {
   }
 
   private void noteMove(Snapshot snapshot, Change change) {
-    if (change.kind().type() != LogicalSwitchPort.class || change.before().isEmpty()) {
+    if (change.kind().type() != LogicalSwitchPort.class) {
+      return;
+    }
+    if (change.before().isEmpty()) {
+      // A rollback gives a port its old age, but its host has no flows for it yet.
+      var added = change.after().orElseThrow();
+      if (added.created() != added.version()) {
+        movedBy.put(change.uuid(), added.version());
+      }
       return;
     }
     var before = change.before().get().as(LogicalSwitchPort.class);

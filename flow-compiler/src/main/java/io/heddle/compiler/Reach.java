@@ -4,6 +4,7 @@ import io.heddle.explain.Explainer;
 import io.heddle.explain.Explanation;
 import io.heddle.explain.LiveCheck;
 import io.heddle.explain.Question;
+import io.heddle.model.Forecast;
 import io.heddle.model.Reachability;
 import io.heddle.model.Reachability.Answer;
 import io.heddle.model.Reachability.Watch;
@@ -11,6 +12,7 @@ import io.heddle.model.counter.LivePath;
 import io.heddle.packet.Packet;
 import io.heddle.trace.TraceText;
 import io.heddle.trace.TracedNetwork;
+import io.heddle.v1.Transaction;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +60,11 @@ public final class Reach implements Reachability.Source {
     } catch (IllegalArgumentException invalid) {
       return CompletableFuture.failedFuture(invalid);
     }
+  }
+
+  @Override
+  public CompletableFuture<Forecast> forecast(Transaction transaction, long revision) {
+    return compiler.forecast(transaction, revision);
   }
 
   private static Found find(Network network, Question question) {

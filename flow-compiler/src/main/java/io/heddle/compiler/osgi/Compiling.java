@@ -7,6 +7,7 @@ import io.heddle.compiler.PortStatus;
 import io.heddle.compiler.Reach;
 import io.heddle.expression.Expression;
 import io.heddle.feature.Features;
+import io.heddle.model.AccessAnalysis;
 import io.heddle.model.MemberMessenger;
 import io.heddle.model.Membership;
 import io.heddle.model.Ownership;
@@ -20,6 +21,8 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.plan.Plans;
 import io.heddle.punt.PacketInDispatcher;
 import io.heddle.punt.PacketInReceiver;
+import io.heddle.reach.Analyzer;
+import io.heddle.reach.GuardWatch;
 import java.util.List;
 import java.util.function.Function;
 import org.osgi.framework.BundleContext;
@@ -35,6 +38,8 @@ import org.osgi.service.component.annotations.Reference;
     immediate = true)
 public final class Compiling {
   private final CompileLoop loop;
+  private final Analyzer analyzer = new Analyzer();
+  private final GuardWatch guards;
   private final PortStatus ports;
   private final EncapsulationChange encapsulation;
   private final PacketInDispatcher packetIns;
@@ -51,10 +56,13 @@ public final class Compiling {
       @Reference Problems problems,
       @Reference LossyTunnels tunnels,
       @Reference MatchCheck language,
-      @Reference Reachability reachability) {
+      @Reference Reachability reachability,
+      @Reference AccessAnalysis analysis) {
     language.readBy(Expression::fault);
     this.loop = new CompileLoop(store, Features.ALL, progress, problems);
     reachability.answerBy(new Reach(loop));
+    analysis.answerBy(analyzer);
+    this.guards = new GuardWatch(store, analyzer, problems);
     Function<Snapshot, Ownership> ownership = s -> Ownership.of(s, membership.view());
     this.packetIns = Features.packetIns(store, problems, tunnels, memberMessenger, ownership);
     this.ports = new PortStatus(store, progress, ownership, packetIns.trials()::first);
@@ -74,6 +82,8 @@ public final class Compiling {
     packetIns.close();
     encapsulation.close();
     ports.close();
+    guards.close();
+    analyzer.close();
     loop.close();
   }
 }

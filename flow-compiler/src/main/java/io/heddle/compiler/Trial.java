@@ -1,0 +1,142 @@
+package io.heddle.compiler;
+
+import io.heddle.engine.Engine;
+import io.heddle.engine.Query;
+import io.heddle.flow.Flow;
+import io.heddle.model.Forecast;
+import io.heddle.model.problem.Problem;
+import io.heddle.model.schema.Row;
+import io.heddle.model.state.Snapshot;
+import io.heddle.model.state.TransactionResult;
+import io.heddle.plan.Emission;
+import io.heddle.plan.EmissionQuery;
+import io.heddle.plan.Layer;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.HostFlows;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The answers that an update would change, compared with a {@link Network} that has not taken them.
+ * It is valid until the network's next update.
+ */
+final class Trial {
+  private final Network network;
+  private final Map<Query<?>, List<Problem>> problems;
+  private final Map<UUID, Set<Layer>> placements = new HashMap<>();
+
+  /** For each changed layer, how many more or fewer times it has the flow with a cookie. */
+  private final Map<Layer, Map<Long, Integer>> flows = new HashMap<>();
+
+  /** The layers through which a chassis gets other flows. Many chassis have the same. */
+  private record Exposure(Set<Layer> changed, Set<Layer> gained, Set<Layer> lost) {}
+
+  private record Count(int added, int removed) {}
+
+  /**
+   * @param problems the network's problems by the query that reports them
+   */
+  Trial(Network network, Map<Query<?>, List<Problem>> problems, List<Engine.Changed<?>> changed) {
+    this.network = network;
+    this.problems = new LinkedHashMap<>(problems);
+    changed.forEach(this::note);
+  }
+
+  private void note(Engine.Changed<?> changed) {
+    if (changed.root() instanceof Placement placement) {
+      var after = changed.after().map(Placement.Layers.class::cast);
+      placements.put(placement.chassis(), after.map(Placement.Layers::layers).orElse(Set.of()));
+      problems.put(placement, after.map(Placement.Layers::problems).orElse(List.of()));
+    } else if (changed.root() instanceof EmissionQuery<?>) {
+      var after = changed.after().map(Emission.class::cast);
+      changed.before().map(Emission.class::cast).ifPresent(emission -> count(emission, -1));
+      after.ifPresent(emission -> count(emission, 1));
+      problems.put(changed.root(), after.map(Emission::problems).orElse(List.of()));
+    }
+  }
+
+  private void count(Emission emission, int sign) {
+    emission
+        .flows()
+        .forEach(
+            (layer, some) -> count(some, sign, flows.computeIfAbsent(layer, l -> new HashMap<>())));
+  }
+
+  private static void count(List<Flow> some, int sign, Map<Long, Integer> counts) {
+    some.forEach(flow -> add(counts, flow.cookie(), sign));
+  }
+
+  private static void add(Map<Long, Integer> counts, Long cookie, int more) {
+    counts.merge(cookie, more, (one, other) -> one + other == 0 ? null : one + other);
+  }
+
+  Forecast forecast(Snapshot before, TransactionResult result) {
+    var all = new HashSet<>(network.chassis());
+    all.addAll(placements.keySet());
+    var counts = new HashMap<Exposure, Count>();
+    var hosts = new ArrayList<HostFlows>();
+    for (var chassis : all) {
+      var count = counts.computeIfAbsent(exposure(chassis), this::count);
+      if (count.added() + count.removed() > 0) {
+        var row =
+            result
+                .snapshot()
+                .row(Chassis.class, chassis)
+                .or(() -> before.row(Chassis.class, chassis));
+        hosts.add(
+            HostFlows.newBuilder()
+                .setChassis(row.map(Row::name).orElseGet(chassis::toString))
+                .setAdded(count.added())
+                .setRemoved(count.removed())
+                .build());
+      }
+    }
+    hosts.sort(Comparator.comparing(HostFlows::getChassis));
+    var after = problems.values().stream().flatMap(List::stream).toList();
+    return new Forecast(before, result, network.problems(), after, List.copyOf(hosts));
+  }
+
+  private Exposure exposure(UUID chassis) {
+    var before = network.layers(chassis);
+    var after = placements.getOrDefault(chassis, before);
+    var changed =
+        after.size() < flows.size()
+            ? select(after, flows::containsKey)
+            : select(flows.keySet(), after::contains);
+    return placements.containsKey(chassis)
+        ? new Exposure(
+            changed,
+            select(after, layer -> !before.contains(layer)),
+            select(before, layer -> !after.contains(layer)))
+        : new Exposure(changed, Set.of(), Set.of());
+  }
+
+  private static Set<Layer> select(Set<Layer> layers, Predicate<Layer> wanted) {
+    return layers.stream().filter(wanted).collect(Collectors.toSet());
+  }
+
+  /** A flow that only moves to another layer of the chassis does not count. */
+  private Count count(Exposure exposure) {
+    var counts = new HashMap<Long, Integer>();
+    exposure
+        .changed()
+        .forEach(layer -> flows.get(layer).forEach((cookie, more) -> add(counts, cookie, more)));
+    exposure
+        .gained()
+        .forEach(layer -> network.units(layer).forEach(unit -> count(unit.flows(), 1, counts)));
+    exposure
+        .lost()
+        .forEach(layer -> network.units(layer).forEach(unit -> count(unit.flows(), -1, counts)));
+    int added = (int) counts.values().stream().filter(more -> more > 0).count();
+    return new Count(added, counts.size() - added);
+  }
+}
