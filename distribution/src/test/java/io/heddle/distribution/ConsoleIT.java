@@ -364,6 +364,48 @@ class ConsoleIT {
   }
 
   @Test
+  @Order(8)
+  void guardsRefuseAndAreVerified() throws Exception {
+    var rule = "- {kind: Acl, switches: [web], direction: to-lport, match: tcp.dst == 2222, name: ";
+    var guard =
+        Files.writeString(
+            folder.resolve("guard.yaml"),
+            rule
+                + "shut, priority: 100, action: drop}\n"
+                + "- {kind: Guard, name: ssh, rule: never-reaches, from: 'port:vm2', to: 'port:vm1',"
+                + " match: tcp.dst == 2222}");
+    var acl =
+        Files.writeString(folder.resolve("acl.yaml"), rule + "wide, priority: 101, action: allow}");
+    done("heddle:apply", guard.toString());
+    assertTrue(done("heddle:verify").startsWith("Guard ssh holds"));
+    var refused = heddle.console("heddle:apply", acl.toString());
+    assertNotEquals(0, refused.status());
+    assertTrue(refused.output().contains("ACL wide accepts it"), refused.output());
+    done("heddle:delete", "Guard", "ssh");
+  }
+
+  @Test
+  @Order(8)
+  void changesArePlannedConfirmedAndRolledBack() throws Exception {
+    var file =
+        Files.writeString(folder.resolve("red.yaml"), "{kind: LogicalSwitch, name: red}")
+            .toString();
+    var saved = folder.resolve("red.plan").toString();
+    var plan = done("heddle:plan", file, "--prune", "--out", saved);
+    assertTrue(plan.contains("+ LogicalSwitch red") && plan.contains("owner red.yaml"), plan);
+    assertTrue(done("heddle:apply", saved, "--confirm-within", "10m").contains("heddle:confirm"));
+    var revision =
+        text(json("heddle:history").getAsJsonArray().get(0).getAsJsonObject(), "revision");
+    assertTrue(done("heddle:confirm").startsWith("Confirmed revision " + revision));
+    assertTrue(heddle.console("heddle:apply", saved).output().contains("the plan is stale"));
+    assertTrue(done("heddle:diff", revision).contains("+ LogicalSwitch red"));
+    assertTrue(done("heddle:rollback", revision, "--dry-run").contains("- LogicalSwitch red"));
+    assertTrue(done("heddle:rollback", revision).startsWith("Rolled back revision " + revision));
+    assertTrue(done("heddle:diff", revision, "latest").contains("- LogicalSwitch red"));
+    assertTrue(done("heddle:history").contains("rolls back " + revision));
+  }
+
+  @Test
   @Order(9)
   void deleteRemovesRows() throws Exception {
     try (var terminal = Terminal.open(heddle)) {

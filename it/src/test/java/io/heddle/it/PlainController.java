@@ -7,6 +7,7 @@ import io.heddle.compiler.PortStatus;
 import io.heddle.compiler.Reach;
 import io.heddle.expression.Expression;
 import io.heddle.feature.Features;
+import io.heddle.model.AccessAnalysis;
 import io.heddle.model.FreePort;
 import io.heddle.model.Generation;
 import io.heddle.model.LogLevels;
@@ -30,6 +31,7 @@ import io.heddle.northbound.ClusterProblems;
 import io.heddle.northbound.CommitHistory;
 import io.heddle.northbound.ConfigurationNumbers;
 import io.heddle.northbound.HostingChassis;
+import io.heddle.northbound.OverdueCommits;
 import io.heddle.northbound.ProgressReports;
 import io.heddle.northbound.RollingUpgrade;
 import io.heddle.northbound.SilentMembers;
@@ -38,6 +40,7 @@ import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.grpc.ApiLimits;
 import io.heddle.northbound.grpc.GrpcServer;
 import io.heddle.northbound.grpc.GrpcSettings;
+import io.heddle.northbound.guard.GuardedStore;
 import io.heddle.northbound.migration.follower.OvnFollower;
 import io.heddle.northbound.ovsdb.OvsdbServer;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
@@ -47,6 +50,8 @@ import io.heddle.openflow.OpenflowSettings;
 import io.heddle.openflow.OpenflowSouthbound;
 import io.heddle.ovsdb.OvsdbSettings;
 import io.heddle.ovsdb.OvsdbSouthbound;
+import io.heddle.reach.Analyzer;
+import io.heddle.reach.GuardWatch;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsFiles;
 import io.heddle.v1.Controller;
@@ -144,6 +149,7 @@ public final class PlainController implements AutoCloseable {
   private final Problems problems = new Problems();
   private final Progress progress = new Progress();
   private final RaftStore store;
+  private final GuardedStore guarded;
   private final CompileLoop compiler;
   private final OpenflowSouthbound openflow;
 
@@ -168,6 +174,11 @@ public final class PlainController implements AutoCloseable {
                   member
                       .map(m -> m.settings(data, tls))
                       .orElseGet(() -> StoreSettings.alone(data))));
+      var analyzer = part(new Analyzer());
+      var analysis = new AccessAnalysis();
+      analysis.answerBy(analyzer);
+      guarded = part(new GuardedStore(store, analysis, store.messenger()));
+      part(new GuardWatch(store, analyzer, problems));
       var history = part(new CommitHistory(store, HISTORY));
       compiler = part(new CompileLoop(store, Features.ALL, progress, problems));
       var reachability = new Reachability();
@@ -189,8 +200,9 @@ public final class PlainController implements AutoCloseable {
       part(new ChassisDivider(store, membership, pace()));
       part(new RollingUpgrade(store, membership, store.cluster()));
       part(new HostingChassis(store, membership));
-      part(new ChassisSwitches(store, membership, problems));
+      part(new ChassisSwitches(guarded, membership, problems));
       part(new SilentMembers(store.cluster(), problems));
+      part(new OverdueCommits(store, membership, problems, Clock.systemUTC()));
       part(new StoreWatch(membership.view().self(), store::fault, problems));
       part(new ProgressReports(progress, store.messenger()));
       part(new ClusterProblems(problems, membership, store.messenger()));
@@ -225,7 +237,7 @@ public final class PlainController implements AutoCloseable {
       part(new OvnFollower(store, store.membership(), problems));
       part(
           new GrpcServer(
-              store,
+              guarded,
               Optional.of(store.cluster()),
               progress,
               problems,
@@ -233,6 +245,7 @@ public final class PlainController implements AutoCloseable {
               part(new ClusterCounters(openflow, store.membership(), store.messenger())),
               ActivityReader.NOTHING,
               reachability,
+              analysis,
               new LogLevels(),
               history,
               List::of,
@@ -255,7 +268,7 @@ public final class PlainController implements AutoCloseable {
   private void ovn(OvnDatabase database, int port, Optional<Tls> tls, AccessControl access)
       throws CannotListenException {
     var settings = new OvsdbServerSettings("127.0.0.1", port).withTls(tls).withAccess(access);
-    part(OvsdbServer.of(database, store, store.membership(), settings));
+    part(OvsdbServer.of(database, guarded, store.membership(), settings));
   }
 
   private static MatchCheck language() {

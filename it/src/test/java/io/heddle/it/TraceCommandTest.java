@@ -9,6 +9,7 @@ import com.google.gson.JsonParser;
 import io.heddle.compiler.CompileLoop;
 import io.heddle.compiler.Reach;
 import io.heddle.feature.Features;
+import io.heddle.model.AccessAnalysis;
 import io.heddle.model.LogLevels;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Progress;
@@ -91,6 +92,7 @@ class TraceCommandTest {
             CounterReader.NOTHING,
             ActivityReader.NOTHING,
             reachability,
+            new AccessAnalysis(),
             new LogLevels(),
             history,
             List::of,

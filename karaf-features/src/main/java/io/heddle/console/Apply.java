@@ -4,14 +4,16 @@ import io.heddle.model.Progress;
 import io.heddle.model.Store;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.problem.WrittenRows;
-import io.heddle.northbound.rowfile.RowFile;
-import java.nio.file.Path;
+import io.heddle.northbound.view.HistoryView;
+import io.heddle.northbound.view.Terminal;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.karaf.shell.api.action.Argument;
 import org.apache.karaf.shell.api.action.Command;
 import org.apache.karaf.shell.api.action.Completion;
+import org.apache.karaf.shell.api.action.Option;
 import org.apache.karaf.shell.api.action.lifecycle.Service;
 import org.apache.karaf.shell.api.console.Session;
 import org.apache.karaf.shell.support.completers.FileCompleter;
@@ -33,12 +35,45 @@ public final class Apply extends HeddleCommand {
   @Completion(FileCompleter.class)
   private String file;
 
+  @Argument(
+      index = 1,
+      name = "options",
+      description = "Options may also follow the file",
+      multiValued = true)
+  private List<String> trailing = List.of();
+
+  @Option(
+      name = "--prune",
+      description =
+          "Also delete the rows that an earlier --prune wrote from this file and that it no longer has")
+  private boolean prune;
+
+  @Option(
+      name = "--owner",
+      description = "Prune the rows of this owner instead of those of the file's path")
+  private String owner = "";
+
+  @Option(
+      name = "--confirm-within",
+      description =
+          "Roll the commit back unless heddle:confirm follows within this time, such as 2m")
+  private String within = "";
+
+  @Override
+  List<String> trailing() {
+    return trailing;
+  }
+
   @Override
   void run(Session session) throws Exception {
-    var rows = parse(file);
-    var receipt = ConsoleCommits.commit(this, session, rows.transaction());
+    var transaction = ConsoleCommits.confirmWithin(ConsoleChanges.read(file, prune, owner), within);
+    var receipt = ConsoleCommits.commit(this, session, transaction);
     var console = session.getConsole();
-    console.printf("Wrote %d rows; revision %d.%n", receipt.getRowsCount(), receipt.getRevision());
+    int written = Math.min(transaction.getOperationsCount(), receipt.getRowsCount());
+    var pruned =
+        transaction.getOwner().isEmpty() ? "" : ", pruned " + (receipt.getRowsCount() - written);
+    console.printf("Wrote %d rows%s; revision %d.%n", written, pruned, receipt.getRevision());
+    console.print(HistoryView.reminder(receipt, Terminal.CONSOLE));
     awaitCompiled(receipt.getRevision());
     var snapshot = service(Store.class).snapshot();
     for (var problem :
@@ -55,18 +90,6 @@ public final class Apply extends HeddleCommand {
     } catch (TimeoutException e) {
       // The problems found when the rows were written are known already.
       return;
-    }
-  }
-
-  private static RowFile parse(String file) {
-    try {
-      var rows = RowFile.read(Path.of(file));
-      if (rows.transaction().getObservation()) {
-        throw new IllegalArgumentException(file + ": only Heddle itself can write observations");
-      }
-      return rows;
-    } catch (RowFile.MalformedException e) {
-      throw new IllegalArgumentException(e.getMessage(), e);
     }
   }
 }

@@ -3,11 +3,17 @@ package io.heddle.console;
 import com.google.protobuf.Timestamp;
 import io.heddle.model.Membership;
 import io.heddle.model.Store;
+import io.heddle.model.change.ConfirmationTime;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.schema.NewerParts;
 import io.heddle.model.state.Outcome;
+import io.heddle.northbound.view.AccessView;
+import io.heddle.v1.AccessReport;
 import io.heddle.v1.Origin;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.Transaction;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -32,14 +38,41 @@ final class ConsoleCommits {
    */
   static Receipt commit(HeddleCommand command, Session session, Transaction transaction)
       throws InterruptedException, ExecutionException, TimeoutException {
-    var withOrigin = transaction.toBuilder().setOrigin(origin(command, session)).build();
+    var newer =
+        NewerParts.of(transaction, FormatVersion.of(command.service(Store.class).snapshot()));
+    if (!newer.isEmpty()) {
+      throw refusal(newer);
+    }
+    var withOrigin =
+        transaction.toBuilder().clearChecked().setOrigin(origin(command, session)).build();
     var outcome = command.service(Store.class).commit(withOrigin).get(SECONDS, TimeUnit.SECONDS);
     if (outcome instanceof Outcome.Refused refused) {
-      throw new IllegalArgumentException(
-          "Refused; nothing was changed:\n"
-              + refused.violations().stream().map(v -> "  " + v).collect(Collectors.joining("\n")));
+      var guards = AccessReport.newBuilder().addAllGuards(refused.guards()).build();
+      throw refusal(refused.guards().isEmpty() ? refused.violations() : AccessView.lines(guards));
     }
-    return ((Outcome.Committed) outcome).receipt();
+    var receipt = ((Outcome.Committed) outcome).receipt();
+    receipt
+        .getWarningsList()
+        .forEach(
+            warning -> session.getConsole().println("Warning: " + HeddleCommand.lines(warning)));
+    return receipt;
+  }
+
+  static IllegalArgumentException refusal(List<?> reasons) {
+    return new IllegalArgumentException(
+        "Refused; nothing was changed:\n"
+            + reasons.stream().map(v -> "  " + v).collect(Collectors.joining("\n")));
+  }
+
+  /**
+   * Makes the commit wait for a confirmation.
+   *
+   * @param time such as "2m"; empty if it needs none
+   */
+  static Transaction confirmWithin(Transaction transaction, String time) {
+    return time.isEmpty()
+        ? transaction
+        : transaction.toBuilder().setConfirmWithinSeconds(ConfirmationTime.seconds(time)).build();
   }
 
   /** The console user, for the audit log. */

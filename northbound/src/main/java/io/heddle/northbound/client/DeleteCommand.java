@@ -50,6 +50,7 @@ final class DeleteCommand implements Callable<Integer> {
       spec.commandLine()
           .getOut()
           .println("revision " + Long.toUnsignedString(receipt.getRevision()));
+      Warnings.ofGuards(receipt, spec.commandLine().getErr());
     }
     return 0;
   }

@@ -1,15 +1,19 @@
 package io.heddle.northbound.client;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import com.google.rpc.BadRequest;
 import com.google.rpc.BadRequest.FieldViolation;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.heddle.northbound.client.connection.UnusableServer;
+import io.heddle.northbound.view.AccessView;
 import io.heddle.tls.TlsFailure;
+import io.heddle.v1.AccessReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
@@ -21,6 +25,7 @@ final class ErrorMessages {
   static final int NOT_FOUND = 4;
   static final int TIMED_OUT = 5;
   static final int NOT_READY = 6;
+  static final int CHANGES = 7;
 
   private static final Pattern OPERATION =
       Pattern.compile("operations\\[(\\d+)](?:\\.put\\.row|\\.put|\\.delete)?\\.?(.*)");
@@ -43,7 +48,12 @@ final class ErrorMessages {
    * @param labels the names of the transaction's operations in messages
    */
   static List<String> lines(StatusRuntimeException failure, List<String> labels, String server) {
-    var violations = violations(failure);
+    var guards = detail(failure, AccessReport.class);
+    if (guards.isPresent()) {
+      return AccessView.lines(guards.get());
+    }
+    var violations =
+        detail(failure, BadRequest.class).map(BadRequest::getFieldViolationsList).orElse(List.of());
     if (violations.isEmpty()) {
       return List.of(sentence(failure, server));
     }
@@ -95,17 +105,18 @@ final class ErrorMessages {
     return failure.getCause() == null ? "" : " (" + failure.getCause().getMessage() + ")";
   }
 
-  private static List<FieldViolation> violations(StatusRuntimeException failure) {
+  private static <T extends Message> Optional<T> detail(
+      StatusRuntimeException failure, Class<T> type) {
     for (var any : StatusProto.fromThrowable(failure).getDetailsList()) {
       try {
-        if (any.is(BadRequest.class)) {
-          return any.unpack(BadRequest.class).getFieldViolationsList();
+        if (any.is(type)) {
+          return Optional.of(any.unpack(type));
         }
       } catch (InvalidProtocolBufferException e) {
         // Ignore details that cannot be parsed. The error's message is still shown.
       }
     }
-    return List.of();
+    return Optional.empty();
   }
 
   private static String line(FieldViolation violation, List<String> labels) {

@@ -41,7 +41,8 @@ import picocli.CommandLine.ScopeType;
       "3:no answer from the controller",
       "4:there is no such row",
       "5:the time limit was exceeded",
-      "6:the controller is not ready"
+      "6:the controller is not ready",
+      "7:the plan would change rows"
     })
 public final class Heddlectl {
   private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
@@ -55,7 +56,12 @@ public final class Heddlectl {
   static {
     COMMANDS.put("show", ShowCommand.class);
     COMMANDS.put("apply", ApplyCommand.class);
+    COMMANDS.put("plan", PlanCommand.class);
+    COMMANDS.put("confirm", ConfirmCommand.class);
     COMMANDS.put("delete", DeleteCommand.class);
+    COMMANDS.put("history", HistoryCommand.class);
+    COMMANDS.put("diff", DiffCommand.class);
+    COMMANDS.put("rollback", RollbackCommand.class);
     COMMANDS.put("get", GetCommand.class);
     COMMANDS.put("list", ListCommand.class);
     COMMANDS.put("watch", WatchCommand.class);
@@ -64,6 +70,7 @@ public final class Heddlectl {
     COMMANDS.put("chassis", ChassisCommand.class);
     COMMANDS.put("top", TopCommand.class);
     COMMANDS.put("trace", TraceCommand.class);
+    COMMANDS.put("verify", VerifyCommand.class);
     COMMANDS.put("counters", CountersCommand.class);
     COMMANDS.put("status", StatusCommand.class);
     COMMANDS.put("audit", AuditCommand.class);

@@ -31,6 +31,7 @@ final class Warnings {
    */
   static void print(
       HeddleClient client, Receipt receipt, List<String> labels, Duration took, PrintWriter err) {
+    ofGuards(receipt, err);
     try {
       awaitCompiled(client, receipt.getRevision(), took.compareTo(PATIENCE) > 0 ? took : PATIENCE);
       var places = new HashMap<String, String>();
@@ -47,6 +48,11 @@ final class Warnings {
               + e.getStatus());
     }
     err.flush();
+  }
+
+  /** Prints one line for each guard that warns about a commit. */
+  static void ofGuards(Receipt receipt, PrintWriter err) {
+    receipt.getWarningsList().forEach(warning -> err.println("warning: " + RowText.safe(warning)));
   }
 
   private static void awaitCompiled(HeddleClient client, long revision, Duration patience) {

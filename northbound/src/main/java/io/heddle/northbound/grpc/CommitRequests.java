@@ -6,7 +6,9 @@ import io.grpc.stub.StreamObserver;
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Store;
 import io.heddle.model.problem.MatchCheck;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.ModelLimits;
+import io.heddle.model.schema.NewerParts;
 import io.heddle.model.schema.TextCheck;
 import io.heddle.model.state.Outcome;
 import io.heddle.northbound.access.EndpointClient;
@@ -51,7 +53,8 @@ final class CommitRequests {
         });
   }
 
-  private Optional<StatusRuntimeException> refusal(Transaction transaction) {
+  /** The error for a transaction that must not reach the log, if it is one. */
+  Optional<StatusRuntimeException> refusal(Transaction transaction) {
     if (transaction.getObservation()) {
       return Optional.of(refusals.invalid("observation", "only Heddle itself can set this field"));
     }
@@ -65,12 +68,18 @@ final class CommitRequests {
     if (transaction.hasOrigin()) {
       return Optional.of(refusals.invalid("origin", "only Heddle itself can set this field"));
     }
+    if (transaction.hasChecked()) {
+      return Optional.of(refusals.invalid("checked", "only Heddle itself can set this field"));
+    }
     var tooMuch = ModelLimits.exceeded(transaction);
     if (!tooMuch.isEmpty()) {
       return Optional.of(
           refusals.of(new Outcome.Refused(Outcome.Reason.LIMIT, tooMuch), transaction));
     }
-    var faults = TextCheck.faults(transaction);
+    var faults = NewerParts.of(transaction, FormatVersion.of(store.snapshot()));
+    if (faults.isEmpty()) {
+      faults = TextCheck.faults(transaction);
+    }
     if (faults.isEmpty()) {
       faults = language.faults(transaction, store.snapshot());
     }

@@ -9,6 +9,7 @@ import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.heddle.model.AccessAnalysis;
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Cluster;
 import io.heddle.model.LogLevels;
@@ -16,6 +17,7 @@ import io.heddle.model.Progress;
 import io.heddle.model.Reachability;
 import io.heddle.model.Store;
 import io.heddle.model.activity.ActivityReader;
+import io.heddle.model.change.Planner;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.problem.MatchCheck;
 import io.heddle.model.problem.Problems;
@@ -79,6 +81,7 @@ public final class GrpcServer implements AutoCloseable {
         CounterReader.NOTHING,
         ActivityReader.NOTHING,
         new Reachability(),
+        new AccessAnalysis(),
         new LogLevels(),
         history,
         lacking,
@@ -92,6 +95,7 @@ public final class GrpcServer implements AutoCloseable {
    * @param counters reads the counters of all hosts
    * @param activity reads what all members and hosts do
    * @param reachability explains whether ports reach each other
+   * @param analysis checks guards for all packets
    * @param lacking what does not work, one sentence each; the health service reports SERVING if the
    *     list is empty. Called several times a second, so it must be fast
    * @throws CannotListenException if the address cannot be bound
@@ -105,6 +109,7 @@ public final class GrpcServer implements AutoCloseable {
       CounterReader counters,
       ActivityReader activity,
       Reachability reachability,
+      AccessAnalysis analysis,
       LogLevels logLevels,
       CommitHistory history,
       Supplier<List<String>> lacking,
@@ -130,15 +135,19 @@ public final class GrpcServer implements AutoCloseable {
             limits,
             refusals);
     var threads = new CallThreads(executor);
+    var commits = new CommitRequests(store, language, limits, refusals);
+    var planner = new Planner(reachability, analysis);
     var service =
         new NorthboundService(
             store,
             threads,
-            new CommitRequests(store, language, limits, refusals),
+            commits,
+            new ChangeRequests(store, planner, commits, executor, limits, refusals),
             reads,
             lists,
             new CounterRequests(store, counters, reads, lists, refusals),
             new TraceRequests(reachability, counters, problems, refusals),
+            analysis,
             new ActivityRequests(store, activity),
             watchers,
             waiters);

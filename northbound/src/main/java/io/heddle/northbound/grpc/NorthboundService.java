@@ -3,26 +3,35 @@ package io.heddle.northbound.grpc;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.heddle.model.AccessAnalysis;
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Store;
 import io.heddle.model.state.Snapshot;
+import io.heddle.v1.Difference;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.Transaction;
+import io.heddle.v1.Verification;
 import io.heddle.v1.api.Activity;
+import io.heddle.v1.api.DiffRequest;
 import io.heddle.v1.api.GetActivityRequest;
 import io.heddle.v1.api.GetRequest;
 import io.heddle.v1.api.GetStatusRequest;
 import io.heddle.v1.api.ListCountersRequest;
 import io.heddle.v1.api.ListCountersResponse;
+import io.heddle.v1.api.ListHistoryRequest;
+import io.heddle.v1.api.ListHistoryResponse;
 import io.heddle.v1.api.ListProblemsRequest;
 import io.heddle.v1.api.ListProblemsResponse;
 import io.heddle.v1.api.ListRequest;
 import io.heddle.v1.api.ListResponse;
 import io.heddle.v1.api.NorthboundGrpc;
+import io.heddle.v1.api.PlanRequest;
+import io.heddle.v1.api.PlanResponse;
 import io.heddle.v1.api.RowMessage;
 import io.heddle.v1.api.SystemStatus;
 import io.heddle.v1.api.TraceRequest;
 import io.heddle.v1.api.TraceResponse;
+import io.heddle.v1.api.VerifyRequest;
 import io.heddle.v1.api.WaitForRequest;
 import io.heddle.v1.api.WaitForResponse;
 import io.heddle.v1.api.WatchEvent;
@@ -38,10 +47,12 @@ final class NorthboundService extends NorthboundGrpc.NorthboundImplBase {
   private final Store store;
   private final CallThreads threads;
   private final CommitRequests commits;
+  private final ChangeRequests changes;
   private final ReadRequests reads;
   private final ListRequests lists;
   private final CounterRequests counters;
   private final TraceRequests traces;
+  private final AccessAnalysis analysis;
   private final ActivityRequests activity;
   private final Watchers watchers;
   private final Waiters waiters;
@@ -50,20 +61,24 @@ final class NorthboundService extends NorthboundGrpc.NorthboundImplBase {
       Store store,
       CallThreads threads,
       CommitRequests commits,
+      ChangeRequests changes,
       ReadRequests reads,
       ListRequests lists,
       CounterRequests counters,
       TraceRequests traces,
+      AccessAnalysis analysis,
       ActivityRequests activity,
       Watchers watchers,
       Waiters waiters) {
     this.store = store;
     this.threads = threads;
     this.commits = commits;
+    this.changes = changes;
     this.reads = reads;
     this.lists = lists;
     this.counters = counters;
     this.traces = traces;
+    this.analysis = analysis;
     this.activity = activity;
     this.watchers = watchers;
     this.waiters = waiters;
@@ -77,6 +92,21 @@ final class NorthboundService extends NorthboundGrpc.NorthboundImplBase {
     threads.commit(
         request.getSerializedSize(),
         () -> guarded(client, () -> commits.commit(request, caller, client)));
+  }
+
+  @Override
+  public void plan(PlanRequest request, StreamObserver<PlanResponse> client) {
+    answerLater(client, () -> changes.plan(request, cancellable(client)::isCancelled));
+  }
+
+  @Override
+  public void listHistory(ListHistoryRequest request, StreamObserver<ListHistoryResponse> client) {
+    answerLater(client, () -> changes.history(request, Caller.current()));
+  }
+
+  @Override
+  public void diff(DiffRequest request, StreamObserver<Difference> client) {
+    answerLater(client, () -> changes.diff(request));
   }
 
   @Override
@@ -128,6 +158,20 @@ final class NorthboundService extends NorthboundGrpc.NorthboundImplBase {
   @Override
   public void trace(TraceRequest request, StreamObserver<TraceResponse> client) {
     answerLater(client, () -> traces.trace(request));
+  }
+
+  @Override
+  public void verify(VerifyRequest request, StreamObserver<Verification> client) {
+    answerLater(
+        client,
+        () ->
+            store
+                .fresh()
+                .thenCompose(analysis::verify)
+                .exceptionally(
+                    failure -> {
+                      throw GrpcErrors.unavailable(failure);
+                    }));
   }
 
   /** What a future failed with; a refusal reaches the client as it is. */

@@ -1,5 +1,6 @@
 package io.heddle.northbound.osgi;
 
+import io.heddle.model.AccessAnalysis;
 import io.heddle.model.Cluster;
 import io.heddle.model.LogLevels;
 import io.heddle.model.MemberMessenger;
@@ -26,6 +27,7 @@ import io.heddle.northbound.ClusterProblems;
 import io.heddle.northbound.CommitHistory;
 import io.heddle.northbound.ConfigurationNumbers;
 import io.heddle.northbound.HostingChassis;
+import io.heddle.northbound.OverdueCommits;
 import io.heddle.northbound.ProgressReports;
 import io.heddle.northbound.RollingUpgrade;
 import io.heddle.northbound.SilentMembers;
@@ -35,6 +37,7 @@ import io.heddle.northbound.access.AccessException;
 import io.heddle.northbound.grpc.ApiLimits;
 import io.heddle.northbound.grpc.GrpcServer;
 import io.heddle.northbound.grpc.GrpcSettings;
+import io.heddle.northbound.guard.GuardedStore;
 import io.heddle.northbound.migration.follower.OvnFollower;
 import io.heddle.northbound.ovsdb.OvsdbServer;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
@@ -111,10 +114,15 @@ public final class Northbound {
 
   private final AccessControl access;
   private final RaftStore store;
+
+  /** The store for all that commit anything but facts. */
+  private final GuardedStore guarded;
+
   private final CommitHistory history;
   private final ChassisDivider divider;
   private final RollingUpgrade upgrade;
   private final SilentMembers silent;
+  private final OverdueCommits overdue;
   private final StoreWatch storeWatch;
   private final ProgressReports reports;
   private final ConfigurationNumbers numbers;
@@ -144,6 +152,7 @@ public final class Northbound {
       @Reference SwitchCounters switchCounters,
       @Reference OwnActivity ownActivity,
       @Reference Reachability reachability,
+      @Reference AccessAnalysis analysis,
       @Reference LogLevels logLevels,
       @Reference Readiness readiness,
       @Reference ListenerTls listenerTls)
@@ -170,6 +179,7 @@ public final class Northbound {
             .withTls(listenerTls.door("southbound.tls", config.southbound_tls()))
             .withAccess(access);
     this.store = RaftStore.open(store(config, listenerTls));
+    this.guarded = new GuardedStore(store, analysis, store.messenger());
     this.upgrade = new RollingUpgrade(store, store.membership(), store.cluster());
     this.counters = new ClusterCounters(switchCounters, store.membership(), store.messenger());
     this.activity =
@@ -181,7 +191,7 @@ public final class Northbound {
       this.history = new CommitHistory(store, CommitHistory.DEFAULT_CAPACITY);
       this.server =
           new GrpcServer(
-              store,
+              guarded,
               Optional.of(store.cluster()),
               progress,
               problems,
@@ -189,12 +199,14 @@ public final class Northbound {
               counters,
               activity,
               reachability,
+              analysis,
               logLevels,
               history,
               readiness::lacking,
               settings);
     } catch (CannotListenException | RuntimeException e) {
       upgrade.close();
+      guarded.close();
       store.close();
       throw e;
     }
@@ -205,6 +217,7 @@ public final class Northbound {
       numbers.close();
       server.close();
       upgrade.close();
+      guarded.close();
       store.close();
       throw e;
     }
@@ -212,9 +225,10 @@ public final class Northbound {
     this.chassisNumbers = new ChassisNumbers(store, progress, Clock.systemUTC());
     this.hostingChassis = new HostingChassis(store, store.membership());
     this.follower = new OvnFollower(store, store.membership(), problems);
-    this.chassisSwitches = new ChassisSwitches(store, store.membership(), problems);
+    this.chassisSwitches = new ChassisSwitches(guarded, store.membership(), problems);
     this.divider = new ChassisDivider(store, store.membership());
     this.silent = new SilentMembers(store.cluster(), problems);
+    this.overdue = new OverdueCommits(store, store.membership(), problems, Clock.systemUTC());
     this.storeWatch = new StoreWatch(store.membership().view().self(), store::fault, problems);
     this.clusterProblems = new ClusterProblems(problems, store.membership(), store.messenger());
     this.reports = new ProgressReports(progress, store.messenger());
@@ -223,15 +237,15 @@ public final class Northbound {
     this.accessService = context.registerService(AccessControl.class, access, null);
     this.cluster = context.registerService(Cluster.class, store.cluster(), null);
     this.membership = context.registerService(Membership.class, store.membership(), null);
-    this.storeService = context.registerService(Store.class, store, null);
+    this.storeService = context.registerService(Store.class, guarded, null);
   }
 
   private List<OvsdbServer> ovn(OvsdbServerSettings northbound, OvsdbServerSettings southbound)
       throws CannotListenException {
-    var first = OvsdbServer.of(OvnDatabase.NORTHBOUND, store, store.membership(), northbound);
+    var first = OvsdbServer.of(OvnDatabase.NORTHBOUND, guarded, store.membership(), northbound);
     try {
       return List.of(
-          first, OvsdbServer.of(OvnDatabase.SOUTHBOUND, store, store.membership(), southbound));
+          first, OvsdbServer.of(OvnDatabase.SOUTHBOUND, guarded, store.membership(), southbound));
     } catch (CannotListenException | RuntimeException e) {
       first.close();
       throw e;
@@ -316,6 +330,7 @@ public final class Northbound {
     clusterProblems.close();
     storeWatch.close();
     silent.close();
+    overdue.close();
     upgrade.close();
     divider.close();
     cluster.unregister();
@@ -325,6 +340,7 @@ public final class Northbound {
     chassisNumbers.close();
     numbers.close();
     history.close();
+    guarded.close();
     store.close();
   }
 }

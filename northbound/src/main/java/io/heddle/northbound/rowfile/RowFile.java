@@ -6,6 +6,7 @@ import io.heddle.northbound.rowfile.MessageReader.FaultException;
 import io.heddle.v1.Transaction;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -76,6 +77,40 @@ public record RowFile(List<String> labels, Transaction transaction) {
               .toList());
     }
     return parsed;
+  }
+
+  /**
+   * Makes the rows the whole truth for their owner.
+   *
+   * @param given the owner that the user has named
+   * @param file where the rows are from; empty for standard input
+   * @throws MalformedException if there is no owner
+   */
+  public RowFile pruning(Optional<String> given, Optional<Path> file) throws MalformedException {
+    var owner =
+        given
+            .or(() -> Optional.of(transaction.getOwner()).filter(own -> !own.isEmpty()))
+            .or(() -> file.map(RowFile::owner))
+            .filter(name -> !name.isEmpty())
+            .orElseThrow(() -> new MalformedException("--prune needs a name in --owner here"));
+    return new RowFile(labels, transaction.toBuilder().setOwner(owner).build());
+  }
+
+  /**
+   * The file's path in its git repository, or else its name. That is the same in each clone, and
+   * keeps a/network.yaml from deleting the rows of b/network.yaml. Empty for a pipe.
+   */
+  private static String owner(Path file) {
+    if (!Files.isRegularFile(file) || file.endsWith("stdin")) {
+      return "";
+    }
+    var whole = file.toAbsolutePath().normalize();
+    for (var folder = whole.getParent(); folder != null; folder = folder.getParent()) {
+      if (Files.exists(folder.resolve(".git"))) {
+        return folder.relativize(whole).toString();
+      }
+    }
+    return whole.getFileName().toString();
   }
 
   private static boolean isTransaction(FileValue value) {

@@ -7,8 +7,12 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
+import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
+import io.heddle.model.schema.Schema;
+import io.heddle.v1.Transaction;
 import java.util.List;
 
 /** Writes rows as JSON that {@link io.heddle.northbound.rowfile.RowFile} can read. */
@@ -26,17 +30,36 @@ public final class RowJson {
     var object = new JsonObject();
     object.addProperty("kind", row.kind().name());
     object.addProperty("uuid", row.uuid().toString());
-    try {
-      JsonParser.parseString(PRINTER.print(row.value()))
-          .getAsJsonObject()
-          .asMap()
-          .forEach(object::add);
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("rows of the schema contain no Any", e);
-    }
+    parse(PRINTER, row.value()).asMap().forEach(object::add);
     object.addProperty("created", row.created());
     object.addProperty("version", row.version());
     return object;
+  }
+
+  /** Any message of the API that has no Any. */
+  public static JsonElement of(MessageOrBuilder message) {
+    return parse(PRINTER, message);
+  }
+
+  /** A transaction as a file. */
+  public static String file(Transaction transaction) {
+    var kinds = Schema.rows().kinds().stream().map(Kind::descriptor).toList();
+    var printer =
+        PRINTER.usingTypeRegistry(JsonFormat.TypeRegistry.newBuilder().add(kinds).build());
+    var json = parse(printer, transaction);
+    if (!json.has("operations")) {
+      // This field tells a transaction from a row.
+      json.add("operations", new JsonArray());
+    }
+    return pretty(json) + "\n";
+  }
+
+  private static JsonObject parse(JsonFormat.Printer printer, MessageOrBuilder message) {
+    try {
+      return JsonParser.parseString(printer.print(message)).getAsJsonObject();
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("the message contains a row of an unknown kind", e);
+    }
   }
 
   public static JsonArray strings(List<String> texts) {

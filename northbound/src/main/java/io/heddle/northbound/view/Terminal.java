@@ -23,6 +23,11 @@ public enum Terminal {
     return safe(this == CONSOLE ? text.replace('\n', '?') : text.replaceAll("\\R", " "));
   }
 
+  /** The words that run a command. */
+  String command(String name) {
+    return (this == CONSOLE ? "heddle:" : "heddlectl ") + name;
+  }
+
   /** The output for an empty list. */
   String empty(String sentence) {
     return this == CONSOLE ? sentence + "\n" : "";

@@ -10,6 +10,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.StatusProto;
+import io.heddle.model.AccessAnalysis;
 import io.heddle.model.Edit;
 import io.heddle.model.LogLevels;
 import io.heddle.model.Progress;
@@ -113,6 +114,7 @@ public final class TestServer implements AutoCloseable {
             rows -> counters.read(rows),
             () -> activity.read(),
             reachability,
+            new AccessAnalysis(),
             logLevels,
             history,
             () -> ready.get() ? List.of() : List.of("a part is missing"),

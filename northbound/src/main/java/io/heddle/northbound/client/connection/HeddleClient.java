@@ -16,15 +16,18 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.stub.MetadataUtils;
 import io.heddle.tls.Tls;
+import io.heddle.v1.Difference;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.RowId;
 import io.heddle.v1.RowRef;
 import io.heddle.v1.Transaction;
+import io.heddle.v1.Verification;
 import io.heddle.v1.api.Activity;
 import io.heddle.v1.api.AuditGrpc;
 import io.heddle.v1.api.BackupPiece;
 import io.heddle.v1.api.BackupRequest;
 import io.heddle.v1.api.ClusterGrpc;
+import io.heddle.v1.api.DiffRequest;
 import io.heddle.v1.api.Filter;
 import io.heddle.v1.api.GetActivityRequest;
 import io.heddle.v1.api.GetMembersRequest;
@@ -35,11 +38,15 @@ import io.heddle.v1.api.ListCommitsRequest;
 import io.heddle.v1.api.ListCommitsResponse;
 import io.heddle.v1.api.ListCountersRequest;
 import io.heddle.v1.api.ListCountersResponse;
+import io.heddle.v1.api.ListHistoryRequest;
+import io.heddle.v1.api.ListHistoryResponse;
 import io.heddle.v1.api.ListProblemsRequest;
 import io.heddle.v1.api.ListRequest;
 import io.heddle.v1.api.LostConnections;
 import io.heddle.v1.api.NorthboundGrpc;
 import io.heddle.v1.api.NorthboundGrpc.NorthboundBlockingStub;
+import io.heddle.v1.api.PlanRequest;
+import io.heddle.v1.api.PlanResponse;
 import io.heddle.v1.api.ProblemMessage;
 import io.heddle.v1.api.ReadLogRequest;
 import io.heddle.v1.api.ReadLogResponse;
@@ -51,6 +58,7 @@ import io.heddle.v1.api.Stage;
 import io.heddle.v1.api.SystemStatus;
 import io.heddle.v1.api.TraceRequest;
 import io.heddle.v1.api.TraceResponse;
+import io.heddle.v1.api.VerifyRequest;
 import io.heddle.v1.api.WaitForRequest;
 import io.heddle.v1.api.WatchEvent;
 import java.io.ByteArrayOutputStream;
@@ -81,6 +89,7 @@ public final class HeddleClient implements AutoCloseable {
   private static final Metadata.Key<String> AUTHORIZATION =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
   private static final Duration CALL_TIME = Duration.ofSeconds(30);
+  private static final Duration PLAN_TIME = Duration.ofMinutes(5);
   private static final Duration RESTORE_TIME = Duration.ofMinutes(10);
   private static final int PIECE_BYTES = 1 << 20;
   static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(250);
@@ -207,6 +216,19 @@ public final class HeddleClient implements AutoCloseable {
     }
   }
 
+  /** Asks what a transaction would do. */
+  public PlanResponse plan(PlanRequest request) {
+    return ask(PLAN_TIME, api -> api.plan(request));
+  }
+
+  public ListHistoryResponse history(ListHistoryRequest request) {
+    return ask(CALL_TIME, api -> api.listHistory(request));
+  }
+
+  public Difference diff(DiffRequest request) {
+    return ask(CALL_TIME, api -> api.diff(request));
+  }
+
   public RowMessage get(RowRef row) {
     return ask(CALL_TIME, api -> api.get(request(row).build()));
   }
@@ -295,6 +317,11 @@ public final class HeddleClient implements AutoCloseable {
       next.setPageToken(page.getNextPageToken());
     } while (!next.getPageToken().isEmpty());
     return all.addAllSilentChassis(silent).build();
+  }
+
+  /** The results of all guards, and the ACLs that can never match. */
+  public Verification verify() {
+    return ask(CALL_TIME.multipliedBy(2), api -> api.verify(VerifyRequest.getDefaultInstance()));
   }
 
   /** What all members and hosts do at the moment. */

@@ -19,6 +19,7 @@ import io.heddle.model.state.Difference;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
+import io.heddle.northbound.view.AccessView;
 import io.heddle.v1.Origin;
 import io.heddle.v1.Transaction;
 import java.util.ArrayList;
@@ -196,14 +197,23 @@ public final class StoreDatabase implements Database, AutoCloseable {
     if (outcome instanceof Outcome.Executed executed) {
       return new Answer(executed.revision(), executed.results());
     } else if (outcome instanceof Outcome.Refused refused) {
-      return refused(refused.violations().get(0).message(), operations);
+      var guards = refused.guards().stream().map(AccessView::sentence).toList();
+      return guards.isEmpty()
+          ? refused(refused.violations().get(0).message(), operations)
+          : failed(
+              OvsdbError.of(OvsdbError.CONSTRAINT_VIOLATION, String.join(". ", guards)),
+              operations);
     }
     throw new IllegalStateException("unexpected outcome of an OVSDB transaction: " + outcome);
   }
 
   private Answer refused(String why, List<Operation> operations) {
+    return failed(OvsdbError.of(OvsdbError.RESOURCES_EXHAUSTED, why), operations);
+  }
+
+  private Answer failed(OvsdbError error, List<Operation> operations) {
     var results = new ArrayList<OperationResult>();
-    results.add(new OperationResult.Failed(OvsdbError.of(OvsdbError.RESOURCES_EXHAUSTED, why)));
+    results.add(new OperationResult.Failed(error));
     while (results.size() < operations.size()) {
       results.add(new OperationResult.Skipped());
     }

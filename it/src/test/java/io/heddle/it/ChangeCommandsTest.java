@@ -1,0 +1,188 @@
+package io.heddle.it;
+
+import static io.heddle.model.Eventually.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.gson.JsonParser;
+import io.heddle.model.Edit;
+import io.heddle.v1.Chassis;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * What heddlectl prints for plans and the history, and its exit status, with a whole controller.
+ */
+@Timeout(120)
+class ChangeCommandsTest {
+  private static final String BLUE =
+      "- {kind: LogicalSwitch, name: blue, other_config: {subnet: 10.0.0.0/24}}\n";
+  private static final String VM1 =
+      "- {kind: LogicalSwitchPort, name: vm1, logical_switch: blue, addresses: [dynamic]}\n";
+
+  @TempDir Path folder;
+  private final PlainController.Ports ports = PlainController.Ports.free();
+  private PlainController controller;
+
+  @BeforeEach
+  void start() throws Exception {
+    controller = new PlainController(folder.resolve("data"), ports);
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    controller.close();
+  }
+
+  private String file(String name, String text) throws IOException {
+    Files.createDirectories(folder.resolve(name).getParent());
+    return Files.writeString(folder.resolve(name), text).toString();
+  }
+
+  private String run(int expected, String... words) {
+    var output = new StringWriter();
+    var writer = new PrintWriter(output, true);
+    var all = Stream.concat(Stream.of(words), Stream.of("--server", "127.0.0.1:" + ports.grpc()));
+    assertEquals(
+        expected, Heddlectl.run(writer, writer, all.toArray(String[]::new)), output::toString);
+    return output.toString();
+  }
+
+  private String apply(String... words) {
+    var output = run(0, Stream.concat(Stream.of("apply"), Stream.of(words)).toArray(String[]::new));
+    return output.replaceFirst("(?s)revision (\\d+).*", "$1");
+  }
+
+  private static void assertContains(String part, String text) {
+    assertTrue(text.contains(part), text);
+  }
+
+  @Test
+  void planShowsRowsAndProblemsAndChangesNothing() throws IOException {
+    var both = file("net.yaml", BLUE + VM1);
+    assertContains(
+        """
+        Rows:
+          + LogicalSwitch blue
+              + tunnel_key: 1
+              + other_config: subnet=10.0.0.0/24
+          + LogicalSwitchPort vm1
+              + logical_switch: blue
+              + addresses: dynamic
+              + tunnel_key: 1
+              + dynamic_addresses: 0a:00:00:00:00:02 10.0.0.2
+        """,
+        run(7, "plan", both));
+    assertEquals("", run(0, "history"));
+    apply(both);
+    assertContains(": no changes.", run(0, "plan", both));
+
+    var bare =
+        file(
+            "bare.yaml",
+            "{kind: LogicalSwitch, name: blue, other_config: {ic-vxlan_mode: 'true'}}");
+    var plan = run(7, "plan", bare);
+    assertContains("~ LogicalSwitchPort vm1 (dependent)\n      - dynamic_addresses: 0a:", plan);
+    assertContains(
+        "New problems:\n  LogicalSwitchPort vm1: addresses: \"dynamic\" gets no address", plan);
+    assertContains("\n  LogicalSwitch blue: other_config[ic-vxlan_mode]: no effect", plan);
+    var json = JsonParser.parseString(run(7, "plan", bare, "--json")).getAsJsonObject();
+    assertEquals(2, json.getAsJsonObject("difference").get("changed").getAsInt());
+    apply(bare);
+    assertContains("Resolved problems:\n  LogicalSwitchPort vm1: ", run(7, "plan", both));
+
+    var wrong = file("wrong.yaml", VM1.replace("blue", "red"));
+    assertEquals(run(1, "apply", wrong), run(1, "plan", wrong));
+  }
+
+  @Test
+  void savedPlanOutlastsFactsButNoChange() throws IOException {
+    var saved = folder.resolve("plan.json").toString();
+    var route =
+        "- {kind: LogicalRouter, name: r}\n- {kind: StaticRoute, logical_router: r, ip_prefix: 10.9.0.0/16, nexthop: discard}\n";
+    var plan = run(7, "plan", "--prune", file("net.yaml", BLUE + VM1 + route), "--out", saved);
+    controller
+        .store()
+        .commit(Edit.observation(Edit.put(Chassis.newBuilder().setName("hv1").build())))
+        .join();
+    var revision = apply(saved);
+    assertContains(run(0, "diff", revision).indent(2), plan);
+    assertContains("the plan is stale", run(1, "apply", saved));
+  }
+
+  @Test
+  void filesOfOneRepositoryKeepTheirOwnRows() throws IOException {
+    Files.createDirectory(folder.resolve(".git"));
+    apply("--prune", file("a/net.yaml", BLUE + VM1));
+    apply("--prune", file("b/net.yaml", "{kind: LogicalSwitch, name: green}"));
+    var shorter = file("a/net.yaml", BLUE);
+    assertContains("for owner a/net.yaml", run(7, "plan", "--prune", shorter));
+    assertContains(": 1 row, 1 pruned\n", run(0, "apply", "--prune", shorter));
+    assertContains(
+        "green",
+        run(0, "list", "LogicalSwitch", "--where", "external_ids:heddle-owner=b/net.yaml"));
+    assertContains(
+        "belongs to the owner \"a/net.yaml\"", run(1, "apply", "--prune", "--owner", "c", shorter));
+    assertContains("--owner needs --prune", run(2, "apply", "--owner", "c", shorter));
+    apply("--prune", file("a/net.yaml", "{\"operations\": []}"));
+    run(4, "get", "LogicalSwitch", "blue");
+  }
+
+  @Test
+  void historyDiffAndRollbackSurviveARestart() throws Exception {
+    var first = apply(file("blue.yaml", BLUE));
+    var second = apply(file("vm1.yaml", VM1));
+    var history = run(0, "history");
+    assertTrue(
+        history.matches(
+            "(?s).*\n%s .*grpc +\\+ LogicalSwitchPort vm1\n%s .*".formatted(second, first)),
+        history);
+    controller.close();
+    start();
+    assertEquals(history, run(0, "history"));
+    assertEquals(1, run(0, "history", "--before", second, "--json").lines().count());
+    assertEquals(run(0, "diff", second), run(0, "diff", first, "latest"));
+    assertContains(
+        "- LogicalSwitchPort vm1\n    - logical_switch: blue\n", run(0, "diff", second, first));
+    assertContains("there is no revision 999", run(4, "diff", "999"));
+    run(2, "rollback", "0");
+
+    assertEquals(
+        "heddlectl: revision %s cannot be rolled back: the later revision %s added LogicalSwitchPort vm1\n"
+            .formatted(first, second),
+        run(1, "rollback", first));
+    assertContains("- LogicalSwitchPort vm1\n", run(7, "rollback", second, "--dry-run"));
+    assertContains(": rolled back revision " + second + ", 1 row\n", run(0, "rollback", second));
+    assertContains("rolls back " + second, run(0, "history"));
+    assertEquals("", run(0, "diff", first, "latest"));
+  }
+
+  @Test
+  void unconfirmedCommitUndoesItself() throws IOException {
+    run(2, "apply", "--confirm-within", "0s", file("blue.yaml", BLUE));
+    var kept = apply("--confirm-within", "1h", file("blue.yaml", BLUE));
+    assertContains("confirm by ", run(0, "history"));
+    assertContains(": confirmed revision " + kept, run(0, "confirm"));
+    assertContains("no commit waits", run(1, "confirm"));
+
+    // The rollback passes a guard that would refuse it from a client.
+    apply(file("guard.yaml", "{kind: Guard, name: keep, rule: deletes-at-most, limit: 0}"));
+    var refused = apply(file("red.yaml", "{kind: LogicalSwitch, name: red}"));
+    assertContains("Refused: guard keep", run(1, "rollback", refused));
+    assertContains("A guard refuses it.", run(1, "rollback", refused, "--dry-run"));
+    var lost = apply("--confirm-within", "1s", file("vm1.yaml", VM1));
+    eventually("the rollback", () -> run(0, "history").contains("rolls back " + lost));
+    run(4, "get", "LogicalSwitchPort", "vm1");
+    run(0, "get", "LogicalSwitch", "blue");
+    assertContains("was rolled back by revision", run(1, "confirm", lost));
+  }
+}

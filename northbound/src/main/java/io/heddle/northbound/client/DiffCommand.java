@@ -1,0 +1,66 @@
+package io.heddle.northbound.client;
+
+import io.heddle.northbound.client.text.RowText;
+import io.heddle.northbound.view.DifferenceView;
+import io.heddle.northbound.view.Terminal;
+import io.heddle.v1.api.DiffRequest;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+/** Shows the rows that a commit changed, or that differ between two revisions. */
+@Command(
+    name = "diff",
+    description = "Shows what one commit changed, or what changed between two revisions.",
+    mixinStandardHelpOptions = true)
+final class DiffCommand implements Callable<Integer> {
+  @ParentCommand private Heddlectl heddlectl;
+  @Spec private CommandSpec spec;
+
+  @Parameters(
+      index = "0",
+      paramLabel = "REVISION",
+      converter = HistoryCommand.Revision.class,
+      description = "the commit, or the revision to compare from")
+  private long revision;
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "TO",
+      description = "the revision to compare with, or latest")
+  private Optional<String> to;
+
+  @Option(names = "--json", description = "print the difference as JSON")
+  private boolean json;
+
+  @Override
+  public Integer call() {
+    var request = DiffRequest.newBuilder().setRevision(revision);
+    try {
+      to.ifPresent(
+          text ->
+              request.setTo(
+                  text.equals("latest") ? 0 : new HistoryCommand.Revision().convert(text)));
+    } catch (TypeConversionException e) {
+      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+    }
+    try (var client = heddlectl.connect(spec.commandLine())) {
+      var difference = client.diff(request.build());
+      spec.commandLine()
+          .getOut()
+          .print(
+              json
+                  ? RowText.json(difference) + "\n"
+                  : new DifferenceView(difference).text(Terminal.HEDDLECTL));
+    }
+    return 0;
+  }
+}

@@ -1,0 +1,72 @@
+package io.heddle.northbound.client;
+
+import io.heddle.northbound.client.text.RowText;
+import io.heddle.northbound.view.HistoryView;
+import io.heddle.northbound.view.Terminal;
+import io.heddle.v1.api.ListHistoryRequest;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+/** Lists the commits that changed the configuration. */
+@Command(
+    name = "history",
+    description = "Lists the commits that can be rolled back, newest first.",
+    mixinStandardHelpOptions = true)
+final class HistoryCommand implements Callable<Integer> {
+  @ParentCommand private Heddlectl heddlectl;
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--before",
+      paramLabel = "REVISION",
+      converter = Revision.class,
+      description = "only commits before this revision")
+  private long before;
+
+  @Option(
+      names = "--limit",
+      paramLabel = "NUMBER",
+      defaultValue = "50",
+      description = "maximum number of commits (default: 50)")
+  private int limit;
+
+  @Option(names = "--json", description = "print one commit per line, as JSON")
+  private boolean json;
+
+  /** Converts a revision on the command line. */
+  static final class Revision implements ITypeConverter<Long> {
+    @Override
+    public Long convert(String text) {
+      if (!text.matches("[1-9][0-9]{0,17}")) {
+        throw new TypeConversionException(
+            "\"" + text + "\" is not a revision; heddlectl history lists them");
+      }
+      return Long.parseLong(text);
+    }
+  }
+
+  @Override
+  public Integer call() {
+    if (limit < 1) {
+      throw new ParameterException(spec.commandLine(), "--limit must be at least 1");
+    }
+    var out = spec.commandLine().getOut();
+    try (var client = heddlectl.connect(spec.commandLine())) {
+      var request = ListHistoryRequest.newBuilder().setBefore(before).setLimit(limit).build();
+      var commits = client.history(request).getCommitsList();
+      if (json) {
+        commits.forEach(commit -> out.println(RowText.json(commit)));
+      } else {
+        out.print(new HistoryView(commits).text(Terminal.HEDDLECTL));
+      }
+    }
+    return 0;
+  }
+}

@@ -1,0 +1,17 @@
+package io.heddle.northbound.guard;
+
+import java.time.Duration;
+
+/** Limits of commits while there are guards. */
+public final class GuardLimits {
+  /** Transactions that wait for their check at one member. */
+  public static final int WAITING = 4_096;
+
+  /** Checks of one transaction, if other members commit each time before it does. */
+  public static final int ATTEMPTS = 50;
+
+  /** Time that a member holds back its transactions for one of another member. */
+  public static final Duration YIELD = Duration.ofSeconds(1);
+
+  private GuardLimits() {}
+}

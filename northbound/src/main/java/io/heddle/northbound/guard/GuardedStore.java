@@ -1,0 +1,196 @@
+package io.heddle.northbound.guard;
+
+import io.heddle.model.AccessAnalysis;
+import io.heddle.model.AuditLog;
+import io.heddle.model.BackgroundTasks;
+import io.heddle.model.LastCommits;
+import io.heddle.model.MemberMessenger;
+import io.heddle.model.Store;
+import io.heddle.model.Store.Listener;
+import io.heddle.model.Store.Subscription;
+import io.heddle.model.Store.UnavailableException;
+import io.heddle.model.apply.GuardAdmission;
+import io.heddle.model.apply.StateMachine;
+import io.heddle.model.schema.Violation;
+import io.heddle.model.state.Outcome;
+import io.heddle.model.state.Outcome.Reason;
+import io.heddle.model.state.Snapshot;
+import io.heddle.northbound.view.AccessView;
+import io.heddle.v1.Guard;
+import io.heddle.v1.GuardResult;
+import io.heddle.v1.Transaction;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks transactions against the guards before it commits them. The state machine refuses a
+ * transaction if the configuration has changed since its check, or if it had none and there are
+ * guards ({@link GuardAdmission}). Then it is checked again, so no commit of any member can come
+ * between a check and its commit. Without guards, transactions go straight to the store.
+ */
+public final class GuardedStore implements Store {
+  private static final Logger LOG = LoggerFactory.getLogger(GuardedStore.class);
+
+  private final Store store;
+  private final AccessAnalysis analysis;
+  private final Turns turns;
+
+  /** One transaction at a time, because each commit makes the checks of all others stale. */
+  private final ThreadPoolExecutor checking =
+      new ThreadPoolExecutor(
+          1,
+          1,
+          0,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(GuardLimits.WAITING),
+          BackgroundTasks.daemon("heddle-guards"));
+
+  public GuardedStore(Store store, AccessAnalysis analysis, MemberMessenger messenger) {
+    this.store = store;
+    this.analysis = analysis;
+    this.turns = new Turns(messenger);
+  }
+
+  @Override
+  public CompletableFuture<Outcome> commit(Transaction transaction) {
+    return commit(transaction, store::commit, Runnable::run);
+  }
+
+  @Override
+  public CompletableFuture<Outcome> commit(Transaction transaction, Executor answering) {
+    return commit(transaction, unchecked -> store.commit(unchecked, answering), answering);
+  }
+
+  private CompletableFuture<Outcome> commit(
+      Transaction transaction,
+      Function<Transaction, CompletableFuture<Outcome>> directly,
+      Executor answering) {
+    if (!GuardAdmission.isChecked(transaction)) {
+      return directly.apply(transaction);
+    }
+    // Heartbeats of agents and tests of the store must not wait for checks.
+    boolean harmless =
+        transaction.getOvsdb().getSouthbound() || transaction.getSerializedSize() == 0;
+    if (harmless || store.snapshot().rows(Guard.class).isEmpty()) {
+      return directly
+          .apply(transaction)
+          .thenCompose(
+              outcome ->
+                  isStale(outcome)
+                      ? queue(transaction, answering)
+                      : CompletableFuture.completedFuture(outcome));
+    }
+    return queue(transaction, answering);
+  }
+
+  private static boolean isStale(Outcome outcome) {
+    return outcome instanceof Outcome.Refused refused && refused.reason() == Reason.STALE;
+  }
+
+  private CompletableFuture<Outcome> queue(Transaction transaction, Executor answering) {
+    try {
+      return CompletableFuture.supplyAsync(() -> checked(transaction), checking)
+          .whenCompleteAsync((outcome, failure) -> {}, answering);
+    } catch (RejectedExecutionException full) {
+      return CompletableFuture.failedFuture(
+          UnavailableException.untouched(
+              "the store is busy: " + GuardLimits.WAITING + " transactions wait for guards"));
+    }
+  }
+
+  private Outcome checked(Transaction transaction) {
+    int attempts = 0;
+    try {
+      turns.await();
+      while (attempts++ < GuardLimits.ATTEMPTS) {
+        var outcome = attempt(transaction);
+        if (!isStale(outcome)) {
+          return outcome;
+        }
+        turns.ask();
+      }
+      throw UnavailableException.untouched(
+          "the store is busy: other commits came first " + GuardLimits.ATTEMPTS + " times");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw UnavailableException.untouched("the store was closed");
+    } finally {
+      if (attempts > 1) {
+        turns.done();
+      }
+    }
+  }
+
+  private Outcome attempt(Transaction transaction) {
+    var before = store.fresh().join();
+    var applied = StateMachine.preview(before, transaction);
+    if (!GuardAdmission.needsCheck(before, transaction, applied)) {
+      return store.commit(transaction, Runnable::run).join();
+    }
+    var objections = analysis.objections(before, applied.snapshot()).join();
+    var refusing = objections.stream().filter(GuardResult::getRefuses).toList();
+    if (!refusing.isEmpty()) {
+      LOG.info(
+          "Refused a transaction of {}: {}",
+          transaction.getOrigin().getDoor(),
+          AccessView.sentence(refusing.get(0)));
+      var violations =
+          refusing.stream()
+              .map(guard -> new Violation(-1, "", "", AccessView.sentence(guard)))
+              .toList();
+      return new Outcome.Refused(Reason.GUARD, violations, refusing);
+    }
+    var checked =
+        transaction.toBuilder().setChecked(GuardAdmission.checkedIn(before, transaction)).build();
+    var outcome = store.commit(checked, Runnable::run).join();
+    var warnings = objections.stream().map(AccessView::sentence).toList();
+    if (!(outcome instanceof Outcome.Refused)) {
+      warnings.forEach(
+          warning ->
+              LOG.warn(
+                  "After a transaction of {}, {}", transaction.getOrigin().getDoor(), warning));
+    }
+    return outcome instanceof Outcome.Committed committed
+        ? new Outcome.Committed(committed.receipt().toBuilder().addAllWarnings(warnings).build())
+        : outcome;
+  }
+
+  @Override
+  public Snapshot snapshot() {
+    return store.snapshot();
+  }
+
+  @Override
+  public CompletableFuture<Snapshot> fresh() {
+    return store.fresh();
+  }
+
+  @Override
+  public Subscription subscribe(Listener listener) {
+    return store.subscribe(listener);
+  }
+
+  @Override
+  public LastCommits lastCommits() {
+    return store.lastCommits();
+  }
+
+  @Override
+  public AuditLog audit() {
+    return store.audit();
+  }
+
+  /** Takes no more transactions for checks. The underlying store is closed by its creator. */
+  @Override
+  public void close() {
+    checking.shutdown();
+    turns.close();
+  }
+}

@@ -1,0 +1,67 @@
+package io.heddle.northbound.view;
+
+import io.heddle.v1.Difference;
+import io.heddle.v1.FieldDifference;
+import io.heddle.v1.RowDifference;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The command {@code diff}, and the rows of a plan. */
+public record DifferenceView(Difference difference) {
+  public String text(Terminal terminal) {
+    return isEmpty() ? terminal.empty("The configuration is the same.") : join(lines(), terminal);
+  }
+
+  public boolean isEmpty() {
+    return count() == 0;
+  }
+
+  int count() {
+    return difference.getAdded() + difference.getChanged() + difference.getDeleted();
+  }
+
+  List<String> lines() {
+    var lines = new ArrayList<String>();
+    for (var row : difference.getRowsList()) {
+      lines.add(heading(row) + (row.getDependent() ? " (dependent)" : ""));
+      row.getFieldsList().stream()
+          .filter(
+              field ->
+                  row.getType() == RowDifference.Type.CHANGED || !field.getName().equals("name"))
+          .forEach(field -> add(field, lines));
+    }
+    if (count() > difference.getRowsCount()) {
+      lines.add(
+          "The list ends at its limit, without "
+              + (count() - difference.getRowsCount())
+              + " more rows.");
+    }
+    return lines;
+  }
+
+  private static void add(FieldDifference field, List<String> lines) {
+    if (field.getRemovedCount() > 0) {
+      lines.add("    - " + field.getName() + ": " + String.join(", ", field.getRemovedList()));
+    }
+    if (field.getAddedCount() > 0) {
+      lines.add("    + " + field.getName() + ": " + String.join(", ", field.getAddedList()));
+    }
+  }
+
+  /** Such as "+ LogicalSwitch blue". */
+  static String heading(RowDifference row) {
+    var sign =
+        switch (row.getType()) {
+          case ADDED -> "+ ";
+          case DELETED -> "- ";
+          default -> "~ ";
+        };
+    return sign + row.getKind() + " " + (row.getName().isEmpty() ? row.getUuid() : row.getName());
+  }
+
+  /** A line break in a value must not be able to forge a line of a plan. */
+  static String join(List<String> lines, Terminal terminal) {
+    return lines.stream().map(line -> terminal.oneLine(line) + "\n").collect(Collectors.joining());
+  }
+}

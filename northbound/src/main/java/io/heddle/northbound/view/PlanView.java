@@ -1,0 +1,84 @@
+package io.heddle.northbound.view;
+
+import io.heddle.model.change.ChangeLimits;
+import io.heddle.v1.ChangePlan;
+import io.heddle.v1.GuardResult;
+import io.heddle.v1.HostFlows;
+import io.heddle.v1.PlannedProblem;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The command {@code plan}. */
+public record PlanView(ChangePlan plan) {
+  public boolean changesRows() {
+    return !new DifferenceView(plan.getDifference()).isEmpty();
+  }
+
+  /** Whether a guard would refuse the commit. */
+  public boolean isRefused() {
+    return plan.getAccess().getGuardsList().stream().anyMatch(GuardResult::getRefuses);
+  }
+
+  public String text(Terminal terminal) {
+    var lines = new ArrayList<String>();
+    if (changesRows()) {
+      section("Rows", new DifferenceView(plan.getDifference()).lines(), lines);
+      section("New problems", problems(plan.getNewProblemsList()), lines);
+      section("Resolved problems", problems(plan.getResolvedProblemsList()), lines);
+      section("Flows", plan.getHostsList().stream().map(PlanView::flows).toList(), lines);
+      var access = AccessView.lines(plan.getAccess());
+      section(
+          "Access", access.isEmpty() ? List.of("No port gains or loses access.") : access, lines);
+    }
+    lines.add(summary());
+    return DifferenceView.join(lines, terminal);
+  }
+
+  private static void section(String heading, List<String> content, List<String> lines) {
+    if (!content.isEmpty()) {
+      lines.add(heading + ":");
+      content.forEach(line -> lines.add("  " + line));
+      lines.add("");
+    }
+  }
+
+  private List<String> problems(List<PlannedProblem> problems) {
+    var lines = new ArrayList<String>();
+    problems.forEach(
+        p ->
+            lines.add(
+                "%s %s: %s (%s)"
+                    .formatted(p.getKind(), p.getName(), p.getMessage(), p.getImpact())));
+    if (plan.getProblemsTruncated() && problems.size() == ChangeLimits.LISTED_PROBLEMS) {
+      lines.add("The list ends at its limit.");
+    }
+    return lines;
+  }
+
+  private static String flows(HostFlows host) {
+    return host.getChassis() + ": " + host.getAdded() + " added, " + host.getRemoved() + " removed";
+  }
+
+  private String summary() {
+    var start =
+        "Plan"
+            + (plan.getOwner().isEmpty() ? "" : " for owner " + plan.getOwner())
+            + " at revision "
+            + plan.getRevision()
+            + ": ";
+    if (!changesRows()) {
+      return start + "no changes.";
+    }
+    var rows = plan.getDifference();
+    int hosts = plan.getHostsCount();
+    return start
+        + "%d to add, %d to change, %d to delete; other flows on %d %s."
+            .formatted(
+                rows.getAdded(),
+                rows.getChanged(),
+                rows.getDeleted(),
+                hosts,
+                hosts == 1 ? "host" : "hosts")
+        + (isRefused() ? " A guard refuses it." : "");
+  }
+}
