@@ -25,8 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * A statement about all packets from one party to another: none arrives, or all do and are
@@ -60,20 +58,24 @@ record Claim(
 
   /** A packet that certainly contradicts the claim or, if there is none, one that may. */
   Optional<Finding> find(Reads network) {
-    var found =
-        best(from.switches(network).stream().map(in -> () -> network.ask(new InSwitch(this, in))));
+    // The engine keeps only what is read, and the check after a refusal needs all switches again.
+    from.switches(network).forEach(in -> network.ask(new Suspects(this, in)));
+    var found = search(network);
     return forges && found.filter(Finding::certain).isPresent()
         ? new Claim(from, to, always, false, match, via)
-            .find(network)
+            .search(network)
             .filter(Finding::certain)
             .or(() -> found)
         : found;
   }
 
-  private static Optional<Finding> best(Stream<Supplier<Optional<Finding>>> searches) {
+  private Optional<Finding> search(Reads network) {
     var best = Optional.<Finding>empty();
-    for (var search : searches.toList()) {
-      var found = search.get();
+    for (var in : from.switches(network)) {
+      if (network.ask(new Suspects(this, in)).possible().isEmpty()) {
+        continue;
+      }
+      var found = network.ask(new InSwitch(this, in));
       if (found.filter(Finding::certain).isPresent()) {
         return found;
       }
@@ -114,10 +116,10 @@ record Claim(
     }
   }
 
-  /** Tests the senders of a switch at once, and single ports only if that finds something. */
-  private record InSwitch(Claim claim, UUID logicalSwitch) implements Query<Optional<Finding>> {
+  /** The packets of all senders in a switch that contradict a claim. */
+  private record Suspects(Claim claim, UUID logicalSwitch) implements Query<Estimate> {
     @Override
-    public Optional<Finding> answer(Reads network) {
+    public Estimate answer(Reads network) {
       var walk = Walk.ofAll(claim.to(), claim.mode(), network);
       var all = new ArrayList<Estimate>();
       for (var departure :
@@ -126,10 +128,16 @@ record Claim(
             claim.contradicting(
                 departure.packets().own(), SenderWalk.of(departure, walk), network));
       }
-      var suspects = Estimate.union(all, walk.space);
-      if (suspects.possible().isEmpty()) {
-        return Optional.empty();
-      }
+      return Estimate.union(all, walk.space);
+    }
+  }
+
+  /** Looks for the sender of such a packet, port by port. */
+  private record InSwitch(Claim claim, UUID logicalSwitch) implements Query<Optional<Finding>> {
+    @Override
+    public Optional<Finding> answer(Reads network) {
+      var walk = Walk.ofAll(claim.to(), claim.mode(), network);
+      var suspects = network.ask(new Suspects(claim, logicalSwitch));
       var best = Optional.<Finding>empty();
       for (var part : claim.from().parts(logicalSwitch, network)) {
         for (var port : part.ports(network)) {

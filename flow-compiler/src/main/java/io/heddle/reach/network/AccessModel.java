@@ -56,7 +56,7 @@ public final class AccessModel {
 
   /** Answers a question within the time limit. */
   public <V> V answer(Purpose purpose, Function<AccessModel, V> question) {
-    space.allow(AnalysisLimits.TIME);
+    space.allow(kept.containsKey(purpose) ? AnalysisLimits.TIME : AnalysisLimits.FIRST_TIME);
     asked = new HashSet<>(Set.of(new Packets.Shared()));
     var answer = question.apply(this);
     var earlier = kept.getOrDefault(purpose, Set.of());

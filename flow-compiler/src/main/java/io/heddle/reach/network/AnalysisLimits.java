@@ -7,6 +7,9 @@ public final class AnalysisLimits {
   /** Time for one question. */
   public static final Duration TIME = Duration.ofSeconds(20);
 
+  /** Time for the first question of a kind, which builds the model that later ones only update. */
+  public static final Duration FIRST_TIME = Duration.ofMinutes(2);
+
   /** BDD nodes of some 30 bytes each. They also take at most an eighth of the heap. */
   public static final int NODES = 16_000_000;
 

@@ -37,10 +37,20 @@ public final class SenderWalk {
       implements Query<List<Departure>> {
     @Override
     public List<Departure> answer(Reads network) {
+      return network.ask(
+          new OfParts(party.parts(logicalSwitch, network), logicalSwitch, mode, forges));
+    }
+  }
+
+  /** Parties with the same ports in a switch share the answer, as most guards with "any" do. */
+  private record OfParts(List<Part> all, UUID logicalSwitch, Mode mode, boolean forges)
+      implements Query<List<Departure>> {
+    @Override
+    public List<Departure> answer(Reads network) {
       var space = Packets.space(network);
       var crossing = new Crossing(logicalSwitch, network);
       var alike = new LinkedHashMap<Likeness, List<Part>>();
-      for (var part : party.parts(logicalSwitch, network)) {
+      for (var part : all) {
         var likeness =
             new Likeness(
                 seen(part.of(), mode, network),

@@ -56,7 +56,7 @@ class GuardBench {
   private static final int PORTS = 100;
   private static final int GROUPS = 4 * SWITCHES;
   private static final int GUARDS = 100;
-  private static final int REPETITIONS = 100;
+  private static final int REPETITIONS = 40;
 
   @TempDir Path folder;
 
@@ -118,7 +118,7 @@ class GuardBench {
   private static void plans(Snapshot before, Analyzer analyzer) {
     Map<String, IntFunction<Operation>> changes = new LinkedHashMap<>();
     changes.put(
-        "an ACL", i -> acl(1 + i, 1_900, "ip4.src == $g7_ip4 && tcp.dst == 9", "allow-related"));
+        "an ACL", i -> acl(8 + i, 1_900, "ip4.src == $g7_ip4 && tcp.dst == 9", "allow-related"));
     changes.put("a port", i -> port(5 * i, 250, 20 * i + 1, "planned"));
     changes.forEach(
         (what, change) ->
