@@ -11,6 +11,7 @@ import io.heddle.reach.network.Mode;
 import io.heddle.reach.network.Packets;
 import io.heddle.reach.network.Party;
 import io.heddle.reach.network.Passage;
+import io.heddle.reach.network.PortClass;
 import io.heddle.reach.network.PortEnd;
 import io.heddle.reach.network.SenderWalk;
 import io.heddle.reach.network.Walk;
@@ -101,8 +102,23 @@ final class Sentences {
   private void add(Ends ends, Set<UUID> to, String address, PacketSet changed) {
     var from = having(ports(ends.from()), HeaderField.SOURCE, changed);
     if (!from.isEmpty() && !to.isEmpty() && !(from.size() == 1 && from.equals(to))) {
-      all.add(new Access(ends.to(), from, to, ServiceText.of(changed, packets) + address, changed));
+      var services =
+          ServiceText.of(changed, packets)
+              + (address.isEmpty()
+                  ? outside(" at ", to, HeaderField.DESTINATION, changed)
+                  : address)
+              + outside(" from ", from, HeaderField.SOURCE, changed);
+      all.add(new Access(ends.to(), from, to, services, changed));
     }
+  }
+
+  /** Names the addresses of an end that is outside, if they are a few networks. */
+  private String outside(String word, Set<UUID> ports, HeaderField field, PacketSet changed) {
+    if (!PortClass.of(ports.iterator().next(), network).type().isOutside()) {
+      return "";
+    }
+    var prefixes = OutsideText.prefixes(changed, field, network);
+    return prefixes.isEmpty() ? "" : word + String.join(", ", prefixes);
   }
 
   private static Set<UUID> having(List<PortEnd> ports, HeaderField field, PacketSet set) {

@@ -129,6 +129,18 @@ class GuardsTest {
   }
 
   @Test
+  void aPlanNamesNetworksOutside() {
+    assertEquals(
+        List.of("outside can now reach group db on TCP 22 from 192.0.2.0/25, 203.0.113.5"),
+        sentences(
+            "row Acl port_groups=db direction=to-lport priority=1001 action=allow-related match=outport==@db&&tcp.dst==22&&ip4.src=={192.0.2.0/25,203.0.113.5}"));
+    assertEquals(
+        List.of("group web can no longer reach outside on UDP 53 at 192.0.2.53"),
+        sentences(
+            "row Acl port_groups=web direction=from-lport priority=1 action=drop match=inport==@web&&udp.dst==53&&ip4.dst==192.0.2.53"));
+  }
+
+  @Test
   void aPlanFollowsTranslations() {
     var report =
         change("row Nat routers=r type=dnat external_ip=198.51.100.11 logical_ip=10.0.1.13");
