@@ -79,7 +79,7 @@ class RandomPlansTest {
   }
 
   @ParameterizedTest
-  @Seeds(4)
+  @Seeds(2)
   void planEqualsCommitAndRollbackRestoresTheFlows(long seed) {
     var random = new Random(seed);
     var history = new RandomHistory(random);

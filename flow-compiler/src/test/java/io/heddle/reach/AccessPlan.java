@@ -52,7 +52,7 @@ final class AccessPlan {
 
   AccessPlan(long seed) {
     this.random = new Random(seed * 0x9e37_79b9_7f4a_7c15L);
-    this.six = seed % 3 == 0;
+    this.six = seed % 2 == 0;
     this.ip = six ? "ip6" : "ip4";
     this.second = random.nextInt(3);
     add("row ClusterVersion version=7");

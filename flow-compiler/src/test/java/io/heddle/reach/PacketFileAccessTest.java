@@ -54,17 +54,16 @@ class PacketFileAccessTest {
   @Seeds(1)
   void noGuardHoldsAgainstAPacketThatArrives(long share) throws IOException {
     assumeTrue(share <= SHARES);
-    var files = Script.all(Script.FOLDER);
     var faults = new ArrayList<String>();
     int checked = 0;
-    for (int i = 0; i < files.size(); i++) {
-      var name = files.get(i).getFileName().toString();
+    for (var file : Script.all(Script.FOLDER)) {
+      var name = file.getFileName().toString();
       if (FILES.isEmpty()
-          ? i % SHARES == share - 1
+          ? Math.floorMod(name.hashCode(), SHARES) == share - 1
           : Stream.of(FILES.split(",", -1)).anyMatch(name::startsWith)) {
         var witness = new Contradictions(name, faults);
         var scene = new TestScene(new MemoryStore(), witness);
-        var script = Script.read(files.get(i));
+        var script = Script.read(file);
         script.entries().stream()
             .filter(entry -> !entry.asks() || entry.command().startsWith("send"))
             .forEach(entry -> script.play(entry, scene));

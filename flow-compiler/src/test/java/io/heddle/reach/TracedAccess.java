@@ -1,6 +1,8 @@
 package io.heddle.reach;
 
+import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
+import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.state.Snapshot;
@@ -12,10 +14,12 @@ import io.heddle.trace.LearnedState;
 import io.heddle.trace.Trace;
 import io.heddle.trace.TracedNetwork;
 import io.heddle.trace.Tracer;
+import io.heddle.v1.ExamplePacket;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.Nat;
 import io.heddle.v1.PortBinding;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -79,12 +83,22 @@ final class TracedAccess {
     return carry(port, packet);
   }
 
+  /** Whether the receiver gets an example. A flooded frame for a VM has not reached the outside. */
+  boolean delivers(ExamplePacket example) {
+    return send(example.getPort(), Packet.parse(example.getPacket())).stream()
+        .filter(at -> at.port().equals(example.getReceiver()))
+        .anyMatch(
+            at ->
+                !at.port().equals(OUTSIDE)
+                    || AccessPlan.VMS.stream().noneMatch(vm -> isOwn(vm, at.packet())));
+  }
+
   /** Sends the reply to a packet of the last {@link #send}; returns whether it gets back. */
   boolean answers(Arrival request, String sender, Packet sent) {
     var before = learned;
     var expected = reply(sent).toString().replaceFirst("eth \\S+ > \\S+", "");
     boolean back =
-        carry(request.port(), reply(request.packet())).stream()
+        carry(request.port(), toRouter(reply(request.packet()), request.port(), sender)).stream()
             .anyMatch(
                 at ->
                     at.port().equals(sender)
@@ -95,6 +109,22 @@ final class TracedAccess {
                             .equals(expected));
     learned = before;
     return back;
+  }
+
+  /** A router without a gateway sends with its host's MAC address, but is answered at its own. */
+  private Packet toRouter(Packet reply, String from, String to) {
+    if (!from.equals(OUTSIDE) || inside.contains(reply.get(Field.ETH_DST).orElseThrow().low())) {
+      return reply;
+    }
+    var ports =
+        snapshot.rows(LogicalRouterPort.class).values().stream()
+            .filter(row -> row.name().endsWith("-s9"))
+            .filter(row -> !GatewayChoice.all(snapshot).contains(row.uuid()))
+            .max(Comparator.comparing(row -> row.name().startsWith("r2") == (network(to) == 3)));
+    return ports
+        .map(row -> Bits.of(PortAddresses.macBits(row.as(LogicalRouterPort.class).getMac())))
+        .map(mac -> reply.with(Field.ETH_DST, mac))
+        .orElse(reply);
   }
 
   private static Packet reply(Packet request) {

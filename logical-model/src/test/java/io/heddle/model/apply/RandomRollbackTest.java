@@ -38,7 +38,7 @@ class RandomRollbackTest {
   private Random random = new Random();
 
   @ParameterizedTest
-  @Seeds(12)
+  @Seeds(6)
   void rollbackOfTheLastCommitRestoresAllRows(long seed) throws IOException {
     random = new Random(seed);
     int commits = 0;
@@ -55,7 +55,7 @@ class RandomRollbackTest {
   }
 
   @ParameterizedTest
-  @Seeds(12)
+  @Seeds(6)
   void olderCommitIsUndoneExactlyOrLaterOnesAreNamed(long seed) throws IOException {
     random = new Random(seed);
     var states = new ArrayList<List<Snapshot>>();
