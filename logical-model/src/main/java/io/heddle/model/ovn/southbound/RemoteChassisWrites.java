@@ -1,6 +1,5 @@
 package io.heddle.model.ovn.southbound;
 
-import com.google.common.collect.Sets;
 import io.heddle.model.RemoteChassis;
 import io.heddle.model.ovn.northbound.OvnWrites.Write;
 import io.heddle.model.relation.Atom;
@@ -19,7 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -97,7 +95,8 @@ final class RemoteChassisWrites {
                     switch (one.column()) {
                       case "external_ids", "options" -> true;
                       case OTHER_CONFIG ->
-                          Sets.union(one.added(), one.removed()).equals(Set.of(KEY));
+                          Stream.concat(one.added().stream(), one.removed().stream())
+                              .allMatch(KEY::equals);
                       default -> false;
                     });
   }

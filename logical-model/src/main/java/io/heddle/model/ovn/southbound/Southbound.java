@@ -1,6 +1,5 @@
 package io.heddle.model.ovn.southbound;
 
-import com.google.common.base.Suppliers;
 import io.heddle.model.ovn.northbound.OvnWrites.Write;
 import io.heddle.model.ovn.northbound.SnapshotTables;
 import io.heddle.model.relation.BaseType;
@@ -19,6 +18,7 @@ import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.vavr.Lazy;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -198,7 +198,7 @@ public final class Southbound {
 
   /** See {@link io.heddle.model.ovn.OvnDatabase#permitted}. */
   public static List<Operation> permitted(List<Operation> operations, Snapshot snapshot) {
-    var remote = Suppliers.memoize(() -> RemoteChassisWrites.mayApply(operations, snapshot));
+    var remote = Lazy.of(() -> RemoteChassisWrites.mayApply(operations, snapshot));
     return operations.stream()
         .map(
             operation ->

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.collect.Iterables;
 import io.heddle.model.RemoteChassis;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Clause;
@@ -106,7 +105,8 @@ class RemoteChassisWritesTest extends SouthboundDatabase {
 
   private void refused(Operation... operations) {
     long revision = snapshot.revision();
-    var last = Iterables.getLast(transact(operations));
+    var results = transact(operations);
+    var last = results.get(results.size() - 1);
     assertEquals(
         "permission error", assertInstanceOf(OperationResult.Failed.class, last).error().error());
     assertEquals(revision, snapshot.revision());
