@@ -14,6 +14,7 @@ import io.heddle.model.BackgroundTasks;
 import io.heddle.model.MemberMessenger;
 import io.heddle.model.RemoteChassis;
 import io.heddle.model.Store;
+import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
@@ -284,12 +285,29 @@ public final class NeighbourDiscovery implements PacketInHandler {
     var question =
         link.source(target)
             .map(source -> NeighbourFrames.question(target, link.mac(), source, ask.mac()));
-    var chassis = ask.chassis().or(() -> anyChassis(link.logicalSwitch()));
+    var chassis = ask.chassis().or(() -> sender(link));
     if (question.isEmpty() || chassis.isEmpty()) {
       return false;
     }
     switches.inject(chassis.get(), intoSwitch(link, question.get(), Stage.LOOKUP));
     return true;
+  }
+
+  /**
+   * A request from another chassis than the port's gateway makes the physical network send the
+   * router's packets there. Heddle's gateways undo that with their next announcement, but a remote
+   * one does not, and checks its neighbours itself.
+   */
+  private Optional<UUID> sender(Link link) {
+    var gateway =
+        snapshot.index(LogicalRouterPort.class, "name", link.name()).stream()
+            .flatMap(uuid -> snapshot.row(LogicalRouterPort.class, uuid).stream())
+            .map(row -> GatewayChoice.of(row.uuid(), row.as(LogicalRouterPort.class), snapshot))
+            .flatMap(choice -> choice.active(snapshot).stream())
+            .findFirst();
+    return gateway.filter(chassis -> RemoteChassis.is(chassis, snapshot)).isPresent()
+        ? Optional.empty()
+        : gateway.filter(switches::reaches).or(() -> anyChassis(link.logicalSwitch()));
   }
 
   /** A connected chassis that has ports of a switch, or of one that is linked with it. */

@@ -2,6 +2,7 @@ package io.heddle.feature.neighbour;
 
 import static io.heddle.model.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.flow.Action;
@@ -15,6 +16,7 @@ import io.heddle.model.LocalMessenger;
 import io.heddle.model.MemberMessenger;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Ownership;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.problem.Problems;
 import io.heddle.packet.Packet;
@@ -24,6 +26,8 @@ import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInDispatcher;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.punt.RoutedHost;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
@@ -283,6 +287,29 @@ class NeighbourDiscoveryTest {
     assertEquals(text(Table.SWITCH_IN_LOOKUP, QUESTION), next());
     answer("10.0.0.99", "0c:98");
     eventually("the new MAC", () -> rows().get(0).getMac().equals("0c:00:00:00:00:98"));
+  }
+
+  @Test
+  void onlyTheGatewayVerifiesNeighbours() throws Exception {
+    neighbours.close();
+    var gateway = UUID.randomUUID();
+    var chosen =
+        GatewayChassis.newBuilder().setName("g").setChassisName("hv2").addRouterPorts("r1-s1");
+    host.commit(
+        Edit.put(gateway, Chassis.newBuilder().setName("hv2").build()), Edit.put(chosen.build()));
+    learned("r1-s1");
+    neighbours = member(MemberMessenger.NONE);
+    var there = new LinkedBlockingQueue<Injection>();
+    neighbours.connected(gateway, there::add);
+    neighbours.connected(chassis, injected::add);
+    eventually("the gateway asks", () -> !there.isEmpty());
+    assertEquals(List.of(), List.copyOf(injected));
+
+    neighbours.close();
+    var remote = Chassis.newBuilder().putOtherConfig(RemoteChassis.KEY, "true").build();
+    host.commit(Edit.update(gateway, remote, "other_config"));
+    begin();
+    assertNull(injected.poll(3, TimeUnit.SECONDS));
   }
 
   /**
