@@ -73,6 +73,7 @@ import io.heddle.feature.qos.Queues;
 import io.heddle.feature.ra.MachineSolicitations;
 import io.heddle.feature.ra.RouterAdvertisements;
 import io.heddle.feature.remote.FromRemoteHosts;
+import io.heddle.feature.remote.KeptTunnels;
 import io.heddle.feature.remote.RemoteSwitches;
 import io.heddle.feature.remote.RemoteTunnels;
 import io.heddle.feature.remote.ToRemoteGateways;
@@ -155,6 +156,7 @@ public final class Features {
           new SharedTunnels(),
           new TunnelProbes(),
           new RemoteTunnels(),
+          new KeptTunnels(),
           new RemoteSwitches(),
           new ToRemoteGateways(),
           new FromRemoteHosts(),

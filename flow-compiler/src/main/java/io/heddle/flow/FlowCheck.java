@@ -68,6 +68,18 @@ final class FlowCheck {
     checkStage(flow, next);
   }
 
+  /** Whether packets stop to match when they are tracked in this zone. */
+  private static boolean matchesOnce(Match match, Action.Zone zone) {
+    var tracked = Bits.of(ConnectionState.TRACKED.bit());
+    return match
+            .get(Field.CT_STATE)
+            .filter(state -> state.mask().overlaps(tracked) && !state.value().overlaps(tracked))
+            .isPresent()
+        || (zone instanceof Action.Zone.Number next
+            && match.get(Field.CT_ZONE).isPresent()
+            && !match.requires(Field.CT_ZONE, next.number()));
+  }
+
   /** A packet must enter a stage at its first table; other tables are internal to the stage. */
   private static void checkStage(Flow flow, Table next) {
     boolean entered = next.stage() == flow.table().stage() || next == Table.first(next.stage());
@@ -263,7 +275,8 @@ final class FlowCheck {
       if (ct.next().isPresent()) {
         var next = ct.next().get();
         require(flow.table().recirculates(), flow, "gets packets back from connection tracking");
-        require(next.compareTo(flow.table()) > 0, flow, "goes back to ", next);
+        boolean again = next == flow.table() && matchesOnce(flow.match(), ct.zone());
+        require(again || next.compareTo(flow.table()) > 0, flow, "goes back to ", next);
         checkStage(flow, next);
       }
       boolean lasting = ct.translation().filter(t -> t.kind() != Kind.EXISTING).isPresent();

@@ -4,6 +4,7 @@ import static io.heddle.flow.Field.ARP_SPA;
 import static io.heddle.flow.Field.BACKEND;
 import static io.heddle.flow.Field.CT_MARK;
 import static io.heddle.flow.Field.CT_STATE;
+import static io.heddle.flow.Field.CT_ZONE;
 import static io.heddle.flow.Field.DATAPATH;
 import static io.heddle.flow.Field.ETH_TYPE;
 import static io.heddle.flow.Field.FLAGS;
@@ -88,13 +89,16 @@ public sealed interface RouterInTables permits Table {
   /** Translates the destination of packets that enter a router by a gateway port. */
   Table ROUTER_IN_NAT =
       Table.at(Stage.ROUTER_ADMISSION, 10)
-          .matching(Field.HEADERS, DATAPATH, INPORT)
+          .matching(Field.HEADERS, DATAPATH, INPORT, CT_STATE, CT_ZONE)
           .otherwiseNext()
           .recirculating()
           .banded(RouterNatBands.class);
 
   /** The priorities of {@link Table#ROUTER_IN_NAT}, from the highest. */
   interface RouterNatBands {
+    /** Routers with two zones; first, because rows would not find connections of the other one. */
+    Band OTHER_ZONE = RoutingTables.GatewayBands.OTHER_ZONE;
+
     /** ICMP errors that may belong to a connection; above rows, which would begin a new one. */
     Band QUOTING_ERRORS = Band.at(40_000);
 
@@ -144,7 +148,8 @@ public sealed interface RouterInTables permits Table {
   Table ROUTER_IN_TRANSLATED =
       Table.at(Stage.ROUTER_ADMISSION, 12)
           .matching(
-              DATAPATH, IPV4_SRC, IPV6_SRC, INPORT, ETH_TYPE, IPV4_DST, IPV6_DST, CT_STATE, CT_MARK)
+              DATAPATH, IPV4_SRC, IPV6_SRC, INPORT, ETH_TYPE, IPV4_DST, IPV6_DST, CT_STATE, CT_MARK,
+              CT_ZONE)
           .otherwiseNext()
           .recirculating()
           .banded(RouterTranslatedBands.class);
@@ -156,6 +161,9 @@ public sealed interface RouterInTables permits Table {
      * connections.
      */
     Band BACKEND_REPLIES = Band.at(300);
+
+    /** Connections to services that OVN has stored; above Heddle's own, whose marks differ. */
+    Band KEPT_SERVICES = Band.at(210);
 
     /**
      * Packets of connections to services; above other translated packets, because the load balancer

@@ -5,6 +5,7 @@ import static io.heddle.flow.Field.CONJUNCTION;
 import static io.heddle.flow.Field.CT_LABEL;
 import static io.heddle.flow.Field.CT_MARK;
 import static io.heddle.flow.Field.CT_STATE;
+import static io.heddle.flow.Field.CT_ZONE;
 import static io.heddle.flow.Field.DATAPATH;
 import static io.heddle.flow.Field.ECMP_GROUP;
 import static io.heddle.flow.Field.ECMP_MEMBER;
@@ -228,13 +229,16 @@ public sealed interface RoutingTables permits Table {
   /** Translates the addresses of packets that the gateway sends on. */
   Table GATEWAY =
       Table.at(Stage.NEXT_HOP, 4)
-          .matching(Field.HEADERS, DATAPATH, FLAGS)
+          .matching(Field.HEADERS, DATAPATH, FLAGS, CT_STATE)
           .otherwiseNext()
           .recirculating()
           .banded(GatewayBands.class);
 
   /** The priorities of {@link Table#GATEWAY}, from the highest. */
   interface GatewayBands {
+    /** Routers with two zones; first, because rows would not find connections of the other one. */
+    Band OTHER_ZONE = Band.of(40_010, 40_012);
+
     /** ICMP errors that the controller has translated; above rows and the router's own packets. */
     Band RETURNED_ERRORS = Band.at(40_002);
 
@@ -302,7 +306,7 @@ public sealed interface RoutingTables permits Table {
   }
 
   /** Drops packets that a gateway should have translated but could not. */
-  Table TRANSLATED = Table.at(Stage.NEXT_HOP, 6).matching(FLAGS, CT_STATE).otherwiseNext();
+  Table TRANSLATED = Table.at(Stage.NEXT_HOP, 6).matching(FLAGS, CT_STATE, CT_ZONE).otherwiseNext();
 
   /** Finds the MAC address of the next hop, if this chassis knows it. */
   Table NEIGHBOUR =

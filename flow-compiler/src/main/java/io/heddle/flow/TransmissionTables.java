@@ -256,8 +256,11 @@ public sealed interface TransmissionTables permits Table {
     /** Shared tunnel ports that the receiver prefers; above the tunnels to only one chassis. */
     Band PREFERRED_TUNNELS = Band.of(101, 109);
 
-    /** The Geneve tunnel to one chassis; above VXLAN, because it carries the ports. */
-    Band GENEVE = Band.at(100);
+    /**
+     * The Geneve tunnel to one chassis; above VXLAN, because it carries the ports. A port with
+     * OVN's number comes first.
+     */
+    Band GENEVE = Band.of(99, 100);
 
     /** The VXLAN tunnel to one chassis. */
     Band VXLAN = Band.at(80);

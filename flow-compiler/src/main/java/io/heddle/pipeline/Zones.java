@@ -5,6 +5,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.flow.Action;
 import io.heddle.model.PortClaims;
+import io.heddle.model.migration.KeptZones;
 import io.heddle.topology.Topology.Placed;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
@@ -28,20 +29,26 @@ public final class Zones {
       var row = network.ask(new PortOf(port)).orElseThrow();
       return PortClaims.of(row.name(), row.carrier(), row.requested(), network)
           .holder()
-          .flatMap(claim -> of(row, claim.as(PortBinding.class).getCtZone()));
+          .map(claim -> claim.as(PortBinding.class))
+          .flatMap(
+              claim -> of(row, UUID.fromString(claim.getChassis()), claim.getCtZone(), network));
     }
   }
 
   /** The same for one of the interfaces of a port. */
-  public static Optional<Action.ZoneOwner> at(Placed placed) {
-    return of(placed.port(), placed.binding().zone());
+  public static Optional<Action.ZoneOwner> at(Placed placed, Reads network) {
+    return of(placed.port(), placed.binding().chassis(), placed.binding().zone(), network);
   }
 
-  private static Optional<Action.ZoneOwner> of(Port port, int ofInterface) {
+  private static Optional<Action.ZoneOwner> of(
+      Port port, UUID chassis, int ofInterface, Reads network) {
     return Optional.of(
             port.containerZone() == 0
                 ? owned(ofInterface, port.carrier())
-                : owned(port.containerZone(), port.name()))
+                : owned(
+                    KeptZones.of(chassis, port.uuid(), KeptZones.CONTAINER, network)
+                        .orElse(port.containerZone()),
+                    port.name()))
         .filter(owner -> owner.zone() != 0);
   }
 

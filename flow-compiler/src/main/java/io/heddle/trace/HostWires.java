@@ -16,6 +16,7 @@ import io.heddle.trace.TracedNetwork.Host;
 import io.heddle.trace.TracedNetwork.Wire;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
+import io.heddle.v1.KeptNumbers;
 import io.heddle.v1.MirrorPort;
 import io.heddle.v1.PortBinding;
 import java.util.Comparator;
@@ -67,11 +68,11 @@ final class HostWires {
             && plan.separate(chassis, remote.uuid()) != TunnelPlan.Separate.REPLACED
             && !isDown(row, remote.as(Chassis.class))) {
           wires.put(
-              TunnelPort.ofport(remote.as(Chassis.class).getChassisKey(), type),
+              ofport(chassis, remote.as(Chassis.class), type),
               new Wire.Tunnel(
                   type.toString(),
                   remote.uuid(),
-                  TunnelPort.ofport(row.getChassisKey(), type),
+                  ofport(remote.uuid(), row, type),
                   RemoteChassis.is(remote)));
         }
       }
@@ -93,6 +94,16 @@ final class HostWires {
   private boolean isDown(Chassis own, Chassis other) {
     return RemoteChassis.speaksOvn(other)
         && !failures.answersByTunnel(other.getName(), own.getName());
+  }
+
+  /** The OpenFlow number of a host's tunnel to another chassis. */
+  private int ofport(UUID host, Chassis to, TunnelType type) {
+    return snapshot.index(KeptNumbers.class, "chassis", host.toString()).stream()
+        .filter(uuid -> type == TunnelType.GENEVE)
+        .flatMap(uuid -> snapshot.get(KeptNumbers.class, uuid).stream())
+        .flatMap(kept -> Stream.ofNullable(kept.getTunnelPortsMap().get(to.getName())))
+        .findFirst()
+        .orElseGet(() -> TunnelPort.ofport(to.getChassisKey(), type));
   }
 
   /** Adds the ports by which a host watches others; a session that is down has no port here. */

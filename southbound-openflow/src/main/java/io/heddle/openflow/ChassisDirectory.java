@@ -7,6 +7,7 @@ import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.KeptNumbers;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -44,6 +45,11 @@ final class ChassisDirectory {
 
   boolean contains(UUID chassis) {
     return row(chassis).isPresent();
+  }
+
+  /** Whether the chassis uses the conntrack zones that OVN has chosen for its ports. */
+  boolean comesFromOvn(UUID chassis) {
+    return !network.index(KeptNumbers.class, "chassis", chassis.toString()).isEmpty();
   }
 
   /** Name of the chassis, or its UUID if its row is deleted. */

@@ -206,6 +206,10 @@ final class FlowInstaller {
   /** Compares the flows just read back with the plan. */
   private Bundle compare() {
     var bundle = reconciler.resync(inventory.flows(), inventory.meters(), board.lastZones(chassis));
+    if (inventory.flows().areForeign() && board.directory().comesFromOvn(chassis)) {
+      bundle.keepConnections();
+      inventory.meters().none(setupXid).ifPresent(outbox::send);
+    }
     LOG.info(
         "{}: {} flows on the switch, {} in the plan, {} changes",
         board.directory().name(chassis),

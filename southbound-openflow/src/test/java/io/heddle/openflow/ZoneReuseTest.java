@@ -12,8 +12,12 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.model.Edit;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.plan.Unit;
+import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.KeptNumbers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -142,6 +146,22 @@ class ZoneReuseTest {
     var flow = Flow.of(Table.SWITCH_IN_TRACK, 1, ip, commit(0), commit(64_000));
     controller.install(chassis, List.of(unit("shared", flow)));
     assertEquals(2, host.appctl("dpctl/dump-conntrack").lines().count());
+  }
+
+  @Test
+  void theFlowsThatReplaceThoseOfOvnKeepItsConnections() {
+    var kept = KeptNumbers.newBuilder().setChassis(chassis.toString()).build();
+    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
+    for (var row : List.of(version, kept)) {
+      controller.store.commit(Edit.observation(Edit.put(row))).join();
+    }
+    host.connect(controller.port());
+    host.ofctl("add-flow", "table=0,ip,actions=ct(commit,zone=5)");
+    assertEquals(Set.of(5), track(host));
+    restart(tracking(1, 7, 5));
+    assertEquals(Set.of(5), zones(host));
+    restart(tracking(1, 8, 5));
+    assertEquals(Set.of(), zones(host), "a later owner");
   }
 
   private static Action commit(int zone) {

@@ -1,6 +1,7 @@
 package io.heddle.ovsdb;
 
 import io.heddle.model.RemoteChassis;
+import io.heddle.model.migration.Migrations;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostText;
 import io.heddle.ovsdb.host.Observation;
@@ -13,7 +14,7 @@ import java.util.UUID;
 /**
  * Decides whether a connection may configure the chassis that its host names. The certificate has
  * to match the name, and of several connections with the same name only the first may. None may
- * while the chassis is remote.
+ * while the chassis is remote, unless it takes part in a migration ({@link Handover}).
  */
 final class HostAdmission {
   /**
@@ -78,7 +79,8 @@ final class HostAdmission {
               + HostText.quote(name)
               + "; correct one of them");
     }
-    if (Observation.chassis(snapshot, name).filter(RemoteChassis::is).isPresent()) {
+    if (Observation.chassis(snapshot, name).filter(RemoteChassis::is).isPresent()
+        && Migrations.controller(snapshot, name).isEmpty()) {
       return Optional.of(EXPLAINED);
     }
     var holder = context.assignment().claim(name, session);

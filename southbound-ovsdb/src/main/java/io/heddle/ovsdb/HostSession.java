@@ -56,6 +56,8 @@ final class HostSession implements OvsdbConnection.Listener {
   private final HostProbe hostProbe;
   private final HostAdmission admission;
   private final ControllerTarget target;
+  private final Handover handover;
+  private final FirstFlows firstFlows;
   private final HostComparison comparison = new HostComparison(HostState.empty());
 
   /** The chassis under which the session is in {@link SessionContext#byChassis}. */
@@ -90,6 +92,8 @@ final class HostSession implements OvsdbConnection.Listener {
     this.hostProbe = new HostProbe(context, connection, () -> context.sessions().contains(this));
     this.admission = new HostAdmission(context, this, connection, dialled);
     this.target = new ControllerTarget(context.settings(), connection.local());
+    this.handover = new Handover(context, connection, configurator, facts, this::check);
+    this.firstFlows = new FirstFlows(context, () -> context.sessions().contains(this), this::check);
     this.shown = describe("", OvsdbHost.State.JOINING, 0);
   }
 
@@ -252,10 +256,19 @@ final class HostSession implements OvsdbConnection.Listener {
     var chassis = Observation.chassis(snapshot, name).map(Row::uuid);
     if (chassis.isPresent() && !chassis.equals(registered)) {
       register(chassis.get());
-    } else if (ownership.owns(name)) {
-      own(name, request, snapshot, covered, members, ownership.self());
+    } else if (!ownership.owns(name)) {
+      standBy(
+          name, members, ownership.owner(name).filter(o -> Handover.isExpected(name, snapshot)));
     } else {
-      standBy(name, members, ownership.owner(name));
+      var problems = new HostProblems();
+      if (handover.serves(request, comparison.host(), snapshot, members, problems)) {
+        own(request, snapshot, covered, members, ownership.self(), problems);
+      } else {
+        comparison.forget();
+        chassis.ifPresent(uuid -> context.pending().agrees(uuid, covered, snapshot.revision()));
+        shown = describe(name, OvsdbHost.State.JOINING, 0);
+      }
+      publish(problems);
     }
   }
 
@@ -274,20 +287,20 @@ final class HostSession implements OvsdbConnection.Listener {
   }
 
   private void own(
-      String name,
       JoinRequest request,
       Snapshot snapshot,
       long covered,
       MemberTargets members,
-      String self) {
+      String self,
+      HostProblems problems) {
+    var name = claimed.orElseThrow();
     var observation = comparison.observe(name, request, snapshot);
     boolean known = facts.write(observation);
     boolean complete = request.encap().isPresent() && request.bridge().isPresent();
-    var problems =
-        new HostProblems()
-            .add(complete ? Impact.DEGRADED : Impact.OUTAGE, request.faults())
-            .add(Impact.FAILURE, observation.faults())
-            .add(Impact.FAILURE, facts.refusals());
+    problems
+        .add(complete ? Impact.DEGRADED : Impact.OUTAGE, request.faults())
+        .add(Impact.FAILURE, observation.faults())
+        .add(Impact.FAILURE, facts.refusals());
     problems.add(Impact.OUTAGE, target.faults());
     var chassis = Observation.chassis(snapshot, name);
     int tunnels = shown.tunnels();
@@ -307,7 +320,6 @@ final class HostSession implements OvsdbConnection.Listener {
     }
     changedAfter = Long.MAX_VALUE;
     shown = describe(name, OvsdbHost.State.CONNECTED, tunnels);
-    publish(problems);
   }
 
   /** Makes commits known to the session, and begins the comparison again with a later snapshot. */
@@ -337,7 +349,8 @@ final class HostSession implements OvsdbConnection.Listener {
     var configuration =
         comparison.configure(chassis, request, snapshot, members.controllers().values());
     var edits = new ArrayList<>(managers);
-    edits.addAll(configuration.edits());
+    edits.addAll(
+        firstFlows.due(configuration.edits(), chassis, configurator.isApplied(), snapshot));
     configurator.apply(edits);
     problems
         .add(Impact.FAILURE, configuration.faults())

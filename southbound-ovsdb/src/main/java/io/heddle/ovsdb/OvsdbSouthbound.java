@@ -160,7 +160,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
       workers = Executors.newFixedThreadPool(threads, threads("heddle-ovsdb-work"));
       timer = Executors.newSingleThreadScheduledExecutor(threads("heddle-ovsdb-timer"));
       var pending = new PendingHosts(progress, new SerialExecutor(workers));
-      context = SessionContext.of(store, pending, problems, ownership, settings, timer);
+      context = SessionContext.of(store, progress, pending, problems, ownership, settings, timer);
       transport = new OvsdbTransport(settings.maxMessageBytes(), () -> new SerialExecutor(workers));
       dialer = new Dialer(context, this);
       conflicts = new AddressConflicts(context);

@@ -2,6 +2,7 @@ package io.heddle.ovsdb;
 
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Ownership;
+import io.heddle.model.Progress;
 import io.heddle.model.Store;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Snapshot;
@@ -24,12 +25,14 @@ record SessionContext(
     ScheduledExecutorService timer,
     HostAssignment assignment,
     DroppedConnections drops,
+    Progress progress,
     PendingHosts pending,
     StoreChanges changes,
     Set<HostSession> sessions,
     Map<UUID, HostSession> byChassis) {
   static SessionContext of(
       Store store,
+      Progress progress,
       PendingHosts pending,
       Problems problems,
       Function<Snapshot, Ownership> ownership,
@@ -43,6 +46,7 @@ record SessionContext(
         timer,
         new HostAssignment(),
         new DroppedConnections(),
+        progress,
         pending,
         new StoreChanges(),
         ConcurrentHashMap.newKeySet(),

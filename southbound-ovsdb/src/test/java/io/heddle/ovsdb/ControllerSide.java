@@ -6,6 +6,7 @@ import io.heddle.model.Edit;
 import io.heddle.model.FreePort;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Ownership;
+import io.heddle.model.Progress;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.Row;
@@ -38,6 +39,7 @@ final class ControllerSide implements AutoCloseable {
           Duration.ofSeconds(2));
 
   final MemoryStore store;
+  final Progress progress = new Progress();
   final Problems problems = new Problems();
   private final Function<Snapshot, Ownership> ownership;
   private final OvsdbSettings settings;
@@ -56,7 +58,7 @@ final class ControllerSide implements AutoCloseable {
       OvsdbSettings settings, MemoryStore store, Function<Snapshot, Ownership> ownership) {
     this.store = store;
     this.ownership = ownership;
-    southbound = new OvsdbSouthbound(store, problems, ownership, settings);
+    southbound = new OvsdbSouthbound(store, progress, problems, ownership, settings);
     southbound.start();
     this.settings = settings.withListen(southbound.address());
   }
@@ -75,7 +77,7 @@ final class ControllerSide implements AutoCloseable {
    * in use.
    */
   void start() {
-    southbound = new OvsdbSouthbound(store, problems, ownership, settings);
+    southbound = new OvsdbSouthbound(store, progress, problems, ownership, settings);
     eventually("its port is free", () -> starts(southbound));
   }
 

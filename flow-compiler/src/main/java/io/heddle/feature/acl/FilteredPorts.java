@@ -100,7 +100,7 @@ final class FilteredPorts {
           placed.each().stream().filter(one -> one.binding().chassis().equals(site.chassis()));
       var zone =
           filter.has(Need.TRACKING)
-              ? here.findFirst().flatMap(Zones::at)
+              ? here.findFirst().flatMap(one -> Zones.at(one, network))
               : Optional.<Action.ZoneOwner>empty();
       emitOwn(port, filter, ExitBands.PORTS, zone, site.chassis(), out);
       if (port.ofFunction() && zone.isPresent()) {

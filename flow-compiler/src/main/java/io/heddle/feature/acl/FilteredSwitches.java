@@ -30,6 +30,7 @@ import io.heddle.topology.Segments;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Uplinks;
+import io.heddle.v1.KeptNumbers;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -77,6 +78,7 @@ public final class FilteredSwitches implements Feature {
         Rule.forEach(Domain.keys(Topology.ROUTER_ENDS), FilteredPorts::emitRouter),
         Rule.forEach(Domain.keys(Segments.ENDS), FilteredPorts::emitLink),
         Rule.forEach(Domain.keys(Topology.NETWORK_ENDS), FilteredPorts::emitLink),
+        Rule.forEach(Domain.rows(KeptNumbers.class), KeptConnections::emit),
         Rule.forEach(Domain.keys(Topology.LOCAL_PORTS), FilteredPorts::emitLocal),
         Rule.forEach(new Domain.Once(), (once, network, out) -> emitUsual(network, out)));
   }

@@ -214,7 +214,7 @@ public final class RouterServices implements Feature {
 
   private static void emitLookUps(Gate gate, Match here, List<Action> lookUps, Emission.Sink out) {
     var actions = new ArrayList<Action>(gate.zone().owner().stream().toList());
-    actions.add(load(Field.ROUTER_ZONE, gate.zone().number()));
+    actions.add(load(Field.ROUTER_ZONE, gate.zone().destinations()));
     actions.add(load(Field.SERVICE, 0));
     actions.add(clear(Flag.BALANCED));
     actions.add(clear(Flag.KEEPS_SOURCE));

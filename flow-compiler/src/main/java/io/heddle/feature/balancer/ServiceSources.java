@@ -308,5 +308,17 @@ final class ServiceSources {
         gate.layer(),
         Flow.of(
             Table.ROUTER_IN_TRANSLATED, RouterTranslatedBands.BACKEND_REPLIES, replies, actions));
+    if (gate.zone().destinations() != gate.zone().number()) {
+      var tracked = Bits.of(ConnectionState.TRACKED.bit());
+      var unknown = to.and(Field.CT_STATE, tracked, REPLY).and(Field.CT_ZONE, gate.zone().number());
+      var table = Table.ROUTER_IN_TRANSLATED;
+      out.flow(
+          gate.layer(),
+          Flow.of(
+              table,
+              RouterTranslatedBands.BACKEND_REPLIES,
+              unknown,
+              gate.existingDestination(table)));
+    }
   }
 }

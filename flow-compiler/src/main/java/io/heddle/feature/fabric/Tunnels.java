@@ -65,14 +65,23 @@ public final class Tunnels implements Feature {
     var layer = new Layer.Tunnels(encap.getType());
     var priority = type == TunnelType.GENEVE ? TunnelOutBands.GENEVE : TunnelOutBands.VXLAN;
     out.flow(layer, sent(type, key, Match.of(Field.CHASSIS, key), priority));
-    out.flow(
-        layer,
-        Flow.of(
-                Table.PHYSICAL_IN,
-                PhysicalInBands.INTERFACES,
-                Match.of(Field.IN_PORT, port),
-                TunnelHeader.read(type, key))
-            .then(TunnelHeader.next(type)));
+    out.flow(layer, received(type, key, port));
+  }
+
+  /** The flows of a host whose Geneve tunnel to the chassis with this key has another number. */
+  public static List<Flow> kept(int key, int ofport) {
+    var type = TunnelType.GENEVE;
+    var there = Match.of(Field.CHASSIS, key);
+    return List.of(
+        received(type, key, ofport),
+        Flow.of(Table.TUNNEL_OUT, TunnelOutBands.GENEVE.top(), there, through(type, ofport)));
+  }
+
+  private static Flow received(TunnelType type, int key, int ofport) {
+    var packets = Match.of(Field.IN_PORT, ofport);
+    return Flow.of(
+            Table.PHYSICAL_IN, PhysicalInBands.INTERFACES, packets, TunnelHeader.read(type, key))
+        .then(TunnelHeader.next(type));
   }
 
   /** Sends frames through the tunnel to the chassis with this key. */

@@ -19,6 +19,7 @@ import io.heddle.flow.Table;
 import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.net.WatchPort;
+import io.heddle.pipeline.KeptPorts;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -54,7 +55,9 @@ public final class Heartbeats implements Feature {
   private static final TunnelType GENEVE = TunnelType.GENEVE;
 
   /** Priorities of tunnels to only one chassis, and of the first port that leads to all. */
-  private static final int SEPARATE = 10;
+  private static final int SEPARATE = 9;
+
+  private static final int KEPT = 10;
 
   private static final int SHARED = 19;
   private static final int OUTPORT_BITS = 16;
@@ -181,6 +184,11 @@ public final class Heartbeats implements Feature {
     if (!replaced && network.ask(new Encapsulations(gateway)).contains(GENEVE.toString())) {
       var layer = new Layer.Tunnels(GENEVE.toString());
       out.flow(layer, toOtherLink(key, SEPARATE, List.of(), TunnelPort.ofport(key, GENEVE)));
+      network
+          .ask(new KeptPorts(gateway))
+          .forEach(
+              (host, port) ->
+                  out.flow(new Layer.Host(host), toOtherLink(key, KEPT, List.of(), port)));
     }
   }
 

@@ -17,6 +17,7 @@ import io.heddle.model.MirrorTunnel;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelType;
+import io.heddle.pipeline.KeptPorts;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Topology.Binding;
@@ -46,7 +47,8 @@ final class Sinks {
   private static final int HERE = 120;
 
   private static final int PREFERRED = 119;
-  private static final int BY_GENEVE = 100;
+  private static final int BY_KEPT_PORT = 100;
+  private static final int BY_GENEVE = 99;
   private static final int BY_VXLAN = 80;
   private static final int SPARE = 79;
 
@@ -147,6 +149,13 @@ final class Sinks {
                 TunnelPort.ofport(to.chassisKey(), type)));
       }
     }
+    network
+        .ask(new KeptPorts(to.chassis()))
+        .forEach(
+            (host, port) ->
+                out.flow(
+                    new Layer.Host(host),
+                    sent(BY_KEPT_PORT, mirror, TunnelType.GENEVE, List.of(), port)));
     var addresses = network.ask(new Underlay.Addresses(to.chassis()));
     var ways = network.ask(new Underlay.WaysTo(to.chassis()));
     for (int i = 0; i < ways.size() && !addresses.isEmpty(); i++) {

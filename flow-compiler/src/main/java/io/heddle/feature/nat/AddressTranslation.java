@@ -114,6 +114,7 @@ public final class AddressTranslation implements Feature {
             GatewayConnections.RULES,
             OwnSources.RULES,
             ErrorSources.RULES,
+            SecondZones.RULES,
             SharedSources.RULES)
         .<Rule<?>>flatMap(List::stream)
         .toList();
@@ -359,6 +360,7 @@ public final class AddressTranslation implements Feature {
               boolean shared = own || GatewayRouters.is(gate, network);
               var next = shared ? Table.ROUTER_IN_TRANSLATED : Table.ROUTER_IN_LOCAL;
               var nats = network.related(NatKeys.ENTRANCES, entrance);
+              SecondZones.emitEntrance(gate, to, nats, network, out);
               for (var flow :
                   gate.existing(Table.ROUTER_IN_NAT, RouterNatBands.EXTERNAL_ADDRESSES, to, next)) {
                 out.flow(gate.layer(), flow, replies(nats));

@@ -21,6 +21,7 @@ import io.heddle.flow.Priority;
 import io.heddle.flow.Table;
 import io.heddle.flow.Translation;
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.migration.KeptZones;
 import io.heddle.packet.HeaderOffsets;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Routing.Attachment;
@@ -98,9 +99,27 @@ public record Gate(
   /**
    * The connection tracking zone of a router.
    *
-   * @param owner empty for a zone that the router shares with others
+   * @param owner empty for a zone whose connections must never be deleted
+   * @param destinations the zone of connections whose destination is translated; it differs only
+   *     for {@link SecondZones}
    */
-  public record Zone(int number, Optional<Action.ZoneOwner> owner) {}
+  public record Zone(int number, Optional<Action.ZoneOwner> owner, int destinations) {
+    Zone(int number, Optional<Action.ZoneOwner> owner) {
+      this(number, owner, number);
+    }
+
+    /** Returns the zones of the router on one chassis, which may have kept those of OVN. */
+    private Zone at(UUID router, UUID chassis, Reads network) {
+      var own =
+          KeptZones.of(chassis, router, KeptZones.TRANSLATIONS, network)
+              .filter(kept -> owner.isPresent())
+              .map(kept -> new Zone(kept, Optional.empty()))
+              .orElse(this);
+      return KeptZones.of(chassis, router, KeptZones.DESTINATIONS, network)
+          .map(kept -> new Zone(own.number, own.owner, kept))
+          .orElse(own);
+    }
+  }
 
   /** Empty if the router has no zone. */
   public record ZoneOf(UUID router) implements Query<Optional<Zone>> {
@@ -133,7 +152,7 @@ public record Gate(
             new Gate(
                 port.get(),
                 attached.filter(any -> !linked),
-                zone.get(),
+                zone.get().at(port.get().router(), at.chassis(), network),
                 at.chassis(),
                 UserspaceDatapath.isUsedBy(at.chassis(), network)));
   }
@@ -241,9 +260,17 @@ public record Gate(
     return new Action.Ct(number, true, Optional.empty(), Optional.empty(), List.of());
   }
 
+  /** Applies the translation of a connection in the zone for translated destinations. */
+  public Action existingDestination(Table next) {
+    var number = new Action.Zone.Number(zone.destinations());
+    return new Action.Ct(
+        number, false, Optional.of(next), Optional.of(Translation.EXISTING), List.of());
+  }
+
   private List<Action> track(boolean commit, Optional<Translation> how, Table next) {
     var actions = new ArrayList<Action>(zone.owner().stream().toList());
-    var number = new Action.Zone.Number(zone.number());
+    boolean destination = how.filter(t -> t.kind() == Translation.Kind.DESTINATION).isPresent();
+    var number = new Action.Zone.Number(destination ? zone.destinations() : zone.number());
     actions.add(new Action.Ct(number, commit, Optional.of(next), how, List.of()));
     return actions;
   }

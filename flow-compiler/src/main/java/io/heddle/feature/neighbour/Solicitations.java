@@ -25,6 +25,7 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
+import io.heddle.v1.Migration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -95,7 +96,14 @@ public final class Solicitations implements Feature {
               emitPassing(new Layer.Pipeline(), out);
               emitAdvertisements(new Layer.Datapaths(DatapathCapability.ND_EXT, true), out);
               emitSolicitations(new Layer.Datapaths(DatapathCapability.ND_EXT, false), out);
-              emitSecondMac(new Layer.Lacking(DatapathCapability.ND_EXT), out);
+            }),
+        Rule.forEach(
+            new Domain.Once(),
+            (once, network, out) -> {
+              // OVN drops frames for the second address, and any VM or gateway may return to it.
+              if (network.all(Migration.class).isEmpty()) {
+                emitSecondMac(new Layer.Lacking(DatapathCapability.ND_EXT), out);
+              }
             }));
   }
 

@@ -24,7 +24,7 @@ public final class PortQueues {
         ? network
             .get(LogicalSwitchPort.class, placed.port().uuid())
             .flatMap(PortQueue::of)
-            .flatMap(queue -> Zones.at(placed))
+            .flatMap(queue -> Zones.at(placed, network))
             .map(zone -> new Action.Queue(zone.zone()))
         : Optional.empty();
   }

@@ -152,6 +152,17 @@ class CheckAndExportIT extends FollowerTestBase {
   }
 
   @Test
+  void exportNamesOptionsThatOnlyHeddleHas() throws Exception {
+    begin(Version.INSTALLED);
+    ovn.run("nb lsp-add sw0 access -- lsp-set-options access vlan_tag=7");
+    heddle.start(ovn);
+    assertInOrder(
+        heddle.succeed("export", ovn.file("own.db"), "--schema", ovn.northbound()),
+        "security:",
+        "access: options:vlan_tag has no effect in OVN");
+  }
+
+  @Test
   void exportNamesWhatAnOlderOvnLacks() throws Exception {
     begin(Version.OVN_25_03);
     // Debian 13 has no OVN that is old enough.

@@ -1,6 +1,7 @@
 package io.heddle.model.migration;
 
 import io.heddle.model.Edit;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
@@ -15,14 +16,6 @@ public final class Migrations {
   public static final String IMPORTING = "importing";
   public static final String FOLLOWING = "following";
   public static final String FINISHING = "finishing";
-
-  /** The key in {@code other_config} of a chassis that another controller serves. */
-  public static final String REMOTE = "is-remote";
-
-  /** The key in {@code external_ids} of a chassis with the dialect of its tunnels. */
-  public static final String DIALECT = "tunnel-dialect";
-
-  public static final String OVN = "ovn";
 
   /** The value in {@code hosts} for a chassis that is remote in OVN too, and does not move. */
   public static final String OTHER_ZONE = "remote";
@@ -91,9 +84,9 @@ public final class Migrations {
   private static Operation mark(Row row, HostController controller) {
     var chassis = row.as(Chassis.class).toBuilder();
     if (controller.isHeddle()) {
-      chassis.removeOtherConfig(REMOTE);
+      chassis.removeOtherConfig(RemoteChassis.KEY);
     } else {
-      chassis.putOtherConfig(REMOTE, "true").clearDatapathId();
+      chassis.putOtherConfig(RemoteChassis.KEY, "true").clearDatapathId();
     }
     return Edit.put(row.uuid(), chassis.build());
   }

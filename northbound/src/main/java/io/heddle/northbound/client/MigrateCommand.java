@@ -27,6 +27,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       MigrateCheckCommand.class,
       MigrateCommand.Start.class,
+      MigrateHostCommand.class,
       MigrateCommand.Status.class,
       MigrateCommand.Finish.class,
       MigrateCommand.Cancel.class
@@ -36,6 +37,10 @@ final class MigrateCommand {
       "tcp:HOST:PORT, ssl:HOST:PORT or unix:/FILE; for a cluster its members, with commas";
 
   @ParentCommand private Heddlectl heddlectl;
+
+  String server() {
+    return heddlectl.server();
+  }
 
   HeddleClient connect(CommandLine command) {
     return heddlectl.connect(command);

@@ -5,6 +5,7 @@ import io.heddle.model.ovn.northbound.OvnColumn;
 import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
+import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.BaseType;
 import io.heddle.model.relation.ColumnSchema;
 import io.heddle.model.relation.ColumnType;
@@ -17,6 +18,7 @@ import io.heddle.model.relation.OvsdbRow;
 import io.heddle.model.relation.Tables;
 import io.heddle.model.relation.UuidSets;
 import io.heddle.model.schema.Column;
+import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.migration.follower.OvnNetwork;
@@ -54,6 +56,14 @@ public final class DatabaseExport {
    */
   private static final Map<String, Set<String>> PROTECTING =
       Map.of("ACL", Set.of("tier", "network_function_group"), "Logical_Router_Policy", Set.of());
+
+  /** Keys of options and other_config that no version of OVN knows, by table. */
+  private static final Map<String, Set<String>> OWN_KEYS =
+      Map.of(
+          "NB_Global", Set.of("encapsulation"),
+          "Logical_Switch", Set.of("subnet_pool", "subnet_length"),
+          "Logical_Switch_Port", Set.of("interface", "direct_router", "vlan_tag", "vlan_trunks"),
+          "Logical_Router", Set.of("transport", "subnet_pool", "subnet_length"));
 
   private record Place(String table, UUID uuid) {}
 
@@ -93,6 +103,17 @@ public final class DatabaseExport {
     var tables = OvnDatabase.NORTHBOUND.tables(snapshot);
     for (var table : OvnSchema.database().tables().keySet()) {
       tables.rows(table).forEach(row -> convert(new Place(table, row.uuid()), row));
+    }
+    for (var kind : Schema.rows().kinds()) {
+      if (!kind.observed() && OvnSchema.of(kind).isEmpty()) {
+        for (var row : snapshot.rows(kind.type()).values()) {
+          leftOut.add(
+              Impact.DEGRADED,
+              kind.name(),
+              row.name(),
+              "the row is left out: only Heddle has such rows");
+        }
+      }
     }
     int count;
     do {
@@ -146,6 +167,14 @@ public final class DatabaseExport {
     }
     rows.put(place, values);
     losses.forEach((column, why) -> lose(place, column, why));
+    for (var key : OWN_KEYS.getOrDefault(place.table(), Set.of())) {
+      for (var column : List.of("options", "other_config")) {
+        if (values.getOrDefault(column, Datum.Pairs.EMPTY).containsKey(Atom.of(key))) {
+          var impact = key.startsWith("vlan_") ? Impact.SECURITY : Impact.DEGRADED;
+          note(place, impact, column + ":" + key + " has no effect in OVN");
+        }
+      }
+    }
   }
 
   /** Adds as much of a value as the schema accepts, and returns the reason if that is not all. */

@@ -27,6 +27,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
@@ -42,6 +44,7 @@ public final class MigrationControl {
   /** The longest wait for OVN's last changes. */
   public static final Duration FINISH_TIME = Duration.ofMinutes(1);
 
+  private static final Duration FLOWS_TIME = Duration.ofSeconds(5);
   private static final long POLL_MILLIS = 20;
   private static final int NAMED_HOSTS = 5;
 
@@ -134,6 +137,7 @@ public final class MigrationControl {
   }
 
   private void finishWithOvn() throws MigrationException, IOException, InterruptedException {
+    awaitFlows();
     commit(
         snapshot -> {
           requireMoved(migration(snapshot));
@@ -155,13 +159,25 @@ public final class MigrationControl {
     }
   }
 
+  /** A host that has just moved may still have OVN's flows, which know only OVN's dialect. */
+  private void awaitFlows() throws IOException, InterruptedException {
+    var flows = installed.apply(fresh().revision());
+    try {
+      flows.get(FLOWS_TIME.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      // A host that is down must not prevent the finish.
+      flows.cancel(false);
+    }
+  }
+
   private static void requireMoved(Migration migration) throws MigrationException {
     var unmoved = LastEdits.unmoved(migration);
     if (!unmoved.isEmpty()) {
       throw new MigrationException(
           "not all hosts have moved: "
               + named(unmoved)
-              + "; move them, or give them up with --force");
+              + "; move them, delete those that are gone with \"ovn-sbctl chassis-del\", or give"
+              + " them up with --force");
     }
   }
 
@@ -267,6 +283,7 @@ public final class MigrationControl {
   private static MigratingHost.Builder host(String name, Snapshot snapshot) {
     var host = MigratingHost.newBuilder().setName(name);
     for (var chassis : snapshot.index(Chassis.class, "name", name)) {
+      host.setHostname(snapshot.get(Chassis.class, chassis).orElseThrow().getHostname());
       host.setPorts(snapshot.index(PortBinding.class, "chassis", chassis.toString()).size());
       for (var encap : snapshot.index(Encap.class, "chassis", chassis.toString())) {
         host.setAddress(snapshot.get(Encap.class, encap).orElseThrow().getIp());

@@ -90,6 +90,11 @@ public final class Bundle {
     zones.add(zone);
   }
 
+  /** Withdraws all calls of {@link #flush}, because the zones keep their users. */
+  public void keepConnections() {
+    zones.clear();
+  }
+
   /** Zones passed to {@link #flush}. */
   Set<Integer> zones() {
     return zones;

@@ -43,6 +43,11 @@ public final class FlowDump {
     return zones;
   }
 
+  /** Whether there are flows, and none names the owner of a zone, as Heddle's do. */
+  public boolean areForeign() {
+    return size > 0 && zones.isEmpty();
+  }
+
   public int size() {
     return size;
   }

@@ -137,6 +137,17 @@ public final class Meters {
     return written(out);
   }
 
+  /**
+   * Returns messages that delete all meters, and with them the flows that they limit. Otherwise the
+   * flows of another controller would get Heddle's limits for the same IDs.
+   */
+  public Optional<byte[]> none(int xid) {
+    var out = new MessageBuffer(64);
+    installed.keySet().forEach(id -> Requests.deleteMeter(out, xid, id));
+    installed.clear();
+    return written(out);
+  }
+
   private void install(MessageBuffer out, int xid, Limit limit, boolean exists) {
     Requests.meter(out, xid, exists ? Protocol.METER_MODIFY : Protocol.METER_ADD, limit);
     installed.put(limit.id(), Optional.of(limit));

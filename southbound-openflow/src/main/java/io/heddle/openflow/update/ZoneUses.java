@@ -32,6 +32,10 @@ public final class ZoneUses {
     return backends;
   }
 
+  boolean isEmpty() {
+    return flows.isEmpty();
+  }
+
   boolean contains(ZoneOwner use) {
     return flows.containsKey(use);
   }

@@ -93,6 +93,14 @@ final class Bindings {
         List.of(), operations, Stream.concat(excess.stream(), faults.values().stream()).toList());
   }
 
+  /** Returns the binding that an interface needs; empty if it has no valid claim. */
+  Optional<PortBinding> wanted(Interface row, PortBinding known, Snapshot snapshot) {
+    return Optional.of(row)
+        .filter(claim -> claim.ofport().isPresent() && !claim.logicalPort().isEmpty())
+        .filter(this::isValid)
+        .map(claim -> observed(claim, known, snapshot));
+  }
+
   /** Updates {@link #firstUnbound}, and returns whether it has changed. */
   private boolean moveLimit() {
     var before = firstUnbound;

@@ -15,9 +15,12 @@ import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.HaChassis;
+import io.heddle.v1.KeptNumbers;
+import io.heddle.v1.KeptZone;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.LostGateway;
+import io.heddle.v1.Migration;
 import io.heddle.v1.MirrorPort;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.PortBinding;
@@ -41,6 +44,10 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
   /** Kinds of row that the configuration of every host depends on. */
   private static final Set<Class<?>> OF_ALL =
       Set.of(Encap.class, SharedTunnel.class, ClusterVersion.class);
+
+  /** Kinds of row that the infrastructure of their chassis depends on. */
+  private static final Set<Class<?>> OF_ONE =
+      Set.of(LostGateway.class, MirrorPort.class, KeptNumbers.class, KeptZone.class);
 
   public static ConcernedHosts of(Snapshot before, Snapshot after, List<Change> changes) {
     boolean all =
@@ -73,7 +80,7 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
       rows(change).forEach(row -> addPort(row.as(LogicalSwitchPort.class), after));
     } else if (type == PortGroup.class && !notes(change.before()).equals(notes(change.after()))) {
       ports("port_groups", change.uuid().toString(), after).forEach(port -> addPort(port, after));
-    } else if (type == LostGateway.class || type == MirrorPort.class) {
+    } else if (OF_ONE.contains(type)) {
       var chassis = change.kind().column("chassis");
       rows(change)
           .forEach(row -> of(UUID.fromString(chassis.text(row.value()))).addInfrastructure());
@@ -152,6 +159,8 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
     } else if (type.equals(NbGlobal.class)) {
       // The row also has counters.
       return !tunnels(change.before()).equals(tunnels(change.after()));
+    } else if (type.equals(Migration.class)) {
+      return !hosts(change.before()).equals(hosts(change.after()));
     } else if (type.equals(LogicalSwitch.class)) {
       // Patch ports carry the switch's tags inside their own.
       return rows(change).map(ConcernedHosts::tagging).distinct().count() > 1;
@@ -171,6 +180,10 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
         global.getIpsec(),
         TunnelSessions.timers(global),
         WatchTimers.of(option -> Optional.ofNullable(global.getOptionsMap().get(option))));
+  }
+
+  private static Optional<Map<String, String>> hosts(Optional<Row> migration) {
+    return migration.map(row -> row.as(Migration.class).getHostsMap());
   }
 
   private static String tagging(Row logicalSwitch) {

@@ -37,7 +37,8 @@ import java.util.stream.Stream;
  * watches other hosts; ports for mirrors; other_config:vlan-limit; queues that OVN marks with
  * external_ids:ovn_port, and their QoS rows; external_ids:ovn-installed of interfaces; limits of
  * connection tracking zones. It adds a missing row of table Datapath for the bridge's datapath
- * type. It changes nothing else.
+ * type. On a host that comes from OVN it also writes what {@link OvnHost} describes. It changes
+ * nothing else.
  *
  * @param edits changes, in this order
  * @param unsettled settings that Open vSwitch has not applied; a problem only if that lasts
@@ -140,7 +141,8 @@ public record HostConfiguration(
     if (!ALL_TAGS.contains(root.get().otherConfig().getOrDefault(VLAN_LIMIT, ""))) {
       edits.add(new HostEdit.SetSetting(root.get().uuid(), VLAN_LIMIT, "0"));
     }
-    controllers(bridge.get(), host, targets, edits, faults);
+    controllers(bridge.get(), host, targets, KeptRows.exist(chassis, snapshot), edits, faults);
+    edits.addAll(OvnHost.edits(chassis, host, bridge.get(), snapshot));
     formerBridges(bridge.get(), host, edits);
     if (bridge.get().datapathId().isEmpty()) {
       unsettled.add(
@@ -243,10 +245,15 @@ public record HostConfiguration(
         : Optional.of(new HostEdit.SetBridge(bridge.uuid(), columns));
   }
 
+  /**
+   * @param service whether new controllers have this type. Open vSwitch deletes all flows when a
+   *     bridge gets its first controller of the other type, or loses its last one
+   */
   private static void controllers(
       Bridge bridge,
       HostState host,
       Collection<String> targets,
+      boolean service,
       List<HostEdit> edits,
       List<String> faults) {
     var all = host.controllersOf(bridge);
@@ -260,9 +267,10 @@ public record HostConfiguration(
     }
     for (var target : missing) {
       if (left.isEmpty()) {
+        var columns = controller(target, Map.of(MARK, "controller"));
         edits.add(
             new HostEdit.AddController(
-                bridge.uuid(), controller(target, Map.of(MARK, "controller"))));
+                bridge.uuid(), service ? columns.with("type", "service") : columns));
       } else {
         repaired(left.remove(0), target).ifPresent(edits::add);
       }

@@ -9,6 +9,8 @@ import io.heddle.ovsdb.wire.RowEdit.Update;
 import io.heddle.ovsdb.wire.RowValues;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -29,7 +31,7 @@ public sealed interface HostEdit {
 
   /** Whether ovs-vswitchd must apply the edit. Others only inform programs on the host. */
   default boolean affectsSwitch() {
-    return !(this instanceof MarkInterface);
+    return !(this instanceof MarkInterface || this instanceof SetKeys);
   }
 
   /** An edit that follows ports. */
@@ -156,6 +158,37 @@ public sealed interface HostEdit {
     }
   }
 
+  /** Sets the VLAN of a port. */
+  record TagPort(UUID port, OptionalInt tag, Optional<String> outerTag) implements HostEdit {
+    @Override
+    public List<RowEdit> operations(int number) {
+      var columns =
+          RowValues.of()
+              .with("tag", tag.isPresent() ? Set.of((long) tag.getAsInt()) : Set.of())
+              .with("vlan_mode", outerTag.map(type -> Set.of("dot1q-tunnel")).orElse(Set.of()))
+              .with(
+                  "other_config",
+                  outerTag.map(type -> Map.of("qinq-ethtype", type)).orElse(Map.of()));
+      return List.of(new Update("Port", port, columns));
+    }
+  }
+
+  /**
+   * Replaces some keys in the external_ids of a row; the others stay.
+   *
+   * @param values for those of the keys that remain
+   */
+  record SetKeys(String table, UUID row, Set<String> keys, Map<String, String> values)
+      implements HostEdit {
+    @Override
+    public List<RowEdit> operations(int number) {
+      var exclude = new Exclude(table, row, "external_ids", keys);
+      return values.isEmpty()
+          ? List.of(exclude)
+          : List.of(exclude, new RowEdit.Put(table, row, "external_ids", values));
+    }
+  }
+
   record SetInterface(UUID row, RowValues columns) implements HostEdit {
     @Override
     public List<RowEdit> operations(int number) {
@@ -171,10 +204,7 @@ public sealed interface HostEdit {
   record MarkInterface(UUID row, Set<String> keys, Map<String, String> values) implements OfPorts {
     @Override
     public List<RowEdit> operations(int number) {
-      var exclude = new Exclude("Interface", row, "external_ids", keys);
-      return values.isEmpty()
-          ? List.of(exclude)
-          : List.of(exclude, new RowEdit.Put("Interface", row, "external_ids", values));
+      return new SetKeys("Interface", row, keys, values).operations(number);
     }
   }
 

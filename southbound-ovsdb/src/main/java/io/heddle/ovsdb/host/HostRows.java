@@ -33,7 +33,8 @@ public final class HostRows {
               "fail_mode",
               "datapath_type",
               "datapath_id",
-              "other_config"),
+              "other_config",
+              "external_ids"),
           "Port",
           Set.of("name", "interfaces", "external_ids", "tag", "vlan_mode", "other_config", "qos"),
           "Interface",
@@ -145,7 +146,8 @@ public final class HostRows {
       String failMode,
       String datapathType,
       Optional<String> datapathId,
-      Map<String, String> otherConfig) {
+      Map<String, String> otherConfig,
+      Map<String, String> externalIds) {
     static Bridge of(UUID uuid, RowValues row) {
       return new Bridge(
           uuid,
@@ -156,7 +158,8 @@ public final class HostRows {
           row.text("fail_mode"),
           row.text("datapath_type"),
           row.optionalText("datapath_id").filter(id -> id.matches("[0-9a-fA-F]{16}")),
-          row.map("other_config"));
+          row.map("other_config"),
+          row.map("external_ids"));
     }
 
     /** The row without its ports. */
@@ -170,7 +173,8 @@ public final class HostRows {
           failMode,
           datapathType,
           datapathId,
-          otherConfig);
+          otherConfig,
+          externalIds);
     }
   }
 

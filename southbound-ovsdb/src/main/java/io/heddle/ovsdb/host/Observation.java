@@ -91,6 +91,11 @@ public record Observation(
           .map(bridge -> LostGateways.edits(row.get(), host, bridge, snapshot))
           .ifPresent(comparison.operations::addAll);
     }
+    request
+        .bridge()
+        .flatMap(host::bridge)
+        .map(bridge -> KeptRows.updates(row.get(), host, bridge, snapshot))
+        .ifPresent(comparison.operations::addAll);
     if (FormatVersion.of(snapshot) >= FormatVersion.MIRRORS) {
       request
           .bridge()
@@ -141,9 +146,11 @@ public record Observation(
     /** Keeps the stored datapath ID while the bridge is missing, which may be only for a moment. */
     void chassis(Chassis observed, boolean datapathKnown) {
       var stored = chassis.as(Chassis.class);
+      // Without the key, ovn-controller has asked the host for its name.
+      boolean ofOvn = observed.getHostname().isEmpty() && KeptRows.exist(chassis, snapshot);
       var next =
           stored.toBuilder()
-              .setHostname(observed.getHostname())
+              .setHostname(ofOvn ? stored.getHostname() : observed.getHostname())
               .setDatapathId(datapathKnown ? observed.getDatapathId() : stored.getDatapathId())
               .build();
       if (!next.equals(stored)) {

@@ -35,11 +35,16 @@ record ProviderPatches(List<HostEdit> edits, List<String> faults) {
       Map<String, String> externalIds) {
     boolean is(Port port, HostState host) {
       var interfaces = host.interfacesOf(port);
-      return port.tag().equals(tag)
-          && port.outerTag().equals(outerTag)
-          && interfaces.size() == 1
+      return interfaces.size() == 1
           && interfaces.get(0).type().equals("patch")
           && interfaces.get(0).options().equals(Map.of("peer", peer));
+    }
+
+    /** OVN's ports have no tag, because its flows add it. */
+    Optional<HostEdit> retag(Port port) {
+      return port.tag().equals(tag) && port.outerTag().equals(outerTag)
+          ? Optional.empty()
+          : Optional.of(new HostEdit.TagPort(port.uuid(), tag, outerTag));
     }
 
     HostEdit add() {
@@ -116,6 +121,7 @@ record ProviderPatches(List<HostEdit> edits, List<String> faults) {
                   .filter(e -> e.bridge().uuid().equals(bridge.uuid()) && e.is(port, host));
           if (end.isPresent()) {
             missing.remove(port.name());
+            end.get().retag(port).ifPresent(edits::add);
             claim(end.get(), host.interfacesOf(port).get(0)).ifPresent(edits::add);
           } else {
             edits.add(new HostEdit.RemovePort(bridge.uuid(), port.uuid()));

@@ -3,6 +3,7 @@ package io.heddle.ovsdb.host;
 import io.heddle.model.RemoteChassis;
 import io.heddle.model.TunnelPlan;
 import io.heddle.model.TunnelPlan.Separate;
+import io.heddle.model.migration.Migrations;
 import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.schema.Row;
@@ -72,14 +73,22 @@ final class TunnelMesh {
   private final List<String> unsettled = new ArrayList<>();
   private int working;
 
-  private TunnelMesh(HostState host, Bridge bridge) {
+  /** Whether the tunnels that OVN created keep their OpenFlow numbers. */
+  private final boolean keepsNumbers;
+
+  /** Whether they stay as they are. After any change, ovn-controller would create them anew. */
+  private final boolean mayReturn;
+
+  private TunnelMesh(Row chassis, HostState host, Bridge bridge, Snapshot snapshot) {
+    this.keepsNumbers = KeptRows.exist(chassis, snapshot);
+    this.mayReturn = Migrations.of(snapshot).isPresent();
     this.bridge = bridge;
     this.host = host;
   }
 
   static TunnelMesh of(
       Row chassis, JoinRequest request, HostState host, Bridge bridge, Snapshot snapshot) {
-    var mesh = new TunnelMesh(host, bridge);
+    var mesh = new TunnelMesh(chassis, host, bridge, snapshot);
     var plan = TunnelPlan.of(snapshot);
     // With shared tunnels, a host usually has none of these and needs none.
     if (plan.mayNeedSeparate() || !mesh.candidates(Map.of()).isEmpty()) {
@@ -204,6 +213,7 @@ final class TunnelMesh {
   private List<Port> candidates(Map<End, Tunnel> wanted) {
     return host.infrastructureOf(bridge).stream()
         .filter(port -> port.externalIds().containsKey(CHASSIS_MARK))
+        .filter(port -> !OvnHost.GUARD.equals(port.externalIds().get(HostConfiguration.MARK)))
         .sorted(
             Comparator.<Port, Boolean>comparing(port -> !Ipsec.encrypts(port, host))
                 .thenComparing(port -> !has(TunnelOptions.REMOTE_IP, host, port, wanted))
@@ -236,24 +246,27 @@ final class TunnelMesh {
 
   private void keep(Tunnel tunnel, Port port, Interface row) {
     var marks = marks(port.externalIds(), tunnel);
-    if (!marks.equals(port.externalIds())) {
+    boolean kept = keepsNumbers && KeptRows.isOfOvn(row);
+    boolean unchanged =
+        kept && mayReturn && tunnel.ip().equals(row.options().get(TunnelOptions.REMOTE_IP));
+    if (!unchanged && !marks.equals(port.externalIds())) {
       edits.add(new HostEdit.MarkPort(port.uuid(), marks));
     }
     var columns = RowValues.of();
     var options = Ipsec.kept(tunnel.options(), row.options());
-    if (!row.options().equals(options)) {
+    if (!unchanged && !row.options().equals(options)) {
       columns = columns.with("options", options);
     }
     if (!row.bfd().equals(tunnel.bfd())) {
       columns = columns.with("bfd", tunnel.bfd());
     }
-    if (!row.ofportRequest().equals(OptionalInt.of(tunnel.ofport()))) {
+    if (!kept && !row.ofportRequest().equals(OptionalInt.of(tunnel.ofport()))) {
       columns = columns.with("ofport_request", (long) tunnel.ofport());
     }
     if (!columns.columns().isEmpty()) {
       edits.add(new HostEdit.SetInterface(row.uuid(), columns));
     }
-    if (row.ofport().equals(OptionalInt.of(tunnel.ofport()))) {
+    if (kept ? row.ofport().isPresent() : row.ofport().equals(OptionalInt.of(tunnel.ofport()))) {
       working++;
     } else {
       unsettled.add(unsettled(tunnel, row));

@@ -1,6 +1,7 @@
 package io.heddle.ovsdb.host;
 
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.migration.KeptZones;
 import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
@@ -61,9 +62,7 @@ final class ZoneLimits {
     found
         .ports("name", binding.getLogicalPort())
         .forEach(port -> found.add(port, binding.getCtZone()));
-    found
-        .ports("parent_name", binding.getLogicalPort())
-        .forEach(container -> found.add(container, container.getContainerZone()));
+    KeptRows.containers(binding, snapshot).forEach(found::add);
     return new Wanted(found.limits, found.faults);
   }
 
@@ -151,9 +150,17 @@ final class ZoneLimits {
       if (GatewayChoice.ofRouter(uuid, snapshot).stream().allMatch(chassis.name()::equals)) {
         limit(router.getOptionsMap(), "router", router.getName())
             .ifPresent(
-                limit -> zones(router).forEach(zone -> limits.merge(zone, limit, Math::min)));
+                limit ->
+                    Stream.concat(zones(router).stream(), kept(chassis, uuid))
+                        .forEach(zone -> limits.merge(zone, limit, Math::min)));
       }
     }
+  }
+
+  private Stream<Long> kept(Row chassis, UUID router) {
+    return Stream.of(KeptZones.TRANSLATIONS, KeptZones.DESTINATIONS)
+        .flatMap(use -> KeptZones.of(chassis.uuid(), router, use, snapshot).stream())
+        .map(Long::valueOf);
   }
 
   private static List<Long> zones(LogicalRouter router) {

@@ -26,10 +26,15 @@ public final class MigrationText {
     if (!status.getFault().isEmpty()) {
       line(text, "Fault:       " + status.getFault());
     }
-    var table = new TextTable(Terminal.HEDDLECTL, "HOST", "CONTROLLER", "PORTS", "ADDRESS");
+    var table =
+        new TextTable(Terminal.HEDDLECTL, "HOST", "CONTROLLER", "PORTS", "ADDRESS", "HOSTNAME");
     for (var host : status.getHostsList()) {
       table.add(
-          host.getName(), host.getState(), String.valueOf(host.getPorts()), host.getAddress());
+          host.getName(),
+          host.getState(),
+          String.valueOf(host.getPorts()),
+          host.getAddress(),
+          host.getHostname());
     }
     return text + (status.getHostsCount() == 0 ? "" : "\n" + table.text());
   }

@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.Message;
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Edit;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.Store;
 import io.heddle.model.migration.HostController;
 import io.heddle.model.migration.Migrations;
@@ -60,7 +61,7 @@ public final class LastEdits {
     var edits = new ArrayList<Operation>();
     for (var row : snapshot.rows(Chassis.class).values()) {
       var controller = Migrations.controller(snapshot, row.name());
-      var own = row.as(Chassis.class).toBuilder().removeExternalIds(Migrations.DIALECT).build();
+      var own = row.as(Chassis.class).toBuilder().removeExternalIds(RemoteChassis.DIALECT).build();
       if (controller.filter(c -> !c.isHeddle()).isPresent()) {
         edits.add(Edit.delete(Chassis.class, row.uuid()));
       } else if (controller.isPresent()) {
@@ -86,7 +87,7 @@ public final class LastEdits {
 
   static List<Transaction> withoutRedirectKeys(Snapshot snapshot) {
     var transactions = new ArrayList<Transaction>();
-    var key = NorthboundImport.REDIRECT_KEY;
+    var key = RemoteChassis.REDIRECT_KEY;
     var cleared = new LinkedHashMap<Row, Message>();
     for (var row : snapshot.rows(LogicalRouterPort.class).values()) {
       cleared.put(row, row.as(LogicalRouterPort.class).toBuilder().removeOptions(key).build());
@@ -136,7 +137,7 @@ public final class LastEdits {
         .build();
   }
 
-  /** The last transaction deletes the migration, so an interrupted end can be repeated. */
+  /** The last transaction deletes the migration, so these edits can be repeated. */
   private static Optional<String> end(Target target, Snapshot snapshot, List<Operation> edits)
       throws IOException {
     var migration = Migrations.row(snapshot);

@@ -1,6 +1,7 @@
 package io.heddle.northbound.migration.follower;
 
 import com.google.common.collect.Sets;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.ovn.OvnDatabase;
 import io.heddle.model.ovn.northbound.OvnColumn;
 import io.heddle.model.ovn.northbound.OvnSchema;
@@ -31,8 +32,6 @@ import java.util.UUID;
  * copies the difference. It compares only rows that have changed in OVN or differed last time.
  */
 final class NorthboundImport {
-  /** The option of a port with the tunnel key of its instance on the gateway. */
-  static final String REDIRECT_KEY = "redirect-tnl-key";
 
   private static final String SWITCH_PORT = "Logical_Switch_Port";
   private static final String ROUTER_PORT = "Logical_Router_Port";
@@ -192,7 +191,7 @@ final class NorthboundImport {
         .binding(OvnNetwork.REDIRECT + row.text("name"))
         .filter(binding -> binding.text("type").equals("chassisredirect"))
         .map(binding -> Atom.of(String.valueOf(binding.number("tunnel_key"))))
-        .map(key -> value.with(Atom.of(REDIRECT_KEY), key))
+        .map(key -> value.with(Atom.of(RemoteChassis.REDIRECT_KEY), key))
         .orElse(value);
   }
 

@@ -1,6 +1,6 @@
 package io.heddle.northbound.migration.follower;
 
-import io.heddle.model.migration.Migrations;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.schema.Uuids;
 import io.heddle.northbound.ovsdb.client.DatabaseRow;
 import io.heddle.northbound.ovsdb.client.DatabaseRows;
@@ -158,6 +158,6 @@ public final class OvnNetwork {
 
   /** Returns whether a chassis belongs to another availability zone. */
   public static boolean isOfOtherZone(DatabaseRow chassis) {
-    return chassis.entry("other_config", Migrations.REMOTE).equalsIgnoreCase("true");
+    return chassis.entry("other_config", RemoteChassis.KEY).equalsIgnoreCase("true");
   }
 }

@@ -1,6 +1,7 @@
 package io.heddle.northbound.migration.follower;
 
 import io.heddle.model.Edit;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.migration.HostController;
 import io.heddle.model.migration.Migrations;
 import io.heddle.model.net.AddressText;
@@ -41,7 +42,7 @@ final class RemoteHosts extends WholeStep {
       hosts.merge(chassis.text("name"), arrived, (was, is) -> isFollowed(was) ? is : was);
     }
     for (var row : round.snapshot().rows(Chassis.class).values()) {
-      if (!row.as(Chassis.class).containsOtherConfig(Migrations.REMOTE)) {
+      if (!row.as(Chassis.class).containsOtherConfig(RemoteChassis.KEY)) {
         hosts.putIfAbsent(row.name(), HostController.HEDDLE.text());
       }
     }
@@ -72,7 +73,7 @@ final class RemoteHosts extends WholeStep {
   /** All hosts speak OVN's dialect until the end, so a move changes no flows of other hosts. */
   private static void keepDialect(Round round, Row row) {
     var chassis = row.as(Chassis.class);
-    var next = chassis.toBuilder().putExternalIds(Migrations.DIALECT, Migrations.OVN).build();
+    var next = chassis.toBuilder().putExternalIds(RemoteChassis.DIALECT, RemoteChassis.OVN).build();
     if (!next.equals(chassis)) {
       round.edit(Edit.update(row.uuid(), next, "external_ids"));
     }
@@ -87,10 +88,10 @@ final class RemoteHosts extends WholeStep {
         held.toBuilder()
             .setName(original.text("name"))
             .setHostname(original.text("hostname"))
-            .putExternalIds(Migrations.DIALECT, Migrations.OVN)
+            .putExternalIds(RemoteChassis.DIALECT, RemoteChassis.OVN)
             .clearOtherConfig()
             .putAllOtherConfig(settings)
-            .putOtherConfig(Migrations.REMOTE, "true")
+            .putOtherConfig(RemoteChassis.KEY, "true")
             .build();
     boolean free = round.snapshot().row(Chassis.class, original.uuid()).isEmpty();
     var uuid = copy.map(Row::uuid).orElse(free ? original.uuid() : UUID.randomUUID());

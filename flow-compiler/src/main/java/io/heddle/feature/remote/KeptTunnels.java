@@ -1,0 +1,52 @@
+package io.heddle.feature.remote;
+
+import io.heddle.engine.Domain;
+import io.heddle.engine.Reads;
+import io.heddle.feature.fabric.Tunnels;
+import io.heddle.feature.gateway.TunnelSessions;
+import io.heddle.flow.Flow;
+import io.heddle.plan.Emission;
+import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
+import io.heddle.plan.Layer;
+import io.heddle.topology.Remotes;
+import io.heddle.topology.Topology.ChassisKey;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.KeptNumbers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * Uses the tunnels that OVN created on a host with their OpenFlow numbers. Open vSwitch creates a
+ * port anew when it gets another number, which would lose packets and its BFD session. These flows
+ * stand above those that all hosts share.
+ */
+public final class KeptTunnels implements Feature {
+  @Override
+  public List<Rule<?>> rules() {
+    return List.of(Rule.forEach(Domain.rows(KeptNumbers.class), KeptTunnels::emit));
+  }
+
+  private static void emit(UUID uuid, Reads network, Emission.Sink out) {
+    var row = network.get(KeptNumbers.class, uuid).orElseThrow();
+    var layer = new Layer.Host(UUID.fromString(row.getChassis()));
+    new TreeMap<>(row.getTunnelPortsMap())
+        .forEach(
+            (name, port) ->
+                network.index(Chassis.class, "name", name).stream()
+                    .flatMap(other -> flows(other, port, network).stream())
+                    .forEach(flow -> out.flow(layer, flow)));
+  }
+
+  private static List<Flow> flows(UUID other, int port, Reads network) {
+    int key = network.ask(new ChassisKey(other));
+    var flows = new ArrayList<>(Tunnels.kept(key, port));
+    if (network.ask(new Remotes.SpeaksOvn(other))) {
+      flows.add(RemoteTunnels.sent(key, port, RemoteTunnels.SHARED + 1));
+      flows.add(TunnelSessions.watching(key, port, TunnelSessions.SHARED + 1));
+    }
+    return flows;
+  }
+}
