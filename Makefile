@@ -2,7 +2,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-down run build package image check test kernel kubernetes kubernetes-down oracle compare neutron bench soak fuzz setup
+.PHONY: help demo demo-down run build package image check test kernel kubernetes kubernetes-down migration oracle compare neutron bench soak fuzz setup
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-15s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -21,6 +21,11 @@ kubernetes: setup ## a Kubernetes cluster in namespaces with Heddle as its netwo
 
 kubernetes-down: ## remove that cluster
 	@it/kubernetes/kubernetes --down
+
+migration: setup ## move a network from OVN to Heddle and back under traffic; ONCE=1 ends with the verdict; OVN=25.03, KERNEL=hv3, ALL=1
+	@it/setup migration
+	@$(if $(DISTRIBUTION),,it/build)
+	@it/migration/migration $(if $(filter-out 0,$(ONCE)),--once)
 
 run: build ## the controller alone, in the foreground; HEDDLE_DATA names its data folder (default .run/data)
 	@HEDDLE_DATA="$${HEDDLE_DATA:-$(CURDIR)/.run/data}" exec .run/heddle/bin/heddle run
