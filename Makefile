@@ -44,7 +44,7 @@ image: build ## a container image from Debian's packages, in distribution/target
 check: setup ## all tests but those with hosts or the distribution, the formatter and the linter; needs no root; ARGS are for Maven
 	@it/test --check $(ARGS)
 
-test: setup ## all tests
+test: setup ## the tests of each change; ALL=1 adds the long ones
 	@it/precompile & it/setup test || echo 'Tests that need the missing packages fail. All others run.'; wait
 	@it/test
 

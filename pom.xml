@@ -38,6 +38,8 @@
     <unit.classes>4</unit.classes>
     <!-- The tags of the unit tests to run; empty for all. -->
     <unit.groups/>
+    <!-- The tags of the tests *IT to leave out; "make test" sets it. -->
+    <it.skipped/>
     <!-- Warnings that Java 17 does not have, and that the profiles below turn off. -->
     <lint.newer/>
     <maven.compiler.release>17</maven.compiler.release>
@@ -409,6 +411,7 @@
           <version>3.5.3</version>
           <configuration>
             <argLine>${test.jvm}</argLine>
+            <excludedGroups>${it.skipped}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>

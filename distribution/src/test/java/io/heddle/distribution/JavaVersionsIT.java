@@ -15,11 +15,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The distribution with each supported Java that this machine has. */
+@Tag("long")
 class JavaVersionsIT {
   private static final Path INSTALLED = Path.of("/usr/lib/jvm");
   private static final Pattern SUPPORTED = Pattern.compile("JAVA_VERSION=\"(17|21|25)\\b");

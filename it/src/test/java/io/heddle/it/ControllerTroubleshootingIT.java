@@ -15,12 +15,14 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Controllers in situations of docs/troubleshooting.md, whose cause the page's command reports. */
 @Timeout(300)
+@Tag("long")
 class ControllerTroubleshootingIT {
   /** Has room for the log files, but not for many. */
   private static final String DISK = "160m";

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * DHCP and loads iPXE by TFTP; iPXE asks again and loads a menu by HTTP.
  */
 @Timeout(300)
+@Tag("long")
 class NetworkBootIT extends LabTest {
   private static final Duration PATIENCE = Duration.ofSeconds(150);
 

@@ -28,11 +28,13 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** After any history of commits, each switch has exactly the compiled flows. */
+@Tag("long")
 class RandomCommitsIT {
   private static final long SEED = Long.getLong("heddle.random.seed", System.nanoTime());
   private static final int HOSTS = 3;

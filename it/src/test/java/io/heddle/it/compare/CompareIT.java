@@ -26,7 +26,7 @@ import org.junit.jupiter.api.TestFactory;
  */
 class CompareIT {
   private static final long FIRST = Long.getLong("compare.seed", 1035);
-  private static final int NETWORKS = Integer.getInteger("compare.networks", 4);
+  private static final int NETWORKS = Integer.getInteger("compare.networks", 1);
 
   /** Shrinking takes minutes for each difference. */
   private static final boolean SHRINKS = Boolean.getBoolean("compare.shrinks");

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -102,6 +103,7 @@ class LabIT {
   }
 
   @Test
+  @Tag("long")
   void labsSideBySideDontMeetAndLeaveNothing() throws Exception {
     String address;
     try (Lab one = Lab.up();
@@ -116,6 +118,7 @@ class LabIT {
   }
 
   @Test
+  @Tag("long")
   void anOrphanIsTakenDownByTheNextLab() {
     Process owner =
         Command.start(List.of("sleep", "60"), Map.of(), ProcessBuilder.Redirect.DISCARD);

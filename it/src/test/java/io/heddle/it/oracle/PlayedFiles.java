@@ -16,7 +16,7 @@ import java.util.Set;
  */
 public final class PlayedFiles {
   /** One of so many is played again, because the test itself may have changed. */
-  private static final int SAMPLE = 10;
+  private static final int SAMPLE = 50;
 
   private PlayedFiles() {}
 

@@ -20,12 +20,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ovsdb-client restore} restores a whole network in one transaction, however large. */
 @Timeout(600)
+@Tag("long")
 class LargeRestoreIT {
   private static final String NAME = "heddle";
   private static final int SWITCHES = 500;

@@ -23,7 +23,7 @@ class PacketsIT {
   private static final int USUAL_HOSTS = 4;
 
   /** One of so many files is run. They are sorted by name, so each topic gets its share. */
-  private static final int SAMPLE = 4;
+  private static final int SAMPLE = 8;
 
   private static SwitchPool pool;
 
