@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # it/migration/migration sets the variables
+# shellcheck shell=bash disable=SC2154,SC2034 # it/migration/migration shares the variables
 # The deployment of OVN that it/migration/migration moves. Sourced by that script.
 #
 #   outside 198.51.100.100 -- VLAN 100 -- pub -- router lr0 -- sw0 192.168.0.0/24: a1 a2 a3
