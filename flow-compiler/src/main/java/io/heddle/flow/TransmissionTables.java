@@ -254,13 +254,13 @@ public sealed interface TransmissionTables permits Table {
     Band DIRECT = Band.at(110);
 
     /** Shared tunnel ports that the receiver prefers; above the tunnels to only one chassis. */
-    Band PREFERRED_TUNNELS = Band.of(101, 109);
+    Band PREFERRED_TUNNELS = Band.of(102, 109);
 
     /**
      * The Geneve tunnel to one chassis; above VXLAN, because it carries the ports. A port with
      * OVN's number comes first.
      */
-    Band GENEVE = Band.of(99, 100);
+    Band GENEVE = Band.of(100, 101);
 
     /** The VXLAN tunnel to one chassis. */
     Band VXLAN = Band.at(80);

@@ -55,9 +55,9 @@ public final class Heartbeats implements Feature {
   private static final TunnelType GENEVE = TunnelType.GENEVE;
 
   /** Priorities of tunnels to only one chassis, and of the first port that leads to all. */
-  private static final int SEPARATE = 9;
+  private static final int SEPARATE = 10;
 
-  private static final int KEPT = 10;
+  private static final int KEPT = 11;
 
   private static final int SHARED = 19;
   private static final int OUTPORT_BITS = 16;

@@ -47,8 +47,8 @@ final class Sinks {
   private static final int HERE = 120;
 
   private static final int PREFERRED = 119;
-  private static final int BY_KEPT_PORT = 100;
-  private static final int BY_GENEVE = 99;
+  private static final int BY_KEPT_PORT = 101;
+  private static final int BY_GENEVE = 100;
   private static final int BY_VXLAN = 80;
   private static final int SPARE = 79;
 
