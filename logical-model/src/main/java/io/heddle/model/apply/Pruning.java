@@ -3,6 +3,7 @@ package io.heddle.model.apply;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.heddle.model.schema.Column;
 import io.heddle.model.schema.ExternalIds;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.ModelLimits;
@@ -79,10 +80,13 @@ final class Pruning {
     }
     var owned = rows(Schema.rows().kinds().stream().filter(Pruning::canBeOwned), owner);
     match(owned, row -> Optional.of(content(row)));
-    match(
-        rows(anonymous.values().stream().map(Schema.rows()::kind).distinct(), ""),
-        row -> Optional.of(content(row)));
+    var unowned = rows(anonymous.values().stream().map(Schema.rows()::kind).distinct(), "");
+    match(unowned, row -> Optional.of(content(row)));
     match(owned, row -> Configuration.name(row).map(name -> List.of(row.getClass(), name)));
+    // Other clients may use the same name in other switches and groups.
+    match(
+        unowned,
+        row -> Configuration.name(row).map(name -> List.of(row.getClass(), name, parents(row))));
     for (var row : owned) {
       if (!mentioned.contains(place(row))) {
         var ref = RowRef.newBuilder().setKind(row.kind().name()).setUuid(row.uuid().toString());
@@ -197,16 +201,25 @@ final class Pruning {
         ids.remove(MARK);
         content.add(ids);
       } else if (column.references().isPresent()) {
-        var target = Schema.rows().kind(column.references().get()).orElseThrow();
-        content.add(
-            column.texts(row).stream()
-                .map(text -> resolved(target, text))
-                .collect(Collectors.toSet()));
+        content.add(targets(column, row));
       } else if (column.allocated().isEmpty()) {
         content.add(column.isRepeated() ? new HashSet<>(column.elements(row)) : column.value(row));
       }
     }
     return content;
+  }
+
+  /** Returns the rows that a row belongs to, such as the switches and port groups of an ACL. */
+  private List<Set<String>> parents(Message row) {
+    return Schema.rows().kind(row).references().stream()
+        .filter(Column::isOwner)
+        .map(column -> targets(column, row))
+        .toList();
+  }
+
+  private Set<String> targets(Column column, Message row) {
+    var kind = Schema.rows().kind(column.references().orElseThrow()).orElseThrow();
+    return column.texts(row).stream().map(text -> resolved(kind, text)).collect(Collectors.toSet());
   }
 
   private String resolved(Kind kind, String reference) {

@@ -81,6 +81,26 @@ class PruningTest {
   }
 
   @Test
+  void takesOverAnEditedAclByItsNameOnlyInTheSameSwitches() {
+    var foreign =
+        Acl.newBuilder()
+            .setName("web")
+            .addSwitches("red")
+            .setDirection("to-lport")
+            .setAction("drop")
+            .setMatch("udp");
+    rows.commit(Edit.put(sw("red")), Edit.put(foreign.build()));
+    rows.commit(BLUE, acl("web", "ip4"));
+    rows.commit(of("a", BLUE, acl("web", "ip6")));
+    assertEquals(
+        List.of("ip6", "udp"),
+        rows.snapshot.rows(Acl.class).values().stream()
+            .map(row -> row.as(Acl.class).getMatch())
+            .sorted()
+            .toList());
+  }
+
+  @Test
   void aclWithANameIsChangedInPlace() {
     rows.commit(of("a", BLUE, acl("web", "ip4"), acl("", "udp")));
     rows.commit(of("a", BLUE, acl("web", "ip6"), acl("", "tcp")));
