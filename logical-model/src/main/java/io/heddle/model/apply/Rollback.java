@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * Undoes one commit of the history. Its rows get their earlier configuration back, with UUIDs, keys
@@ -79,7 +80,8 @@ final class Rollback {
   }
 
   private List<Violation> perform() {
-    changes.forEach(this::undo);
+    var undone = changes.stream().filter(change -> !isObsolete(change)).toList();
+    undone.forEach(this::undo);
     boolean waited = Confirmations.end(draft, commit.revision());
     if (obstacles.isEmpty() && draft.places().isEmpty() && !waited) {
       changes.forEach(change -> obstacles.add(place(change)));
@@ -90,7 +92,7 @@ final class Rollback {
     }
     return obstacles.isEmpty() && violations.isEmpty()
         ? List.of()
-        : later.conflicts(changes, obstacles, violations);
+        : later.conflicts(undone, obstacles, violations);
   }
 
   private void undo(Change change) {
@@ -99,19 +101,32 @@ final class Rollback {
       return;
     }
     // Heddle itself writes a few fields that clients may write too, and replaces chassis.
-    boolean intact =
-        Configuration.same(now, change.after())
-            || (change.after().isPresent() && later.leftAlone(change));
-    if (!intact || isNameTaken(change)) {
-      obstacles.add(place(change));
-    } else if (change.before().isEmpty()) {
-      unwanted.add(place(change));
-      draft.delete(0, change.kind(), change.uuid());
-    } else if (change.after().isEmpty()) {
-      restore(withoutFacts(change.before().get()));
-    } else {
-      now.ifPresent(row -> restore(reverted(row, change)));
+    BooleanSupplier leftAlone = () -> later.leftAlone(change);
+    if (change.before().isEmpty()) {
+      if (Configuration.same(now, change.after()) || leftAlone.getAsBoolean()) {
+        unwanted.add(place(change));
+        draft.delete(0, change.kind(), change.uuid());
+      } else {
+        obstacles.add(place(change));
+      }
+      return;
     }
+    var earlier =
+        now.isEmpty()
+            ? change.before().map(this::withoutFacts)
+            : change.after().flatMap(any -> RowReversal.of(now.get(), change, leftAlone));
+    if (earlier.isEmpty() || isNameTaken(change)) {
+      obstacles.add(place(change));
+    } else if (!Configuration.same(now, earlier)) {
+      restore(earlier.get());
+    }
+  }
+
+  /** Whether the commit only modified a row that has been deleted since. */
+  private boolean isObsolete(Change change) {
+    return change.before().isPresent()
+        && change.after().isPresent()
+        && snapshot.row(change.kind(), change.uuid()).isEmpty();
   }
 
   /** Switches and routers may share a name, but a rollback must not make a name ambiguous. */
@@ -143,21 +158,6 @@ final class Rollback {
         .startingFalse(FormatVersion.of(snapshot))
         .forEach(column -> column.write(value, false));
     return new Row(deleted.uuid(), value.build(), deleted.created(), deleted.version());
-  }
-
-  /** Returns the row with the earlier values in the columns that the commit changed. */
-  private static Row reverted(Row now, Change change) {
-    var before = change.before().orElseThrow().value();
-    var value = now.value().toBuilder();
-    for (var column : Configuration.columns(change.kind())) {
-      if (!Configuration.same(column, before, change.after().orElseThrow().value())) {
-        value.clearField(column.field());
-        if (!column.isDefault(before)) {
-          column.write(value, column.value(before));
-        }
-      }
-    }
-    return new Row(now.uuid(), value.build(), now.created(), now.version());
   }
 
   /**

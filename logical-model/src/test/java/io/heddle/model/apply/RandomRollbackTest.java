@@ -1,8 +1,10 @@
 package io.heddle.model.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.heddle.model.DeltaReplay;
 import io.heddle.model.Edit;
@@ -22,9 +24,12 @@ import io.heddle.v1.Operation;
 import io.heddle.v1.PortGroup;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,16 +97,56 @@ class RandomRollbackTest {
     var expected = Rollbacks.configuration(rows.snapshot);
     Stream.concat(was.keySet().stream(), became.keySet().stream())
         .filter(uuid -> !Objects.equals(was.get(uuid), became.get(uuid)))
-        .forEach(uuid -> expected.compute(uuid, (same, row) -> was.get(uuid)));
+        .forEach(
+            uuid ->
+                expected.compute(
+                    uuid, (same, row) -> undone(was.get(uuid), became.get(uuid), row)));
     var actual = Rollbacks.configuration(result.snapshot());
     assertEquals(expected.keySet(), actual.keySet());
     expected.forEach(
         (uuid, row) ->
             assertTrue(
-                row.equals(actual.get(uuid)) || waits(row),
+                (row.created() == actual.get(uuid).created()
+                        && parts(row).equals(parts(actual.get(uuid))))
+                    || waits(row),
                 () -> row + " became " + actual.get(uuid)));
     assertSameAllocations(result.snapshot());
     return true;
+  }
+
+  /** A modified row loses the parts that the commit added, and regains those that it removed. */
+  private static Row undone(Row was, Row became, Row now) {
+    if (was == null || became == null) {
+      return was;
+    } else if (now == null) {
+      return null;
+    }
+    var parts = new HashSet<>(parts(now));
+    parts.removeIf(part -> parts(became).contains(part) && !parts(was).contains(part));
+    parts(was).stream().filter(part -> !parts(became).contains(part)).forEach(parts::add);
+    var value = now.value().newBuilderForType();
+    for (var part : parts) {
+      if (part.getKey().isRepeated()) {
+        value.addRepeatedField(part.getKey(), part.getValue());
+      } else {
+        assertFalse(value.hasField(part.getKey()), "a later value was overwritten");
+        value.setField(part.getKey(), part.getValue());
+      }
+    }
+    return new Row(now.uuid(), value.build(), now.created(), 0);
+  }
+
+  /** The values of all fields, each element on its own. */
+  private static Set<Map.Entry<FieldDescriptor, Object>> parts(Row row) {
+    var parts = new HashSet<Map.Entry<FieldDescriptor, Object>>();
+    row.value()
+        .getAllFields()
+        .forEach(
+            (field, value) -> {
+              List<?> elements = value instanceof List<?> list ? list : List.of(value);
+              elements.forEach(element -> parts.add(Map.entry(field, element)));
+            });
+    return parts;
   }
 
   /** Such a row may get what the rollback releases, and a router port follows its switch. */

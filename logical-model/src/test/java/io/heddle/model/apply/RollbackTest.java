@@ -18,6 +18,7 @@ import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
+import io.heddle.v1.PortGroup;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,6 +102,43 @@ class RollbackTest {
     assertEquals("0a:00:00:00:00:02 10.0.0.2", rows.given("vm1"));
     assertEquals(
         "the later revision " + undone + " changed LogicalSwitchPort vm1", conflicts(first).get(0));
+  }
+
+  @Test
+  void deletedGroupReturnsAlthoughItsMembersWereChangedOrDeleted() {
+    var group = PortGroup.newBuilder();
+    commit(Edit.put(group.setName("drop").build()), Edit.put(group.setName("web").build()));
+    var vm1 = port("vm1", "blue", "dynamic").toBuilder();
+    commit(
+        Edit.put(vm1.addPortGroups("drop").build()),
+        Edit.put(port("vm2", "blue").toBuilder().addPortGroups("drop").build()));
+    long deletion = commit(Edit.delete(PortGroup.class, "drop"));
+    commit(Edit.put(vm1.setPortGroups(0, "web").putExternalIds("revision", "2").build()));
+    commit(Edit.delete(LogicalSwitchPort.class, "vm2"));
+
+    rows.commit(Rollbacks.of(deletion));
+    assertEquals(
+        List.of(
+            rows.uuid(PortGroup.class, "web").toString(),
+            rows.uuid(PortGroup.class, "drop").toString()),
+        rows.port("vm1").getPortGroupsList());
+    assertEquals(Map.of("revision", "2"), rows.port("vm1").getExternalIdsMap());
+    assertEquals(1, rows.snapshot.rows(LogicalSwitchPort.class).size());
+  }
+
+  @Test
+  void onlyTheSameKeyOfAMapConflicts() {
+    var green = LogicalSwitch.newBuilder().setName("green").putExternalIds("a", "1");
+    commit(Edit.put(green.build()));
+    long first = commit(Edit.put(green.putExternalIds("a", "2").putExternalIds("b", "2").build()));
+    long second = commit(Edit.put(green.putExternalIds("c", "3").build()));
+    rows.commit(Rollbacks.of(first));
+    assertEquals(
+        Map.of("a", "1", "c", "3"),
+        rows.row(LogicalSwitch.class, "green").as(LogicalSwitch.class).getExternalIdsMap());
+    long third = commit(Edit.put(green.putExternalIds("c", "4").build()));
+    assertEquals(
+        "the later revision " + third + " changed LogicalSwitch green", conflicts(second).get(0));
   }
 
   @Test
