@@ -30,7 +30,10 @@ public final class RowWriter {
 
   private static final int BYTES = 8 << 20;
 
-  private record Obstacle(Kind kind, Optional<Message> row, String why) {}
+  /**
+   * @param stays whether the stored row must not be deleted either
+   */
+  private record Obstacle(Kind kind, Optional<Message> row, String why, boolean stays) {}
 
   private final Store store;
   private final DesiredRows desired;
@@ -94,7 +97,7 @@ public final class RowWriter {
         refused.computeIfPresent(uuid, (u, old) -> old.row.equals(desired.row(u)) ? old : null);
       }
       while (!done) {
-        done = write(rows);
+        done = write(rows, operations);
       }
     } finally {
       if (!done) {
@@ -103,16 +106,32 @@ public final class RowWriter {
     }
   }
 
-  /** Returns false if rows were refused, so that the others must be written without them. */
-  private boolean write(Map<UUID, Kind> rows) throws InterruptedException, ExecutionException {
+  /**
+   * Returns false if rows were refused, so that the others must be written without them.
+   *
+   * @param most the most operations in one transaction
+   */
+  private boolean write(Map<UUID, Kind> rows, int most)
+      throws InterruptedException, ExecutionException {
     compared += rows.size();
     var difference = new RowDifference(desired, store.snapshot(), refused.keySet(), rows);
     difference.kept().forEach(this::keep);
-    var steps = difference.steps(operations);
+    var steps = difference.steps(most).stream().filter(step -> !stays(step)).toList();
     for (int from = 0; from < steps.size(); ) {
-      var batch = batch(steps.subList(from, steps.size()));
+      var rest = steps.subList(from, steps.size());
+      var batch = batch(rest, most);
       if (store.commit(transaction(batch)).get() instanceof Outcome.Refused refusal) {
-        setAside(batch, refusal);
+        if (refusal.reason() != Outcome.Reason.GUARD) {
+          setAside(batch, refusal);
+          return false;
+        }
+        var culprits = GuardRefusals.culprits(refusal, batch, rest, store.snapshot());
+        if (culprits.isEmpty()) {
+          return write(rows, (batch.size() + 1) / 2);
+        }
+        culprits.forEach(
+            (step, why) ->
+                refused.put(step.uuid(), obstacle(step, why, step.operation().hasDelete())));
         return false;
       }
       from += batch.size();
@@ -120,9 +139,17 @@ public final class RowWriter {
     return true;
   }
 
-  private List<Step> batch(List<Step> steps) {
+  private boolean stays(Step step) {
+    return refused.containsKey(step.uuid()) && refused.get(step.uuid()).stays;
+  }
+
+  private Obstacle obstacle(Step step, String why, boolean stays) {
+    return new Obstacle(step.kind(), desired.row(step.uuid()), why, stays);
+  }
+
+  private static List<Step> batch(List<Step> steps, int most) {
     int count = 0;
-    for (long bytes = 0; count < Math.min(operations, steps.size()) && bytes < BYTES; count++) {
+    for (long bytes = 0; count < Math.min(most, steps.size()) && bytes < BYTES; count++) {
       bytes += steps.get(count).operation().getSerializedSize();
     }
     return steps.subList(0, count);
@@ -148,7 +175,7 @@ public final class RowWriter {
                   .toList();
       var why = "Heddle refuses " + violation;
       for (var step : culprits) {
-        refused.putIfAbsent(step.uuid(), new Obstacle(step.kind(), desired.row(step.uuid()), why));
+        refused.putIfAbsent(step.uuid(), obstacle(step, why, false));
       }
     }
     if (refused.size() == before) {
@@ -160,7 +187,7 @@ public final class RowWriter {
     var why =
         "%s %s is no longer needed, but %s %s depends on it; delete or move that row"
             .formatted(row.kind(), row.name(), dependent.kind(), dependent.name());
-    kept.put(row.uuid(), new Obstacle(row.kind(), Optional.empty(), why));
+    kept.put(row.uuid(), new Obstacle(row.kind(), Optional.empty(), why, true));
   }
 
   /** Returns the faults of all objects, and of their rows. */

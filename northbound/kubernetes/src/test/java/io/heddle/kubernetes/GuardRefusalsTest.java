@@ -1,0 +1,139 @@
+package io.heddle.kubernetes;
+
+import static io.heddle.kubernetes.Manifests.pod;
+import static io.heddle.kubernetes.Manifests.policy;
+import static io.heddle.kubernetes.Manifests.twoNodes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.heddle.model.Edit;
+import io.heddle.model.MemoryStore;
+import io.heddle.model.Store;
+import io.heddle.model.apply.GuardAdmission;
+import io.heddle.model.apply.StateMachine;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Outcome;
+import io.heddle.model.state.Snapshot;
+import io.heddle.reach.Analyzer;
+import io.heddle.v1.Acl;
+import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.Guard;
+import io.heddle.v1.Transaction;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks that a change which a guard refuses delays no other. */
+class GuardRefusalsTest {
+  private static final String CLOSED =
+      policy("shop/closed", "podSelector: {}, policyTypes: [Ingress]");
+  private static final String OPEN = policy("shop/open", "podSelector: {}, ingress: [{}]");
+
+  /** Checks commits against the guards, as the store of a controller does. */
+  private static final class CheckingStore implements Store {
+    private final MemoryStore store = new MemoryStore();
+    private final Analyzer analyzer = new Analyzer();
+    private boolean namesRows = true;
+
+    @Override
+    public CompletableFuture<Outcome> commit(Transaction transaction) {
+      var before = store.snapshot();
+      var after = StateMachine.preview(before, transaction).snapshot();
+      var guards =
+          analyzer.objections(before, after).join().stream()
+              .map(guard -> namesRows ? guard : guard.toBuilder().clearRow().build())
+              .toList();
+      return guards.isEmpty()
+          ? store.commit(
+              transaction.toBuilder()
+                  .setChecked(GuardAdmission.checkedIn(before, transaction))
+                  .build())
+          : CompletableFuture.completedFuture(
+              new Outcome.Refused(Outcome.Reason.GUARD, List.of(), guards));
+    }
+
+    @Override
+    public Snapshot snapshot() {
+      return store.snapshot();
+    }
+
+    @Override
+    public Subscription subscribe(Listener listener) {
+      return store.subscribe(listener);
+    }
+
+    @Override
+    public void close() {
+      analyzer.close();
+    }
+  }
+
+  private final CheckingStore store = new CheckingStore();
+  private final TestCluster cluster = new TestCluster(store);
+
+  @BeforeEach
+  void start() {
+    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
+    store.store.commit(Edit.observation(Edit.put(version))).join();
+    cluster.apply(twoNodes() + pod("shop/a", "n1", "") + pod("shop/b", "n1", "") + CLOSED);
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  private void add(Guard.Builder guard) {
+    var outcome = store.commit(Edit.transaction(Edit.put(guard.setName("g").build()))).join();
+    assertInstanceOf(Outcome.Committed.class, outcome, outcome::toString);
+  }
+
+  private void assertFaultsNameTheGuard() {
+    assertFalse(cluster.faults().isEmpty());
+    cluster.faults().forEach(fault -> assertTrue(fault.contains(": guard g ("), fault));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aPodGetsItsPortAlthoughAPolicyIsRefused(boolean namesRows) {
+    store.namesRows = namesRows;
+    add(
+        Guard.newBuilder()
+            .setRule("never-reaches")
+            .setFrom("port:shop/a")
+            .setTo("port:shop/b")
+            .setMatch("tcp")
+            .setIgnoreSpoofing(true));
+    cluster.apply(OPEN + pod("shop/c", "n2", ""));
+    assertTrue(cluster.port("shop/c").isPresent());
+    assertFaultsNameTheGuard();
+    cluster.delete(OPEN);
+    assertEquals(List.of(), cluster.faults());
+  }
+
+  @Test
+  void deletionsBeyondALimitAreNotSplit() {
+    cluster.apply(OPEN);
+    int acls = store.snapshot().rows(Acl.class).size();
+    add(Guard.newBuilder().setRule("deletes-at-most").setLimit(1));
+    cluster.delete(OPEN + pod("shop/a", "n1", "") + pod("shop/b", "n1", ""));
+    cluster.reconciler().retry();
+    cluster.apply(pod("shop/c", "n2", ""));
+    assertTrue(cluster.port("shop/c").isPresent());
+    assertTrue(cluster.port("shop/a").isPresent() && cluster.port("shop/b").isPresent());
+    assertEquals(acls, store.snapshot().rows(Acl.class).size());
+    assertFaultsNameTheGuard();
+
+    store.commit(Edit.transaction(Edit.delete(Guard.class, "g"))).join();
+    cluster.reconciler().retry();
+    cluster.settle();
+    assertFalse(cluster.port("shop/a").isPresent());
+    assertEquals(List.of(), cluster.faults());
+  }
+}
