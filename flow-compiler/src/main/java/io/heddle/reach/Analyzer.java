@@ -2,8 +2,6 @@ package io.heddle.reach;
 
 import com.google.common.base.Suppliers;
 import io.heddle.model.AccessAnalysis;
-import io.heddle.model.BackgroundTasks;
-import io.heddle.model.Store;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Configuration;
 import io.heddle.model.state.Difference;
@@ -11,86 +9,124 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.reach.network.AccessModel;
 import io.heddle.reach.network.AccessModel.Purpose;
 import io.heddle.reach.network.AnalysisLimits;
+import io.heddle.reach.network.Party;
 import io.heddle.reach.network.Passage;
-import io.heddle.reach.sets.TooComplexException;
 import io.heddle.v1.AccessReport;
 import io.heddle.v1.Guard;
 import io.heddle.v1.GuardResult;
 import io.heddle.v1.GuardResult.Verdict;
 import io.heddle.v1.UnusedAcl;
 import io.heddle.v1.Verification;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
- * Answers questions about all packets, one at a time on a thread of its own. It builds its model at
- * the first question, and drops it when there are neither guards nor questions.
+ * Answers questions about all packets. Checks of commits have one model and thread, and plans and
+ * verifications another, so that readers cannot delay writers. Both models stay in memory while
+ * there are guards.
  */
 public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Analyzer.class);
-
   /** From the best result to the worst. */
   private static final List<Verdict> ORDER =
       List.of(Verdict.HOLDS, Verdict.NOT_DECIDED, Verdict.BROKEN);
 
-  private final ScheduledExecutorService thread = BackgroundTasks.thread("heddle-analysis");
+  /**
+   * The results of the guards about packets.
+   *
+   * @param complete false if the analysis failed, so that no guard is decided
+   */
+  private record Results(Snapshot of, List<GuardResult> guards, boolean complete) {}
 
-  // Used only on that thread.
-  private Optional<AccessModel> model = Optional.empty();
-  private boolean guarded;
-  private long lastQuestion;
+  private static final Results NO_GUARDS = new Results(Snapshot.empty(), List.of(), true);
+
+  private final ModelThread checks;
+  private final ModelThread readers;
+  private final UnaryOperator<Duration> time;
+
+  /** The last answer of {@link #guards(Snapshot)}. */
+  private volatile Results latest = NO_GUARDS;
 
   public Analyzer() {
-    long idle = AnalysisLimits.IDLE.toSeconds();
-    BackgroundTasks.repeat(thread, this::dropIfIdle, idle, idle / 10, TimeUnit.SECONDS);
+    this(UnaryOperator.identity());
+  }
+
+  /**
+   * @param time turns a time of {@link AnalysisLimits} into the one that applies
+   */
+  Analyzer(UnaryOperator<Duration> time) {
+    this.time = time;
+    this.checks = new ModelThread("heddle-checks", () -> !latest.guards().isEmpty(), time);
+    this.readers = new ModelThread("heddle-analysis", () -> !latest.guards().isEmpty(), time);
   }
 
   @Override
   public CompletableFuture<AccessReport> compare(Snapshot before, Snapshot after) {
-    return later(
-        () ->
-            answer(
-                    Purpose.PLAN,
-                    now -> AccessDifference.between(now, before, after),
-                    why -> AccessReport.newBuilder().setTruncated(true).build())
-                .toBuilder()
-                .addAllGuards(object(before, after))
-                .build());
+    return readers.later(
+        () -> {
+          var changes = changes(before, after);
+          return readers
+              .answer(
+                  Purpose.PLAN,
+                  now -> AccessDifference.between(now, before, after),
+                  why -> AccessReport.newBuilder().setTruncated(true).build())
+              .toBuilder()
+              .addAllGuards(
+                  withLimits(object(readers, before, after, changes), before, after, changes))
+              .build();
+        });
   }
 
   @Override
   public CompletableFuture<List<GuardResult>> objections(Snapshot before, Snapshot after) {
-    return later(() -> object(before, after));
+    var changes = changes(before, after);
+    var guards = guards(after, true);
+    var objections =
+        guards.isEmpty()
+            ? CompletableFuture.completedFuture(List.<GuardResult>of())
+            : checks.later(() -> object(checks, before, after, changes));
+    if (guards.stream().allMatch(guard -> guard.getAction().equals("warn"))) {
+      objections =
+          objections.completeOnTimeout(
+              undecided(guards, "the commit did not wait for the analysis"),
+              time.apply(AnalysisLimits.WARNING_TIME).toNanos(),
+              TimeUnit.NANOSECONDS);
+    }
+    return objections.thenApply(found -> withLimits(found, before, after, changes));
   }
 
   @Override
   public CompletableFuture<List<GuardResult>> guards(Snapshot snapshot) {
-    return later(() -> judge(snapshot));
+    return checks.later(
+        () -> {
+          latest = judge(checks, snapshot);
+          return all(latest, snapshot);
+        });
   }
 
   @Override
   public CompletableFuture<Verification> verify(Snapshot snapshot) {
-    return later(
+    return readers.later(
         () -> {
+          var results =
+              known(snapshot).filter(Results::complete).orElseGet(() -> judge(readers, snapshot));
           var verification =
               Verification.newBuilder()
                   .setRevision(snapshot.revision())
-                  .addAllGuards(judge(snapshot));
+                  .addAllGuards(all(results, snapshot));
           var unused =
-              answer(
+              readers.answer(
                   Purpose.OTHER,
                   now -> Optional.of(now.read(snapshot, UnusedAcls::find)),
                   why -> Optional.<List<UnusedAcl>>empty());
@@ -105,24 +141,42 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
         });
   }
 
-  private List<GuardResult> judge(Snapshot snapshot) {
-    guarded = !guards(snapshot, true).isEmpty();
-    var results =
-        new ArrayList<>(
-            aboutPackets(
-                snapshot,
-                now ->
-                    guards(snapshot, true).stream()
-                        .map(guard -> now.ask(snapshot, new Judgement.Of(guard)).result())
-                        .toList()));
+  private Optional<Results> known(Snapshot snapshot) {
+    return Optional.of(latest)
+        .filter(last -> !last.guards().isEmpty() && changes(last.of(), snapshot).get().isEmpty());
+  }
+
+  private static Results judge(ModelThread thread, Snapshot snapshot) {
+    var guards = guards(snapshot, true);
+    if (guards.isEmpty()) {
+      return NO_GUARDS;
+    }
+    return thread.answer(
+        Purpose.GUARDS,
+        now -> {
+          // The model keeps only what was asked last, and the next check needs this.
+          var unused = new EmptiedEnds(now, snapshot, guards);
+          var results =
+              guards.stream().map(guard -> now.ask(snapshot, new Judgement.Of(guard)).result());
+          return new Results(snapshot, results.toList(), true);
+        },
+        why -> new Results(snapshot, undecided(guards, why), false));
+  }
+
+  private static List<GuardResult> all(Results aboutPackets, Snapshot snapshot) {
+    var results = new ArrayList<>(aboutPackets.guards());
     guards(snapshot, false).forEach(guard -> results.add(Deletions.judge(guard, List.of())));
     return sorted(results);
   }
 
-  private List<GuardResult> object(Snapshot before, Snapshot after) {
-    Supplier<List<Change>> changes =
-        Suppliers.memoize(() -> Configuration.changes(Difference.between(before, after)));
-    var results = new ArrayList<>(aboutPackets(after, now -> worse(now, before, after, changes)));
+  private static Supplier<List<Change>> changes(Snapshot before, Snapshot after) {
+    return Suppliers.memoize(() -> Configuration.changes(Difference.between(before, after)));
+  }
+
+  /** Adds the objections of the guards that limit deletions. */
+  private static List<GuardResult> withLimits(
+      List<GuardResult> others, Snapshot before, Snapshot after, Supplier<List<Change>> changes) {
+    var results = new ArrayList<>(others);
     // A commit that wipes all rows must not escape a limit by deleting its guard too.
     var limits = new HashMap<String, Guard>();
     guards(before, false).forEach(guard -> limits.put(guard.getName(), guard));
@@ -133,21 +187,52 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
     return sorted(results);
   }
 
+  /** If the analysis fails, no guard is decided. That is worse only for some of them. */
+  private List<GuardResult> object(
+      ModelThread thread, Snapshot before, Snapshot after, Supplier<List<Change>> changes) {
+    return guards(after, true).isEmpty()
+        ? List.of()
+        : thread.answer(
+            Purpose.GUARDS,
+            now -> worse(now, before, after, changes),
+            why -> undecided(heldOrNew(thread, before, after), why));
+  }
+
+  private List<Guard> heldOrNew(ModelThread thread, Snapshot before, Snapshot after) {
+    var earlier = Set.copyOf(guards(before, true));
+    var held =
+        known(before).orElseGet(() -> judge(thread, before)).guards().stream()
+            .filter(result -> result.getVerdict() == Verdict.HOLDS)
+            .map(GuardResult::getGuard)
+            .collect(Collectors.toSet());
+    return guards(after, true).stream()
+        .filter(guard -> held.contains(guard.getName()) || !earlier.contains(guard))
+        .toList();
+  }
+
   /** A guard that did not hold before must not block its repair, nor all other commits. */
   private static List<GuardResult> worse(
       AccessModel model, Snapshot before, Snapshot after, Supplier<List<Change>> changes) {
+    var known = Set.copyOf(guards(before, true));
+    var guards = guards(after, true);
+    var ends = new EmptiedEnds(model, before, guards.stream().filter(known::contains).toList());
     var judged = new LinkedHashMap<Guard, Judgement>();
-    guards(after, true)
-        .forEach(guard -> judged.put(guard, model.ask(after, new Judgement.Of(guard))));
+    for (var guard : guards) {
+      var judgement = model.ask(after, new Judgement.Of(guard));
+      var emptied = known.contains(guard) ? ends.of(guard, after) : Map.<String, Party>of();
+      if (!emptied.isEmpty()) {
+        var former = model.ask(after, new Judgement.Of(guard, emptied));
+        judgement = isWorse(former, judgement) ? former.ofFormer(emptied.keySet()) : judgement;
+      }
+      judged.put(guard, judgement);
+    }
     judged.values().removeIf(judgement -> judgement.result().getVerdict() == Verdict.HOLDS);
-    var known = judged.isEmpty() ? Set.<Guard>of() : Set.copyOf(guards(before, true));
     var worse = new ArrayList<GuardResult>();
     judged.forEach(
         (guard, judgement) -> {
           if (!known.contains(guard)) {
             worse.add(judgement.result());
-          } else if (ORDER.indexOf(judgement.result().getVerdict())
-              > ORDER.indexOf(model.ask(before, new Judgement.Of(guard)).result().getVerdict())) {
+          } else if (isWorse(judgement, model.ask(before, new Judgement.Of(guard)))) {
             var earlier =
                 model.read(
                     before,
@@ -160,24 +245,15 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
     return worse;
   }
 
-  /** If the analysis fails, no guard about packets is decided. */
-  private List<GuardResult> aboutPackets(
-      Snapshot snapshot, Function<AccessModel, List<GuardResult>> question) {
-    var guards = guards(snapshot, true);
-    return guards.isEmpty()
-        ? List.of()
-        : answer(
-            Purpose.GUARDS,
-            question,
-            why ->
-                guards.stream()
-                    .map(
-                        guard ->
-                            GuardText.result(guard)
-                                .setVerdict(Verdict.NOT_DECIDED)
-                                .setReason(why)
-                                .build())
-                    .toList());
+  private static boolean isWorse(Judgement one, Judgement other) {
+    return ORDER.indexOf(one.result().getVerdict()) > ORDER.indexOf(other.result().getVerdict());
+  }
+
+  private static List<GuardResult> undecided(List<Guard> guards, String why) {
+    return guards.stream()
+        .map(
+            guard -> GuardText.result(guard).setVerdict(Verdict.NOT_DECIDED).setReason(why).build())
+        .toList();
   }
 
   private static List<Guard> guards(Snapshot snapshot, boolean aboutPackets) {
@@ -191,56 +267,15 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
     return results.stream().sorted(Comparator.comparing(GuardResult::getGuard)).toList();
   }
 
-  /**
-   * @param failed the answer if there is none, for a reason
-   */
-  private <V> V answer(
-      Purpose purpose, Function<AccessModel, V> question, Function<String, V> failed) {
-    var used = model;
-    model = Optional.empty();
-    try {
-      var now = used.orElseGet(AccessModel::new);
-      var answer = now.answer(purpose, question);
-      model = Optional.of(now);
-      return answer;
-    } catch (TooComplexException e) {
-      if (e.ofMemory() && used.isPresent()) {
-        // The nodes may belong to earlier questions.
-        return answer(purpose, question, failed);
-      }
-      LOG.warn("A question about all packets has no answer: {}", e.getMessage());
-      return failed.apply(e.getMessage());
-    } catch (RuntimeException e) {
-      LOG.error("The analysis of all packets failed", e);
-      return failed.apply("the analysis failed; see the controller's log");
-    } finally {
-      lastQuestion = System.nanoTime();
-    }
-  }
-
-  private <V> CompletableFuture<V> later(Supplier<V> work) {
-    try {
-      return CompletableFuture.supplyAsync(work, thread);
-    } catch (RejectedExecutionException closed) {
-      return CompletableFuture.failedFuture(
-          Store.UnavailableException.untouched("the compiler has stopped"));
-    }
-  }
-
-  private void dropIfIdle() {
-    if (!guarded && System.nanoTime() - lastQuestion > AnalysisLimits.IDLE.toNanos()) {
-      model = Optional.empty();
-    }
-  }
-
-  /** Number of queries that the present model has run, a measure of work. */
+  /** Number of queries that the present model of the checks has run, a measure of work. */
   long queriesRun() {
-    return later(() -> model.map(AccessModel::queriesRun).orElse(0L)).join();
+    return checks.queriesRun();
   }
 
   /** Questions that were asked already still get their answers. */
   @Override
   public void close() {
-    thread.shutdown();
+    checks.close();
+    readers.close();
   }
 }

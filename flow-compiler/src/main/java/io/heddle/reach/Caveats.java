@@ -4,10 +4,10 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.model.RemoteChassis;
+import io.heddle.model.VirtualPort;
 import io.heddle.reach.network.Cause;
 import io.heddle.reach.network.Cause.Role;
 import io.heddle.reach.network.Packets;
-import io.heddle.reach.network.Part;
 import io.heddle.reach.network.Party;
 import io.heddle.reach.network.PortClass;
 import io.heddle.reach.network.PortEnd;
@@ -29,8 +29,7 @@ import java.util.stream.Stream;
 record Caveats(Claim claim) implements Query<Optional<Cause>> {
   @Override
   public Optional<Cause> answer(Reads network) {
-    return indirect(claim.from(), network)
-        .or(() -> indirect(claim.to(), network))
+    return indirect(network)
         .or(() -> remote(network))
         .or(() -> claim.always() ? unaddressed(network) : bypassed(network));
   }
@@ -43,17 +42,50 @@ record Caveats(Claim claim) implements Query<Optional<Cause>> {
             port -> Cause.of(Role.DOUBTS, Cause.row(LogicalSwitchPort.class, port), verb, network));
   }
 
-  private static Optional<Cause> indirect(Party party, Reads network) {
-    var ports =
-        party instanceof Party.Group || party instanceof Party.Listed
-            ? party.switches(network).stream().flatMap(in -> party.findParts(in, network))
-            : Stream.<Part>empty();
+  private Optional<Cause> indirect(Reads network) {
     return doubt(
-        ports
-            .filter(part -> part.of().type() == PortClass.Type.INDIRECT)
-            .map(part -> part.of().port(network)),
+        network.related(PortClass.OF_TYPE, PortClass.Type.INDIRECT).stream()
+            .filter(
+                port ->
+                    isMissed(port, claim.from(), network) || isMissed(port, claim.to(), network))
+            .map(port -> port.port(network)),
         "is of type virtual or external, so its packets pass other ports",
         network);
+  }
+
+  /**
+   * Whether a virtual or external port is in a party, and the party's other ports do not account
+   * for its packets.
+   */
+  private boolean isMissed(PortClass port, Party party, Reads network) {
+    var row = network.get(LogicalSwitchPort.class, port.port(network)).orElseThrow();
+    if (!VirtualPort.is(row)) {
+      // An external port is a machine behind the localnet port of its switch.
+      return includes(party, port, network)
+          && party.parts(port.logicalSwitch(), network).stream()
+              .noneMatch(part -> part.of().type() == PortClass.Type.UPLINK);
+    }
+    // The parents may send and receive with the virtual address, but never do so for certain.
+    var parents = VirtualPort.parents(row);
+    return (party instanceof Party.Group || party instanceof Party.Listed)
+        && includes(party, port, network)
+        && (claim.always()
+            || parents.isEmpty()
+            || parents.stream()
+                .flatMap(name -> VirtualPort.parent(row, name, network).stream())
+                .anyMatch(parent -> !party.has(parent.uuid(), network)));
+  }
+
+  private static boolean includes(Party party, PortClass port, Reads network) {
+    if (party instanceof Party.WithoutLocal some) {
+      return includes(some.party(), port, network);
+    } else if (party instanceof Party.Others others) {
+      return !includes(others.excluded(), port, network);
+    } else if (party instanceof Party.InSwitch || party instanceof Party.BehindRouter) {
+      return party.switches(network).contains(port.logicalSwitch());
+    }
+    return !(party instanceof Party.Outside)
+        && party.findParts(port.logicalSwitch(), network).anyMatch(part -> part.of().equals(port));
   }
 
   /** The controller of a remote port need not have the same rows as this one. */

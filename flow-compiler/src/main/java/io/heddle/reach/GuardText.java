@@ -61,12 +61,17 @@ final class GuardText {
         + (guard.getMatch().isBlank() ? "" : " with " + Cause.quoted(guard.getMatch()));
   }
 
-  private static String words(String selector) {
+  static String words(String selector) {
     return selector.equals("any") ? "any other port" : selector.replaceFirst(":", " ");
   }
 
-  /** The claims of a guard about packets. */
-  static List<Claim> claims(Guard guard, Reads network) throws UnusableException {
+  /**
+   * The claims of a guard about packets.
+   *
+   * @param replaced parties to use instead of those that these selectors name
+   */
+  static List<Claim> claims(Guard guard, Map<String, Party> replaced, Reads network)
+      throws UnusableException {
     if (!guard.getRows().isEmpty() || guard.getLimit() != 0) {
       throw new UnusableException("rows and limit are only for " + DELETIONS + "; remove them");
     }
@@ -77,9 +82,9 @@ final class GuardText {
     }
     var from =
         fromAny
-            ? new Party.Others(party("to", guard.getTo(), network))
-            : party("from", guard.getFrom(), network);
-    var to = toAny ? new Party.Others(from) : party("to", guard.getTo(), network);
+            ? new Party.Others(party("to", guard.getTo(), replaced, network))
+            : party("from", guard.getFrom(), replaced, network);
+    var to = toAny ? new Party.Others(from) : party("to", guard.getTo(), replaced, network);
     var match = guard.getMatch().isBlank() ? "ip" : guard.getMatch();
     var fault = MatchSets.fault(match, network);
     if (fault.isPresent()) {
@@ -92,13 +97,25 @@ final class GuardText {
             .map(Prefix::of)
             .map(prefix -> Packets.subnet(prefix).ip())
             .toList();
-    var claim = new Claim(from, to, always, forges, match, via);
+    var claim =
+        always
+            ? new Claim(withoutLocal(from), withoutLocal(to), true, false, match, via)
+            : new Claim(from, to, false, forges, match, via);
     if (always) {
       requirePackets(guard, claim, network);
     }
     return guard.getRule().equals("isolated")
         ? List.of(claim, new Claim(to, from, false, forges, match, via))
         : List.of(claim);
+  }
+
+  /** A local port is never reached for certain, and each of Neutron's switches has one. */
+  private static Party withoutLocal(Party party) {
+    return party instanceof Party.InSwitch
+            || party instanceof Party.BehindRouter
+            || party instanceof Party.Others
+        ? new Party.WithoutLocal(party)
+        : party;
   }
 
   /** Otherwise the guard would hold after all servers are deleted. */
@@ -117,9 +134,11 @@ final class GuardText {
     }
   }
 
-  private static Party party(String field, String selector, Reads network)
+  static Party party(String field, String selector, Map<String, Party> replaced, Reads network)
       throws UnusableException {
-    if (selector.equals("outside")) {
+    if (replaced.containsKey(selector)) {
+      return replaced.get(selector);
+    } else if (selector.equals("outside")) {
       return new Party.Outside();
     }
     int colon = selector.indexOf(':');

@@ -14,6 +14,7 @@ import io.heddle.reach.network.Cause.Role;
 import io.heddle.reach.network.Packets;
 import io.heddle.reach.network.Part;
 import io.heddle.reach.network.PartAddresses;
+import io.heddle.reach.network.Party;
 import io.heddle.reach.network.Passage;
 import io.heddle.reach.network.PortClass;
 import io.heddle.v1.Acl;
@@ -26,7 +27,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -37,13 +40,20 @@ import java.util.stream.Stream;
  * @param trail what happens to that packet
  */
 record Judgement(GuardResult result, Optional<Finding> finding, List<Cause> trail) {
-  record Of(Guard guard) implements Query<Judgement> {
+  /**
+   * @param replaced parties to use instead of those that these ends of the guard name
+   */
+  record Of(Guard guard, Map<String, Party> replaced) implements Query<Judgement> {
+    Of(Guard guard) {
+      this(guard, Map.of());
+    }
+
     @Override
     public Judgement answer(Reads network) {
       var result = GuardText.result(guard);
       List<Claim> claims;
       try {
-        claims = GuardText.claims(guard, network);
+        claims = GuardText.claims(guard, replaced, network);
       } catch (GuardText.UnusableException e) {
         return without(result.setVerdict(Verdict.NOT_DECIDED).setReason(e.getMessage()));
       }
@@ -123,6 +133,14 @@ record Judgement(GuardResult result, Optional<Finding> finding, List<Cause> trai
     return passage
         .last(Role.ACCEPTS)
         .or(() -> Optional.of(trail.size() - 2).filter(i -> i >= 0).map(trail::get));
+  }
+
+  /** Adds that the result is about the ports that a commit takes out of these ends. */
+  Judgement ofFormer(Set<String> ends) {
+    var names = ends.stream().map(GuardText::words).sorted().toList();
+    var reason =
+        result.getReason() + "; the commit takes all ports out of " + String.join(" and ", names);
+    return new Judgement(result.toBuilder().setReason(reason).build(), finding, trail);
   }
 
   /**

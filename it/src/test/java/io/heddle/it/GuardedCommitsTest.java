@@ -10,6 +10,7 @@ import io.grpc.StatusRuntimeException;
 import io.heddle.model.AccessAnalysis;
 import io.heddle.model.Edit;
 import io.heddle.model.LogLevels;
+import io.heddle.model.MemberMessenger;
 import io.heddle.model.Progress;
 import io.heddle.model.Reachability;
 import io.heddle.model.Store;
@@ -304,6 +305,20 @@ class GuardedCommitsTest {
           assertThrows(StatusRuntimeException.class, () -> client.commit(exempt))
               .getMessage()
               .contains("only Heddle itself"));
+    }
+  }
+
+  @Test
+  void guardsCanBeDeletedWithoutTheAnalysis() throws Exception {
+    try (var store = new GuardedStore(follower, new AccessAnalysis(), MemberMessenger.NONE)) {
+      members
+          .get(0)
+          .commit(
+              rows("- {kind: Guard, name: other, rule: isolated, from: outside, to: \"group:db\"}"))
+          .join();
+      follower.fresh().join();
+      var deletion = Edit.transaction(Edit.delete(Guard.class, "db-closed"));
+      assertInstanceOf(Outcome.Committed.class, store.commit(deletion).join());
     }
   }
 

@@ -11,12 +11,14 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.reach.sets.PacketSpace;
 import io.heddle.rule.AddressSets;
 import io.heddle.topology.Relations;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * The queries of the analysis with their answers, for one snapshot at a time. Moving to another
@@ -34,10 +36,19 @@ public final class AccessModel {
   private final Engine engine = new Engine(relations(), Relations.PARTITIONS, List.of());
   private final Map<Purpose, Set<Query<?>>> kept = new EnumMap<>(Purpose.class);
   private final PacketSpace space;
+  private final UnaryOperator<Duration> time;
   private Set<Query<?>> asked = new HashSet<>();
   private Snapshot snapshot = Snapshot.empty();
 
   public AccessModel() {
+    this(UnaryOperator.identity());
+  }
+
+  /**
+   * @param time turns a time of {@link AnalysisLimits} into the one that applies
+   */
+  public AccessModel(UnaryOperator<Duration> time) {
+    this.time = time;
     engine.update(snapshot, List.of());
     space = engine.ask(new Packets.Shared()).space;
   }
@@ -56,7 +67,8 @@ public final class AccessModel {
 
   /** Answers a question within the time limit. */
   public <V> V answer(Purpose purpose, Function<AccessModel, V> question) {
-    space.allow(kept.containsKey(purpose) ? AnalysisLimits.TIME : AnalysisLimits.FIRST_TIME);
+    space.allow(
+        time.apply(kept.containsKey(purpose) ? AnalysisLimits.TIME : AnalysisLimits.FIRST_TIME));
     asked = new HashSet<>(Set.of(new Packets.Shared()));
     var answer = question.apply(this);
     var earlier = kept.getOrDefault(purpose, Set.of());

@@ -10,7 +10,10 @@ public final class AnalysisLimits {
   /** Time for the first question of a kind, which builds the model that later ones only update. */
   public static final Duration FIRST_TIME = Duration.ofMinutes(2);
 
-  /** BDD nodes of some 30 bytes each. They also take at most an eighth of the heap. */
+  /** Time that a commit waits for its check if all guards about packets only warn. */
+  public static final Duration WARNING_TIME = Duration.ofSeconds(5);
+
+  /** BDD nodes of one model, some 30 bytes each. They also take at most an eighth of the heap. */
   public static final int NODES = 16_000_000;
 
   /** Routers on one path. */

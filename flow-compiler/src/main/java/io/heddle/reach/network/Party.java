@@ -225,6 +225,21 @@ public sealed interface Party {
     }
   }
 
+  /** Another party without its ports of type {@code localport}. */
+  record WithoutLocal(Party party) implements Party {
+    @Override
+    public Collection<UUID> findSwitches(Reads network) {
+      return party.switches(network);
+    }
+
+    @Override
+    public Stream<Part> findParts(UUID logicalSwitch, Reads network) {
+      var local = network.index(LogicalSwitchPort.class, "type", "localport");
+      return party.parts(logicalSwitch, network).stream()
+          .flatMap(part -> part.without(local, network).stream());
+    }
+  }
+
   private static Stream<Part> vms(UUID logicalSwitch, Reads network) {
     return network.related(PortClass.ENDS, logicalSwitch).stream()
         .filter(ports -> ports.type() == PortClass.Type.VM)

@@ -25,14 +25,15 @@ public final class GuardAdmission {
   private GuardAdmission() {}
 
   /**
-   * Whether a transaction with this result must be checked. Facts, restores and the changes that a
-   * migration copies from OVN need no check.
+   * Whether a transaction with this result must be checked. Facts, restores, the changes that a
+   * migration copies from OVN, and commits that only delete guards need no check.
    */
   public static boolean needsCheck(
       Snapshot before, Transaction transaction, TransactionResult applied) {
     return !(before.rows(Guard.class).isEmpty() && applied.snapshot().rows(Guard.class).isEmpty())
         && isChecked(transaction)
-        && !Configuration.changes(applied.changes()).isEmpty();
+        && Configuration.changes(applied.changes()).stream()
+            .anyMatch(change -> change.kind().type() != Guard.class || change.after().isPresent());
   }
 
   /** Whether guards apply to a transaction, whatever it changes. */

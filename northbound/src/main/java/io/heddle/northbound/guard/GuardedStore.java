@@ -75,9 +75,11 @@ public final class GuardedStore implements Store {
     if (!GuardAdmission.isChecked(transaction)) {
       return directly.apply(transaction);
     }
-    // Heartbeats of agents and tests of the store must not wait for checks.
+    // Heartbeats of agents, tests of the store and deletions of guards must not wait for checks.
     boolean harmless =
-        transaction.getOvsdb().getSouthbound() || transaction.getSerializedSize() == 0;
+        transaction.getOvsdb().getSouthbound()
+            || transaction.getSerializedSize() == 0
+            || deletesOnlyGuards(transaction);
     if (harmless || store.snapshot().rows(Guard.class).isEmpty()) {
       return directly
           .apply(transaction)
@@ -88,6 +90,14 @@ public final class GuardedStore implements Store {
                       : CompletableFuture.completedFuture(outcome));
     }
     return queue(transaction, answering);
+  }
+
+  private static boolean deletesOnlyGuards(Transaction transaction) {
+    return transaction.getOperationsCount() > 0
+        && transaction.getOperationsList().stream()
+            .allMatch(
+                operation ->
+                    operation.getDelete().getKind().equals(Guard.getDescriptor().getName()));
   }
 
   private static boolean isStale(Outcome outcome) {

@@ -1,0 +1,99 @@
+package io.heddle.reach;
+
+import io.heddle.model.BackgroundTasks;
+import io.heddle.model.Store;
+import io.heddle.reach.network.AccessModel;
+import io.heddle.reach.network.AccessModel.Purpose;
+import io.heddle.reach.network.AnalysisLimits;
+import io.heddle.reach.sets.TooComplexException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A model of the network and the only thread that uses it. The first question builds the model. */
+final class ModelThread implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ModelThread.class);
+
+  private final ScheduledExecutorService thread;
+  private final UnaryOperator<Duration> time;
+
+  // Used only on that thread.
+  private Optional<AccessModel> model = Optional.empty();
+  private long lastQuestion;
+
+  /**
+   * @param needed whether the model stays in memory without questions
+   * @param time turns a time of {@link AnalysisLimits} into the one that applies
+   */
+  ModelThread(String name, BooleanSupplier needed, UnaryOperator<Duration> time) {
+    this.thread = BackgroundTasks.thread(name);
+    this.time = time;
+    long idle = AnalysisLimits.IDLE.toSeconds();
+    BackgroundTasks.repeat(thread, () -> dropIfIdle(needed), idle, idle / 10, TimeUnit.SECONDS);
+  }
+
+  /** Runs work on the thread, unless its future is completed before it begins. */
+  <V> CompletableFuture<V> later(Supplier<V> work) {
+    try {
+      return CompletableFuture.supplyAsync(work, thread);
+    } catch (RejectedExecutionException closed) {
+      return CompletableFuture.failedFuture(
+          Store.UnavailableException.untouched("the compiler has stopped"));
+    }
+  }
+
+  /**
+   * Only for work of {@link #later}. A failure discards the model.
+   *
+   * @param failed the answer if there is none, for a reason
+   */
+  <V> V answer(Purpose purpose, Function<AccessModel, V> question, Function<String, V> failed) {
+    var used = model;
+    model = Optional.empty();
+    try {
+      var now = used.orElseGet(() -> new AccessModel(time));
+      var answer = now.answer(purpose, question);
+      model = Optional.of(now);
+      return answer;
+    } catch (TooComplexException e) {
+      if (e.ofMemory() && used.isPresent()) {
+        // The nodes may belong to earlier questions.
+        return answer(purpose, question, failed);
+      }
+      LOG.warn("A question about all packets has no answer: {}", e.getMessage());
+      return failed.apply(e.getMessage());
+    } catch (RuntimeException e) {
+      LOG.error("The analysis of all packets failed", e);
+      return failed.apply("the analysis failed; see the controller's log");
+    } finally {
+      lastQuestion = System.nanoTime();
+    }
+  }
+
+  private void dropIfIdle(BooleanSupplier needed) {
+    if (!needed.getAsBoolean()
+        && System.nanoTime() - lastQuestion > AnalysisLimits.IDLE.toNanos()) {
+      model = Optional.empty();
+    }
+  }
+
+  /** Number of queries that the present model has run, a measure of work. */
+  long queriesRun() {
+    return later(() -> model.map(AccessModel::queriesRun).orElse(0L)).join();
+  }
+
+  /** Questions that were asked already still get their answers. */
+  @Override
+  public void close() {
+    thread.shutdown();
+  }
+}
