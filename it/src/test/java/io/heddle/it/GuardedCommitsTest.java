@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
 import io.heddle.model.AccessAnalysis;
 import io.heddle.model.Edit;
@@ -23,7 +24,6 @@ import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Outcome.Reason;
 import io.heddle.northbound.CommitHistory;
-import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.grpc.GrpcServer;
 import io.heddle.northbound.grpc.GrpcSettings;
 import io.heddle.northbound.guard.GuardedStore;
@@ -43,6 +43,7 @@ import io.heddle.v1.GuardCheck;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.PortGroup;
 import io.heddle.v1.Transaction;
+import io.heddle.v1.api.NorthboundGrpc;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -299,12 +300,16 @@ class GuardedCommitsTest {
         .commit(Edit.observation(Edit.put(Chassis.newBuilder().setName("a fact").build())))
         .join();
     assertInstanceOf(Outcome.Committed.class, follower.commit(current).join());
-    try (var client = new HeddleClient("127.0.0.1:" + grpc)) {
+    var channel = ManagedChannelBuilder.forAddress("127.0.0.1", grpc).usePlaintext().build();
+    try {
+      var client = NorthboundGrpc.newBlockingStub(channel);
       var exempt = open.toBuilder().setChecked(GuardCheck.newBuilder().setExempt(true)).build();
       assertTrue(
           assertThrows(StatusRuntimeException.class, () -> client.commit(exempt))
               .getMessage()
               .contains("only Heddle itself"));
+    } finally {
+      channel.shutdownNow();
     }
   }
 
