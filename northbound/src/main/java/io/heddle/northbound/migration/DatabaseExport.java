@@ -105,7 +105,7 @@ public final class DatabaseExport {
       tables.rows(table).forEach(row -> convert(new Place(table, row.uuid()), row));
     }
     for (var kind : Schema.rows().kinds()) {
-      if (!kind.observed() && OvnSchema.of(kind).isEmpty()) {
+      if (!kind.observed() && !kind.options().getSouthbound() && OvnSchema.of(kind).isEmpty()) {
         for (var row : snapshot.rows(kind.type()).values()) {
           leftOut.add(
               Impact.DEGRADED,
