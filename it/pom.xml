@@ -74,6 +74,13 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- heddlectl runs in the tests' process, and writes certificates with this. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <version>${bouncycastle.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>

@@ -322,7 +322,8 @@ class ConsoleIT {
   @Order(7)
   void tabCompletesCommandsKindsAndNames() throws Exception {
     try (var terminal = Terminal.open(heddle)) {
-      var commands = terminal.type("heddle:\t").await("heddle:trace");
+      // The console asks before it shows a list that is longer than the screen.
+      var commands = terminal.type("heddle:\ty").await("heddle:trace");
       for (var command : List.of("apply", "chassis", "delete", "problems", "show", "status")) {
         assertTrue(commands.contains("heddle:" + command), commands);
       }
