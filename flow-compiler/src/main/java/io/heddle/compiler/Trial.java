@@ -102,7 +102,12 @@ final class Trial {
     }
     hosts.sort(Comparator.comparing(HostFlows::getChassis));
     var after = problems.values().stream().flatMap(List::stream).toList();
-    return new Forecast(before, result, network.problems(), after, List.copyOf(hosts));
+    return new Forecast(
+        before,
+        result,
+        Problem.planned(network.problems()),
+        Problem.planned(after),
+        List.copyOf(hosts));
   }
 
   private Exposure exposure(UUID chassis) {

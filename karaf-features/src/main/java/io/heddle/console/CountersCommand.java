@@ -1,6 +1,7 @@
 package io.heddle.console;
 
 import com.google.protobuf.Message;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.Store;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.schema.Row;
@@ -49,7 +50,8 @@ public final class CountersCommand extends QueryCommand {
         rows.stream()
             .map(row -> CountersView.Rule.of(row, report.of(row.uuid()), snapshot))
             .toList();
-    var view = new CountersView(snapshot.revision(), rules, report.silent(snapshot));
+    var view =
+        new CountersView(snapshot.revision(), rules, report.silent(RemoteChassis.others(snapshot)));
     return new Answer(() -> view.text(Terminal.CONSOLE), view::json);
   }
 

@@ -1,9 +1,9 @@
 package io.heddle.model;
 
-import io.heddle.model.problem.Problem;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.TransactionResult;
 import io.heddle.v1.HostFlows;
+import io.heddle.v1.PlannedProblem;
 import java.util.List;
 
 /**
@@ -17,6 +17,6 @@ import java.util.List;
 public record Forecast(
     Snapshot before,
     TransactionResult result,
-    List<Problem> problemsBefore,
-    List<Problem> problemsAfter,
+    List<PlannedProblem> problemsBefore,
+    List<PlannedProblem> problemsAfter,
     List<HostFlows> hosts) {}

@@ -4,6 +4,7 @@ import io.heddle.model.AccessAnalysis;
 import io.heddle.model.Forecast;
 import io.heddle.model.Reachability;
 import io.heddle.model.problem.ChangedRows;
+import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
@@ -13,8 +14,10 @@ import io.heddle.v1.Precondition;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.RowId;
 import io.heddle.v1.Transaction;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -95,29 +98,28 @@ public record Planner(Reachability compiler, AccessAnalysis analysis) {
     var changes = forecast.result().changes();
     var old = new HashSet<>(forecast.problemsBefore());
     old.addAll(
-        ChangedRows.problems(
-            after, forecast.before(), changes.stream().map(Change::inverse).toList()));
+        Problem.planned(
+            ChangedRows.problems(
+                after, forecast.before(), changes.stream().map(Change::inverse).toList())));
     var now = new HashSet<>(forecast.problemsAfter());
-    now.addAll(ChangedRows.problems(forecast.before(), after, changes));
+    now.addAll(Problem.planned(ChangedRows.problems(forecast.before(), after, changes)));
     plan.addAllNewProblems(only(now, old, plan)).addAllResolvedProblems(only(old, now, plan));
   }
 
   private static List<PlannedProblem> only(
-      Set<Problem> these, Set<Problem> others, ChangePlan.Builder plan) {
-    var found =
-        these.stream().filter(problem -> !others.contains(problem)).sorted(Problem.ORDER).toList();
+      Set<PlannedProblem> these, Set<PlannedProblem> others, ChangePlan.Builder plan) {
+    var found = these.stream().filter(problem -> !others.contains(problem)).toList();
     if (found.size() > ChangeLimits.LISTED_PROBLEMS) {
       plan.setProblemsTruncated(true);
     }
-    return found.stream().limit(ChangeLimits.LISTED_PROBLEMS).map(Planner::message).toList();
+    return found.stream()
+        .sorted(Comparator.comparing(Planner::problem, Problem.ORDER))
+        .limit(ChangeLimits.LISTED_PROBLEMS)
+        .toList();
   }
 
-  private static PlannedProblem message(Problem problem) {
-    return PlannedProblem.newBuilder()
-        .setKind(problem.kind())
-        .setName(problem.name())
-        .setMessage(problem.message())
-        .setImpact(problem.impact().text())
-        .build();
+  private static Problem problem(PlannedProblem planned) {
+    var impact = Impact.valueOf(planned.getImpact().toUpperCase(Locale.ROOT));
+    return new Problem(impact, planned.getKind(), planned.getName(), planned.getMessage());
   }
 }

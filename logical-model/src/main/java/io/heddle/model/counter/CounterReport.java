@@ -1,8 +1,6 @@
 package io.heddle.model.counter;
 
-import io.heddle.model.RemoteChassis;
 import io.heddle.model.schema.Row;
-import io.heddle.model.state.Snapshot;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,9 +42,9 @@ public record CounterReport(Set<UUID> chassis, Map<UUID, RowCount> rows) {
     return new CounterReport(all, sums);
   }
 
-  /** Names of the chassis that are missing in this report, in alphabetical order. */
-  public List<String> silent(Snapshot snapshot) {
-    return RemoteChassis.others(snapshot).stream()
+  /** Names of those chassis that are missing in this report, in alphabetical order. */
+  public List<String> silent(List<Row> expected) {
+    return expected.stream()
         .filter(row -> !chassis.contains(row.uuid()))
         .map(Row::name)
         .sorted()

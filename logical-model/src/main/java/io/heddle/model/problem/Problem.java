@@ -1,6 +1,9 @@
 package io.heddle.model.problem;
 
+import io.heddle.v1.PlannedProblem;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -39,6 +42,20 @@ public record Problem(String kind, String name, String message, Impact impact, O
   /** Whether traffic passes, or can be read, that should not. */
   public boolean security() {
     return impact == Impact.SECURITY;
+  }
+
+  /** Returns the problems as plans show them. */
+  public static List<PlannedProblem> planned(Collection<Problem> problems) {
+    return problems.stream()
+        .map(
+            problem ->
+                PlannedProblem.newBuilder()
+                    .setKind(problem.kind)
+                    .setName(problem.name)
+                    .setMessage(problem.message)
+                    .setImpact(problem.impact.text())
+                    .build())
+        .toList();
   }
 
   @Override

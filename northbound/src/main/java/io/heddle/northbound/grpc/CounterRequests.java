@@ -1,5 +1,6 @@
 package io.heddle.northbound.grpc;
 
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.Store;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.counter.CounterReport;
@@ -77,7 +78,7 @@ final class CounterRequests {
         ListCountersResponse.newBuilder()
             .setNextPageToken(page.getNextPageToken())
             .setRevision(page.getRevision())
-            .addAllSilentChassis(report.silent(snapshot));
+            .addAllSilentChassis(report.silent(RemoteChassis.others(snapshot)));
     page.getRowsList().forEach(row -> response.addRows(counted(row, report)));
     return response.build();
   }
