@@ -92,6 +92,8 @@ add_vm() { # VM HOST
     dhcpv4_options="${dhcp[number]}" -- add Logical_Switch "sw$number" ports @port -- add Port_Group vms ports @port >/dev/null
   "$lab" vm "$1" "$2" "$1" "$(mac "$1")" "$(ipv4 "$1")/24,fd00:$number::1${1:1}/64" \
     --gateway "192.168.$number.1" --gateway "fd00:$number::1"
+  # An emulated host is without a controller for up to ten seconds, in which nothing confirms the router.
+  [ "$2" != "$kernel" ] || "$lab" exec "$1" sh -c 'echo 30 >/proc/sys/net/ipv6/neigh/eth0/ucast_solicit'
 }
 
 attach() { # SWITCH MAC NETWORK…
