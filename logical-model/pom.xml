@@ -103,6 +103,7 @@
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.activity.LossyTunnels",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.Reachability",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.AccessAnalysis",
+              osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.bgp.Announcements",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.LogLevels",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.tls.ListenerTls"
             </Provide-Capability>

@@ -6,6 +6,7 @@ import io.heddle.model.PlanHashes;
 import io.heddle.model.Progress;
 import io.heddle.model.Store;
 import io.heddle.model.apply.StateMachine;
+import io.heddle.model.bgp.Announcements;
 import io.heddle.model.problem.DifferentMacs;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
@@ -49,6 +50,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
   private final List<Feature> features;
   private final Progress progress;
   private final Problems problems;
+  private final Announcements announcements;
   private final ScheduledThreadPoolExecutor thread =
       new ScheduledThreadPoolExecutor(1, BackgroundTasks.daemon("heddle-compiler"));
   private final Map<UUID, Set<Follower>> followers = new HashMap<>();
@@ -69,7 +71,20 @@ public final class CompileLoop implements Plans, AutoCloseable {
   private final DifferentMacs macs = new DifferentMacs();
   private final CompilePacing pace = new CompilePacing();
 
+  /** Whether {@link #announcements} has the routes of {@link #network}. */
+  private boolean announced;
+
   public CompileLoop(Store store, List<Feature> features, Progress progress, Problems problems) {
+    this(store, features, progress, problems, new Announcements());
+  }
+
+  public CompileLoop(
+      Store store,
+      List<Feature> features,
+      Progress progress,
+      Problems problems,
+      Announcements announcements) {
+    this.announcements = announcements;
     this.features = List.copyOf(features);
     this.progress = progress;
     this.problems = problems;
@@ -142,7 +157,17 @@ public final class CompileLoop implements Plans, AutoCloseable {
     concerned.keySet().forEach(chassis -> progress.planChanged(chassis, snapshot.revision()));
     progress.compiled(snapshot.revision());
     concerned.forEach((chassis, change) -> followers.get(chassis).forEach(f -> notify(f, change)));
+    announce(step, snapshot.revision());
     pace.ran(begun, System.nanoTime(), changes.size());
+  }
+
+  private void announce(Network.Step step, long revision) {
+    if (announced) {
+      announcements.change(step.routes(), revision);
+    } else {
+      announcements.replace(network.announcements(), revision);
+    }
+    announced = true;
   }
 
   /**
@@ -160,7 +185,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
       return network.update(snapshot, changes);
     } catch (RuntimeException fault) {
       replaceEngine(snapshot, fault);
-      return new Network.Step(Map.of(), Map.of(), true);
+      return new Network.Step(Map.of(), Map.of(), true, new Announcements.Changes());
     }
   }
 
@@ -170,6 +195,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
         snapshot.revision(),
         fault);
     network = Network.of(features, snapshot);
+    announced = false;
     followers.keySet().stream()
         .filter(network::placed)
         .forEach(chassis -> followers.get(chassis).forEach(f -> begin(chassis, f)));

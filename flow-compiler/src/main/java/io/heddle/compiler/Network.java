@@ -7,6 +7,8 @@ import io.heddle.engine.Relation;
 import io.heddle.engine.RelationOrder;
 import io.heddle.engine.Roots;
 import io.heddle.model.PlanHashes;
+import io.heddle.model.bgp.Announcement;
+import io.heddle.model.bgp.Announcements;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
@@ -44,9 +46,13 @@ public final class Network {
    * @param units changed units of each layer
    * @param placements chassis with other layers than before
    * @param problems whether the problems have changed
+   * @param routes changes of the routes for BGP
    */
   public record Step(
-      Map<Layer, UnitChanges> units, Map<UUID, Replaced> placements, boolean problems) {}
+      Map<Layer, UnitChanges> units,
+      Map<UUID, Replaced> placements,
+      boolean problems,
+      Announcements.Changes routes) {}
 
   /** New and changed units of a layer, and the keys of removed units; each once. */
   public record UnitChanges(List<Unit> set, List<UnitKey> removed) {
@@ -68,6 +74,7 @@ public final class Network {
   private final PacketOrigins origins = new PacketOrigins();
   private volatile boolean compiled;
   private final Map<Query<?>, List<Problem>> problems = new LinkedHashMap<>();
+  private final Map<Query<?>, List<Announcement>> announcements = new HashMap<>();
   private Snapshot snapshot = Snapshot.empty();
 
   public Network(List<Feature> features) {
@@ -120,12 +127,14 @@ public final class Network {
     snapshot = next;
     var stepUnits = new LinkedHashMap<Layer, UnitChanges>();
     var replaced = new LinkedHashMap<UUID, Replaced>();
+    var routes = new Announcements.Changes();
     boolean reported = false;
     for (var changed : engine.update(next, changes)) {
       reported |= apply(changed, stepUnits, replaced);
+      announce(changed, routes);
     }
     compiled = true;
-    return new Step(stepUnits, replaced, reported);
+    return new Step(stepUnits, replaced, reported, routes);
   }
 
   /**
@@ -167,6 +176,21 @@ public final class Network {
       origins.replace(changed.before(), changed.after());
     }
     return false;
+  }
+
+  private void announce(Changed<?> changed, Announcements.Changes routes) {
+    var before = announced(changed.before());
+    var after = announced(changed.after());
+    if (!before.equals(after)) {
+      routes.replace(before, after);
+      announcements.compute(changed.root(), (root, old) -> after.isEmpty() ? null : after);
+    }
+  }
+
+  private static List<Announcement> announced(Optional<?> answer) {
+    return answer.isPresent() && answer.get() instanceof Emission emission
+        ? emission.announcements()
+        : List.of();
   }
 
   private void place(UUID chassis, Set<Layer> layers) {
@@ -268,6 +292,11 @@ public final class Network {
         (chassis, layers) ->
             hashes.put(chassis, layers.stream().mapToLong(l -> units(l).hash()).sum()));
     return new PlanHashes(snapshot.revision(), hashes);
+  }
+
+  /** All routes for BGP, in no particular order. */
+  public List<Announcement> announcements() {
+    return announcements.values().stream().flatMap(list -> list.stream().distinct()).toList();
   }
 
   public List<Problem> problems() {

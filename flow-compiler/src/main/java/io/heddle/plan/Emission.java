@@ -1,6 +1,7 @@
 package io.heddle.plan;
 
 import io.heddle.flow.Flow;
+import io.heddle.model.bgp.Announcement;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import java.util.ArrayList;
@@ -12,17 +13,20 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The output of a feature for one key: flows by layer, and problems.
+ * The output of a feature for one key: flows by layer, routes for BGP, and problems.
  *
  * @param decisions what flows decide, by cookie
  */
 public record Emission(
-    Map<Layer, List<Flow>> flows, Map<Long, Decision> decisions, List<Problem> problems) {
+    Map<Layer, List<Flow>> flows,
+    Map<Long, Decision> decisions,
+    List<Announcement> announcements,
+    List<Problem> problems) {
 
   /** Initial capacity; most outputs have one or two flows. */
   private static final int FEW = 2;
 
-  private static final Emission NOTHING = new Emission(Map.of(), Map.of(), List.of());
+  private static final Emission NOTHING = new Emission(Map.of(), Map.of(), List.of(), List.of());
 
   /** Collects the output of a feature. */
   public static final class Sink {
@@ -35,6 +39,7 @@ public record Emission(
 
     private Map<Long, Decision> decisions = Map.of();
 
+    private List<Announcement> announcements = List.of();
     private List<Problem> problems = List.of();
 
     private final Optional<UUID> row;
@@ -69,6 +74,14 @@ public record Emission(
       decisions.put(flow.cookie(), decision);
     }
 
+    /** Adds a route that each member sends to its BGP peers. */
+    public void announce(Announcement announcement) {
+      if (announcements.isEmpty()) {
+        announcements = new ArrayList<>(FEW);
+      }
+      announcements.add(announcement);
+    }
+
     /** Adds a problem of the usual impact: one port, rule or service does not work. */
     public void problem(String kind, String name, String message) {
       problem(Impact.FAILURE, kind, name, message);
@@ -85,9 +98,10 @@ public record Emission(
     }
 
     Emission emission() {
-      return flows.isEmpty() && problems.isEmpty()
+      return flows.isEmpty() && announcements.isEmpty() && problems.isEmpty()
           ? NOTHING
-          : new Emission(byLayer(), Map.copyOf(decisions), List.copyOf(problems));
+          : new Emission(
+              byLayer(), Map.copyOf(decisions), List.copyOf(announcements), List.copyOf(problems));
     }
 
     private Map<Layer, List<Flow>> byLayer() {

@@ -278,6 +278,7 @@ class ArchitectureTest {
                 "io.heddle.northbound.grpc..",
                 "io.heddle.northbound.client..",
                 "io.heddle.northbound.ovsdb..",
+                "io.heddle.northbound.bgp",
                 "io.heddle.v1..",
                 "io.heddle.it..")
             .should()
@@ -286,13 +287,13 @@ class ArchitectureTest {
     rule.check(CLASSES);
   }
 
-  /** gRPC includes a shaded Netty, which the OVSDB server uses too. */
+  /** gRPC includes a shaded Netty, which the OVSDB server and the BGP speaker use too. */
   @Test
   void theOvsdbServerKnowsNettyButNotGrpc() {
     ArchRule rule =
         noClasses()
             .that()
-            .resideInAPackage("io.heddle.northbound.ovsdb..")
+            .resideInAnyPackage("io.heddle.northbound.ovsdb..", "io.heddle.northbound.bgp")
             .should()
             .dependOnClassesThat(
                 resideInAPackage("io.grpc..")

@@ -16,6 +16,7 @@ import io.heddle.model.Progress;
 import io.heddle.model.Reachability;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.activity.LossyTunnels;
+import io.heddle.model.bgp.Announcements;
 import io.heddle.model.ovn.OvnDatabase;
 import io.heddle.model.problem.MatchCheck;
 import io.heddle.model.problem.Problem;
@@ -37,6 +38,7 @@ import io.heddle.northbound.RollingUpgrade;
 import io.heddle.northbound.SilentMembers;
 import io.heddle.northbound.StoreWatch;
 import io.heddle.northbound.access.AccessControl;
+import io.heddle.northbound.bgp.Speaker;
 import io.heddle.northbound.grpc.ApiLimits;
 import io.heddle.northbound.grpc.GrpcServer;
 import io.heddle.northbound.grpc.GrpcSettings;
@@ -151,6 +153,7 @@ public final class PlainController implements AutoCloseable {
   private final RaftStore store;
   private final GuardedStore guarded;
   private final CompileLoop compiler;
+  private final Speaker speaker;
   private final OpenflowSouthbound openflow;
 
   public PlainController(Path data, Ports ports) throws Exception {
@@ -180,7 +183,8 @@ public final class PlainController implements AutoCloseable {
       guarded = part(new GuardedStore(store, analysis, store.messenger()));
       part(new GuardWatch(store, analyzer, problems));
       var history = part(new CommitHistory(store, HISTORY));
-      compiler = part(new CompileLoop(store, Features.ALL, progress, problems));
+      var announcements = new Announcements();
+      compiler = part(new CompileLoop(store, Features.ALL, progress, problems, announcements));
       var reachability = new Reachability();
       reachability.answerBy(new Reach(compiler));
       var membership = store.membership();
@@ -200,6 +204,7 @@ public final class PlainController implements AutoCloseable {
       part(new ChassisDivider(store, membership, pace()));
       part(new RollingUpgrade(store, membership, store.cluster()));
       part(new HostingChassis(store, membership));
+      speaker = part(new Speaker(store, membership, announcements, problems));
       part(new ChassisSwitches(guarded, membership, problems));
       part(new SilentMembers(store.cluster(), problems));
       part(new OverdueCommits(store, membership, problems, Clock.systemUTC()));
@@ -304,6 +309,10 @@ public final class PlainController implements AutoCloseable {
 
   public CompileLoop compiler() {
     return compiler;
+  }
+
+  public Speaker speaker() {
+    return speaker;
   }
 
   public Progress progress() {

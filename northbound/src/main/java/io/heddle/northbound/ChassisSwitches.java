@@ -91,7 +91,7 @@ public final class ChassisSwitches extends LeaderWriter {
   }
 
   @Override
-  void leadershipChanged(boolean leads) {
+  protected void leadershipChanged(boolean leads) {
     unchecked = true;
     if (!leads) {
       problems.replace(SOURCE, List.of());
@@ -99,7 +99,7 @@ public final class ChassisSwitches extends LeaderWriter {
   }
 
   @Override
-  Optional<Transaction> next() {
+  protected Optional<Transaction> next() {
     var snapshot = store.snapshot();
     if (!unchecked || FormatVersion.of(snapshot) < FormatVersion.SUBNET_POOLS) {
       return Optional.empty();

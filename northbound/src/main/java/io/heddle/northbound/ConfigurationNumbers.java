@@ -127,7 +127,7 @@ public final class ConfigurationNumbers extends LeaderWriter {
   }
 
   @Override
-  Optional<Transaction> next() {
+  protected Optional<Transaction> next() {
     if (!founded && store.snapshot().rows(NbGlobal.class).isEmpty()) {
       return Optional.of(Edit.observation(Edit.put(NbGlobal.getDefaultInstance())));
     }

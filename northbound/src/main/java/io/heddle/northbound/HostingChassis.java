@@ -59,7 +59,7 @@ public final class HostingChassis extends LeaderWriter {
   }
 
   @Override
-  void leadershipChanged(boolean leads) {
+  protected void leadershipChanged(boolean leads) {
     unchecked.clear();
     if (leads) {
       unchecked.addAll(all(store.snapshot()));
@@ -68,12 +68,12 @@ public final class HostingChassis extends LeaderWriter {
 
   /** A port may have been deleted at the same time, which refuses the whole transaction. */
   @Override
-  void failed() {
+  protected void failed() {
     unchecked.addAll(all(store.snapshot()));
   }
 
   @Override
-  Optional<Transaction> next() {
+  protected Optional<Transaction> next() {
     var snapshot = store.snapshot();
     if (FormatVersion.of(snapshot) < FormatVersion.HOSTING_CHASSIS) {
       return Optional.empty();

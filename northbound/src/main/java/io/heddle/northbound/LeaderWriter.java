@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Keeps rows up to date that only the leader writes. One transaction is pending at a time, and
  * later changes are in the next one. The object's monitor guards the state of subclasses too.
  */
-abstract class LeaderWriter implements AutoCloseable {
+public abstract class LeaderWriter implements AutoCloseable {
   /** Delay before a failed write is repeated. */
   private static final long RETRY_MILLIS = 500;
 
@@ -34,7 +34,7 @@ abstract class LeaderWriter implements AutoCloseable {
   /**
    * @param subject names the rows in the log
    */
-  LeaderWriter(Store store, Membership membership, String subject) {
+  protected LeaderWriter(Store store, Membership membership, String subject) {
     this.store = store;
     this.membership = membership;
     this.subject = subject;
@@ -45,27 +45,27 @@ abstract class LeaderWriter implements AutoCloseable {
    *
    * @param commits the subclass's subscription, which is closed with this object
    */
-  final void start(Store.Subscription commits) {
+  protected final void start(Store.Subscription commits) {
     subscriptions.add(commits::close);
     subscriptions.add(membership.subscribe(view -> write())::close);
     write();
   }
 
   /** The transaction that is due. Called on the leader with the monitor, while none is pending. */
-  abstract Optional<Transaction> next();
+  protected abstract Optional<Transaction> next();
 
   /** Called with the monitor when this member becomes the leader or ceases to be it. */
-  void leadershipChanged(boolean leads) {}
+  protected void leadershipChanged(boolean leads) {}
 
   /** Called with the monitor when a transaction has failed or was refused. */
-  void failed() {}
+  protected void failed() {}
 
-  final synchronized boolean leading() {
+  protected final synchronized boolean leading() {
     return leading;
   }
 
   /** Writes what is due. Takes no lock for the commit, because the store calls back. */
-  final void write() {
+  protected final void write() {
     due().ifPresent(next -> BackgroundTasks.whenComplete(store.commit(next), this::written));
   }
 

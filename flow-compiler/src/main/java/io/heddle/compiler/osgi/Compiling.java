@@ -15,6 +15,7 @@ import io.heddle.model.Progress;
 import io.heddle.model.Reachability;
 import io.heddle.model.Store;
 import io.heddle.model.activity.LossyTunnels;
+import io.heddle.model.bgp.Announcements;
 import io.heddle.model.problem.MatchCheck;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Snapshot;
@@ -56,10 +57,11 @@ public final class Compiling {
       @Reference Problems problems,
       @Reference LossyTunnels tunnels,
       @Reference MatchCheck language,
+      @Reference Announcements announcements,
       @Reference Reachability reachability,
       @Reference AccessAnalysis analysis) {
     language.readBy(Expression::fault);
-    this.loop = new CompileLoop(store, Features.ALL, progress, problems);
+    this.loop = new CompileLoop(store, Features.ALL, progress, problems, announcements);
     reachability.answerBy(new Reach(loop));
     analysis.answerBy(analyzer);
     this.guards = new GuardWatch(store, analyzer, problems);

@@ -6,6 +6,7 @@ import inet.ipaddr.ipv6.IPv6Address;
 import inet.ipaddr.mac.MACAddress;
 import io.heddle.model.net.PortAddresses.Known;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.stream.Stream;
 
 /**
@@ -42,6 +43,20 @@ public record Address(int bits, long high, long low) {
     long universal = mac.low ^ 0x0200_0000_0000L;
     return new Address(
         IPV6, prefix, universal >>> 24 << 40 | 0xfffe00_0000L | (universal & 0xff_ffff));
+  }
+
+  /** Reads an IP address of 4 or 16 bytes. */
+  public static Address ip(byte[] bytes) {
+    var in = ByteBuffer.wrap(bytes);
+    return bytes.length == Integer.BYTES
+        ? ipv4(Integer.toUnsignedLong(in.getInt()))
+        : new Address(IPV6, in.getLong(), in.getLong());
+  }
+
+  /** Returns the 4, 6 or 16 bytes in network order. */
+  public byte[] bytes() {
+    var all = ByteBuffer.allocate(IPV6 / 8).putLong(high).putLong(low).array();
+    return Arrays.copyOfRange(all, (IPV6 - bits) / 8, all.length);
   }
 
   public boolean isMac() {

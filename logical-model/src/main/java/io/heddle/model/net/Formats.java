@@ -33,6 +33,14 @@ public final class Formats {
           text.equals("discard") || isIpAddress(text)
               ? Optional.empty()
               : wrong(text, "an IP address or \"discard\"");
+      case COMMUNITY ->
+          Community.parse(text).isPresent()
+              ? Optional.empty()
+              : wrong(text, "a community such as 65000:100, 4200000000:1:2 or no-export");
+      case PREFIX_FILTER ->
+          PrefixFilter.isEntry(text)
+              ? Optional.empty()
+              : wrong(text, "of the form [permit|deny] NETWORK [ge LENGTH] [le LENGTH]");
       case OVSDB_TARGET ->
           isTarget(text) ? Optional.empty() : wrong(text, "tcp:ADDRESS:PORT or ssl:ADDRESS:PORT");
     };

@@ -7,6 +7,7 @@ import io.heddle.model.Reachability;
 import io.heddle.model.Readiness;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.activity.OwnActivity;
+import io.heddle.model.bgp.Announcements;
 import io.heddle.model.counter.SwitchCounters;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.MatchCheck;
@@ -67,6 +68,7 @@ public final class SharedBoards {
     context.registerService(SwitchCounters.class, new SwitchCounters(), null);
     context.registerService(Reachability.class, new Reachability(), null);
     context.registerService(AccessAnalysis.class, new AccessAnalysis(), null);
+    context.registerService(Announcements.class, new Announcements(), null);
     context.registerService(LogLevels.class, new LogLevels(), null);
     context.registerService(ListenerTls.class, listenerTls, null);
   }

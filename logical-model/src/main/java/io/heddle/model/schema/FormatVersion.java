@@ -138,6 +138,9 @@ public record FormatVersion(int version, String schema) {
    */
   public static final int HISTORY = 7;
 
+  /** The first version that has {@link io.heddle.v1.BgpPeer} rows and learned routes. */
+  public static final int BGP = 7;
+
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
 

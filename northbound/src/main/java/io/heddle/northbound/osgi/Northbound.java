@@ -10,6 +10,7 @@ import io.heddle.model.Reachability;
 import io.heddle.model.Readiness;
 import io.heddle.model.Store;
 import io.heddle.model.activity.OwnActivity;
+import io.heddle.model.bgp.Announcements;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.counter.SwitchCounters;
 import io.heddle.model.ovn.OvnDatabase;
@@ -34,6 +35,7 @@ import io.heddle.northbound.SilentMembers;
 import io.heddle.northbound.StoreWatch;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.access.AccessException;
+import io.heddle.northbound.bgp.Speaker;
 import io.heddle.northbound.grpc.ApiLimits;
 import io.heddle.northbound.grpc.GrpcServer;
 import io.heddle.northbound.grpc.GrpcSettings;
@@ -130,6 +132,7 @@ public final class Northbound {
   private final HostingChassis hostingChassis;
   private final OvnFollower follower;
   private final ChassisSwitches chassisSwitches;
+  private final Speaker speaker;
   private final ClusterCounters counters;
   private final ClusterActivity activity;
   private final ClusterProblems clusterProblems;
@@ -153,6 +156,7 @@ public final class Northbound {
       @Reference OwnActivity ownActivity,
       @Reference Reachability reachability,
       @Reference AccessAnalysis analysis,
+      @Reference Announcements announcements,
       @Reference LogLevels logLevels,
       @Reference Readiness readiness,
       @Reference ListenerTls listenerTls)
@@ -181,6 +185,7 @@ public final class Northbound {
     this.store = RaftStore.open(store(config, listenerTls));
     this.guarded = new GuardedStore(store, analysis, store.messenger());
     this.upgrade = new RollingUpgrade(store, store.membership(), store.cluster());
+    this.speaker = new Speaker(store, store.membership(), announcements, problems);
     this.counters = new ClusterCounters(switchCounters, store.membership(), store.messenger());
     this.activity =
         new ClusterActivity(
@@ -205,6 +210,7 @@ public final class Northbound {
               readiness::lacking,
               settings);
     } catch (CannotListenException | RuntimeException e) {
+      speaker.close();
       upgrade.close();
       guarded.close();
       store.close();
@@ -216,6 +222,7 @@ public final class Northbound {
     } catch (CannotListenException | RuntimeException e) {
       numbers.close();
       server.close();
+      speaker.close();
       upgrade.close();
       guarded.close();
       store.close();
@@ -316,6 +323,7 @@ public final class Northbound {
 
   @Deactivate
   void stop() {
+    speaker.close();
     server.close();
     ovn.forEach(OvsdbServer::close);
     access.close();

@@ -1,0 +1,32 @@
+package io.heddle.model.bgp;
+
+import java.time.Duration;
+
+/** Limits of BGP. */
+public final class BgpLimits {
+  /** Routes that a member accepts from a peer without {@code max_routes}. */
+  public static final int PEER_ROUTES = 100_000;
+
+  /** Learned routes of all routers together. */
+  public static final int LEARNED_ROUTES = 200_000;
+
+  /** Different sets of next hops that one router learns. */
+  public static final int NEXT_HOP_SETS = 4_096;
+
+  /** Next hops of one route, announced or learned. */
+  public static final int NEXT_HOPS = 64;
+
+  /** Learned routes per transaction. */
+  public static final int ROUTES_AT_ONCE = 100;
+
+  /** The least time between two transactions with learned routes. */
+  public static final Duration WRITE_PAUSE = Duration.ofMillis(20);
+
+  /** How long a peer may take to send its routes after a session has begun. */
+  public static final Duration FIRST_ROUTES = Duration.ofSeconds(120);
+
+  /** The longest pause before a member connects again to a peer whose sessions keep ending. */
+  public static final Duration FLAP_PAUSE = Duration.ofSeconds(60);
+
+  private BgpLimits() {}
+}

@@ -1,0 +1,299 @@
+package io.heddle.northbound.bgp;
+
+import com.google.common.hash.Hashing;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.handler.codec.ByteToMessageDecoder;
+import io.heddle.northbound.bgp.wire.Capabilities;
+import io.heddle.northbound.bgp.wire.Encoding;
+import io.heddle.northbound.bgp.wire.MalformedException;
+import io.heddle.northbound.bgp.wire.Message;
+import io.heddle.northbound.bgp.wire.Message.Notification;
+import io.heddle.northbound.bgp.wire.Messages;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One TCP connection with a peer: the exchange of OPEN messages, and the timers (RFC 4271 section
+ * 8). Members only connect, so connections cannot collide.
+ */
+final class Connection extends ByteToMessageDecoder {
+  /** Called on the speaker's thread; nothing follows {@link #ended}. */
+  interface Events {
+    void established(Agreement agreement);
+
+    /** Gets the messages about routes. */
+    void received(Message message);
+
+    /** All messages that have arrived are read. */
+    void paused();
+
+    /** The connection accepts more messages. */
+    void writable();
+
+    /**
+     * @param notified whether a notification has ended the session, which rules out a graceful
+     *     restart
+     */
+    void ended(String why, boolean notified);
+  }
+
+  /**
+   * The result of the OPEN messages.
+   *
+   * @param identifier this member's BGP identifier
+   * @param peer what the peer supports
+   */
+  record Agreement(int identifier, Encoding sending, Encoding receiving, Capabilities peer) {}
+
+  /** The states of RFC 4271. */
+  enum State {
+    IDLE("Idle"),
+    CONNECT("Connect"),
+    OPEN_SENT("OpenSent"),
+    OPEN_CONFIRM("OpenConfirm"),
+    ESTABLISHED("Established");
+
+    final String text;
+
+    State(String text) {
+      this.text = text;
+    }
+  }
+
+  private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+
+  private final PeerSettings.Transport settings;
+  private final Capabilities own;
+  private final String member;
+  private final Events events;
+  private Optional<Channel> channel = Optional.empty();
+  private Optional<Agreement> agreement = Optional.empty();
+  private Optional<Future<?>> timer = Optional.empty();
+  private State state = State.CONNECT;
+  private int identifier;
+
+  /** In nanoseconds; 0 for none. */
+  private long holdTime;
+
+  private long heard;
+
+  /** When the connection was last seen to accept messages. */
+  private long accepting;
+
+  Connection(PeerSettings.Transport settings, boolean restarted, String member, Events events) {
+    this.settings = settings;
+    this.own = settings.capabilities(restarted);
+    this.member = member;
+    this.events = events;
+  }
+
+  State state() {
+    return state;
+  }
+
+  boolean isWritable() {
+    return state == State.ESTABLISHED && channel.orElseThrow().isWritable();
+  }
+
+  void send(List<byte[]> messages) {
+    if (!messages.isEmpty()) {
+      var all = Unpooled.wrappedBuffer(messages.toArray(byte[][]::new));
+      var open = channel.orElseThrow();
+      // Failures reach exceptionCaught.
+      var unused = open.writeAndFlush(all, open.voidPromise());
+    }
+  }
+
+  /** Ends the connection with a notification, after which the peer drops this member's routes. */
+  void abort(Notification notification, String why) {
+    if (state != State.IDLE && state != State.CONNECT) {
+      var unused =
+          channel
+              .orElseThrow()
+              .writeAndFlush(Unpooled.wrappedBuffer(Messages.notification(notification)));
+    }
+    end(why, true);
+  }
+
+  /** Ends the connection as a restart does. */
+  void close(String why) {
+    end(why, false);
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    channel = Optional.of(context.channel());
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext context) {
+    if (state != State.CONNECT) {
+      var unused = context.close();
+      return;
+    }
+    var local = ((InetSocketAddress) context.channel().localAddress()).getAddress().getAddress();
+    // Any number will do that differs from those of the other speakers in the AS (RFC 6286).
+    identifier =
+        local.length == Integer.BYTES
+            ? ByteBuffer.wrap(local).getInt()
+            : 1 << 24
+                | Hashing.murmur3_32_fixed()
+                        .newHasher()
+                        .putBytes(local)
+                        .putUnencodedChars(member)
+                        .hash()
+                        .asInt()
+                    >>> 1;
+    state = State.OPEN_SENT;
+    hold(settings.holdTime());
+    send(
+        List.of(
+            Messages.open(
+                new Message.Open(settings.localAs(), settings.holdTime(), identifier, own))));
+  }
+
+  @Override
+  protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+    try {
+      if (state == State.IDLE) {
+        in.skipBytes(in.readableBytes());
+      } else if (in.readableBytes() >= Messages.HEADER) {
+        int length = Messages.length(in.nioBuffer(in.readerIndex(), Messages.HEADER));
+        if (in.readableBytes() >= length) {
+          heard = System.nanoTime();
+          var encoding = agreement.map(Agreement::receiving).orElse(Encoding.NONE);
+          received(Messages.read(in.readSlice(length).nioBuffer(), encoding));
+        }
+      }
+    } catch (MalformedException e) {
+      abort(e.notification(), e.getMessage());
+    }
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+    super.channelReadComplete(context);
+    if (state == State.ESTABLISHED) {
+      events.paused();
+    }
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    accepting = System.nanoTime();
+    if (isWritable()) {
+      events.writable();
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) throws Exception {
+    super.channelInactive(context);
+    close("the peer closed the connection");
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable fault) {
+    if (!(fault instanceof IOException)) {
+      LOG.error("the BGP session with {} failed", settings, fault);
+    }
+    close(reason(fault));
+  }
+
+  /** The message of a fault, without the system call that the native transport puts first. */
+  static String reason(Throwable fault) {
+    return Objects.toString(fault.getMessage(), fault.toString())
+        .replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "");
+  }
+
+  private void received(Message message) throws MalformedException {
+    if (message instanceof Notification notification) {
+      end("the peer reported: " + notification, true);
+    } else if (state == State.OPEN_SENT && message instanceof Message.Open open) {
+      opened(open);
+    } else if (state == State.OPEN_CONFIRM && message instanceof Message.Keepalive) {
+      state = State.ESTABLISHED;
+      events.established(agreement.orElseThrow());
+    } else if (state != State.ESTABLISHED || message instanceof Message.Open) {
+      // The subcodes of RFC 6608 follow the order of the states.
+      throw new MalformedException(
+          Notification.STATE,
+          state.ordinal() - 1,
+          "it sent an unexpected message in the state " + state.text);
+    } else {
+      events.received(message);
+    }
+  }
+
+  private void opened(Message.Open open) throws MalformedException {
+    if (open.as() != settings.peerAs()) {
+      throw new MalformedException(
+          Notification.OPEN,
+          2,
+          "it is in AS " + open.as() + ", but peer_as is " + settings.peerAs());
+    }
+    if (settings.internal() && open.identifier() == identifier) {
+      throw new MalformedException(
+          Notification.OPEN, 3, "its BGP identifier is this member's address");
+    }
+    var peer = open.capabilities();
+    var sending = own.towards(peer, settings.internal());
+    if (sending.families().isEmpty()) {
+      throw new MalformedException(Notification.OPEN, 7, "it has none of the row's families");
+    }
+    agreement =
+        Optional.of(
+            new Agreement(identifier, sending, peer.towards(own, settings.internal()), peer));
+    state = State.OPEN_CONFIRM;
+    hold(Math.min(settings.holdTime(), open.holdTime()));
+    send(List.of(Messages.keepalive()));
+  }
+
+  private void hold(int seconds) {
+    timer.ifPresent(running -> running.cancel(false));
+    holdTime = TimeUnit.SECONDS.toNanos(seconds);
+    heard = System.nanoTime();
+    accepting = heard;
+    if (seconds > 0) {
+      var thread = channel.orElseThrow().eventLoop();
+      timer =
+          Optional.of(
+              thread.scheduleAtFixedRate(
+                  this::tick, holdTime / 3, holdTime / 3, TimeUnit.NANOSECONDS));
+    }
+  }
+
+  private void tick() {
+    long now = System.nanoTime();
+    boolean accepts = channel.orElseThrow().isWritable();
+    accepting = accepts ? now : accepting;
+    if (now - heard >= holdTime) {
+      abort(new Notification(Notification.HOLD_TIMER, 0), "it sent nothing for the hold time");
+    } else if (now - accepting >= 2 * holdTime) {
+      // RFC 9687
+      close("it read nothing for twice the hold time");
+    } else if (accepts && state != State.OPEN_SENT) {
+      send(List.of(Messages.keepalive()));
+    }
+  }
+
+  private void end(String why, boolean notified) {
+    if (state != State.IDLE) {
+      state = State.IDLE;
+      timer.ifPresent(running -> running.cancel(false));
+      var unused = channel.map(Channel::close);
+      events.ended(why, notified);
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package io.heddle.northbound.bgp;
+
+import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.socket.SocketProtocolFamily;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import io.heddle.model.BackgroundTasks;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The speaker's only thread, and its TCP connections. Java cannot sign segments, so this uses
+ * Netty's native transport where that can be loaded.
+ */
+final class Connector implements AutoCloseable {
+  private static final int CONNECT_MILLIS = 10_000;
+
+  /** Class selector 6, as for all routing protocols (RFC 4594). */
+  private static final int NETWORK_CONTROL = 0xc0;
+
+  private static final int LONGEST_KEY = 80;
+
+  private final boolean nativeSockets = Epoll.isAvailable();
+  private final EventLoopGroup group =
+      new MultiThreadIoEventLoopGroup(
+          1,
+          BackgroundTasks.daemon("heddle-bgp"),
+          nativeSockets ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+
+  EventLoop thread() {
+    return group.next();
+  }
+
+  /**
+   * @throws IOException if this machine cannot make such a connection
+   */
+  ChannelFuture connect(PeerSettings.Transport to, ChannelHandler handler) throws IOException {
+    var remote = InetAddress.getByAddress(to.address().bytes());
+    // The key must be set for the address family of the socket.
+    var family = to.address().isIpv4() ? SocketProtocolFamily.INET : SocketProtocolFamily.INET6;
+    ChannelFactory<Channel> sockets =
+        () -> nativeSockets ? new EpollSocketChannel(family) : new NioSocketChannel();
+    var bootstrap =
+        new Bootstrap()
+            .group(group)
+            .channelFactory(sockets)
+            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+            .option(ChannelOption.TCP_NODELAY, true)
+            .option(ChannelOption.IP_TOS, NETWORK_CONTROL)
+            .handler(handler);
+    if (!to.password().isEmpty()) {
+      bootstrap.option(EpollChannelOption.TCP_MD5SIG, Map.of(remote, key(to.password())));
+    }
+    if (!to.localAddresses().isEmpty()) {
+      bootstrap.localAddress(local(to), 0);
+    }
+    return bootstrap.connect(remote, to.port());
+  }
+
+  /** Closes all connections without a notification, so that peers keep the routes. */
+  @Override
+  public void close() {
+    group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
+  }
+
+  private byte[] key(String password) throws IOException {
+    if (!nativeSockets) {
+      throw new IOException(
+          "passwords need a native library, which cannot be loaded: "
+              + Epoll.unavailabilityCause());
+    }
+    var key = password.getBytes(StandardCharsets.UTF_8);
+    if (key.length > LONGEST_KEY) {
+      throw new IOException("the password has more than " + LONGEST_KEY + " bytes");
+    }
+    return key;
+  }
+
+  private static InetAddress local(PeerSettings.Transport to) throws IOException {
+    for (var address : to.localAddresses()) {
+      var candidate = InetAddress.getByAddress(address.bytes());
+      if (address.bits() == to.address().bits()
+          && (candidate.isLoopbackAddress()
+              || NetworkInterface.getByInetAddress(candidate) != null)) {
+        return candidate;
+      }
+    }
+    throw new IOException("its machine has none of the local_addresses");
+  }
+}

@@ -1,0 +1,149 @@
+package io.heddle.northbound.bgp;
+
+import io.heddle.model.bgp.AddressFamily;
+import io.heddle.model.bgp.BgpLimits;
+import io.heddle.model.bgp.Destination;
+import io.heddle.model.bgp.Nlri;
+import io.heddle.northbound.bgp.wire.Message;
+import io.heddle.northbound.bgp.wire.Message.Entry;
+import io.heddle.northbound.bgp.wire.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
+
+/** The routes of one peer (Adj-RIB-In). They outlast its sessions during a graceful restart. */
+final class InboundRoutes {
+  private final UUID peer;
+  private final ReceivedRoutes all;
+
+  /** The routes, by key and path identifier. */
+  private final Set<Entry> entries = new HashSet<>();
+
+  /** Those that the current session has not confirmed. */
+  private final Set<Entry> stale = new HashSet<>();
+
+  private PeerSettings settings;
+  private boolean overflowed;
+
+  InboundRoutes(UUID peer, PeerSettings settings, ReceivedRoutes all) {
+    this.peer = peer;
+    this.settings = settings;
+    this.all = all;
+  }
+
+  int size() {
+    return entries.size();
+  }
+
+  /** Whether routes were ignored because of the limit. */
+  boolean hasOverflowed() {
+    return overflowed;
+  }
+
+  /** Notes that the peer will send all routes again. */
+  void expectAll() {
+    overflowed = false;
+  }
+
+  /** Drops the routes that new settings do not allow. */
+  void configure(PeerSettings now) {
+    if (!now.transport().vrf().equals(settings.transport().vrf())) {
+      clear();
+    }
+    settings = now;
+    removeIf(entry -> !passes(entry.nlri()));
+    removeIf(entry -> entries.size() > now.maxRoutes());
+  }
+
+  /**
+   * @param identifier this member's BGP identifier
+   */
+  void apply(Message.Update update, int identifier) {
+    update.withdrawn().forEach(entry -> remove(key(entry)));
+    for (var reach : update.reached()) {
+      boolean loop = isLoop(reach.path(), identifier);
+      for (var entry : reach.entries()) {
+        if (loop || !passes(entry.nlri())) {
+          remove(key(entry));
+        } else {
+          put(entry, reach.path());
+        }
+      }
+    }
+  }
+
+  /** Keeps the routes of these families for now, and drops the others. */
+  void markStale(Set<AddressFamily> kept) {
+    retain(kept);
+    stale.addAll(entries);
+  }
+
+  void retain(Set<AddressFamily> families) {
+    removeIf(entry -> !families.contains(entry.nlri().family()));
+  }
+
+  void dropStale(Set<AddressFamily> families) {
+    if (!stale.isEmpty()) {
+      removeIf(entry -> families.contains(entry.nlri().family()) && stale.contains(entry));
+    }
+  }
+
+  void clear() {
+    retain(Set.of());
+  }
+
+  private boolean isLoop(Path path, int identifier) {
+    return path.asPath().contains(settings.transport().localAs())
+        || path.originator().equals(OptionalInt.of(identifier));
+  }
+
+  private boolean passes(Nlri nlri) {
+    return nlri.subnet().map(settings.learnFilter()::passes).orElse(true);
+  }
+
+  private void put(Entry entry, Path path) {
+    var key = key(entry);
+    var destination = destination(key);
+    if (!entries.contains(key)) {
+      if (entries.size() >= settings.maxRoutes()) {
+        overflowed = true;
+        return;
+      }
+      // A change of a destination costs as much as it has paths.
+      if (all.of(destination).stream().filter(route -> route.peer().equals(peer)).count()
+          >= BgpLimits.NEXT_HOPS) {
+        return;
+      }
+      entries.add(key);
+    }
+    stale.remove(key);
+    all.put(destination, new ReceivedRoutes.Received(peer, entry.pathId(), entry.nlri(), path));
+  }
+
+  private void removeIf(Predicate<Entry> unwanted) {
+    for (var key : List.copyOf(entries)) {
+      if (unwanted.test(key)) {
+        remove(key);
+      }
+    }
+    all.publish();
+  }
+
+  private void remove(Entry key) {
+    if (entries.remove(key)) {
+      stale.remove(key);
+      all.remove(destination(key), peer, key.pathId());
+    }
+  }
+
+  private Destination destination(Entry key) {
+    return new Destination(settings.transport().vrf(), key.nlri());
+  }
+
+  private static Entry key(Entry entry) {
+    return new Entry(entry.nlri().key(), entry.pathId());
+  }
+}

@@ -1,0 +1,368 @@
+package io.heddle.northbound.bgp;
+
+import com.google.common.collect.Sets;
+import com.google.protobuf.util.Timestamps;
+import io.heddle.model.bgp.AddressFamily;
+import io.heddle.model.bgp.Announcements;
+import io.heddle.model.bgp.BgpLimits;
+import io.heddle.model.bgp.Destination;
+import io.heddle.northbound.bgp.Connection.Agreement;
+import io.heddle.northbound.bgp.wire.Capabilities;
+import io.heddle.northbound.bgp.wire.Message;
+import io.heddle.northbound.bgp.wire.Message.Notification;
+import io.heddle.northbound.bgp.wire.Messages;
+import io.heddle.northbound.bgp.wire.UpdateWriter;
+import io.heddle.v1.BgpSession;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps a session with one peer, and exchanges routes in it. Only for the speaker's thread. */
+final class Peer implements Connection.Events {
+  /**
+   * What all peers share.
+   *
+   * @param outdated whether this member may lack commits
+   * @param changed called when a peer's state or problems have changed
+   */
+  record Context(
+      String member,
+      Connector connector,
+      Announcements announcements,
+      ReceivedRoutes received,
+      BooleanSupplier outdated,
+      Runnable changed) {}
+
+  private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
+  private static final int ADMINISTRATIVE_SHUTDOWN = 2;
+  private static final int DECONFIGURED = 3;
+
+  private final Context context;
+  private final InboundRoutes inbound;
+  private final BgpSession.Builder status = BgpSession.newBuilder();
+
+  /** Families in which the peer has yet to send all its routes. */
+  private final Set<AddressFamily> awaited = new HashSet<>();
+
+  private PeerSettings settings;
+  private Optional<Connection> connection = Optional.empty();
+  private Optional<Session> session = Optional.empty();
+  private Optional<Future<?>> retry = Optional.empty();
+  private Optional<Future<?>> expiry = Optional.empty();
+  private Optional<String> malformed = Optional.empty();
+  private boolean settled;
+  private boolean sending;
+
+  /** Short sessions in a row. */
+  private int flaps;
+
+  /**
+   * @param unfinished families without an end-of-RIB marker so far
+   */
+  private record Session(
+      Agreement agreement, OutboundRoutes outbound, Set<AddressFamily> unfinished, long begun) {}
+
+  Peer(UUID uuid, PeerSettings settings, Context context) {
+    this.settings = settings;
+    this.context = context;
+    this.inbound = new InboundRoutes(uuid, settings, context.received());
+    status.setSince(Timestamps.now());
+    expireAfter(Duration.ofSeconds(settings.transport().restartTime()));
+    connectAfter(Duration.ZERO);
+  }
+
+  /** Whether the peer has sent all its routes once, or has had its time for that. */
+  boolean isSettled() {
+    return settled || !settings.enabled();
+  }
+
+  void configure(PeerSettings now) {
+    var before = settings;
+    settings = now;
+    boolean learnsOthers =
+        !now.learnFilter().equals(before.learnFilter()) || now.maxRoutes() != before.maxRoutes();
+    if (!now.enabled()) {
+      stop(ADMINISTRATIVE_SHUTDOWN);
+    } else if (!now.transport().equals(before.transport()) || !before.enabled()) {
+      if (!now.transport().address().equals(before.transport().address())) {
+        stop(DECONFIGURED);
+      }
+      reconnect();
+    } else if (learnsOthers) {
+      requestAll();
+    }
+    if (!now.equals(before)) {
+      inbound.configure(now);
+    }
+    session.ifPresent(
+        open -> open.outbound().configure(now.export(), context.outdated().getAsBoolean()));
+    writable();
+  }
+
+  /** Applies a change of {@link Context#outdated}. */
+  void reconsider() {
+    configure(settings);
+  }
+
+  void remove() {
+    stop(DECONFIGURED);
+  }
+
+  void announce(Set<Destination> changed) {
+    session.ifPresent(open -> open.outbound().changed(changed));
+    writable();
+  }
+
+  BgpSession status() {
+    return status
+        .setPeer(settings.name())
+        .setAddress(settings.transport().address().toString())
+        .setPeerAs((int) settings.transport().peerAs())
+        .setState(connection.map(Connection::state).orElse(Connection.State.IDLE).text)
+        .setAnnounced(session.map(open -> open.outbound().size()).orElse(0))
+        .setReceived(inbound.size())
+        .build();
+  }
+
+  /** The faults of this member's session, each with its remedy. */
+  List<String> faults() {
+    var faults = new ArrayList<String>();
+    if (settings.enabled() && session.isEmpty() && !status.getLastError().isEmpty()) {
+      faults.add(
+          "has no session: "
+              + status.getLastError()
+              + "; check the address, AS numbers and password here and at the peer");
+    }
+    if (inbound.hasOverflowed()) {
+      faults.add(
+          "ignores routes beyond the first "
+              + settings.maxRoutes()
+              + "; set learn_filter, or raise max_routes");
+    }
+    malformed.ifPresent(
+        why ->
+            faults.add("ignored the routes of an update: " + why + "; check the peer's software"));
+    return faults;
+  }
+
+  @Override
+  public void established(Agreement agreement) {
+    var families = agreement.sending().families();
+    var outbound =
+        new OutboundRoutes(
+            context.announcements(),
+            settings,
+            agreement.sending(),
+            context.outdated().getAsBoolean());
+    session =
+        Optional.of(new Session(agreement, outbound, new HashSet<>(families), System.nanoTime()));
+    malformed = Optional.empty();
+    awaited.clear();
+    awaited.addAll(families);
+    inbound.expectAll();
+    inbound.retain(
+        Sets.intersection(
+            families, restart(agreement).map(Capabilities.Restart::forwarding).orElse(Set.of())));
+    expireAfter(BgpLimits.FIRST_ROUTES);
+    status.setEstablishments(status.getEstablishments() + 1).setSince(Timestamps.now());
+    status.addAllCapabilities(capabilities(agreement));
+    LOG.info("BGP session with {} established", settings.name());
+    context.changed().run();
+    writable();
+  }
+
+  @Override
+  public void received(Message message) {
+    var open = session.orElseThrow();
+    if (message instanceof Message.Update update) {
+      boolean overflowed = inbound.hasOverflowed();
+      inbound.apply(update, open.agreement().identifier());
+      status.setUpdatesReceived(status.getUpdatesReceived() + 1);
+      update.fault().ifPresent(this::report);
+      if (inbound.hasOverflowed() != overflowed) {
+        context.changed().run();
+      }
+    } else if (message instanceof Message.EndOfRib end) {
+      context.received().publish();
+      inbound.dropStale(Set.of(end.family()));
+      if (awaited.remove(end.family()) && awaited.isEmpty()) {
+        expire();
+      }
+    } else if (message instanceof Message.Refresh refresh) {
+      open.outbound().refresh(refresh.family());
+      writable();
+    }
+  }
+
+  @Override
+  public void paused() {
+    context.received().publish();
+    // The gap keeps a peer whose routes hover at the limit from being asked again and again.
+    if (inbound.hasOverflowed() && inbound.size() < settings.maxRoutes() * 9L / 10) {
+      requestAll();
+      context.changed().run();
+    }
+  }
+
+  /** Sends one batch in each turn of the thread, so that other peers and the timers get theirs. */
+  @Override
+  public void writable() {
+    if (!sending && session.isPresent()) {
+      sending = true;
+      context.connector().thread().execute(this::send);
+    }
+  }
+
+  @Override
+  public void ended(String why, boolean notified) {
+    connection = Optional.empty();
+    context.received().publish();
+    if (session.isPresent() || !why.equals(status.getLastError())) {
+      LOG.warn("No BGP session with {}: {}", settings.name(), why);
+    }
+    status.setLastError(why).clearCapabilities();
+    var pause = session.map(open -> lost(open, notified)).orElse(settings.connectRetry());
+    session = Optional.empty();
+    connectAfter(pause);
+    context.changed().run();
+  }
+
+  /** Keeps or drops the routes of a session, and returns the pause before the next one. */
+  private Duration lost(Session open, boolean notified) {
+    status.setSince(Timestamps.now());
+    var restart = restart(open.agreement()).filter(offered -> !notified);
+    // Routes that were stale already do not outlast a second restart (RFC 4724 section 4.2).
+    inbound.dropStale(settings.transport().families());
+    inbound.markStale(restart.map(Capabilities.Restart::families).orElse(Set.of()));
+    expireAfter(Duration.ofSeconds(restart.map(Capabilities.Restart::seconds).orElse(0)));
+    boolean brief = System.nanoTime() - open.begun() < BgpLimits.FLAP_PAUSE.toNanos();
+    flaps = brief ? Math.min(flaps + 1, Byte.SIZE) : 0;
+    return Collections.min(List.of(Duration.ofMillis(500L << flaps), BgpLimits.FLAP_PAUSE));
+  }
+
+  private Optional<Capabilities.Restart> restart(Agreement agreement) {
+    return agreement.peer().restart().filter(offered -> settings.transport().restartTime() > 0);
+  }
+
+  private List<String> capabilities(Agreement agreement) {
+    var names = new ArrayList<String>();
+    agreement.sending().families().stream().sorted().map(AddressFamily::text).forEach(names::add);
+    if (!agreement.sending().withPathIds().isEmpty()) {
+      names.add("add-path");
+    }
+    restart(agreement).ifPresent(offered -> names.add("graceful-restart"));
+    return names;
+  }
+
+  private void report(String fault) {
+    status.setUpdatesMalformed(status.getUpdatesMalformed() + 1);
+    if (malformed.isEmpty()) {
+      LOG.warn("BGP peer {} sent a malformed update: {}", settings.name(), fault);
+      malformed = Optional.of(fault);
+      context.changed().run();
+    }
+  }
+
+  private void send() {
+    sending = false;
+    if (session.isEmpty() || !connection.orElseThrow().isWritable()) {
+      return;
+    }
+    var open = session.get();
+    var messages = new ArrayList<>(open.outbound().next());
+    status.setUpdatesSent(status.getUpdatesSent() + messages.size());
+    if (open.outbound().hasPending()) {
+      writable();
+    } else {
+      open.unfinished().stream().sorted().map(UpdateWriter::endOfRib).forEach(messages::add);
+      open.unfinished().clear();
+    }
+    connection.orElseThrow().send(messages);
+  }
+
+  /** Makes the peer send all its routes again. */
+  private void requestAll() {
+    inbound.expectAll();
+    if (session.isPresent() && session.get().agreement().peer().refresh()) {
+      var families = session.get().agreement().sending().families();
+      connection.orElseThrow().send(families.stream().map(Messages::refresh).toList());
+    } else if (session.isPresent()) {
+      reconnect();
+    }
+  }
+
+  private void reconnect() {
+    connection.ifPresent(open -> open.close("its settings have changed"));
+    flaps = 0;
+    status.clearLastError();
+    connectAfter(Duration.ofMillis(100));
+  }
+
+  private void stop(int reason) {
+    connection.ifPresent(
+        open ->
+            open.abort(new Notification(Notification.CEASE, reason), "it is disabled or deleted"));
+    retry.ifPresent(waiting -> waiting.cancel(false));
+    inbound.clear();
+    inbound.expectAll();
+    malformed = Optional.empty();
+    expire();
+  }
+
+  private void connectAfter(Duration pause) {
+    retry.ifPresent(waiting -> waiting.cancel(false));
+    retry = Optional.of(after(pause, this::connect));
+  }
+
+  private void connect() {
+    if (!settings.enabled() || connection.isPresent()) {
+      return;
+    }
+    var next =
+        new Connection(
+            settings.transport(), status.getEstablishments() == 0, context.member(), this);
+    connection = Optional.of(next);
+    try {
+      var unused =
+          context
+              .connector()
+              .connect(settings.transport(), next)
+              .addListener(
+                  attempt -> {
+                    if (!attempt.isSuccess()) {
+                      next.close(Connection.reason(attempt.cause()));
+                    }
+                  });
+    } catch (IOException e) {
+      next.close(Connection.reason(e));
+    }
+  }
+
+  private void expireAfter(Duration time) {
+    expiry.ifPresent(waiting -> waiting.cancel(false));
+    expiry = Optional.of(after(time, this::expire));
+  }
+
+  /** Stops waiting for the peer's routes. */
+  private void expire() {
+    expiry.ifPresent(waiting -> waiting.cancel(false));
+    inbound.dropStale(Set.of(AddressFamily.values()));
+    settled = true;
+    context.changed().run();
+  }
+
+  private Future<?> after(Duration time, Runnable task) {
+    return context.connector().thread().schedule(task, time.toMillis(), TimeUnit.MILLISECONDS);
+  }
+}

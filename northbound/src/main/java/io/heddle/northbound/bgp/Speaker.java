@@ -1,0 +1,234 @@
+package io.heddle.northbound.bgp;
+
+import io.heddle.model.BackgroundTasks;
+import io.heddle.model.Membership;
+import io.heddle.model.Store;
+import io.heddle.model.bgp.Announcements;
+import io.heddle.model.bgp.Destination;
+import io.heddle.model.problem.Impact;
+import io.heddle.model.problem.Problem;
+import io.heddle.model.problem.Problems;
+import io.heddle.model.state.Change;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.BgpPeer;
+import io.heddle.v1.BgpSession;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The BGP speaker of a member. It has a session with each {@code BgpPeer}, announces all routes
+ * that the rows ask for, and collects the peers' routes. It passes no route from one peer to
+ * another. It has no thread until there is a peer.
+ */
+public final class Speaker implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Speaker.class);
+  private static final String SOURCE = "bgp";
+  private static final long RETRY_MILLIS = 500;
+
+  private final Store store;
+  private final Membership membership;
+  private final Announcements announcements;
+  private final Problems problems;
+  private final ReceivedRoutes received = new ReceivedRoutes();
+  private final Store.Subscription commits;
+  private final Membership.Subscription views;
+
+  /**
+   * Peers drop the routes that a restarted member does not repeat, so it waits for this revision.
+   */
+  private volatile long needed = Long.MAX_VALUE;
+
+  // Guarded by this.
+  private Optional<Connector> connector = Optional.empty();
+  private boolean started;
+  private boolean closed;
+
+  // Only for the connector's thread.
+  private final Map<UUID, Peer> peers = new HashMap<>();
+  private boolean configuring;
+
+  public Speaker(
+      Store store, Membership membership, Announcements announcements, Problems problems) {
+    this.store = store.valid();
+    this.membership = membership;
+    this.announcements = announcements;
+    this.problems = problems;
+    announcements.listen(this::compiled);
+    this.commits = this.store.subscribe(this::committed);
+    this.views = membership.subscribe(view -> run(() -> peers.values().forEach(Peer::reconsider)));
+    catchUp();
+  }
+
+  public ReceivedRoutes received() {
+    return received;
+  }
+
+  public Announcements announcements() {
+    return announcements;
+  }
+
+  /**
+   * This member's sessions, by the name of the peer; none if the speaker does not answer in time.
+   */
+  public List<BgpSession> sessions() {
+    var answer = new CompletableFuture<List<BgpSession>>();
+    Runnable reading =
+        () ->
+            answer.complete(
+                peers.values().stream()
+                    .map(Peer::status)
+                    .sorted(Comparator.comparing(BgpSession::getPeer))
+                    .toList());
+    return run(reading)
+        ? answer.completeOnTimeout(List.of(), 1, TimeUnit.SECONDS).join()
+        : List.of();
+  }
+
+  /** Ends the sessions as a restart does, so that peers keep the routes. */
+  @Override
+  public void close() {
+    Optional<Connector> running;
+    synchronized (this) {
+      closed = true;
+      running = connector;
+    }
+    announcements.listen(changed -> {});
+    commits.close();
+    views.close();
+    running.ifPresent(Connector::close);
+    problems.replace(SOURCE, List.of());
+  }
+
+  private void catchUp() {
+    BackgroundTasks.whenComplete(
+        store.fresh(),
+        (snapshot, failure) -> {
+          if (failure == null) {
+            needed = snapshot.revision();
+            start();
+          } else if (!isClosed()) {
+            LOG.debug("the speaker waits for the cluster", failure);
+            CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS)
+                .execute(this::catchUp);
+          }
+        });
+  }
+
+  private synchronized boolean isClosed() {
+    return closed;
+  }
+
+  private void start() {
+    synchronized (this) {
+      if (started || announcements.revision() < needed) {
+        return;
+      }
+      started = true;
+    }
+    follow();
+  }
+
+  private void compiled(Set<Destination> changed) {
+    start();
+    if (!changed.isEmpty()) {
+      run(() -> peers.values().forEach(peer -> peer.announce(changed)));
+    }
+  }
+
+  private void committed(Snapshot after, List<Change> changes) {
+    if (changes.stream().anyMatch(change -> change.kind().type() == BgpPeer.class)) {
+      // The first peer loads a native library, which must not delay the store.
+      ForkJoinPool.commonPool().execute(this::follow);
+    }
+  }
+
+  private void follow() {
+    boolean wanted = !store.snapshot().rows(BgpPeer.class).isEmpty();
+    synchronized (this) {
+      if (!started || closed) {
+        return;
+      }
+      if (wanted && connector.isEmpty()) {
+        connector = Optional.of(new Connector());
+      }
+    }
+    if (!run(this::configure)) {
+      received.complete();
+    }
+  }
+
+  /** Runs a task on the speaker's thread; false if there is none. */
+  private synchronized boolean run(Runnable task) {
+    if (closed || connector.isEmpty()) {
+      return false;
+    }
+    connector.get().thread().execute(task);
+    return true;
+  }
+
+  private void configure() {
+    var rows = store.snapshot().rows(BgpPeer.class);
+    configuring = true;
+    for (var uuid : List.copyOf(peers.keySet())) {
+      if (!rows.containsKey(uuid)) {
+        peers.remove(uuid).remove();
+      }
+    }
+    rows.forEach(
+        (uuid, row) -> {
+          var settings = PeerSettings.of(row.as(BgpPeer.class));
+          if (peers.containsKey(uuid)) {
+            peers.get(uuid).configure(settings);
+          } else {
+            peers.put(uuid, new Peer(uuid, settings, context()));
+          }
+        });
+    configuring = false;
+    changed();
+  }
+
+  private synchronized Peer.Context context() {
+    return new Peer.Context(
+        membership.view().self(),
+        connector.orElseThrow(),
+        announcements,
+        received,
+        () -> !membership.view().majority(),
+        this::changed);
+  }
+
+  private void changed() {
+    if (configuring || isClosed()) {
+      return;
+    }
+    if (peers.values().stream().allMatch(Peer::isSettled)) {
+      received.complete();
+    }
+    var found = new ArrayList<Problem>();
+    var member = "member " + membership.view().self() + " ";
+    peers.forEach(
+        (uuid, peer) ->
+            peer.faults()
+                .forEach(
+                    fault ->
+                        found.add(
+                            new Problem(
+                                "BgpPeer",
+                                peer.status().getPeer(),
+                                member + fault,
+                                Impact.FAILURE,
+                                Optional.of(uuid)))));
+    problems.replace(SOURCE, found);
+  }
+}
