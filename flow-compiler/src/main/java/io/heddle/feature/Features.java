@@ -8,6 +8,7 @@ import io.heddle.feature.announcement.AddressAnnouncements;
 import io.heddle.feature.balancer.RouterServices;
 import io.heddle.feature.balancer.SwitchServices;
 import io.heddle.feature.bfd.WatchedNextHops;
+import io.heddle.feature.bgp.RouteAnnouncements;
 import io.heddle.feature.delegation.PrefixDelegation;
 import io.heddle.feature.dhcp.Dhcp;
 import io.heddle.feature.dhcp.MachineClients;
@@ -43,6 +44,7 @@ import io.heddle.feature.l2.SwitchLinks;
 import io.heddle.feature.l2.SwitchPipeline;
 import io.heddle.feature.l2.UnknownRequests;
 import io.heddle.feature.l2.VlanTags;
+import io.heddle.feature.l3.LearnedRoutes;
 import io.heddle.feature.l3.Martians;
 import io.heddle.feature.l3.RemoteNextHops;
 import io.heddle.feature.l3.RouterPipeline;
@@ -165,6 +167,8 @@ public final class Features {
           new Martians(),
           new RouterPorts(),
           new StaticRoutes(),
+          new LearnedRoutes(),
+          new RouteAnnouncements(),
           new SymmetricReplies(),
           new WatchedNextHops(),
           new RouterPolicies(),

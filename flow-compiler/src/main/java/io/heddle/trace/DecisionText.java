@@ -3,6 +3,7 @@ package io.heddle.trace;
 import io.heddle.model.schema.Row;
 import io.heddle.plan.Decision;
 import io.heddle.v1.Acl;
+import io.heddle.v1.LearnedRoute;
 import io.heddle.v1.Nat;
 import io.heddle.v1.Qos;
 import java.util.TreeMap;
@@ -47,6 +48,9 @@ final class DecisionText {
               .map(e -> ", " + e.getKey() + " " + Integer.toUnsignedString(e.getValue()))
               .collect(Collectors.joining())
           + ")";
+    }
+    if (row.value() instanceof LearnedRoute route) {
+      return "route to " + route.getIpPrefix() + ", learned by BGP";
     }
     if (row.value() instanceof Nat nat) {
       return NAT + nat.getType() + " " + nat.getLogicalIp() + " as " + nat.getExternalIp();

@@ -72,7 +72,7 @@ public final class LocalBackends {
   }
 
   /** The chassis with back ends of a load balancer; none if it uses all back ends anyway. */
-  static Set<UUID> hosts(UUID loadBalancer, Reads network) {
+  public static Set<UUID> hosts(UUID loadBalancer, Reads network) {
     return are(network.get(LoadBalancer.class, loadBalancer).orElseThrow())
         ? Set.copyOf(network.ask(new HostsOf(loadBalancer)).values())
         : Set.of();

@@ -21,10 +21,12 @@ import io.heddle.v1.Chassis;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.HaChassis;
 import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LostGateway;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -145,6 +147,43 @@ public final class Gateways {
           !network.index(GatewayChassis.class, "chassis_name", name).isEmpty()
               || !network.index(HaChassis.class, "chassis_name", name).isEmpty();
       return named && network.ask(new ChassisKey(chassis)) <= WatchPort.MOST;
+    }
+  }
+
+  /**
+   * Whether a gateway has failed, so that routes avoid it: another gateway does not reach it, and
+   * more chassis miss it than miss that one. So a host that is cut off itself condemns no other.
+   */
+  public record Failed(UUID chassis) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      var reports = reports(chassis, network);
+      return reports.stream()
+          .flatMap(uuid -> network.get(LostGateway.class, uuid).stream())
+          .map(report -> UUID.fromString(report.getChassis()))
+          .anyMatch(
+              other ->
+                  network.ask(new Watched(other))
+                      && reports(other, network).size() < reports.size());
+    }
+
+    private static Set<UUID> reports(UUID lost, Reads network) {
+      return network.index(LostGateway.class, "gateway", lost.toString());
+    }
+  }
+
+  /** The chassis on which packets pass a router's port now; empty if they do on all, or on none. */
+  public record Active(UUID routerPort) implements Query<Optional<UUID>> {
+    @Override
+    public Optional<UUID> answer(Reads network) {
+      var all = network.ask(new PlaceOf(routerPort)).chassis();
+      return all.size() < 2
+          ? all.stream().findFirst()
+          : GatewayChoice.of(
+                  routerPort,
+                  network.get(LogicalRouterPort.class, routerPort).orElseThrow(),
+                  network)
+              .active(network);
     }
   }
 

@@ -60,20 +60,42 @@ record NextHops(Table table, Table members, Table next, List<Action> also) {
 
   /** Emits the flows for packets that fulfil any of the matches. */
   void emit(Group group, Priority priority, List<Match> matches, Layer layer, Emission.Sink out) {
-    var hops = group.hops();
-    boolean alone = hops.size() == 1;
-    var actions = new ArrayList<Action>(alone ? to(hops.get(0), group) : choice(group));
-    actions.addAll(also);
     for (var match : matches) {
-      out.flow(layer, Flow.of(table, priority, match, actions).then(alone ? next : members));
+      out.flow(layer, Flow.of(table, priority, match, first(group)).then(after(group)));
     }
-    for (int i = 0; i < hops.size() && !alone; i++) {
+    emitMembers(group, MEMBER, layer, out);
+  }
+
+  /**
+   * The same in a table without bands. A group with a higher priority replaces one with the same
+   * number on the chassis that have both.
+   */
+  void emit(Group group, int priority, Match match, Layer layer, Emission.Sink out) {
+    out.flow(layer, Flow.of(table, priority, match, first(group)).then(after(group)));
+    emitMembers(group, priority, layer, out);
+  }
+
+  private List<Action> first(Group group) {
+    var actions =
+        new ArrayList<Action>(
+            group.hops().size() == 1 ? to(group.hops().get(0), group) : choice(group));
+    actions.addAll(also);
+    return actions;
+  }
+
+  private Table after(Group group) {
+    return group.hops().size() == 1 ? next : members;
+  }
+
+  private void emitMembers(Group group, int priority, Layer layer, Emission.Sink out) {
+    var hops = group.hops();
+    for (int i = 0; i < hops.size() && hops.size() > 1; i++) {
       var here = Match.of(Field.DATAPATH, group.datapath());
       var member =
           (group.families().size() == 1 ? group.families().iterator().next().of(here) : here)
               .and(Field.ECMP_GROUP, group.group())
               .and(Field.ECMP_MEMBER, i);
-      out.flow(layer, Flow.of(members, MEMBER, member, to(hops.get(i), group)).then(next));
+      out.flow(layer, Flow.of(members, priority, member, to(hops.get(i), group)).then(next));
     }
   }
 

@@ -42,7 +42,8 @@ public final class RemoteNextHops implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(Domain.keys(Routes.HOPS_IPV6), RemoteNextHops::emitOfRoutes),
-        Rule.forEach(Domain.keys(Policies.HOPS_IPV6), RemoteNextHops::emitOfPolicies));
+        Rule.forEach(Domain.keys(Policies.HOPS_IPV6), RemoteNextHops::emitOfPolicies),
+        Rule.forEach(Domain.keys(LearnedRoutes.HOPS_IPV6), RemoteNextHops::emitOfLearned));
   }
 
   private static void emitOfRoutes(HopIpv6 hop, Reads network, Emission.Sink out) {
@@ -52,6 +53,13 @@ public final class RemoteNextHops implements Feature {
   private static void emitOfPolicies(HopIpv6 hop, Reads network, Emission.Sink out) {
     if (network.related(Routes.HOPS_IPV6, hop).isEmpty()) {
       emit(hop, least(hop, Policies.HOPS_IPV6, network), network, out);
+    }
+  }
+
+  private static void emitOfLearned(HopIpv6 hop, Reads network, Emission.Sink out) {
+    if (network.related(Routes.HOPS_IPV6, hop).isEmpty()
+        && network.related(Policies.HOPS_IPV6, hop).isEmpty()) {
+      emit(hop, least(hop, LearnedRoutes.HOPS_IPV6, network), network, out);
     }
   }
 

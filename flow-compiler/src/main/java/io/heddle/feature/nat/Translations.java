@@ -9,6 +9,8 @@ import io.heddle.feature.gateway.LocalRouting;
 import io.heddle.feature.gateway.Passages;
 import io.heddle.feature.gateway.Passages.Passage;
 import io.heddle.flow.IpAddress;
+import io.heddle.model.bgp.RouteKind;
+import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
@@ -23,6 +25,7 @@ import io.heddle.topology.Topology.ChassisName;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Topology.Site;
 import io.heddle.topology.Uplinks;
+import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
@@ -98,6 +101,43 @@ public final class Translations {
         .isPresent();
   }
 
+  /**
+   * The routers that announce the external addresses in a switch by BGP. They take the place of a
+   * physical network, because the data centre sends them packets on the host that has the address.
+   */
+  private static final Relation<UUID, UUID> EDGES =
+      new Relation<>("EDGE_ROUTERS", LogicalRouter.class, Translations::edges);
+
+  private static Collection<Pair<UUID, UUID>> edges(UUID router, Reads network) {
+    var options = RoutingOptions.of(network.get(LogicalRouter.class, router).orElseThrow());
+    if (options.isEmpty()) {
+      return List.of();
+    }
+    return network.index(LogicalRouterPort.class, "logical_router", router.toString()).stream()
+        .filter(port -> !isGateway(port, network))
+        .filter(
+            port ->
+                options
+                    .get()
+                    .at(network.get(LogicalRouterPort.class, port).orElseThrow())
+                    .announces(RouteKind.NAT))
+        .flatMap(port -> Routing.switchBehind(port, network).stream())
+        .distinct()
+        .map(to -> new Pair<>(to, router))
+        .toList();
+  }
+
+  private static boolean leadsToEdge(UUID port, Reads network) {
+    return Routing.switchBehind(port, network)
+        .filter(to -> !network.related(EDGES, to).isEmpty())
+        .isPresent();
+  }
+
+  /** The external address of a row that translates something. */
+  public static Optional<IpAddress> external(UUID nat, Reads network) {
+    return network.ask(new Nats.Written(nat)).rule().map(Nats.Rule::external);
+  }
+
   /** The chassis that translate the packets of a row. */
   public sealed interface Scope {
     /**
@@ -108,7 +148,8 @@ public final class Translations {
     record Gateways(Optional<String> why) implements Scope {}
 
     /**
-     * The chassis of the row's logical_port does, and is connected to the physical network.
+     * The chassis of the row's logical_port does, and is connected to the physical network or an
+     * edge router.
      *
      * @param mac the MAC address that the external address has there
      */
@@ -133,7 +174,7 @@ public final class Translations {
           row.getType().equals("dnat_and_snat")
               && row.hasLogicalPort()
               && row.hasExternalMac()
-              && leadsOut(gatewayPort, network);
+              && (leadsOut(gatewayPort, network) || leadsToEdge(gatewayPort, network));
       if (!distributed
           || GatewayChoice.ofRouter(UUID.fromString(port.getLogicalRouter()), network)
               .isPresent()) {
@@ -156,7 +197,7 @@ public final class Translations {
           Routing.switchBehind(gatewayPort, network)
               .flatMap(to -> network.first(Uplinks.UPLINKS, new Site(to, chassis)))
               .isPresent();
-      if (!connected) {
+      if (!connected && leadsOut(gatewayPort, network)) {
         return new Scope.Gateways(
             Optional.of(
                 "port "
@@ -225,5 +266,5 @@ public final class Translations {
         : Optional.empty();
   }
 
-  static final List<Relation<?, ?>> RELATIONS = List.of(PASSAGES);
+  static final List<Relation<?, ?>> RELATIONS = List.of(EDGES, PASSAGES);
 }

@@ -1,0 +1,182 @@
+package io.heddle.feature.bgp;
+
+import io.heddle.engine.Domain;
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.gateway.Gateways;
+import io.heddle.model.bgp.RoutingOptions;
+import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.AddressText;
+import io.heddle.topology.Routing;
+import io.heddle.topology.Routing.RouterPort;
+import io.heddle.topology.Topology;
+import io.heddle.topology.Uplinks;
+import io.heddle.v1.LogicalRouter;
+import io.heddle.v1.LogicalRouterPort;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/** Routers that take part in BGP, and the ports by which the data centre reaches them. */
+final class DynamicRouters {
+  private DynamicRouters() {}
+
+  /**
+   * A router that takes part.
+   *
+   * @param ipv4Hop its option for the next hop of IPv4 routes, or empty
+   */
+  record Dynamic(String name, RoutingOptions options, String ipv4Hop, String ipv6Hop) {
+    /** The next hop that the options set for networks of the same version as this address. */
+    Optional<Address> nextHop(Address like) {
+      return AddressText.address(like.isIpv4() ? ipv4Hop : ipv6Hop)
+          .filter(hop -> like.isIpv4() || hop.isIpv6());
+    }
+  }
+
+  record DynamicOf(UUID router) implements Query<Optional<Dynamic>> {
+    @Override
+    public Optional<Dynamic> answer(Reads network) {
+      var row = network.get(LogicalRouter.class, router).orElseThrow();
+      return RoutingOptions.of(row)
+          .map(
+              options ->
+                  new Dynamic(
+                      network.ask(new Routing.RouterName(router)),
+                      options,
+                      row.getOptionsOrDefault(nextHopOption(4), ""),
+                      row.getOptionsOrDefault(nextHopOption(6), "")));
+    }
+  }
+
+  static String nextHopOption(int version) {
+    return RoutingOptions.ENABLED + "-v" + version + "-prefix-nexthop";
+  }
+
+  /** Each mapped to itself. */
+  static final Relation<UUID, UUID> ROUTERS =
+      new Relation<>(
+          "DYNAMIC_ROUTERS",
+          LogicalRouter.class,
+          (uuid, network) ->
+              RoutingOptions.of(network.get(LogicalRouter.class, uuid).orElseThrow()).isPresent()
+                  ? List.of(new Pair<>(uuid, uuid))
+                  : List.of());
+
+  private static final Relation<Domain.Once, UUID> ALL =
+      new Relation<>(
+          "ALL_DYNAMIC_ROUTERS",
+          Domain.keys(ROUTERS),
+          (uuid, network) -> List.of(new Pair<>(new Domain.Once(), uuid)));
+
+  /** Whether there are any. Without them, no other row costs more than this question. */
+  record Exist() implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      return !network.related(ALL, new Domain.Once()).isEmpty();
+    }
+  }
+
+  /** Their ports, each with its router. */
+  static final Relation<UUID, UUID> PORTS =
+      new Relation<>(
+          "DYNAMIC_PORTS",
+          Domain.keys(ROUTERS),
+          (router, network) ->
+              ports(router, network).stream().map(port -> new Pair<>(port, router)).toList());
+
+  static Set<UUID> ports(UUID router, Reads network) {
+    return network.index(LogicalRouterPort.class, "logical_router", router.toString());
+  }
+
+  /** The options at a port; empty if the port does not work, or its router does not take part. */
+  record OptionsAt(UUID port) implements Query<Optional<RoutingOptions>> {
+    @Override
+    public Optional<RoutingOptions> answer(Reads network) {
+      return network
+          .ask(new Routing.RouterPortOf(port))
+          .flatMap(working -> network.ask(new DynamicOf(working.router())))
+          .map(
+              router ->
+                  router.options().at(network.get(LogicalRouterPort.class, port).orElseThrow()));
+    }
+  }
+
+  /**
+   * A router's exits: its ports into physical networks that have a gateway or, if there are none,
+   * all its ports into physical networks. The first rule leaves out the VLANs of VMs.
+   */
+  record ExitsOf(UUID router) implements Query<List<RouterPort>> {
+    @Override
+    public List<RouterPort> answer(Reads network) {
+      var physical =
+          ports(router, network).stream()
+              .flatMap(port -> network.ask(new Routing.RouterPortOf(port)).stream())
+              .filter(port -> isPhysical(port, network))
+              .sorted(Comparator.comparing(RouterPort::name))
+              .toList();
+      var bound = physical.stream().filter(port -> hasGateway(port.uuid(), network)).toList();
+      return bound.isEmpty() ? physical : bound;
+    }
+
+    private static boolean isPhysical(RouterPort port, Reads network) {
+      return Routing.switchBehind(port.uuid(), network)
+          .filter(to -> !network.related(Uplinks.NETWORK_PORTS, to).isEmpty())
+          .isPresent();
+    }
+
+    private static boolean hasGateway(UUID port, Reads network) {
+      var choice =
+          GatewayChoice.of(port, network.get(LogicalRouterPort.class, port).orElseThrow(), network);
+      return choice.isOfPort() || choice.origin() == GatewayChoice.Origin.ROUTER;
+    }
+  }
+
+  record IsExit(UUID port) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      return network
+          .ask(new Routing.RouterPortOf(port))
+          .filter(own -> network.ask(new ExitsOf(own.router())).contains(own))
+          .isPresent();
+    }
+  }
+
+  /** An exit with the chassis that packets pass it on. */
+  record Entrance(RouterPort port, UUID chassis) {}
+
+  /** The exits whose chassis has the physical network and has not failed. */
+  record EntrancesOf(UUID router) implements Query<List<Entrance>> {
+    @Override
+    public List<Entrance> answer(Reads network) {
+      return network.ask(new ExitsOf(router)).stream()
+          .flatMap(
+              port ->
+                  network
+                      .ask(new Gateways.Active(port.uuid()))
+                      .map(at -> new Entrance(port, at))
+                      .stream())
+          .filter(entrance -> works(entrance, network))
+          .toList();
+    }
+
+    /** Several gateways of one port replace each other, and its address stays. */
+    private static boolean works(Entrance entrance, Reads network) {
+      var to = Routing.switchBehind(entrance.port().uuid(), network).orElseThrow();
+      return network.ask(new Gateways.PlaceOf(entrance.port().uuid())).chassis().stream()
+          .anyMatch(
+              chassis ->
+                  !network.ask(new Gateways.Failed(chassis))
+                      && network
+                          .first(Uplinks.UPLINKS, new Topology.Site(to, chassis))
+                          .isPresent());
+    }
+  }
+
+  static final List<Relation<?, ?>> RELATIONS = List.of(ROUTERS, ALL, PORTS);
+}

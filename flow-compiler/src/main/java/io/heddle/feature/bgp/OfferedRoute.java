@@ -1,0 +1,107 @@
+package io.heddle.feature.bgp;
+
+import io.heddle.engine.Reads;
+import io.heddle.feature.bgp.DynamicRouters.Entrance;
+import io.heddle.feature.gateway.Gateways;
+import io.heddle.flow.IpAddress;
+import io.heddle.model.bgp.Announcement;
+import io.heddle.model.bgp.Attributes;
+import io.heddle.model.bgp.Nlri;
+import io.heddle.model.bgp.RouteKind;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.Community;
+import io.heddle.model.net.Subnet;
+import io.heddle.plan.Emission;
+import io.heddle.topology.Routing.RouterPort;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * A network that is to be announced, before its next hops are chosen.
+ *
+ * @param source for users, such as "nat"
+ * @param holders the chassis that have it; empty if it is on all
+ */
+record OfferedRoute(
+    Subnet subnet, String source, Optional<Set<UUID>> holders, List<Community> communities) {
+  /** The metrics that OVN gives to routes in a host's VRF. */
+  private static final int HOLDER = 100;
+
+  private static final int OTHERS = 1000;
+
+  static OfferedRoute of(Subnet subnet, RouteKind kind) {
+    return new OfferedRoute(subnet, kind.text(), Optional.empty(), List.of());
+  }
+
+  static OfferedRoute of(IpAddress ip, RouteKind kind) {
+    return of(Subnet.of(new Address(ip.family().width(), ip.bits().high(), ip.bits().low())), kind);
+  }
+
+  /** The same on certain chassis. */
+  OfferedRoute heldBy(Collection<UUID> chassis) {
+    return new OfferedRoute(subnet, source, Optional.of(Set.copyOf(chassis)), communities);
+  }
+
+  /** The same on the gateway of a router's port, if it has one. */
+  OfferedRoute behind(UUID routerPort, Reads network) {
+    return network.ask(new Gateways.PlaceOf(routerPort)).isGateway()
+        ? heldBy(network.ask(new Gateways.Active(routerPort)).stream().toList())
+        : this;
+  }
+
+  /**
+   * Announces it with each working exit of a router as next hop. Those on a chassis that has it are
+   * preferred.
+   *
+   * @param localOnly whether the others are left out
+   */
+  void through(UUID router, boolean localOnly, Reads network, Emission.Sink out) {
+    var dynamic = network.ask(new DynamicRouters.DynamicOf(router)).orElseThrow();
+    var vrf = dynamic.options().vrf();
+    var fixed = dynamic.nextHop(subnet.network());
+    if (fixed.isPresent()) {
+      if (!localOnly || holders.filter(Set::isEmpty).isEmpty()) {
+        announce(vrf, fixed.get(), OTHERS, dynamic.name(), out);
+      }
+      return;
+    }
+    for (Entrance entrance : network.ask(new DynamicRouters.EntrancesOf(router))) {
+      boolean local = holders.filter(all -> all.contains(entrance.chassis())).isPresent();
+      if (local || !localOnly || holders.isEmpty()) {
+        address(entrance.port())
+            .ifPresent(hop -> announce(vrf, hop, local ? HOLDER : OTHERS, dynamic.name(), out));
+      }
+    }
+  }
+
+  /** Announces it with a next hop in the physical network that needs no further host. */
+  void via(Address nextHop, String vrf, String router, Emission.Sink out) {
+    announce(vrf, nextHop, HOLDER, router, out);
+  }
+
+  /** The address of a port that can be the next hop; for IPv4 one of either version (RFC 8950). */
+  Optional<Address> address(RouterPort port) {
+    return port.networks().stream()
+        .map(own -> Address.of(own.address()))
+        .filter(own -> subnet.network().isIpv4() || own.isIpv6())
+        .min(Comparator.comparing(Subnet::of));
+  }
+
+  /** Whether it is a single address in a network of the port, so that neighbours can ask for it. */
+  boolean isAt(RouterPort port) {
+    return subnet.length() == subnet.network().bits()
+        && port.networks().stream().anyMatch(own -> Subnet.of(own).contains(subnet));
+  }
+
+  private void announce(String vrf, Address nextHop, int metric, String router, Emission.Sink out) {
+    if (!subnet.isLinkLocal()) {
+      var attributes = Attributes.via(nextHop).withMetric(metric).withCommunities(communities);
+      out.announce(
+          new Announcement(vrf, new Nlri.Unicast(subnet), attributes, source + " of " + router));
+    }
+  }
+}

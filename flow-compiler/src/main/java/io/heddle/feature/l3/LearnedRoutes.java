@@ -1,0 +1,211 @@
+package io.heddle.feature.l3;
+
+import io.heddle.engine.Domain;
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.gateway.Gateways;
+import io.heddle.feature.l3.Routes.Hop;
+import io.heddle.feature.l3.Routes.HopIpv6;
+import io.heddle.flow.Action;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress;
+import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.Match;
+import io.heddle.flow.Register;
+import io.heddle.flow.RoutingTables.RouteBands;
+import io.heddle.flow.Table;
+import io.heddle.model.net.AddressText;
+import io.heddle.model.net.Subnet;
+import io.heddle.pipeline.MixedHops;
+import io.heddle.plan.Decision;
+import io.heddle.plan.Emission;
+import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
+import io.heddle.plan.Layer;
+import io.heddle.topology.Addressing;
+import io.heddle.topology.ConnectedDatapaths.RouterDomain;
+import io.heddle.topology.Routing;
+import io.heddle.v1.LearnedNextHops;
+import io.heddle.v1.LearnedRoute;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * Emits the flows of routes that a router has learned by BGP. They are in the main route table, and
+ * a static route with the same prefix takes precedence. Several next hops share the packets, but a
+ * host that is the gateway towards some of them uses only these, and none uses a failed gateway.
+ *
+ * <p>A route's flow names only its set of next hops, so a failure changes few flows however many
+ * routes there are.
+ */
+public final class LearnedRoutes implements Feature {
+  private static final int ANY_HOST = 100;
+  private static final int OWN_GATEWAY = 200;
+
+  private static final NextHops CHOICE =
+      new NextHops(Table.ROUTER_IN_HASH, Table.ROUTER_IN_ECMP, Table.ROUTER_IN_POLICY, List.of());
+
+  /** Keys of the rows that have only this next hop. */
+  static final Relation<HopIpv6, Integer> HOPS_IPV6 =
+      new Relation<>(
+          "LEARNED_HOPS_IPV6",
+          LearnedNextHops.class,
+          (uuid, network) -> {
+            var row = network.get(LearnedNextHops.class, uuid).orElseThrow();
+            return hops(row, network).stream()
+                .filter(hop -> row.getPortsCount() == 1)
+                .flatMap(hop -> hop.ipv6(family(row)).stream())
+                .map(hop -> new Pair<>(hop, row.getRouteKey()))
+                .toList();
+          });
+
+  private static final Relation<MixedHops.Place, IpAddress> MIXED =
+      MixedHops.ALL.part(
+          new Relation<>(
+              "MIXED_LEARNED_ROUTES",
+              LearnedNextHops.class,
+              (uuid, network) -> {
+                var row = network.get(LearnedNextHops.class, uuid).orElseThrow();
+                return hops(row, network).stream()
+                    .flatMap(hop -> hop.mixed(family(row), network))
+                    .distinct()
+                    .toList();
+              }));
+
+  @Override
+  public List<Relation<?, ?>> relations() {
+    return List.of(HOPS_IPV6, MIXED);
+  }
+
+  @Override
+  public List<Rule<?>> rules() {
+    return List.of(
+        Rule.forEach(Domain.rows(LearnedRoute.class), LearnedRoutes::emitRoute),
+        Rule.forEach(Domain.rows(LearnedNextHops.class), LearnedRoutes::emitHops));
+  }
+
+  /** What the flows of all routes with the same next hops have in common. */
+  private record Target(UUID router, int datapath, int key, Layer layer) {}
+
+  /** Empty if no port leads to any of the next hops. */
+  private record TargetOf(UUID nextHops) implements Query<Optional<Target>> {
+    @Override
+    public Optional<Target> answer(Reads network) {
+      var row = network.get(LearnedNextHops.class, nextHops).orElseThrow();
+      return hops(row, network).stream()
+          .findFirst()
+          .map(Hop.Out::port)
+          .map(
+              port ->
+                  new Target(
+                      port.router(),
+                      port.datapath(),
+                      row.getRouteKey(),
+                      network.ask(new RouterDomain(port.router()))));
+    }
+  }
+
+  private static void emitRoute(UUID uuid, Reads network, Emission.Sink out) {
+    var row = network.get(LearnedRoute.class, uuid).orElseThrow();
+    var subnet = Subnet.parse(row.getIpPrefix()).orElseThrow();
+    var ip = Addressing.ip(subnet.network());
+    network
+        .ask(new TargetOf(UUID.fromString(row.getNexthops())))
+        .filter(to -> !isStatic(to.router(), ip, subnet.length(), network))
+        .ifPresent(
+            to -> {
+              var main = Match.of(Field.DATAPATH, to.datapath()).and(Register.ROUTE_TABLE, 0);
+              var flow =
+                  Flow.of(
+                      Table.ROUTER_IN_ROUTING,
+                      RouteBands.byDestination(subnet.length()),
+                      ip.in(ip.family().destination(), subnet.length(), main),
+                      Action.load(Field.ECMP_GROUP, to.key()),
+                      Action.decTtl());
+              out.flow(to.layer(), flow.then(Table.ROUTER_IN_HASH), Decision.of(uuid));
+            });
+  }
+
+  /** Whether a static route with this prefix is in use. */
+  private static boolean isStatic(UUID router, IpAddress ip, int length, Reads network) {
+    var key = new Routes.Key(new Routing.RouteTable(router, ""), false, ip, length);
+    return network.related(Routes.ROUTES, key).stream()
+        .map(route -> network.ask(new Routes.HopOf(route)))
+        .anyMatch(hop -> hop instanceof Hop.Out || hop instanceof Hop.Discard);
+  }
+
+  private static void emitHops(UUID uuid, Reads network, Emission.Sink out) {
+    var target = network.ask(new TargetOf(uuid));
+    if (target.isEmpty()) {
+      return;
+    }
+    var row = network.get(LearnedNextHops.class, uuid).orElseThrow();
+    var all = hops(row, network);
+    var working =
+        all.stream()
+            .filter(
+                hop ->
+                    gateway(hop, network)
+                        .filter(at -> network.ask(new Gateways.Failed(at)))
+                        .isEmpty())
+            .toList();
+    var hops = working.isEmpty() ? all : working;
+    var to = target.get();
+    var match =
+        family(row).of(Match.of(Field.DATAPATH, to.datapath())).and(Field.ECMP_GROUP, to.key());
+    var group = new NextHops.Group(to.datapath(), to.key(), Set.of(family(row)), hops);
+    CHOICE.emit(group, ANY_HOST, match, to.layer(), out);
+
+    var byGateway = new LinkedHashMap<UUID, List<Hop.Out>>();
+    hops.forEach(
+        hop ->
+            gateway(hop, network)
+                .ifPresent(
+                    at -> byGateway.computeIfAbsent(at, same -> new ArrayList<>()).add(hop)));
+    byGateway.forEach(
+        (chassis, own) -> {
+          if (own.size() < hops.size()) {
+            var local = new NextHops.Group(to.datapath(), to.key(), group.families(), own);
+            CHOICE.emit(local, OWN_GATEWAY, match, new Layer.Host(chassis), out);
+          }
+        });
+  }
+
+  private static Optional<UUID> gateway(Hop.Out hop, Reads network) {
+    return network.ask(new Gateways.Active(hop.port().uuid()));
+  }
+
+  /** The next hops whose ports work, in a fixed order. */
+  private static List<Hop.Out> hops(LearnedNextHops row, Reads network) {
+    var router = UUID.fromString(row.getLogicalRouter());
+    var hops = new ArrayList<Hop.Out>();
+    new TreeMap<>(row.getPortsMap())
+        .forEach(
+            (address, port) ->
+                network
+                    .ask(new Routing.RouterPortNamed(port))
+                    .flatMap(
+                        uuid ->
+                            Hop.Out.by(
+                                uuid,
+                                router,
+                                row.getRouteKey(),
+                                AddressText.address(address).map(Addressing::ip),
+                                network))
+                    .filter(hop -> hop.nexthop().isPresent() && !hop.deadEnd())
+                    .ifPresent(hops::add));
+    return hops;
+  }
+
+  private static Family family(LearnedNextHops row) {
+    return row.getIpv6() ? Family.IPV6 : Family.IPV4;
+  }
+}
