@@ -9,9 +9,14 @@ import java.util.Map;
  *
  * @param networks the networks of its pods, at most one of each IP version
  * @param addresses its own internal and external addresses
+ * @param ready whether its condition Ready is true
  */
 public record Node(
-    String uid, Map<String, String> labels, List<Cidr> networks, List<Address> addresses)
+    String uid,
+    Map<String, String> labels,
+    List<Cidr> networks,
+    List<Address> addresses,
+    boolean ready)
     implements ClusterObject {
   static Node read(Fields object) {
     var spec = object.at("spec");
@@ -28,7 +33,12 @@ public record Node(
         object.at("metadata", "uid").text(),
         object.at("metadata", "labels").map(),
         Cidr.valid(networks),
-        Cidr.addresses(addresses));
+        Cidr.addresses(addresses),
+        object.at("status", "conditions").list().stream()
+            .anyMatch(
+                one ->
+                    one.at("type").text().equals("Ready")
+                        && one.at("status").text().equals("True")));
   }
 
   /** Returns the zone of topology hints; empty if the node has none. */

@@ -48,6 +48,10 @@ final class NodeRows {
     return Optional.ofNullable(nodes.get(name));
   }
 
+  Set<String> names() {
+    return nodes.keySet();
+  }
+
   Collection<Node> all() {
     return nodes.values();
   }

@@ -1,6 +1,8 @@
 package io.heddle.kubernetes.rows;
 
+import com.google.common.collect.Maps;
 import io.heddle.kubernetes.store.Part;
+import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.net.BridgeMappings;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
@@ -9,6 +11,8 @@ import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -24,13 +28,19 @@ final class RouterRows {
   private RouterRows() {}
 
   static boolean dependsOn(Change change) {
+    if (change.uuid().equals(Names.uuid(Names.ROUTER))) {
+      return !routing(change.before()).equals(routing(change.after()));
+    }
     return change.kind().type() == Chassis.class
         && !networks(change.before().stream()).equals(networks(change.after().stream()));
   }
 
   static Part part(Snapshot snapshot) {
     var part = Part.of("router");
-    var router = LogicalRouter.newBuilder().setName(Names.ROUTER);
+    var router =
+        LogicalRouter.newBuilder()
+            .setName(Names.ROUTER)
+            .putAllOptions(routing(snapshot.row(LogicalRouter.class, Names.uuid(Names.ROUTER))));
     for (var network : networks(snapshot.rows(Chassis.class).values().stream())) {
       router.putOptions("transport", "direct");
       var logicalSwitch = Names.uuid("direct " + network);
@@ -47,6 +57,17 @@ final class RouterRows {
     }
     part.add(Names.uuid(Names.ROUTER), router);
     return part;
+  }
+
+  /** The router's options for BGP, which belong to the administrator. */
+  private static Map<String, String> routing(Optional<Row> router) {
+    return router
+        .map(
+            row ->
+                Maps.filterKeys(
+                    row.as(LogicalRouter.class).getOptionsMap(),
+                    key -> key.startsWith(RoutingOptions.ENABLED)))
+        .orElse(Map.of());
   }
 
   private static Set<String> networks(Stream<Row> chassis) {

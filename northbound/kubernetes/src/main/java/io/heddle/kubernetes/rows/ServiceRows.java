@@ -21,6 +21,7 @@ final class ServiceRows {
   private final NodeRows nodes;
   private final SharedEntries attachments;
   private final SharedEntries notes;
+  private final AnnouncedRows announced;
   private final Map<ObjectId, Service> services = new HashMap<>();
   private final Map<ObjectId, ObjectId> serviceOfSlice = new HashMap<>();
 
@@ -32,7 +33,13 @@ final class ServiceRows {
 
   private final Set<ObjectId> outdated = new HashSet<>();
 
-  ServiceRows(DesiredRows rows, NodeRows nodes, SharedEntries attachments, SharedEntries notes) {
+  ServiceRows(
+      DesiredRows rows,
+      NodeRows nodes,
+      SharedEntries attachments,
+      SharedEntries notes,
+      AnnouncedRows announced) {
+    this.announced = announced;
     this.rows = rows;
     this.nodes = nodes;
     this.attachments = attachments;
@@ -64,6 +71,16 @@ final class ServiceRows {
     outdated.addAll(placed);
   }
 
+  /** Notes that the routes to the addresses of load balancers may be others. */
+  void exposedChanged() {
+    services.forEach(
+        (id, service) -> {
+          if (!service.balancerAddresses().isEmpty()) {
+            outdated.add(id);
+          }
+        });
+  }
+
   void settle() {
     outdated.forEach(this::build);
     outdated.clear();
@@ -80,6 +97,7 @@ final class ServiceRows {
     }
     var own = slices.getOrDefault(id, Collections.emptySortedMap()).values();
     var balancers = new ServiceBalancers(id, service, own, nodes);
+    announced.addAddresses(id, service, own, balancers.part());
     rows.replace(balancers.part());
     attachments.replace(id, balancers.attachments());
     notes.replace(id, balancers.notes());

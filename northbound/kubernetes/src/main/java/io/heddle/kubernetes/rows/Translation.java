@@ -57,6 +57,7 @@ public final class Translation {
   private final SharedEntries notes = new SharedEntries(outdatedNotes::add);
   private final Inventory inventory = new Inventory();
   private final NodeRows nodes = new NodeRows();
+  private final AnnouncedRows announced = new AnnouncedRows(nodes);
   private final Selections selections;
   private final NodeSets nodeSets;
   private final Leases leases;
@@ -73,7 +74,7 @@ public final class Translation {
     this.policies = new PolicyRows(rows, selections, nodeSets);
     this.pods =
         new PodRows(rows, inventory, nodes, selections, leases, notes, settings.controllerPorts);
-    this.services = new ServiceRows(rows, nodes, attachments, notes);
+    this.services = new ServiceRows(rows, nodes, attachments, notes, announced);
     rows.replace(ClusterRows.rules(settings.controllerPorts));
   }
 
@@ -156,6 +157,9 @@ public final class Translation {
     if (!networks.equals(before) || !old.map(Node::zone).equals(node.map(Node::zone))) {
       services.nodesChanged();
     }
+    if (announced.dependOn(old, node)) {
+      services.exposedChanged();
+    }
     outdatedAddresses = true;
     outdatedNotes.add(Scope.node(name));
     for (var one : Stream.concat(old.stream(), node.stream()).toList()) {
@@ -182,6 +186,10 @@ public final class Translation {
     outdated.clear();
     leases.update(changedPods, snapshot);
     changedPods.forEach(id -> pods.build(id, snapshot));
+    if (outdatedRouter && announced.follow(snapshot)) {
+      services.exposedChanged();
+      nodes.names().forEach(name -> outdatedNotes.add(Scope.node(name)));
+    }
     services.settle();
     nodeSets.settle();
     settleScopes();
@@ -199,7 +207,9 @@ public final class Translation {
     for (var scope : Sets.union(outdatedBalancers, outdatedNotes)) {
       var balancers = attachments.of(scope).keySet();
       if (scope.level() == Scope.Level.NODE) {
-        rows.replace(nodes.part(scope.name(), balancers, notes.of(scope)));
+        var part = nodes.part(scope.name(), balancers, notes.of(scope));
+        announced.addNetworks(scope.name(), part);
+        rows.replace(part);
       } else if (outdatedBalancers.contains(scope)) {
         boolean exists = scope.equals(Scope.CLUSTER) || nodes.zones().contains(scope.name());
         rows.replace(ClusterRows.groupPart(scope, Optional.of(balancers).filter(all -> exists)));

@@ -7,6 +7,7 @@ import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.v1.Acl;
 import io.heddle.v1.AddressSet;
+import io.heddle.v1.BgpRoute;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerGroup;
 import io.heddle.v1.LogicalRouter;
@@ -36,6 +37,7 @@ public final class OwnedRows {
               LogicalSwitch.class,
               LogicalRouterPort.class,
               StaticRoute.class,
+              BgpRoute.class,
               AddressSet.class,
               PortGroup.class,
               Acl.class,

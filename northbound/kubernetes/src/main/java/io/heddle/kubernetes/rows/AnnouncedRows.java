@@ -1,0 +1,135 @@
+package io.heddle.kubernetes.rows;
+
+import com.google.common.collect.Comparators;
+import com.google.common.hash.Hashing;
+import io.heddle.kubernetes.object.EndpointSlice;
+import io.heddle.kubernetes.object.Node;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.Service;
+import io.heddle.kubernetes.store.Part;
+import io.heddle.model.bgp.RouteKind;
+import io.heddle.model.bgp.RoutingOptions;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.Subnet;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.BgpRoute;
+import io.heddle.v1.LogicalRouter;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The routes that BGP announces if the options of the router ask for them: the pod networks of
+ * nodes for "connected", and the addresses of load balancers for "lb". Nodes are the next hops,
+ * because Linux passes these packets on.
+ */
+final class AnnouncedRows {
+  /** The most nodes that share the packets for one address. */
+  static final int NEXT_HOPS = 16;
+
+  private static final String EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
+
+  private final NodeRows nodes;
+  private Optional<RoutingOptions> options = Optional.empty();
+
+  AnnouncedRows(NodeRows nodes) {
+    this.nodes = nodes;
+  }
+
+  /** Reads the router's options, and returns whether they have changed. */
+  boolean follow(Snapshot snapshot) {
+    var before = options;
+    options =
+        snapshot.get(LogicalRouter.class, Names.uuid(Names.ROUTER)).flatMap(RoutingOptions::of);
+    return !options.equals(before);
+  }
+
+  /** Whether a change of a node concerns the routes of load balancers. */
+  boolean dependOn(Optional<Node> before, Optional<Node> after) {
+    return announces(RouteKind.LB)
+        && !before
+            .filter(AnnouncedRows::accepts)
+            .map(Node::addresses)
+            .equals(after.filter(AnnouncedRows::accepts).map(Node::addresses));
+  }
+
+  /** A node's pods are nowhere else, so their route stays while the node is not ready. */
+  void addNetworks(String node, Part part) {
+    if (announces(RouteKind.CONNECTED)) {
+      for (var network : nodes.networks(node)) {
+        add(
+            "node " + node,
+            network.toString(),
+            address(node, network.isIpv6()).stream().toList(),
+            part);
+      }
+    }
+  }
+
+  /**
+   * Leaves out {@code externalIPs}, by which any author of a service could attract foreign traffic.
+   */
+  void addAddresses(ObjectId id, Service service, Collection<EndpointSlice> slices, Part part) {
+    for (var address : announces(RouteKind.LB) ? service.balancerAddresses() : List.<Address>of()) {
+      var candidates =
+          service.externalLocal() ? withEndpoints(slices, address) : nodes.names().stream();
+      // Rendezvous hashing: a node that comes or goes moves no other one.
+      var chosen =
+          candidates
+              .filter(node -> nodes.get(node).filter(AnnouncedRows::accepts).isPresent())
+              .flatMap(node -> address(node, address.isIpv6()).stream())
+              .collect(
+                  Comparators.least(
+                      NEXT_HOPS, Comparator.<Address>comparingLong(hop -> rank(hop, address))));
+      add(id.path(), Subnet.of(address).toString(), chosen, part);
+    }
+  }
+
+  private boolean announces(RouteKind kind) {
+    return options.filter(own -> own.announces(kind)).isPresent();
+  }
+
+  private static boolean accepts(Node node) {
+    return node.ready()
+        && !node.labels().containsKey(EXCLUDED)
+        && !NodeRows.networks(node).isEmpty();
+  }
+
+  private static Stream<String> withEndpoints(Collection<EndpointSlice> slices, Address like) {
+    return slices.stream()
+        .flatMap(slice -> slice.endpoints().stream())
+        .filter(endpoint -> endpoint.ready() && endpoint.address().isIpv6() == like.isIpv6())
+        .map(endpoint -> endpoint.node())
+        .distinct();
+  }
+
+  private Optional<Address> address(String node, boolean ipv6) {
+    return nodes.get(node).stream()
+        .flatMap(one -> one.addresses().stream())
+        .filter(ip -> ip.isIpv6() == ipv6)
+        .findFirst();
+  }
+
+  private static long rank(Address node, Address service) {
+    return Hashing.murmur3_128()
+        .newHasher()
+        .putBytes(node.bytes())
+        .putBytes(service.bytes())
+        .hash()
+        .asLong();
+  }
+
+  private static void add(String owner, String prefix, List<Address> nextHops, Part part) {
+    if (!nextHops.isEmpty()) {
+      part.add(
+          Names.uuid("announced " + owner + " " + prefix),
+          BgpRoute.newBuilder()
+              .setName(Names.fit(owner))
+              .setLogicalRouter(Names.uuid(Names.ROUTER).toString())
+              .setIpPrefix(prefix)
+              .addAllNexthops(nextHops.stream().map(Address::toString).sorted().toList()));
+    }
+  }
+}
