@@ -200,6 +200,7 @@
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.counter.CounterReader",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.Membership",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.Cluster",
+              osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.bgp.BgpState",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.northbound.access.AccessControl"
             </Provide-Capability>
           </instructions>

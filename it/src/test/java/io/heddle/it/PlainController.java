@@ -14,7 +14,6 @@ import io.heddle.model.LogLevels;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
 import io.heddle.model.Reachability;
-import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.ovn.OvnDatabase;
@@ -27,6 +26,7 @@ import io.heddle.northbound.ChassisDivider;
 import io.heddle.northbound.ChassisDivider.Pace;
 import io.heddle.northbound.ChassisNumbers;
 import io.heddle.northbound.ChassisSwitches;
+import io.heddle.northbound.ClusterActivity;
 import io.heddle.northbound.ClusterCounters;
 import io.heddle.northbound.ClusterProblems;
 import io.heddle.northbound.CommitHistory;
@@ -38,6 +38,7 @@ import io.heddle.northbound.RollingUpgrade;
 import io.heddle.northbound.SilentMembers;
 import io.heddle.northbound.StoreWatch;
 import io.heddle.northbound.access.AccessControl;
+import io.heddle.northbound.bgp.RouteLearner;
 import io.heddle.northbound.bgp.Speaker;
 import io.heddle.northbound.grpc.ApiLimits;
 import io.heddle.northbound.grpc.GrpcServer;
@@ -57,6 +58,7 @@ import io.heddle.reach.GuardWatch;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsFiles;
 import io.heddle.v1.Controller;
+import io.heddle.v1.MemberActivity;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -205,6 +207,7 @@ public final class PlainController implements AutoCloseable {
       part(new RollingUpgrade(store, membership, store.cluster()));
       part(new HostingChassis(store, membership));
       speaker = part(new Speaker(store, membership, announcements, problems));
+      part(new RouteLearner(store, membership, speaker, problems));
       part(new ChassisSwitches(guarded, membership, problems));
       part(new SilentMembers(store.cluster(), problems));
       part(new OverdueCommits(store, membership, problems, Clock.systemUTC()));
@@ -248,7 +251,9 @@ public final class PlainController implements AutoCloseable {
               problems,
               language(),
               part(new ClusterCounters(openflow, store.membership(), store.messenger())),
-              ActivityReader.NOTHING,
+              part(
+                  new ClusterActivity(
+                      MemberActivity::getDefaultInstance, speaker, membership, store.messenger())),
               reachability,
               analysis,
               new LogLevels(),

@@ -31,6 +31,7 @@ public final class Metrics implements AutoCloseable {
             new NetworkMetrics(sources, registry),
             new HostMetrics(sources, registry),
             new MemberMetrics(sources, registry),
+            new BgpMetrics(sources, registry),
             new RuleMetrics(sources, registry));
     collections.bindTo(registry);
     List.of(

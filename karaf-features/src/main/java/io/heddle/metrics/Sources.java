@@ -4,6 +4,7 @@ import io.heddle.model.Cluster;
 import io.heddle.model.Progress;
 import io.heddle.model.Store;
 import io.heddle.model.activity.LossyTunnels;
+import io.heddle.model.bgp.BgpState;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.problem.Problems;
 import io.heddle.openflow.OpenflowSessions;
@@ -18,4 +19,5 @@ public record Sources(
     OpenflowSessions switches,
     OvsdbHosts hosts,
     LossyTunnels tunnels,
-    CounterReader counters) {}
+    CounterReader counters,
+    BgpState bgp) {}

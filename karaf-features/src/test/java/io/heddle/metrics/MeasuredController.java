@@ -7,8 +7,10 @@ import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Progress;
 import io.heddle.model.activity.LossyTunnels;
+import io.heddle.model.bgp.BgpState;
 import io.heddle.model.counter.CounterReport;
 import io.heddle.model.counter.RowCount;
+import io.heddle.model.net.Subnet;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.openflow.PortPackets;
@@ -17,6 +19,8 @@ import io.heddle.openflow.SwitchState;
 import io.heddle.openflow.SwitchState.Role;
 import io.heddle.ovsdb.OvsdbHost;
 import io.heddle.v1.Acl;
+import io.heddle.v1.BgpPaths;
+import io.heddle.v1.BgpSession;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitch;
 import java.time.Instant;
@@ -55,7 +59,8 @@ final class MeasuredController implements AutoCloseable {
                       Set.of(),
                       rows.stream()
                           .collect(
-                              Collectors.toMap(row -> row, row -> new RowCount(5, 500, 0, 0))))));
+                              Collectors.toMap(row -> row, row -> new RowCount(5, 500, 0, 0))))),
+          new OneSession());
   final Metrics metrics = new Metrics(sources);
 
   /** The host. */
@@ -138,5 +143,23 @@ final class MeasuredController implements AutoCloseable {
   @Override
   public void close() {
     metrics.close();
+  }
+
+  private static final class OneSession implements BgpState {
+    @Override
+    public List<BgpSession> sessions() {
+      return List.of(
+          BgpSession.newBuilder()
+              .setPeer("spine1")
+              .setState("Established")
+              .setAnnounced(7)
+              .setReceived(2)
+              .build());
+    }
+
+    @Override
+    public BgpPaths paths(boolean received, Optional<Subnet> network, int limit) {
+      return BgpPaths.getDefaultInstance();
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.heddle.model.Membership;
 import io.heddle.model.activity.ActivityLimits;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.activity.ActivityReport;
+import io.heddle.model.bgp.BgpState;
 import io.heddle.v1.MemberActivity;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ public final class ClusterActivity implements ActivityReader, AutoCloseable {
   private static final String ANSWERS = "activity";
 
   private final Supplier<MemberActivity> own;
+  private final BgpState bgp;
   private final Membership membership;
   private final MemberMessenger messenger;
   private final MemberMessenger.Listening questions;
@@ -39,11 +41,21 @@ public final class ClusterActivity implements ActivityReader, AutoCloseable {
   private final Map<Long, Map<String, CompletableFuture<Optional<MemberActivity>>>> open =
       new ConcurrentHashMap<>();
 
+  /** For a member without a BGP speaker. */
+  public ClusterActivity(
+      Supplier<MemberActivity> own, Membership membership, MemberMessenger messenger) {
+    this(own, BgpState.NONE, membership, messenger);
+  }
+
   /**
    * @param own describes this member
    */
   public ClusterActivity(
-      Supplier<MemberActivity> own, Membership membership, MemberMessenger messenger) {
+      Supplier<MemberActivity> own,
+      BgpState bgp,
+      Membership membership,
+      MemberMessenger messenger) {
+    this.bgp = bgp;
     this.own = own;
     this.membership = membership;
     this.messenger = messenger;
@@ -77,8 +89,13 @@ public final class ClusterActivity implements ActivityReader, AutoCloseable {
         .thenApply(nothing -> report(awaited));
   }
 
+  @Override
+  public BgpState bgp() {
+    return bgp;
+  }
+
   private MemberActivity self(String name) {
-    return own.get().toBuilder().setMember(name).build();
+    return own.get().toBuilder().setMember(name).addAllBgpSessions(bgp.sessions()).build();
   }
 
   private static ActivityReport report(

@@ -9,6 +9,7 @@ import io.heddle.model.Progress;
 import io.heddle.model.Store;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.activity.OwnActivity;
+import io.heddle.model.bgp.BgpState;
 import io.heddle.model.counter.SwitchCounters;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
@@ -70,6 +71,7 @@ public final class MetricsEndpoint {
       @Reference OvsdbHosts hosts,
       @Reference LossyTunnels tunnels,
       @Reference SwitchCounters counters,
+      @Reference BgpState bgp,
       @Reference OwnActivity activity,
       @Reference AccessControl access,
       @Reference ListenerTls listenerTls)
@@ -77,7 +79,7 @@ public final class MetricsEndpoint {
     this.problems = problems;
     var tls = listenerTls.door("metrics.tls", config.metrics_tls());
     var sources =
-        new Sources(store, progress, problems, cluster, switches, hosts, tunnels, counters);
+        new Sources(store, progress, problems, cluster, switches, hosts, tunnels, counters, bgp);
     this.metrics = new Metrics(sources);
     this.activity = activity;
     activity.readBy(new MemberReport(sources));

@@ -1,5 +1,6 @@
 package io.heddle.model.activity;
 
+import io.heddle.model.bgp.BgpState;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -12,4 +13,9 @@ public interface ActivityReader {
 
   /** Returns the report. Members that do not answer in time are named in it. */
   CompletableFuture<ActivityReport> read();
+
+  /** Returns the speaker of this member. */
+  default BgpState bgp() {
+    return BgpState.NONE;
+  }
 }

@@ -4,12 +4,15 @@ import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Membership;
 import io.heddle.model.Store;
 import io.heddle.model.bgp.Announcements;
+import io.heddle.model.bgp.BgpState;
 import io.heddle.model.bgp.Destination;
+import io.heddle.model.net.Subnet;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.v1.BgpPaths;
 import io.heddle.v1.BgpPeer;
 import io.heddle.v1.BgpSession;
 import java.util.ArrayList;
@@ -31,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * that the rows ask for, and collects the peers' routes. It passes no route from one peer to
  * another. It has no thread until there is a peer.
  */
-public final class Speaker implements AutoCloseable {
+public final class Speaker implements BgpState, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Speaker.class);
   private static final String SOURCE = "bgp";
   private static final long RETRY_MILLIS = 500;
@@ -78,9 +81,13 @@ public final class Speaker implements AutoCloseable {
     return announcements;
   }
 
-  /**
-   * This member's sessions, by the name of the peer; none if the speaker does not answer in time.
-   */
+  @Override
+  public BgpPaths paths(boolean ofPeers, Optional<Subnet> network, int limit) {
+    var listing = new PathListing(store.snapshot(), network, limit);
+    return ofPeers ? listing.of(received) : listing.of(announcements);
+  }
+
+  @Override
   public List<BgpSession> sessions() {
     var answer = new CompletableFuture<List<BgpSession>>();
     Runnable reading =

@@ -68,6 +68,7 @@ public final class Heddlectl {
     COMMANDS.put("wait", WaitCommand.class);
     COMMANDS.put("problems", ProblemsCommand.class);
     COMMANDS.put("chassis", ChassisCommand.class);
+    COMMANDS.put("bgp", BgpCommand.class);
     COMMANDS.put("top", TopCommand.class);
     COMMANDS.put("trace", TraceCommand.class);
     COMMANDS.put("verify", VerifyCommand.class);

@@ -4,9 +4,12 @@ import io.heddle.model.RemoteChassis;
 import io.heddle.model.Store;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.activity.ActivityReport;
+import io.heddle.model.net.Subnet;
 import io.heddle.model.schema.Row;
+import io.heddle.v1.BgpPaths;
 import io.heddle.v1.HostActivity;
 import io.heddle.v1.api.Activity;
+import io.heddle.v1.api.ListBgpPathsRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
@@ -14,14 +17,30 @@ import java.util.stream.Collectors;
 final class ActivityRequests {
   private final Store store;
   private final ActivityReader reader;
+  private final ApiLimits limits;
+  private final GrpcErrors refusals;
 
-  ActivityRequests(Store store, ActivityReader reader) {
+  ActivityRequests(Store store, ActivityReader reader, ApiLimits limits, GrpcErrors refusals) {
+    this.limits = limits;
+    this.refusals = refusals;
     this.store = store;
     this.reader = reader;
   }
 
   CompletableFuture<Activity> get() {
     return reader.read().thenApply(this::response);
+  }
+
+  BgpPaths paths(ListBgpPathsRequest request) {
+    int limit = request.getLimit() == 0 ? limits.defaultPageSize() : request.getLimit();
+    if (limit < 0 || limit > limits.pageSize()) {
+      throw refusals.invalid("limit", "exceeds the limit page_size of " + limits.pageSize());
+    }
+    var network = Subnet.parse(request.getNetwork());
+    if (network.isEmpty() && !request.getNetwork().isEmpty()) {
+      throw refusals.invalid("network", "is not an IP address or network");
+    }
+    return reader.bgp().paths(request.getReceived(), network, limit);
   }
 
   private Activity response(ActivityReport report) {

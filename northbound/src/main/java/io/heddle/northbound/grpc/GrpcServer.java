@@ -148,7 +148,7 @@ public final class GrpcServer implements AutoCloseable {
             new CounterRequests(store, counters, reads, lists, refusals),
             new TraceRequests(reachability, counters, problems, refusals),
             analysis,
-            new ActivityRequests(store, activity),
+            new ActivityRequests(store, activity, limits, refusals),
             watchers,
             waiters);
     var self = cluster.map(Cluster::self).orElse("");

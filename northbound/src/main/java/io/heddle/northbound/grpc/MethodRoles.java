@@ -37,6 +37,7 @@ final class MethodRoles {
               NorthboundGrpc.getTraceMethod(),
               NorthboundGrpc.getVerifyMethod(),
               NorthboundGrpc.getGetActivityMethod(),
+              NorthboundGrpc.getListBgpPathsMethod(),
               ClusterGrpc.getGetMembersMethod(),
               OvnMigrationGrpc.getGetMigrationMethod(),
               ServerReflectionGrpc.getServerReflectionInfoMethod(),

@@ -8,6 +8,7 @@ import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Store;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Difference;
+import io.heddle.v1.BgpPaths;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.Transaction;
 import io.heddle.v1.Verification;
@@ -16,6 +17,7 @@ import io.heddle.v1.api.DiffRequest;
 import io.heddle.v1.api.GetActivityRequest;
 import io.heddle.v1.api.GetRequest;
 import io.heddle.v1.api.GetStatusRequest;
+import io.heddle.v1.api.ListBgpPathsRequest;
 import io.heddle.v1.api.ListCountersRequest;
 import io.heddle.v1.api.ListCountersResponse;
 import io.heddle.v1.api.ListHistoryRequest;
@@ -126,6 +128,11 @@ final class NorthboundService extends NorthboundGrpc.NorthboundImplBase {
   @Override
   public void getActivity(GetActivityRequest request, StreamObserver<Activity> client) {
     answerLater(client, activity::get);
+  }
+
+  @Override
+  public void listBgpPaths(ListBgpPathsRequest request, StreamObserver<BgpPaths> client) {
+    answer(client, () -> activity.paths(request));
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.heddle.model.Readiness;
 import io.heddle.model.Store;
 import io.heddle.model.activity.OwnActivity;
 import io.heddle.model.bgp.Announcements;
+import io.heddle.model.bgp.BgpState;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.counter.SwitchCounters;
 import io.heddle.model.ovn.OvnDatabase;
@@ -35,6 +36,7 @@ import io.heddle.northbound.SilentMembers;
 import io.heddle.northbound.StoreWatch;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.access.AccessException;
+import io.heddle.northbound.bgp.RouteLearner;
 import io.heddle.northbound.bgp.Speaker;
 import io.heddle.northbound.grpc.ApiLimits;
 import io.heddle.northbound.grpc.GrpcServer;
@@ -133,6 +135,7 @@ public final class Northbound {
   private final OvnFollower follower;
   private final ChassisSwitches chassisSwitches;
   private final Speaker speaker;
+  private final RouteLearner learner;
   private final ClusterCounters counters;
   private final ClusterActivity activity;
   private final ClusterProblems clusterProblems;
@@ -143,6 +146,7 @@ public final class Northbound {
   private final ServiceRegistration<MemberMessenger> messenger;
   private final ServiceRegistration<Cluster> cluster;
   private final ServiceRegistration<CounterReader> counterReader;
+  private final ServiceRegistration<BgpState> bgpState;
   private final ServiceRegistration<AccessControl> accessService;
 
   @Activate
@@ -190,6 +194,7 @@ public final class Northbound {
     this.activity =
         new ClusterActivity(
             () -> withCertificate(ownActivity.read(), listenerTls),
+            speaker,
             store.membership(),
             store.messenger());
     try {
@@ -231,6 +236,7 @@ public final class Northbound {
     access.watch(AccessControl.WATCH, fault -> report(fault, problems));
     this.chassisNumbers = new ChassisNumbers(store, progress, Clock.systemUTC());
     this.hostingChassis = new HostingChassis(store, store.membership());
+    this.learner = new RouteLearner(store, store.membership(), speaker, problems);
     this.follower = new OvnFollower(store, store.membership(), problems);
     this.chassisSwitches = new ChassisSwitches(guarded, store.membership(), problems);
     this.divider = new ChassisDivider(store, store.membership());
@@ -241,6 +247,7 @@ public final class Northbound {
     this.reports = new ProgressReports(progress, store.messenger());
     this.messenger = context.registerService(MemberMessenger.class, store.messenger(), null);
     this.counterReader = context.registerService(CounterReader.class, counters, null);
+    this.bgpState = context.registerService(BgpState.class, speaker, null);
     this.accessService = context.registerService(AccessControl.class, access, null);
     this.cluster = context.registerService(Cluster.class, store.cluster(), null);
     this.membership = context.registerService(Membership.class, store.membership(), null);
@@ -323,6 +330,7 @@ public final class Northbound {
 
   @Deactivate
   void stop() {
+    learner.close();
     speaker.close();
     server.close();
     ovn.forEach(OvsdbServer::close);
@@ -331,6 +339,7 @@ public final class Northbound {
     membership.unregister();
     messenger.unregister();
     counterReader.unregister();
+    bgpState.unregister();
     accessService.unregister();
     counters.close();
     activity.close();

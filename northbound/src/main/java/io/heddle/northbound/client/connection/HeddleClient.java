@@ -17,6 +17,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.stub.MetadataUtils;
 import io.heddle.tls.Tls;
 import io.heddle.v1.Difference;
+import io.heddle.v1.BgpPaths;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.RowId;
 import io.heddle.v1.RowRef;
@@ -34,6 +35,7 @@ import io.heddle.v1.api.GetMembersRequest;
 import io.heddle.v1.api.GetMembersResponse;
 import io.heddle.v1.api.GetRequest;
 import io.heddle.v1.api.GetStatusRequest;
+import io.heddle.v1.api.ListBgpPathsRequest;
 import io.heddle.v1.api.ListCommitsRequest;
 import io.heddle.v1.api.ListCommitsResponse;
 import io.heddle.v1.api.ListCountersRequest;
@@ -327,6 +329,10 @@ public final class HeddleClient implements AutoCloseable {
   /** What all members and hosts do at the moment. */
   public Activity activity() {
     return ask(CALL_TIME, api -> api.getActivity(GetActivityRequest.getDefaultInstance()));
+  }
+
+  public BgpPaths bgpPaths(ListBgpPathsRequest request) {
+    return ask(CALL_TIME, api -> api.listBgpPaths(request));
   }
 
   public SystemStatus status() {

@@ -1,0 +1,104 @@
+package io.heddle.northbound.bgp;
+
+import io.heddle.model.bgp.BgpLimits;
+import io.heddle.model.bgp.RoutingOptions;
+import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
+import io.heddle.model.net.Subnet;
+import io.heddle.model.schema.Row;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.LogicalRouter;
+import io.heddle.v1.LogicalRouterPort;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A router that learns routes.
+ *
+ * @param links the networks in which it accepts next hops, the longest prefix first
+ * @param own its addresses
+ */
+record LearningRouter(UUID uuid, String vrf, List<Link> links, Set<Address> own) {
+  /** A network of a port. */
+  record Link(Subnet network, String port) {}
+
+  /**
+   * As in OVN, a router learns at its ports with a gateway. If it has none, it learns at all ports.
+   * Empty if the router does not exist or learns nothing.
+   */
+  static Optional<LearningRouter> of(UUID uuid, Snapshot snapshot) {
+    var options = snapshot.get(LogicalRouter.class, uuid).flatMap(RoutingOptions::of);
+    if (options.isEmpty()) {
+      return Optional.empty();
+    }
+    var ports =
+        snapshot.index(LogicalRouterPort.class, "logical_router", uuid.toString()).stream()
+            .flatMap(port -> snapshot.row(LogicalRouterPort.class, port).stream())
+            .toList();
+    var bound = ports.stream().filter(port -> hasGateway(port, snapshot)).toList();
+    var links =
+        (bound.isEmpty() ? ports : bound)
+            .stream()
+                .map(row -> row.as(LogicalRouterPort.class))
+                .filter(
+                    port ->
+                        (!port.hasEnabled() || port.getEnabled())
+                            && options.get().at(port).learns())
+                .flatMap(
+                    port -> networks(port).map(own -> new Link(Subnet.of(own), port.getName())))
+                .filter(link -> link.network().network().isIpv4() || !link.network().isLinkLocal())
+                .sorted(
+                    Comparator.<Link>comparingInt(link -> -link.network().length())
+                        .thenComparing(Link::port)
+                        .thenComparing(Link::network))
+                .toList();
+    var own =
+        ports.stream()
+            .flatMap(row -> networks(row.as(LogicalRouterPort.class)))
+            .map(prefix -> Address.of(prefix.address()))
+            .collect(Collectors.toUnmodifiableSet());
+    return links.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new LearningRouter(uuid, options.get().vrf(), links, own));
+  }
+
+  /**
+   * Returns the ports towards the best of the next hops that the router can reach, by the next
+   * hop's address; empty if it reaches none.
+   */
+  SortedMap<String, String> nextHops(List<ReceivedRoutes.Received> routes) {
+    var hops = new TreeMap<String, String>();
+    var usable = routes.stream().filter(route -> towards(route).isPresent()).toList();
+    for (var route : ReceivedRoutes.best(usable)) {
+      hops.put(route.path().attributes().nextHop().toString(), towards(route).orElseThrow());
+    }
+    while (hops.size() > BgpLimits.NEXT_HOPS) {
+      hops.pollLastEntry();
+    }
+    return hops;
+  }
+
+  private Optional<String> towards(ReceivedRoutes.Received route) {
+    var hop = route.path().attributes().nextHop();
+    return own.contains(hop)
+        ? Optional.empty()
+        : links.stream().filter(link -> link.network().contains(hop)).findFirst().map(Link::port);
+  }
+
+  private static boolean hasGateway(Row port, Snapshot snapshot) {
+    var choice = GatewayChoice.of(port.uuid(), port.as(LogicalRouterPort.class), snapshot);
+    return choice.isOfPort() || choice.origin() == GatewayChoice.Origin.ROUTER;
+  }
+
+  private static Stream<Prefix> networks(LogicalRouterPort port) {
+    return port.getNetworksList().stream().map(Prefix::of);
+  }
+}

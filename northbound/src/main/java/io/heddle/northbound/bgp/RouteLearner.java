@@ -1,0 +1,369 @@
+package io.heddle.northbound.bgp;
+
+import io.heddle.model.BackgroundTasks;
+import io.heddle.model.Edit;
+import io.heddle.model.Membership;
+import io.heddle.model.Store;
+import io.heddle.model.bgp.Announcements;
+import io.heddle.model.bgp.BgpLimits;
+import io.heddle.model.bgp.Destination;
+import io.heddle.model.bgp.Nlri;
+import io.heddle.model.bgp.RoutingOptions;
+import io.heddle.model.net.Subnet;
+import io.heddle.model.problem.Problem;
+import io.heddle.model.problem.Problems;
+import io.heddle.model.schema.Row;
+import io.heddle.model.state.Change;
+import io.heddle.model.state.Outcome;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.GatewayChassis;
+import io.heddle.v1.LearnedNextHops;
+import io.heddle.v1.LearnedRoute;
+import io.heddle.v1.LogicalRouter;
+import io.heddle.v1.LogicalRouterPort;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * On the leader, writes the routes of its peers into the routers that can use them. Transactions
+ * are small, only one is pending, and a pause follows each, so that other commits never wait long.
+ * A route that changes meanwhile is written once.
+ */
+public final class RouteLearner implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RouteLearner.class);
+  private static final String SOURCE = "learned routes";
+  private static final Duration RETRY = Duration.ofMillis(500);
+
+  /** Routes that are compared for one transaction. */
+  private static final int LOOKS_AT_ONCE = 50 * BgpLimits.ROUTES_AT_ONCE;
+
+  private final Store store;
+  private final Membership membership;
+  private final ReceivedRoutes received;
+  private final Announcements announcements;
+  private final Problems problems;
+  private final int limit;
+  private final ScheduledExecutorService thread = BackgroundTasks.thread("heddle-bgp-routes");
+  private final Store.Subscription commits;
+  private final Membership.Subscription views;
+
+  // What other threads have noticed.
+  private final Set<Destination> changed = ConcurrentHashMap.newKeySet();
+  private final Set<UUID> changedRouters = ConcurrentHashMap.newKeySet();
+  private final Set<Route> changedRows = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean everything = new AtomicBoolean(true);
+  private final AtomicBoolean scheduled = new AtomicBoolean();
+
+  // Only for the thread.
+  private final Map<UUID, LearningRouter> routers = new HashMap<>();
+  private final Set<Route> unchecked = new LinkedHashSet<>();
+  private final Deque<Destination> destinations = new ArrayDeque<>();
+  private boolean collect;
+
+  /** The number of rows when a limit was last reached; 0 if all routes have one. */
+  private int fullAt;
+
+  private record Route(UUID router, Subnet subnet) {
+    static Route of(Row row) {
+      var route = row.as(LearnedRoute.class);
+      return new Route(
+          UUID.fromString(route.getLogicalRouter()),
+          Subnet.parse(route.getIpPrefix()).orElseThrow());
+    }
+  }
+
+  public RouteLearner(Store store, Membership membership, Speaker speaker, Problems problems) {
+    this(store, membership, speaker, problems, BgpLimits.LEARNED_ROUTES);
+  }
+
+  RouteLearner(Store store, Membership membership, Speaker speaker, Problems problems, int limit) {
+    this.store = store.valid();
+    this.membership = membership;
+    this.received = speaker.received();
+    this.announcements = speaker.announcements();
+    this.problems = problems;
+    this.limit = limit;
+    received.listen(
+        new ReceivedRoutes.Listener() {
+          @Override
+          public void changed(Set<Destination> these) {
+            if (membership.view().leads()) {
+              these.stream().filter(RouteLearner::isUnicast).forEach(changed::add);
+              wake();
+            }
+          }
+
+          @Override
+          public void completed() {
+            startOver();
+          }
+        });
+    this.commits = this.store.subscribe(this::committed);
+    this.views = membership.subscribe(view -> startOver());
+    wake();
+  }
+
+  @Override
+  public void close() {
+    commits.close();
+    views.close();
+    thread.shutdownNow();
+    problems.replace(SOURCE, List.of());
+  }
+
+  private static boolean isUnicast(Destination destination) {
+    return destination.key() instanceof Nlri.Unicast unicast
+        && !unicast.network().isLinkLocal()
+        && !unicast.network().isMulticast();
+  }
+
+  private void committed(Snapshot after, List<Change> changes) {
+    if (!membership.view().leads()) {
+      return;
+    }
+    for (var change : changes) {
+      var type = change.kind().type();
+      if (type == LearnedRoute.class) {
+        // A restored backup or a former leader may have written it.
+        changedRows.add(Route.of(change.after().or(change::before).orElseThrow()));
+      } else if (type == LogicalRouter.class
+          || type == LogicalRouterPort.class
+          || type == GatewayChassis.class) {
+        Stream.concat(change.before().stream(), change.after().stream())
+            .flatMap(row -> routersOf(row, after))
+            .forEach(changedRouters::add);
+      }
+    }
+    if (!changedRows.isEmpty() || !changedRouters.isEmpty()) {
+      wake();
+    }
+  }
+
+  /** The routers of a row that take part in BGP, or did so before a change of their own row. */
+  private static Stream<UUID> routersOf(Row row, Snapshot snapshot) {
+    if (row.value() instanceof LogicalRouter router) {
+      return RoutingOptions.of(router).map(options -> row.uuid()).stream();
+    }
+    if (row.value() instanceof LogicalRouterPort port) {
+      return snapshot.row(LogicalRouter.class, UUID.fromString(port.getLogicalRouter())).stream()
+          .flatMap(router -> routersOf(router, snapshot));
+    }
+    return row.as(GatewayChassis.class).getRouterPortsList().stream()
+        .flatMap(port -> snapshot.row(LogicalRouterPort.class, UUID.fromString(port)).stream())
+        .flatMap(port -> routersOf(port, snapshot));
+  }
+
+  private void startOver() {
+    everything.set(true);
+    wake();
+  }
+
+  private void wake() {
+    if (scheduled.compareAndSet(false, true)) {
+      runAfter(Duration.ZERO);
+    }
+  }
+
+  private void runAfter(Duration pause) {
+    try {
+      BackgroundTasks.schedule(thread, this::run, pause.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException closed) {
+      LOG.debug("the learner is closed", closed);
+    }
+  }
+
+  private void run() {
+    var pause = Optional.of(RETRY);
+    try {
+      pause = membership.view().leads() ? step() : forget();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | RuntimeException e) {
+      LOG.warn("Cannot write learned routes yet: {}", e.toString());
+      everything.set(true);
+    }
+    if (pause.isPresent()) {
+      runAfter(pause.get());
+      return;
+    }
+    scheduled.set(false);
+    if (membership.view().leads()
+        && (everything.get()
+            || !changed.isEmpty()
+            || !changedRouters.isEmpty()
+            || !changedRows.isEmpty())) {
+      wake();
+    }
+  }
+
+  private Optional<Duration> forget() {
+    Stream.of(changed, changedRouters, changedRows, unchecked, destinations)
+        .forEach(Collection::clear);
+    routers.clear();
+    everything.set(true);
+    setFull(0);
+    return Optional.empty();
+  }
+
+  /** Writes one transaction. Returns the pause before the next one; empty if all is done. */
+  private Optional<Duration> step() throws InterruptedException, ExecutionException {
+    var rows = next();
+    if (rows.operations().isEmpty()) {
+      return isBusy() || collect ? Optional.of(Duration.ZERO) : Optional.empty();
+    }
+    long begun = System.nanoTime();
+    if (store.commit(Edit.observation(rows.operations())).get()
+        instanceof Outcome.Refused refused) {
+      // A router may have been deleted at the same time.
+      LOG.debug("could not write learned routes yet: {}", refused);
+      everything.set(true);
+      return Optional.of(RETRY);
+    }
+    collect = true;
+    return Optional.of(
+        Collections.max(
+            List.of(BgpLimits.WRITE_PAUSE, Duration.ofNanos(System.nanoTime() - begun))));
+  }
+
+  private boolean isBusy() {
+    return !unchecked.isEmpty() || !destinations.isEmpty() || !changed.isEmpty();
+  }
+
+  private LearnedRows next() {
+    // Taken before the snapshot, which then contains their commits.
+    var concerned = drain(changedRouters);
+    var written = drain(changedRows);
+    var snapshot = store.snapshot();
+    if (everything.getAndSet(false)) {
+      concerned.addAll(routers.keySet());
+      concerned.addAll(snapshot.rows(LogicalRouter.class).keySet());
+      routers.clear();
+      setFull(0);
+      collect = true;
+    }
+    concerned.forEach(router -> follow(router, snapshot));
+    if (received.isComplete()) {
+      unchecked.addAll(written);
+    }
+    var rows = new LearnedRows(snapshot);
+    var seen = new HashSet<Route>();
+    while (isBusy()
+        && seen.size() < LOOKS_AT_ONCE
+        && rows.operations().size() < BgpLimits.ROUTES_AT_ONCE) {
+      var route = take();
+      if (route.isPresent() && !seen.add(route.get())) {
+        // It has changed again, and a transaction writes a row once.
+        unchecked.add(route.get());
+        break;
+      }
+      route.ifPresent(one -> rows.set(one.router(), one.subnet(), nextHops(one), limit));
+    }
+    int count =
+        snapshot.rows(LearnedRoute.class).size() + snapshot.rows(LearnedNextHops.class).size();
+    if (rows.hasRefused()) {
+      setFull(Math.max(1, count));
+    }
+    if (rows.operations().isEmpty() && !isBusy() && collect) {
+      collect = false;
+      rows.deleteUnused();
+      // The gap keeps routes that hover at a limit from being compared again and again.
+      everything.compareAndSet(false, count < fullAt * 9L / 10);
+    }
+    return rows;
+  }
+
+  /** Notes the routes of a router if it learns in another way now. */
+  private void follow(UUID uuid, Snapshot snapshot) {
+    var now = LearningRouter.of(uuid, snapshot);
+    if (now.isPresent() && now.get().equals(routers.get(uuid))) {
+      return;
+    }
+    routers.compute(uuid, (same, old) -> now.orElse(null));
+    if (now.isPresent()) {
+      received.destinations().stream()
+          .filter(to -> isUnicast(to) && to.vrf().equals(now.get().vrf()))
+          .forEach(to -> unchecked.add(new Route(uuid, to.key().subnet().orElseThrow())));
+    }
+    if (now.isEmpty() || received.isComplete()) {
+      snapshot.index(LearnedRoute.class, "logical_router", uuid.toString()).stream()
+          .flatMap(row -> snapshot.row(LearnedRoute.class, row).stream())
+          .forEach(row -> unchecked.add(Route.of(row)));
+    }
+  }
+
+  /** Removes and returns the next route to compare, or only prepares some. */
+  private Optional<Route> take() {
+    if (!unchecked.isEmpty()) {
+      var first = unchecked.iterator().next();
+      unchecked.remove(first);
+      return Optional.of(first);
+    }
+    if (destinations.isEmpty()) {
+      // Short prefixes first, so that a default route does not wait for a full table.
+      drain(changed).stream()
+          .sorted(Comparator.comparingInt(to -> to.key().subnet().orElseThrow().length()))
+          .forEach(destinations::add);
+    }
+    var to = destinations.remove();
+    routers.values().stream()
+        .filter(router -> router.vrf().equals(to.vrf()))
+        .forEach(
+            router -> unchecked.add(new Route(router.uuid(), to.key().subnet().orElseThrow())));
+    return Optional.empty();
+  }
+
+  private SortedMap<String, String> nextHops(Route route) {
+    var router = routers.get(route.router());
+    if (router == null) {
+      return Collections.emptySortedMap();
+    }
+    var destination = new Destination(router.vrf(), new Nlri.Unicast(route.subnet()));
+    // A route reflector returns the routes of the other members.
+    var own =
+        announcements.of(destination).stream().map(one -> one.attributes().nextHop()).toList();
+    return router.nextHops(
+        received.of(destination).stream()
+            .filter(one -> !own.contains(one.path().attributes().nextHop()))
+            .toList());
+  }
+
+  private void setFull(int rows) {
+    fullAt = rows;
+    var fault =
+        "some routes are not learned: all routers together may have %d, and each %d sets of next hops; set learn_filter of the peers, or options:dynamic-routing-no-learning of routers"
+            .formatted(limit, BgpLimits.NEXT_HOP_SETS);
+    problems.replace(
+        SOURCE, rows == 0 ? List.of() : List.of(new Problem("LearnedRoute", "all", fault)));
+  }
+
+  private static <T> Set<T> drain(Set<T> shared) {
+    var taken = new HashSet<T>();
+    for (var some = shared.iterator(); some.hasNext(); ) {
+      taken.add(some.next());
+      some.remove();
+    }
+    return taken;
+  }
+}
