@@ -73,7 +73,7 @@ final class Connection extends ByteToMessageDecoder {
 
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
-  private final PeerSettings.Transport settings;
+  private final PeerProfile.Transport settings;
   private final Capabilities own;
   private final String member;
   private final Events events;
@@ -91,7 +91,7 @@ final class Connection extends ByteToMessageDecoder {
   /** When the connection was last seen to accept messages. */
   private long accepting;
 
-  Connection(PeerSettings.Transport settings, boolean restarted, String member, Events events) {
+  Connection(PeerProfile.Transport settings, boolean restarted, String member, Events events) {
     this.settings = settings;
     this.own = settings.capabilities(restarted);
     this.member = member;

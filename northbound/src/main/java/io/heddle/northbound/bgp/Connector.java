@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
  * The speaker's only thread, and its TCP connections. Java cannot sign segments, so this uses
  * Netty's native transport where that can be loaded.
  */
-final class Connector implements AutoCloseable {
+final class Connector {
   private static final int CONNECT_MILLIS = 10_000;
 
   /** Class selector 6, as for all routing protocols (RFC 4594). */
@@ -50,7 +50,7 @@ final class Connector implements AutoCloseable {
   /**
    * @throws IOException if this machine cannot make such a connection
    */
-  ChannelFuture connect(PeerSettings.Transport to, ChannelHandler handler) throws IOException {
+  ChannelFuture connect(PeerProfile.Transport to, ChannelHandler handler) throws IOException {
     var remote = InetAddress.getByAddress(to.address().bytes());
     // The key must be set for the address family of the socket.
     var family = to.address().isIpv4() ? SocketProtocolFamily.INET : SocketProtocolFamily.INET6;
@@ -73,9 +73,9 @@ final class Connector implements AutoCloseable {
     return bootstrap.connect(remote, to.port());
   }
 
-  /** Closes all connections without a notification, so that peers keep the routes. */
-  @Override
-  public void close() {
+  /** Ends the thread after a last task. */
+  void close(Runnable last) {
+    thread().submit(last).awaitUninterruptibly(1, TimeUnit.SECONDS);
     group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
   }
 
@@ -92,7 +92,7 @@ final class Connector implements AutoCloseable {
     return key;
   }
 
-  private static InetAddress local(PeerSettings.Transport to) throws IOException {
+  private static InetAddress local(PeerProfile.Transport to) throws IOException {
     for (var address : to.localAddresses()) {
       var candidate = InetAddress.getByAddress(address.bytes());
       if (address.bits() == to.address().bits()

@@ -25,10 +25,10 @@ final class InboundRoutes {
   /** Those that the current session has not confirmed. */
   private final Set<Entry> stale = new HashSet<>();
 
-  private PeerSettings settings;
+  private PeerProfile settings;
   private boolean overflowed;
 
-  InboundRoutes(UUID peer, PeerSettings settings, ReceivedRoutes all) {
+  InboundRoutes(UUID peer, PeerProfile settings, ReceivedRoutes all) {
     this.peer = peer;
     this.settings = settings;
     this.all = all;
@@ -49,7 +49,7 @@ final class InboundRoutes {
   }
 
   /** Drops the routes that new settings do not allow. */
-  void configure(PeerSettings now) {
+  void configure(PeerProfile now) {
     if (!now.transport().vrf().equals(settings.transport().vrf())) {
       clear();
     }

@@ -46,11 +46,7 @@ final class LearnedRows {
    */
   void set(UUID router, Subnet subnet, SortedMap<String, String> hops, int limit) {
     var prefix = subnet.toString();
-    var row =
-        snapshot
-            .index(LearnedRoute.class, "logical_router,ip_prefix", router + "," + prefix)
-            .stream()
-            .findFirst();
+    var row = row(router, subnet);
     boolean full = !hops.isEmpty() && row.isEmpty() && routes >= limit;
     refused |= full;
     var set =
@@ -71,6 +67,14 @@ final class LearnedRows {
       operations.add(Edit.put(row.orElseGet(() -> uuid(router + " " + prefix)), wanted));
       routes += row.isEmpty() ? 1 : 0;
     }
+  }
+
+  /** The stored row of a route. */
+  Optional<UUID> row(UUID router, Subnet subnet) {
+    return snapshot
+        .index(LearnedRoute.class, "logical_router,ip_prefix", router + "," + subnet)
+        .stream()
+        .findFirst();
   }
 
   /** Deletes some next hops that no route has. */

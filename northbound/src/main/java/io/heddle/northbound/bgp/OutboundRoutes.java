@@ -35,7 +35,7 @@ final class OutboundRoutes {
   private static final int BATCH = 2_000;
 
   private final Announcements announcements;
-  private final PeerSettings.Transport transport;
+  private final PeerProfile.Transport transport;
   private final Encoding encoding;
   private final UpdateWriter writer;
   private final Map<Destination, List<Sent>> sent = new HashMap<>();
@@ -44,7 +44,7 @@ final class OutboundRoutes {
   /** Pending destinations that are sent even if the peer has them. */
   private final Set<Destination> requested = new HashSet<>();
 
-  private PeerSettings.Export export;
+  private PeerProfile.Export export;
   private boolean outdated;
   private int count;
 
@@ -53,7 +53,7 @@ final class OutboundRoutes {
   private record Group(AddressFamily family, Attributes attributes) {}
 
   OutboundRoutes(
-      Announcements announcements, PeerSettings settings, Encoding encoding, boolean outdated) {
+      Announcements announcements, PeerProfile settings, Encoding encoding, boolean outdated) {
     this.announcements = announcements;
     this.transport = settings.transport();
     this.export = settings.export();
@@ -80,7 +80,7 @@ final class OutboundRoutes {
     }
   }
 
-  void configure(PeerSettings.Export now, boolean outdatedNow) {
+  void configure(PeerProfile.Export now, boolean outdatedNow) {
     if (!now.equals(export) || outdatedNow != outdated) {
       // The local preference is not part of what is compared.
       if (now.localPreference() != export.localPreference()) {

@@ -46,7 +46,7 @@ final class PathListing {
   BgpPaths of(Announcements announcements) {
     var peers =
         snapshot.rows(BgpPeer.class).values().stream()
-            .map(row -> PeerSettings.of(row.as(BgpPeer.class)))
+            .map(row -> PeerProfile.of(row.as(BgpPeer.class)))
             .toList();
     return list(
         announcements.destinations(),
@@ -60,7 +60,7 @@ final class PathListing {
                             .addAllPeers(
                                 peers.stream()
                                     .filter(peer -> gets(peer, to))
-                                    .map(PeerSettings::name)
+                                    .map(PeerProfile::name)
                                     .sorted()
                                     .toList())));
   }
@@ -97,7 +97,7 @@ final class PathListing {
             .isPresent();
   }
 
-  private static boolean gets(PeerSettings peer, Destination to) {
+  private static boolean gets(PeerProfile peer, Destination to) {
     return peer.enabled()
         && peer.transport().vrf().equals(to.vrf())
         && peer.transport().families().contains(to.key().family())

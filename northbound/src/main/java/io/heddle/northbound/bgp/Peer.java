@@ -55,7 +55,7 @@ final class Peer implements Connection.Events {
   /** Families in which the peer has yet to send all its routes. */
   private final Set<AddressFamily> awaited = new HashSet<>();
 
-  private PeerSettings settings;
+  private PeerProfile settings;
   private Optional<Connection> connection = Optional.empty();
   private Optional<Session> session = Optional.empty();
   private Optional<Future<?>> retry = Optional.empty();
@@ -63,6 +63,7 @@ final class Peer implements Connection.Events {
   private Optional<String> malformed = Optional.empty();
   private boolean settled;
   private boolean sending;
+  private boolean closed;
 
   /** Short sessions in a row. */
   private int flaps;
@@ -73,7 +74,7 @@ final class Peer implements Connection.Events {
   private record Session(
       Agreement agreement, OutboundRoutes outbound, Set<AddressFamily> unfinished, long begun) {}
 
-  Peer(UUID uuid, PeerSettings settings, Context context) {
+  Peer(UUID uuid, PeerProfile settings, Context context) {
     this.settings = settings;
     this.context = context;
     this.inbound = new InboundRoutes(uuid, settings, context.received());
@@ -87,7 +88,7 @@ final class Peer implements Connection.Events {
     return settled || !settings.enabled();
   }
 
-  void configure(PeerSettings now) {
+  void configure(PeerProfile now) {
     var before = settings;
     settings = now;
     boolean learnsOthers =
@@ -117,6 +118,12 @@ final class Peer implements Connection.Events {
 
   void remove() {
     stop(DECONFIGURED);
+  }
+
+  /** Ends the session as a restart does, for good. */
+  void close() {
+    closed = true;
+    connection.ifPresent(open -> open.close("the member stops"));
   }
 
   void announce(Set<Destination> changed) {
@@ -227,6 +234,10 @@ final class Peer implements Connection.Events {
   @Override
   public void ended(String why, boolean notified) {
     connection = Optional.empty();
+    if (closed) {
+      session = Optional.empty();
+      return;
+    }
     context.received().publish();
     if (session.isPresent() || !why.equals(status.getLastError())) {
       LOG.warn("No BGP session with {}: {}", settings.name(), why);
@@ -326,7 +337,7 @@ final class Peer implements Connection.Events {
   }
 
   private void connect() {
-    if (!settings.enabled() || connection.isPresent()) {
+    if (closed || !settings.enabled() || connection.isPresent()) {
       return;
     }
     var next =

@@ -17,10 +17,10 @@ import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.GatewayChassis;
-import io.heddle.v1.LearnedNextHops;
 import io.heddle.v1.LearnedRoute;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.Operation;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -56,6 +56,9 @@ public final class RouteLearner implements AutoCloseable {
   private static final String SOURCE = "learned routes";
   private static final Duration RETRY = Duration.ofMillis(500);
 
+  /** The time from a deletion until routes that had no room are compared again. */
+  private static final Duration REFILL = Duration.ofSeconds(5);
+
   /** Routes that are compared for one transaction. */
   private static final int LOOKS_AT_ONCE = 50 * BgpLimits.ROUTES_AT_ONCE;
 
@@ -82,8 +85,10 @@ public final class RouteLearner implements AutoCloseable {
   private final Deque<Destination> destinations = new ArrayDeque<>();
   private boolean collect;
 
-  /** The number of rows when a limit was last reached; 0 if all routes have one. */
-  private int fullAt;
+  /** Whether routes were left out because of a limit. */
+  private boolean full;
+
+  private boolean retrying;
 
   private record Route(UUID router, Subnet subnet) {
     static Route of(Row row) {
@@ -223,7 +228,7 @@ public final class RouteLearner implements AutoCloseable {
         .forEach(Collection::clear);
     routers.clear();
     everything.set(true);
-    setFull(0);
+    setFull(false);
     return Optional.empty();
   }
 
@@ -260,13 +265,11 @@ public final class RouteLearner implements AutoCloseable {
       concerned.addAll(routers.keySet());
       concerned.addAll(snapshot.rows(LogicalRouter.class).keySet());
       routers.clear();
-      setFull(0);
+      setFull(false);
       collect = true;
     }
     concerned.forEach(router -> follow(router, snapshot));
-    if (received.isComplete()) {
-      unchecked.addAll(written);
-    }
+    unchecked.addAll(written);
     var rows = new LearnedRows(snapshot);
     var seen = new HashSet<Route>();
     while (isBusy()
@@ -278,20 +281,32 @@ public final class RouteLearner implements AutoCloseable {
         unchecked.add(route.get());
         break;
       }
-      route.ifPresent(one -> rows.set(one.router(), one.subnet(), nextHops(one), limit));
+      // After a start, a peer that is yet to send its routes may have the next hops of a row.
+      route
+          .filter(
+              one ->
+                  received.isComplete()
+                      || !routers.containsKey(one.router())
+                      || rows.row(one.router(), one.subnet()).isEmpty())
+          .ifPresent(one -> rows.set(one.router(), one.subnet(), nextHops(one), limit));
     }
-    int count =
-        snapshot.rows(LearnedRoute.class).size() + snapshot.rows(LearnedNextHops.class).size();
     if (rows.hasRefused()) {
-      setFull(Math.max(1, count));
+      setFull(true);
     }
     if (rows.operations().isEmpty() && !isBusy() && collect) {
       collect = false;
       rows.deleteUnused();
-      // The gap keeps routes that hover at a limit from being compared again and again.
-      everything.compareAndSet(false, count < fullAt * 9L / 10);
+    }
+    if (full && !retrying && rows.operations().stream().anyMatch(Operation::hasDelete)) {
+      retrying = true;
+      BackgroundTasks.schedule(thread, this::retry, REFILL.toMillis(), TimeUnit.MILLISECONDS);
     }
     return rows;
+  }
+
+  private void retry() {
+    retrying = false;
+    startOver();
   }
 
   /** Notes the routes of a router if it learns in another way now. */
@@ -306,11 +321,9 @@ public final class RouteLearner implements AutoCloseable {
           .filter(to -> isUnicast(to) && to.vrf().equals(now.get().vrf()))
           .forEach(to -> unchecked.add(new Route(uuid, to.key().subnet().orElseThrow())));
     }
-    if (now.isEmpty() || received.isComplete()) {
-      snapshot.index(LearnedRoute.class, "logical_router", uuid.toString()).stream()
-          .flatMap(row -> snapshot.row(LearnedRoute.class, row).stream())
-          .forEach(row -> unchecked.add(Route.of(row)));
-    }
+    snapshot.index(LearnedRoute.class, "logical_router", uuid.toString()).stream()
+        .flatMap(row -> snapshot.row(LearnedRoute.class, row).stream())
+        .forEach(row -> unchecked.add(Route.of(row)));
   }
 
   /** Removes and returns the next route to compare, or only prepares some. */
@@ -349,13 +362,12 @@ public final class RouteLearner implements AutoCloseable {
             .toList());
   }
 
-  private void setFull(int rows) {
-    fullAt = rows;
+  private void setFull(boolean now) {
+    full = now;
     var fault =
         "some routes are not learned: all routers together may have %d, and each %d sets of next hops; set learn_filter of the peers, or options:dynamic-routing-no-learning of routers"
             .formatted(limit, BgpLimits.NEXT_HOP_SETS);
-    problems.replace(
-        SOURCE, rows == 0 ? List.of() : List.of(new Problem("LearnedRoute", "all", fault)));
+    problems.replace(SOURCE, full ? List.of(new Problem("LearnedRoute", "all", fault)) : List.of());
   }
 
   private static <T> Set<T> drain(Set<T> shared) {

@@ -107,13 +107,13 @@ public final class Speaker implements BgpState, AutoCloseable {
   public void close() {
     Optional<Connector> running;
     synchronized (this) {
+      running = connector.filter(open -> !closed);
       closed = true;
-      running = connector;
     }
     announcements.listen(changed -> {});
     commits.close();
     views.close();
-    running.ifPresent(Connector::close);
+    running.ifPresent(open -> open.close(() -> peers.values().forEach(Peer::close)));
     problems.replace(SOURCE, List.of());
   }
 
@@ -194,7 +194,7 @@ public final class Speaker implements BgpState, AutoCloseable {
     }
     rows.forEach(
         (uuid, row) -> {
-          var settings = PeerSettings.of(row.as(BgpPeer.class));
+          var settings = PeerProfile.of(row.as(BgpPeer.class));
           if (peers.containsKey(uuid)) {
             peers.get(uuid).configure(settings);
           } else {

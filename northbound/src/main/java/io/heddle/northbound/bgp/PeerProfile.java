@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  *
  * @param transport what a session cannot change
  */
-record PeerSettings(
+record PeerProfile(
     String name,
     boolean enabled,
     Transport transport,
@@ -82,7 +82,7 @@ record PeerSettings(
   /** What is done to routes for the peer. */
   record Export(PrefixFilter filter, List<Community> communities, long localPreference) {}
 
-  static PeerSettings of(BgpPeer row) {
+  static PeerProfile of(BgpPeer row) {
     var names = row.getFamiliesCount() == 0 ? List.of("ipv4", "ipv6") : row.getFamiliesList();
     var transport =
         new Transport(
@@ -101,7 +101,7 @@ record PeerSettings(
             row.hasHoldTime() ? row.getHoldTime() : HOLD_TIME,
             row.hasRestartTime() ? row.getRestartTime() : RESTART_TIME,
             row.hasStaleTime() ? row.getStaleTime() : STALE_TIME);
-    return new PeerSettings(
+    return new PeerProfile(
         row.getName(),
         !row.hasEnabled() || row.getEnabled(),
         transport,
