@@ -100,7 +100,9 @@ class OvnPageTest {
               var why = reason(column);
               if (why.isPresent()) {
                 missing.computeIfAbsent(why.get(), w -> new ArrayList<>()).add(name);
-              } else if (column instanceof OvnColumn.Own own && lacks(own.column())) {
+              } else if (column instanceof OvnColumn.Own own
+                  && (lacks(own.column())
+                      || hasNotesOnKeys(table.name() + " " + name, own.column()))) {
                 partly.put(name, own);
               } else {
                 supported.add(name);
@@ -151,6 +153,11 @@ class OvnPageTest {
     return column.options().getMissingCount() > 0;
   }
 
+  private boolean hasNotesOnKeys(String name, Column column) {
+    return column.options().getKeysList().stream()
+        .anyMatch(key -> notes.caveat(name + ":" + key).isPresent());
+  }
+
   /** The values or keys of a column that are supported, and the others by reason. */
   private void parts(String table, String name, OvnColumn.Own own) {
     var column = own.column();
@@ -164,8 +171,10 @@ class OvnPageTest {
     var prefix = table + " " + name + ":";
     var caveats = new LinkedHashMap<String, List<String>>();
     var plain = withoutCaveats(prefix, supported, caveats);
-    if (!plain.isEmpty()) {
+    if (!plain.isEmpty() && lacks(column)) {
       page.row("`" + name + "`", "partly", "supported: " + names(plain));
+    } else if (!plain.isEmpty()) {
+      page.row("`" + name + "`: " + names(plain), "supported", "");
     }
     caveats.forEach(
         (caveat, keys) -> page.row("`" + name + "`: " + names(keys), "with caveats", caveat));
