@@ -162,7 +162,8 @@ public final class Northbound implements AutoCloseable {
     return stub().get(GetRequest.newBuilder().setKind(kind).setName(name).build()).getUuid();
   }
 
-  private List<RowMessage> list(String kind) {
+  /** All rows of a kind, with their UUIDs and versions. */
+  List<RowMessage> list(String kind) {
     return stub().list(ListRequest.newBuilder().setKind(kind).build()).getRowsList();
   }
 

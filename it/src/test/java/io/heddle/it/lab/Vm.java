@@ -38,6 +38,11 @@ public record Vm(Lab lab, String name) {
     return lab.tryIn(name, PATIENCE, words).output();
   }
 
+  /** The address of a machine outside the virtual networks, at which controllers reach it. */
+  public String managementAddress() {
+    return lab.call("address", name).strip();
+  }
+
   /** Starts a program in the VM. */
   public RunningProgram start(String... words) {
     return lab.start(name, words);

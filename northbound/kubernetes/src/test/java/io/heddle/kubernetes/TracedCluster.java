@@ -81,6 +81,15 @@ final class TracedCluster {
     return network.problems().stream().map(Problem::toString).toList();
   }
 
+  /** Returns each route for BGP as "NETWORK NEXT-HOP", sorted. */
+  List<String> announcements() {
+    compile();
+    return network.announcements().stream()
+        .map(one -> one.nlri() + " " + one.attributes().nextHop())
+        .sorted()
+        .toList();
+  }
+
   private void compile() {
     plug();
     var merged = new LinkedHashMap<UUID, Change>();
