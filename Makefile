@@ -51,7 +51,8 @@ test: setup ## the tests of each change; ALL=1 adds the long ones
 kernel: setup ## all packet files and real traffic on the kernel datapaths of Debian 12 and 13, in QEMU; DEBIAN=13 takes one
 	@it/setup test
 	@for release in $(or $(DEBIAN),12 13); do \
-	  LAB_DEBIAN=$$release it/lab/emulated/prepare && LAB_DEBIAN=$$release it/test -pl it -am -Dtest=None \
+	  LAB_DEBIAN=$$release it/lab/emulated/prepare && LAB_DEBIAN=$$release it/lab/emulated/prepare-disk && \
+	  LAB_DEBIAN=$$release it/test -pl it -am -Dtest=None \
 	    -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='Kernel*IT' -Dkernel.all=true $(ARGS) || exit; \
 	done
 

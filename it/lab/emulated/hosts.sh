@@ -38,6 +38,7 @@ boot() { # HOST MTU
   touch "$dir/emulated"
   echo 0 >"$dir/cards"
   "$here/emulated/prepare" >&2
+  [ ! -e "$dir/disk" ] || "$here/emulated/prepare-disk" >&2
   ip -n "$(namespace net)" tuntap add dev "m-$name" mode tap
   ip -n "$(namespace net)" tuntap add dev "u-$name" mode tap
   ip -n "$(namespace net)" link set "m-$name" master management up
@@ -60,6 +61,7 @@ start_emulator() { # HOST MTU
     more+=(-netdev "tap,id=c$card,ifname=$card-$name,script=no,downscript=no")
     more+=(-device "virtio-net-pci,romfile=,netdev=c$card,mac=$mac:01:0$card")
   done
+  [ ! -e "$dir/disk" ] || more+=(-drive "file=$emulated/disk,format=raw,if=virtio,snapshot=on")
   rm -f "$dir/run/$emulator.pid"
   inside net qemu-system-x86_64 -daemonize -pidfile "$dir/run/$emulator.pid" -nodefaults -no-reboot -display none \
     -M pc,accel=tcg -cpu max -m 512 -serial "file:$dir/log/console" \

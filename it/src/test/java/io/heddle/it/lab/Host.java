@@ -1,5 +1,7 @@
 package io.heddle.it.lab;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +28,12 @@ public record Host(Lab lab, String name) {
     List<String> line = new ArrayList<>(List.of("exec", name));
     line.addAll(List.of(words));
     return lab.call(line.toArray(String[]::new));
+  }
+
+  /** Runs a shell script with the programs of a host that has {@code --disk}. */
+  public String onDisk(String script) {
+    var encoded = Base64.getEncoder().encodeToString(script.getBytes(StandardCharsets.UTF_8));
+    return run("sh", "-c", "disk sh -ec \"$(echo " + encoded + " | base64 -d)\"");
   }
 
   /** Starts a program on the host. */
