@@ -36,6 +36,9 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
     var tunnels = new HashSet<Layer>();
     network.ask(new Encapsulations(chassis)).forEach(type -> tunnels.add(new Layer.Tunnels(type)));
     network.ask(new Underlay.WaysTo(chassis)).forEach(way -> tunnels.add(way.layer()));
+    if (network.ask(new Underlay.ClearText(chassis)).isPresent()) {
+      tunnels.clear();
+    }
     layers.addAll(tunnels);
     network.ask(new Underlay.Addresses(chassis)).stream()
         .findFirst()

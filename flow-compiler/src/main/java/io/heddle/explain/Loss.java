@@ -5,6 +5,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.model.Encryption;
 import io.heddle.model.ProviderPort;
 import io.heddle.model.Reachability.StepKind;
 import io.heddle.model.gateway.PhysicalNetworks;
@@ -197,6 +198,11 @@ final class Loss {
 
   private String noTunnel(Drop drop, Map<Field, Bits> registers) {
     var to = places.host(registers);
+    var obstacle = snapshot.get(Chassis.class, drop.host().chassis()).flatMap(Encryption::obstacle);
+    if (obstacle.isPresent() && Encryption.isRequired(snapshot)) {
+      return "%s sends nothing to other hosts, because NB_Global.ipsec forbids clear text and %s"
+          .formatted(drop.host().name(), obstacle.get().reason());
+    }
     return to.isEmpty()
         ? plainly(drop, registers)
         : "%s has no tunnel to %s, because they have no encapsulation in common (%s, %s)"

@@ -17,6 +17,7 @@ import io.heddle.feature.direct.DirectRouting;
 import io.heddle.feature.dns.DnsQueries;
 import io.heddle.feature.dns.MachineQueries;
 import io.heddle.feature.dns.RoutedQueries;
+import io.heddle.feature.fabric.EncryptedTunnels;
 import io.heddle.feature.fabric.EscapedMacs;
 import io.heddle.feature.fabric.LocalPorts;
 import io.heddle.feature.fabric.PathMtu;
@@ -157,6 +158,7 @@ public final class Features {
           new EscapedMacs(),
           new SharedTunnels(),
           new TunnelProbes(),
+          new EncryptedTunnels(),
           new RemoteTunnels(),
           new KeptTunnels(),
           new RemoteSwitches(),

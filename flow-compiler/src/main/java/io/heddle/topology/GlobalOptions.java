@@ -1,10 +1,13 @@
 package io.heddle.topology;
 
+import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.model.gateway.WatchTimers;
 import io.heddle.v1.NbGlobal;
+import java.util.List;
+import java.util.UUID;
 
 /**
  * Options of the whole network. Their row also has counters, which change each time when a client
@@ -21,7 +24,22 @@ public final class GlobalOptions {
                   .map(option -> new Pair<>(option.getKey(), option.getValue()))
                   .toList());
 
+  /** The row that requires IPsec, if it does. */
+  static final Relation<Domain.Once, UUID> IPSEC =
+      new Relation<>(
+          "IPSEC",
+          NbGlobal.class,
+          (uuid, network) ->
+              network.get(NbGlobal.class, uuid).orElseThrow().getIpsec()
+                  ? List.of(new Pair<>(new Domain.Once(), uuid))
+                  : List.of());
+
   private GlobalOptions() {}
+
+  /** Whether no packet of a network may pass the underlay in clear text. */
+  public static boolean requireIpsec(Reads network) {
+    return !network.related(IPSEC, new Domain.Once()).isEmpty();
+  }
 
   /**
    * @param otherwise the value if the option is not set, or neither true nor false

@@ -9,7 +9,7 @@ public final class Relations {
   /** All relations, each after those that it reads. */
   public static final List<Relation<?, ?>> ALL =
       Relation.all(
-          List.of(GlobalOptions.OPTIONS),
+          List.of(GlobalOptions.OPTIONS, GlobalOptions.IPSEC),
           Topology.RELATIONS,
           Routing.RELATIONS,
           Remotes.RELATIONS,

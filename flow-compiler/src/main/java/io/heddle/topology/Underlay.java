@@ -6,6 +6,7 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.flow.IpAddress;
+import io.heddle.model.Encryption;
 import io.heddle.model.Mtu;
 import io.heddle.model.RemoteChassis;
 import io.heddle.model.TunnelPlan;
@@ -43,11 +44,25 @@ public final class Underlay {
         .orElse("");
   }
 
-  /** The protocol that all hosts should use; empty if the option is not set or invalid. */
+  /** The protocol that all hosts should use; empty if the option is not set or has no effect. */
   public record Wanted() implements Query<Optional<TunnelProtocol>> {
     @Override
     public Optional<TunnelProtocol> answer(Reads network) {
-      return TunnelProtocol.parse(option(network));
+      return TunnelProtocol.parse(GlobalOptions.requireIpsec(network) ? "" : option(network));
+    }
+  }
+
+  public static Mtu.Headers headers(Reads network) {
+    return new Mtu.Headers(network.ask(new Wanted()), GlobalOptions.requireIpsec(network));
+  }
+
+  /** Why a chassis must not use its tunnels: the network requires IPsec, and it cannot encrypt. */
+  public record ClearText(UUID chassis) implements Query<Optional<Encryption.Obstacle>> {
+    @Override
+    public Optional<Encryption.Obstacle> answer(Reads network) {
+      return GlobalOptions.requireIpsec(network)
+          ? network.get(Chassis.class, chassis).flatMap(Encryption::obstacle)
+          : Optional.empty();
     }
   }
 
@@ -101,7 +116,8 @@ public final class Underlay {
     return network.index(SharedTunnel.class, "chassis", chassis.toString()).stream()
         .flatMap(uuid -> network.get(SharedTunnel.class, uuid).stream())
         .filter(tunnel -> TunnelUse.of(tunnel.getUse()) != TunnelUse.FAILED)
-        .filter(tunnel -> !Remotes.isRemote(chassis, network));
+        .filter(tunnel -> !Remotes.isRemote(chassis, network))
+        .filter(tunnel -> !GlobalOptions.requireIpsec(network));
   }
 
   /**
@@ -188,12 +204,12 @@ public final class Underlay {
   public record MtuOf(UUID chassis) implements Query<Integer> {
     @Override
     public Integer answer(Reads network) {
-      var wanted = network.ask(new Wanted());
+      var headers = headers(network);
       return encaps(chassis, network)
           .mapToInt(
               encap ->
                   !isRemote(encap, network) || Mtu.limits(encap, network)
-                      ? Mtu.carried(encap, wanted)
+                      ? Mtu.carried(encap, headers)
                       : Mtu.LARGEST)
           .min()
           .orElse(Mtu.USUAL_UNDERLAY);

@@ -238,13 +238,38 @@ class EncapsulationIT extends LabTest {
   }
 
   @Test
-  void aNetworkThatRequiresIpsecHasNoClearTextTunnels() {
+  void aHostThatCannotEncryptSendsNothingWhileIpsecIsRequired() {
+    northbound.commit(NETWORK);
+    var vm1 = vm(1, hv1, "10.0.1.1/24");
+    vm(2, hv2, "10.0.1.2/24");
+    northbound.awaitUp("p1", "p2");
+    vm1.assertReaches("10.0.1.2");
+    var files = List.of("certificate", "private_key", "ca_cert");
     try {
       nbctl("--wait=hv", "set", "NB_Global", ".", "ipsec=true");
-      shared.hosts.forEach(host -> assertEquals(List.of(), tunnels(host)));
+      assertEquals(
+          "hv2", hv1.vsctl("get", "Interface", "ovn-hv2-0", "options:remote_name").strip());
+      awaitProblem("it has no certificate");
+      files.forEach(key -> hv1.vsctl("set", "Open_vSwitch", ".", "other_config:" + key + "=/none"));
+      awaitProblem("its userspace datapath bypasses");
+      hv1.appctl("revalidator/purge");
+      try (var sent = hv1.capture("udp")) {
+        assertFalse(vm1.reaches("10.0.1.2"));
+        assertFalse(sent.output().contains("ethertype"), sent::output);
+      }
     } finally {
+      files.forEach(key -> hv1.vsctl("remove", "Open_vSwitch", ".", "other_config", key));
       nbctl("--wait=hv", "set", "NB_Global", ".", "ipsec=false");
     }
-    assertEquals(4, tunnels(hv1).size());
+    vm1.awaitReaches("10.0.1.2", PATIENCE);
+  }
+
+  private void awaitProblem(String text) {
+    Northbound.await(
+        text,
+        PATIENCE,
+        () ->
+            northbound.problems().stream()
+                .anyMatch(p -> p.getName().equals("hv1") && p.getMessage().contains(text)));
   }
 }

@@ -40,22 +40,32 @@ public final class Mtu {
   private static final int IPV4 = 20;
   private static final int IPV6 = 40;
 
+  /**
+   * ESP in transport mode with AES-GCM (RFC 4106) adds at most 37 bytes, and UDP for the traversal
+   * of NAT (RFC 3948) 8. OpenShift reserves the same even number.
+   */
+  private static final int ESP = 46;
+
   private Mtu() {}
+
+  /**
+   * The settings of the whole network that make tunnel packets longer.
+   *
+   * @param wanted what all hosts should use instead of their own encapsulation, or also use while
+   *     the network changes to it
+   */
+  public record Headers(Optional<TunnelProtocol> wanted, boolean encrypted) {}
 
   /** Returns the MTU of an encapsulation's underlay. */
   public static int underlay(Encap encap) {
     return within(encap.getOptionsOrDefault(OPTION, ""), LEAST_UNDERLAY).orElse(USUAL_UNDERLAY);
   }
 
-  /**
-   * Returns the MTU inside tunnels to an encapsulation.
-   *
-   * @param wanted what all hosts should use instead, or also use while the network changes to it
-   */
-  public static int carried(Encap encap, Optional<TunnelProtocol> wanted) {
-    int outer = encap.getIp().contains(":") ? IPV6 : IPV4;
+  /** Returns the MTU inside tunnels to an encapsulation. */
+  public static int carried(Encap encap, Headers headers) {
+    int outer = (encap.getIp().contains(":") ? IPV6 : IPV4) + (headers.encrypted() ? ESP : 0);
     int own = TunnelType.required(encap.getType()).header();
-    int header = Math.max(own, wanted.map(protocol -> protocol.type().header()).orElse(0));
+    int header = Math.max(own, headers.wanted().map(wanted -> wanted.type().header()).orElse(0));
     return underlay(encap) - outer - header - ETHERNET;
   }
 
@@ -69,11 +79,11 @@ public final class Mtu {
 
   /** Returns the MTU that fits between all chassis. Empty if there are no tunnels. */
   public static OptionalInt carried(Snapshot snapshot) {
-    var wanted = TunnelPlan.wanted(snapshot);
+    var headers = TunnelPlan.of(snapshot).headers();
     return snapshot.rows(Encap.class).values().stream()
         .map(row -> row.as(Encap.class))
         .filter(encap -> limits(encap, snapshot))
-        .mapToInt(encap -> carried(encap, wanted))
+        .mapToInt(encap -> carried(encap, headers))
         .min();
   }
 
@@ -82,15 +92,14 @@ public final class Mtu {
    * smaller one of two chassis applies between them.
    */
   public static OptionalInt carried(Snapshot snapshot, UUID chassis) {
-    return carried(snapshot, chassis, TunnelPlan.wanted(snapshot));
+    return carried(snapshot, chassis, TunnelPlan.of(snapshot).headers());
   }
 
   /** The same, for callers that ask about many chassis. */
-  public static OptionalInt carried(
-      Snapshot snapshot, UUID chassis, Optional<TunnelProtocol> wanted) {
+  public static OptionalInt carried(Snapshot snapshot, UUID chassis, Headers headers) {
     return snapshot.index(Encap.class, "chassis", chassis.toString()).stream()
         .flatMap(uuid -> snapshot.get(Encap.class, uuid).stream())
-        .mapToInt(encap -> carried(encap, wanted))
+        .mapToInt(encap -> carried(encap, headers))
         .min();
   }
 

@@ -54,7 +54,7 @@ public final class TunnelPlan {
   private final Map<String, Optional<TunnelProtocol>> protocols = new HashMap<>();
 
   private TunnelPlan(Snapshot snapshot) {
-    this.encrypted = isEncrypted(snapshot);
+    this.encrypted = Encryption.isRequired(snapshot);
     var text = option(snapshot);
     this.wanted = TunnelProtocol.parse(text);
     this.valid = text.isEmpty() || wanted.isPresent();
@@ -65,19 +65,10 @@ public final class TunnelPlan {
     return new TunnelPlan(snapshot);
   }
 
-  /** Returns {@link #wanted()}. */
-  static Optional<TunnelProtocol> wanted(Snapshot snapshot) {
-    return TunnelProtocol.parse(option(snapshot));
-  }
-
-  private static boolean isEncrypted(Snapshot snapshot) {
-    return snapshot.rows(NbGlobal.class).values().stream()
-        .anyMatch(row -> row.as(NbGlobal.class).getIpsec());
-  }
-
   /** Returns the option; empty if it is not set or has no effect. */
   private static String option(Snapshot snapshot) {
-    if (isEncrypted(snapshot) || FormatVersion.of(snapshot) < FormatVersion.SHARED_TUNNELS) {
+    if (Encryption.isRequired(snapshot)
+        || FormatVersion.of(snapshot) < FormatVersion.SHARED_TUNNELS) {
       return "";
     }
     return snapshot.rows(NbGlobal.class).values().stream()
@@ -96,9 +87,13 @@ public final class TunnelPlan {
     return valid;
   }
 
-  /** Whether the network requires IPsec. Then hosts have only tunnels that are set up for it. */
+  /** Whether the network requires {@link Encryption}, which shared tunnels cannot have. */
   public boolean encrypted() {
     return encrypted;
+  }
+
+  public Mtu.Headers headers() {
+    return new Mtu.Headers(wanted, encrypted);
   }
 
   public boolean isWanted(TunnelProtocol protocol) {

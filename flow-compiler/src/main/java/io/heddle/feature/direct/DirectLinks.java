@@ -8,6 +8,7 @@ import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.gateway.LocalRouting.OwnMac;
 import io.heddle.flow.IpAddress;
 import io.heddle.model.net.Prefix;
+import io.heddle.topology.GlobalOptions;
 import io.heddle.topology.Routing.RouterNetwork;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.DatapathKey;
@@ -34,7 +35,10 @@ final class DirectLinks {
 
   private DirectLinks() {}
 
-  /** The router whose packets a switch port of type localnet carries, if it exists. */
+  /**
+   * The router whose packets a switch port of type localnet carries, if it exists. While the
+   * network requires IPsec there is none, because only tunnels are encrypted.
+   */
   record CarriedRouter(UUID port) implements Query<Optional<UUID>> {
     @Override
     public Optional<UUID> answer(Reads network) {
@@ -43,7 +47,7 @@ final class DirectLinks {
               .get(LogicalSwitchPort.class, port)
               .map(row -> row.getOptionsOrDefault(ROUTER, ""))
               .orElse("");
-      return name.isEmpty()
+      return name.isEmpty() || GlobalOptions.requireIpsec(network)
           ? Optional.empty()
           : network.index(LogicalRouter.class, "name", name).stream()
               .min(Comparator.naturalOrder());

@@ -33,6 +33,7 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Conflicts;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
+import io.heddle.topology.GlobalOptions;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterNetwork;
@@ -215,7 +216,7 @@ public final class DirectRouting implements Feature {
   private static void reportPort(UUID uuid, Reads network, Emission.Sink out) {
     var row = network.get(LogicalSwitchPort.class, uuid).orElseThrow();
     var name = row.getOptionsOrDefault(DirectLinks.ROUTER, "");
-    if (name.isEmpty()) {
+    if (name.isEmpty() || GlobalOptions.requireIpsec(network)) {
       return;
     }
     if (network.ask(new CarriedRouter(uuid)).isEmpty()) {
@@ -244,6 +245,13 @@ public final class DirectRouting implements Feature {
           row.getName(),
           "options:transport: \"%s\" is neither direct, auto nor tunnel; set one of them"
               .formatted(transport));
+    } else if (GlobalOptions.requireIpsec(network)) {
+      out.problem(
+          Impact.DEGRADED,
+          "LogicalRouter",
+          row.getName(),
+          "options:transport: all packets take tunnels, because NB_Global.ipsec forbids clear text;"
+              + " remove the option");
     } else if (network.related(DirectLinks.SWITCHES_FOR, uuid).isEmpty()) {
       out.problem(
           Impact.DEGRADED,

@@ -269,8 +269,7 @@ public final class PathMtu implements Feature {
       var name = network.ask(new ChassisName(chassis));
       out.problem(Impact.DEGRADED, "Chassis", name, UNMEASURED.formatted(encap.getType()));
     }
-    var wanted = network.ask(new Underlay.Wanted());
-    int carried = Mtu.carried(encap, wanted);
+    int carried = Mtu.carried(encap, Underlay.headers(network));
     if (carried < Mtu.LEAST_IPV6) {
       out.problem(
           Impact.DEGRADED,

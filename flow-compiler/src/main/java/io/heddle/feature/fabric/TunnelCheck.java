@@ -3,6 +3,7 @@ package io.heddle.feature.fabric;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.model.BackgroundTasks;
+import io.heddle.model.Encryption;
 import io.heddle.model.Mtu;
 import io.heddle.model.Ownership;
 import io.heddle.model.RemoteChassis;
@@ -126,11 +127,11 @@ final class TunnelCheck implements PacketInHandler {
       revision = snapshot.revision();
       chassis = new HashMap<>();
       RemoteChassis.others(snapshot).forEach(row -> chassis.put(row.uuid(), row.as(Chassis.class)));
-      // Tunnels that IPsec forbids are missing on purpose, and reported as such.
-      types = TunnelPlan.of(snapshot).encrypted() ? Map.of() : types(snapshot);
-      var wanted = TunnelPlan.of(snapshot).wanted();
+      var plan = TunnelPlan.of(snapshot);
+      types = types(snapshot, plan);
+      var headers = plan.headers();
       mtus = new HashMap<>();
-      chassis.keySet().forEach(c -> mtus.put(c, Mtu.carried(snapshot, c, wanted).orElse(0)));
+      chassis.keySet().forEach(c -> mtus.put(c, Mtu.carried(snapshot, c, headers).orElse(0)));
       byKey =
           chassis.entrySet().stream()
               .collect(Collectors.toMap(c -> c.getValue().getChassisKey(), Map.Entry::getKey));
@@ -147,10 +148,13 @@ final class TunnelCheck implements PacketInHandler {
     longProbes.chassis(from, to);
   }
 
-  /** The protocols by which each chassis can send and receive. */
-  private static Map<UUID, Set<TunnelProtocol>> types(Snapshot snapshot) {
-    var plan = TunnelPlan.of(snapshot);
-    return snapshot.rows(Chassis.class).keySet().stream()
+  /**
+   * The protocols by which each chassis can send and receive. A chassis that lacks the required
+   * encryption has none, and a problem of its own.
+   */
+  private Map<UUID, Set<TunnelProtocol>> types(Snapshot snapshot, TunnelPlan plan) {
+    return chassis.keySet().stream()
+        .filter(c -> !plan.encrypted() || Encryption.obstacle(chassis.get(c)).isEmpty())
         .collect(Collectors.toMap(c -> c, c -> TunnelReport.protocols(snapshot, plan, c)));
   }
 

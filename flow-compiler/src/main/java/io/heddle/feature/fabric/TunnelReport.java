@@ -1,5 +1,6 @@
 package io.heddle.feature.fabric;
 
+import io.heddle.model.Encryption;
 import io.heddle.model.TunnelPlan;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
@@ -28,6 +29,9 @@ final class TunnelReport {
   private static final String CAUSES =
       "; check ovn-encap-ip, the network between them, and firewalls that block %s";
 
+  private static final String ENCRYPTED_CAUSES =
+      "; check ovn-encap-ip, that ovs-monitor-ipsec runs on both, that each certificate has the name"
+          + " of its chassis, and firewalls that block ESP, UDP ports 500 and 4500, or %s";
   private static final String NO_LONG_PACKET = "no packet of %d bytes passes";
   private static final String TOO_LONG =
       "; set ovn-encap-mtu on the hosts to the MTU of the network between them, or increase that";
@@ -55,7 +59,8 @@ final class TunnelReport {
   }
 
   static List<Problem> of(Snapshot snapshot, Set<ChassisPair> broken) {
-    return new TunnelReport(snapshot, Impact.OUTAGE, NOTHING, CAUSES).report(broken);
+    var causes = Encryption.isRequired(snapshot) ? ENCRYPTED_CAUSES : CAUSES;
+    return new TunnelReport(snapshot, Impact.OUTAGE, NOTHING, causes).report(broken);
   }
 
   /**

@@ -20,6 +20,7 @@ import io.heddle.model.net.TunnelType;
 import io.heddle.pipeline.KeptPorts;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
+import io.heddle.topology.GlobalOptions;
 import io.heddle.topology.Topology.Binding;
 import io.heddle.topology.Topology.ChassisName;
 import io.heddle.topology.Topology.Placed;
@@ -63,6 +64,10 @@ final class Sinks {
 
   /** A copy may go back to where the packet came from. */
   private static final Action MAY_RETURN = Action.mayReturn();
+
+  private static final String CLEAR_TEXT =
+      "its copies would leave in clear text, which NB_Global.ipsec forbids; use the type lport or"
+          + " local";
 
   private Sinks() {}
 
@@ -210,7 +215,8 @@ final class Sinks {
     return switch (row.getType()) {
       case "lport" -> portFault(row.getSink(), network);
       case "local" -> interfaceFault(uuid, row.getSink(), network);
-      default -> MirrorTunnel.fault(row);
+      default ->
+          GlobalOptions.requireIpsec(network) ? Optional.of(CLEAR_TEXT) : MirrorTunnel.fault(row);
     };
   }
 

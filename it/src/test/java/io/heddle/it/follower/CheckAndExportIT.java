@@ -55,7 +55,6 @@ class CheckAndExportIT extends FollowerTestBase {
     assertInOrder(
         live,
         "prevents the migration:",
-        "NbGlobal ipsec",
         "Chassis hv3: it has only vxlan",
         "failure:",
         "Acl odd",
@@ -69,7 +68,8 @@ class CheckAndExportIT extends FollowerTestBase {
         "notice:",
         "Nat ",
         "docs/gateways.md#restrictions-of-nat",
-        "Obstacles: 2");
+        "Obstacles: 1");
+    assertFalse(live.contains("no certificate"), live);
     assertEquals(before, ovn.rows(ovn.northbound()));
 
     assertEquals(live, check(1, ovn.file("nb.db"), ovn.file("sb.db")));
@@ -77,10 +77,11 @@ class CheckAndExportIT extends FollowerTestBase {
         "ovsdb-client backup %s >nb.backup; ovsdb-client backup %s >sb.backup"
             .formatted(ovn.northbound(), ovn.southbound()));
     assertEquals(live, check(1, ovn.file("nb.backup"), ovn.file("sb.backup")));
-    var json = JsonParser.parseString(check(1, "--json", ovn.file("nb.backup"))).getAsJsonObject();
+    var json =
+        JsonParser.parseString(check(1, "--json", ovn.file("nb.backup"), ovn.file("sb.backup")))
+            .getAsJsonObject();
     assertEquals(
-        "ipsec",
-        json.getAsJsonArray("obstacles").get(0).getAsJsonObject().get("name").getAsString());
+        "hv3", json.getAsJsonArray("obstacles").get(0).getAsJsonObject().get("name").getAsString());
   }
 
   @Test

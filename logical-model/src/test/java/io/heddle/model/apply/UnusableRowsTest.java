@@ -304,27 +304,19 @@ class UnusableRowsTest {
     }
     ovsdb(inserts.toArray(Operation[]::new));
     port(HashMap.of("name", texts("p"), "addresses", texts("nonsense")));
-    var encrypted = new Datum.Atoms(TreeSet.of(Atom.of(true)));
-    ovsdb(new Operation.Insert("NB_Global", new UUID(7, 1), HashMap.of("ipsec", encrypted)));
-    assertEquals(3, told.size(), told.toString());
+    assertEquals(2, told.size(), told.toString());
     assertTrue(told.get(0).startsWith("p addresses[0]: "), told.toString());
     assertTrue(
-        told.get(2)
+        told.get(1)
             .endsWith(
                 " other_config[ic-vxlan_mode]: no effect: Heddle has only Geneve tunnels to other"
                     + " zones; remove it if you set it yourself; this applies to 1000 other rows too"),
         told.toString());
-    assertTrue(
-        told.get(1)
-            .endsWith(
-                " ipsec: Heddle does not set up IPsec yet, so hosts keep"
-                    + " their encrypted tunnels and get no others,"
-                    + " and mirrors send clear text; protect this traffic by other means"));
 
-    var example = told.get(2).split(" ", -1)[0];
+    var example = told.get(1).split(" ", -1)[0];
     ovsdb(new Operation.Delete("Logical_Switch", is(new UUID(5, Integer.parseInt(example)))));
-    assertTrue(told.get(2).endsWith("; this applies to 999 other rows too"), told.toString());
-    assertTrue(!told.get(2).startsWith(example + " "), told.toString());
+    assertTrue(told.get(1).endsWith("; this applies to 999 other rows too"), told.toString());
+    assertTrue(!told.get(1).startsWith(example + " "), told.toString());
   }
 
   @Test

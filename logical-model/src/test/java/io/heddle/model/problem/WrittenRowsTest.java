@@ -8,7 +8,6 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
-import io.heddle.v1.NbGlobal;
 import io.heddle.v1.Operation;
 import io.heddle.v1.RowId;
 import java.util.List;
@@ -52,16 +51,11 @@ class WrittenRowsTest {
     var blue = Edit.put(LogicalSwitch.newBuilder().setName("blue").build());
     var port = LogicalSwitchPort.newBuilder().setName("p").setLogicalSwitch("blue");
     assertEquals(List.of(), told(write(blue, Edit.put(port.build()))));
-    var written = write(shared(1), Edit.put(NbGlobal.newBuilder().setIpsec(true).build()));
+    var written = write(shared(1));
+    var open = new Problem(Impact.SECURITY, "LogicalSwitch", "s1", "not enforced");
+    board.replace("compiler", List.of(open));
     assertEquals(
-        List.of(
-            "NbGlobal "
-                + written.get(1).getUuid()
-                + ": ipsec: Heddle does not set up IPsec yet, so hosts keep"
-                + " their encrypted tunnels and get no others,"
-                + " and mirrors send clear text; protect this traffic by other means",
-            "LogicalSwitch s1: " + UNSHARED),
-        told(written));
+        List.of("LogicalSwitch s1: not enforced", "LogicalSwitch s1: " + UNSHARED), told(written));
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.heddle.northbound.migration;
 
 import com.google.protobuf.Message;
 import io.heddle.model.Edit;
+import io.heddle.model.Encryption;
 import io.heddle.model.ProviderPort;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.net.BridgeMappings;
@@ -58,25 +59,31 @@ final class AssumedHosts {
     return snapshot;
   }
 
-  /** Adds the bindings of the patch ports to the physical networks that each chassis has. */
+  /**
+   * Adds the bindings of the patch ports to the physical networks that each chassis has, and its
+   * certificate for IPsec, of which OVN's databases know nothing.
+   */
   static Snapshot connect(Snapshot snapshot) {
     var ports = ProviderPort.all(snapshot.valid());
     for (var chassis : snapshot.rows(Chassis.class).values()) {
       var mappings = chassis.as(Chassis.class).getOtherConfigOrDefault(BridgeMappings.KEY, "");
       var networks = BridgeMappings.parse(mappings);
-      var bindings = new ArrayList<Operation>();
+      var facts = new ArrayList<Operation>();
       for (var port : ports) {
         if (port.isFor(chassis) && networks.bridge(port.network()).isPresent()) {
           var binding =
               PortBinding.newBuilder()
                   .setLogicalPort(port.name())
                   .setChassis(chassis.uuid().toString())
-                  .setInterface("patch-" + bindings.size())
-                  .setOfport(bindings.size() + 1);
-          bindings.add(Edit.put(binding.build()));
+                  .setInterface("patch-" + facts.size())
+                  .setOfport(facts.size() + 1);
+          facts.add(Edit.put(binding.build()));
         }
       }
-      snapshot = StateMachine.apply(snapshot, Edit.observation(bindings)).snapshot();
+      var certified =
+          chassis.as(Chassis.class).toBuilder().putOtherConfig(Encryption.CERTIFICATE, "true");
+      facts.add(Edit.update(chassis.uuid(), certified.build(), "other_config"));
+      snapshot = StateMachine.apply(snapshot, Edit.observation(facts)).snapshot();
     }
     return snapshot;
   }

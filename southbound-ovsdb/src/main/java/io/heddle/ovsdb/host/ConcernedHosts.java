@@ -178,6 +178,7 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
     return List.of(
         global.getOptionsOrDefault(TunnelPlan.OPTION, ""),
         global.getIpsec(),
+        Ipsec.traversal(global),
         TunnelSessions.timers(global),
         WatchTimers.of(option -> Optional.ofNullable(global.getOptionsMap().get(option))));
   }

@@ -155,7 +155,6 @@ public record HostConfiguration(
     edits.addAll(mesh.edits());
     var shared = SharedPorts.compare(chassis, request, host, bridge.get(), snapshot);
     edits.addAll(shared.edits());
-    Ipsec.fault(chassis, host, bridge.get(), snapshot).ifPresent(faults::add);
     var patches = ProviderPatches.of(chassis, request, host, bridge.get(), snapshot);
     edits.addAll(patches.edits());
     faults.addAll(patches.faults());

@@ -1,30 +1,50 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.model.TunnelPlan;
-import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
-import io.heddle.ovsdb.host.HostRows.Bridge;
+import io.heddle.ovsdb.host.HostRows.Interface;
+import io.heddle.ovsdb.host.HostRows.OpenVSwitch;
 import io.heddle.ovsdb.host.HostRows.Port;
-import io.heddle.v1.Chassis;
+import io.heddle.v1.NbGlobal;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Tunnels that ovs-monitor-ipsec encrypts (ovs-vswitchd.conf.db(5), "Tunnel Options: IPsec").
- * Heddle creates none, because it cannot tell whether that program runs, but it keeps those that
- * exist.
+ * The options by which ovs-monitor-ipsec encrypts tunnels (ovs-vswitchd.conf.db(5), "Tunnel
+ * Options: IPsec"), as tunnel_add in OVN's controller/encaps.c writes them. While the network does
+ * not require IPsec, options that an operator has set stay.
+ *
+ * @param traversal options that put ESP into UDP
  */
-final class Ipsec {
+record Ipsec(boolean required, Map<String, String> traversal) {
   /** Options that select a way to authenticate the other host; each turns encryption on. */
   private static final Set<String> KEYS = Set.of("remote_name", "remote_cert", "psk");
 
-  private static final int NAMED = 3;
+  /** Key in the external_ids of a port whose encryption Heddle has asked for, and so may end. */
+  private static final String MARK = "heddle-ipsec";
 
-  private Ipsec() {}
+  static Ipsec of(Snapshot snapshot) {
+    var global =
+        snapshot.rows(NbGlobal.class).values().stream()
+            .map(row -> row.as(NbGlobal.class))
+            .findFirst()
+            .orElse(NbGlobal.getDefaultInstance());
+    return new Ipsec(global.getIpsec(), traversal(global));
+  }
+
+  static Map<String, String> traversal(NbGlobal global) {
+    return Stream.of("ipsec_encapsulation", "ipsec_forceencaps")
+        .filter(option -> global.getOptionsOrDefault(option, "").equalsIgnoreCase("true"))
+        .collect(Collectors.toMap(option -> option, option -> "yes"));
+  }
+
+  /** Whether the host has the settings without which ovs-monitor-ipsec ignores its tunnels. */
+  static boolean hasCertificate(OpenVSwitch root) {
+    return Stream.of("certificate", "private_key", "ca_cert")
+        .noneMatch(key -> root.otherConfig().getOrDefault(key, "").isEmpty());
+  }
 
   static boolean encrypts(Port port, HostState host) {
     return host.interfacesOf(port).stream().anyMatch(row -> encrypts(row.options()));
@@ -34,9 +54,23 @@ final class Ipsec {
     return KEYS.stream().anyMatch(key -> !options.getOrDefault(key, "").isEmpty());
   }
 
-  /** Returns the wanted options of a tunnel, together with the present ones that IPsec needs. */
-  static Map<String, String> kept(Map<String, String> wanted, Map<String, String> present) {
-    var options = new HashMap<>(present);
+  /** Returns the options of a new tunnel to the chassis with this name. */
+  Map<String, String> options(Map<String, String> plain, String remote) {
+    if (!required) {
+      return plain;
+    }
+    var options = new HashMap<>(plain);
+    options.put("remote_name", remote);
+    options.putAll(traversal);
+    return options;
+  }
+
+  /** The same for a tunnel that exists. */
+  Map<String, String> options(Map<String, String> plain, String remote, Port port, Interface row) {
+    if (required || port.externalIds().containsKey(MARK) || !encrypts(row.options())) {
+      return options(plain, remote);
+    }
+    var options = new HashMap<>(row.options());
     options
         .keySet()
         .removeIf(
@@ -44,33 +78,16 @@ final class Ipsec {
                 !KEYS.contains(key)
                     && !key.startsWith("ipsec_")
                     && !key.equals(TunnelOptions.LOCAL_IP));
-    options.putAll(wanted);
-    return encrypts(present) ? options : wanted;
+    options.putAll(plain);
+    return options;
   }
 
-  /** Reports the chassis to which a host has no tunnel because the network requires IPsec. */
-  static Optional<String> fault(Row chassis, HostState host, Bridge bridge, Snapshot snapshot) {
-    if (!TunnelPlan.of(snapshot).encrypted()) {
-      return Optional.empty();
+  /** Updates the external_ids of a tunnel port. */
+  void mark(Map<String, String> marks) {
+    if (required) {
+      marks.put(MARK, "true");
+    } else {
+      marks.remove(MARK);
     }
-    var reached =
-        host.infrastructureOf(bridge).stream()
-            .filter(port -> encrypts(port, host))
-            .flatMap(port -> TunnelMesh.remote(host, port).stream())
-            .collect(Collectors.toSet());
-    List<String> others =
-        snapshot.rows(Chassis.class).values().stream()
-            .map(Row::name)
-            .filter(name -> !name.equals(chassis.name()) && !reached.contains(name))
-            .sorted()
-            .toList();
-    var names = others.stream().limit(NAMED).map(HostText::quote).collect(Collectors.joining(", "));
-    return Optional.of(
-            "it has no tunnel to "
-                + names
-                + (others.size() > NAMED ? " and " + (others.size() - NAMED) + " more" : "")
-                + ": NB_Global.ipsec forbids clear text, and Heddle does not set up IPsec yet;"
-                + " protect the network between the hosts by other means, then set ipsec=false")
-        .filter(fault -> !others.isEmpty());
   }
 }

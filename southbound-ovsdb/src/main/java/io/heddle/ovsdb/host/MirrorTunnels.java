@@ -1,5 +1,6 @@
 package io.heddle.ovsdb.host;
 
+import io.heddle.model.Encryption;
 import io.heddle.model.MirrorTunnel;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
@@ -111,6 +112,9 @@ record MirrorTunnels(List<HostEdit> edits, List<String> unsettled) {
   /** The ports that the host should have, by name. */
   private static Map<String, End> wanted(Set<String> here, Snapshot snapshot) {
     var wanted = new TreeMap<String, End>();
+    if (Encryption.isRequired(snapshot)) {
+      return wanted;
+    }
     for (var row : snapshot.rows(Mirror.class).values()) {
       var mirror = row.as(Mirror.class);
       if (mirror.getMirrorKey() != 0) {

@@ -1,5 +1,6 @@
 package io.heddle.ovsdb.host;
 
+import io.heddle.model.Encryption;
 import io.heddle.model.RemoteChassis;
 import io.heddle.model.gateway.AnnouncementPeriod;
 import io.heddle.model.schema.Row;
@@ -35,6 +36,9 @@ record OtherConfig(Map<String, String> entries, List<String> faults) {
             root -> {
               told.putAll(root.externalIds());
               told.keySet().retainAll(PASSED_ON);
+              if (Ipsec.hasCertificate(root)) {
+                told.put(Encryption.CERTIFICATE, "true");
+              }
               if (!root.interfaceTypes().isEmpty()) {
                 told.put("iface-types", String.join(",", new TreeSet<>(root.interfaceTypes())));
               }

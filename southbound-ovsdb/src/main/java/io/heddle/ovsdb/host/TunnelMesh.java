@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /**
  * Computes the tunnel ports of one host: one per other chassis and encapsulation type that both
  * support. Ports are identified by the same mark as in OVN, so a host that OVN managed keeps its
- * tunnels. If the network requires {@link Ipsec}, only encrypted ones stay.
+ * tunnels.
  */
 final class TunnelMesh {
   /**
@@ -68,6 +68,7 @@ final class TunnelMesh {
 
   private final HostState host;
   private final Bridge bridge;
+  private final Ipsec ipsec;
   private final Map<String, Integer> firstFree = new HashMap<>();
   private final List<HostEdit> edits = new ArrayList<>();
   private final List<String> unsettled = new ArrayList<>();
@@ -82,6 +83,7 @@ final class TunnelMesh {
   private TunnelMesh(Row chassis, HostState host, Bridge bridge, Snapshot snapshot) {
     this.keepsNumbers = KeptRows.exist(chassis, snapshot);
     this.mayReturn = Migrations.of(snapshot).isPresent();
+    this.ipsec = Ipsec.of(snapshot);
     this.bridge = bridge;
     this.host = host;
   }
@@ -92,7 +94,7 @@ final class TunnelMesh {
     var plan = TunnelPlan.of(snapshot);
     // With shared tunnels, a host usually has none of these and needs none.
     if (plan.mayNeedSeparate() || !mesh.candidates(Map.of()).isEmpty()) {
-      mesh.compare(wanted(chassis, request, plan, snapshot), plan.encrypted());
+      mesh.compare(wanted(chassis, request, plan, snapshot));
     }
     return mesh;
   }
@@ -178,32 +180,17 @@ final class TunnelMesh {
         needed);
   }
 
-  private void compare(Map<End, Tunnel> wanted, boolean ipsec) {
+  private void compare(Map<End, Tunnel> wanted) {
     var missing = new TreeMap<>(wanted);
     for (var port : candidates(wanted)) {
-      boolean encrypted = Ipsec.encrypts(port, host);
-      var tunnel = end(host, port).filter(end -> encrypted || !ipsec).map(missing::remove);
+      var tunnel = end(host, port).map(missing::remove);
       if (tunnel.isPresent()) {
         keep(tunnel.get(), port, host.interfacesOf(port).get(0));
-      } else if (!encrypted || !awaitsChassis(host, port, wanted)) {
+      } else {
         edits.add(new HostEdit.RemovePort(bridge.uuid(), port.uuid()));
       }
     }
-    missing.values().stream().filter(tunnel -> tunnel.needed() && !ipsec).forEach(this::add);
-  }
-
-  /**
-   * Whether the port is OVN's tunnel to a host that has not joined yet. Once removed, an encrypted
-   * tunnel would not come back.
-   */
-  private static boolean awaitsChassis(HostState host, Port port, Map<End, Tunnel> wanted) {
-    return !port.externalIds().containsKey(HostConfiguration.MARK)
-        && end(host, port).filter(wanted::containsKey).isEmpty();
-  }
-
-  /** The name of the chassis that a tunnel port leads to. */
-  static Optional<String> remote(HostState host, Port port) {
-    return end(host, port).map(End::chassis);
+    missing.values().stream().filter(Tunnel::needed).forEach(this::add);
   }
 
   /**
@@ -253,7 +240,7 @@ final class TunnelMesh {
       edits.add(new HostEdit.MarkPort(port.uuid(), marks));
     }
     var columns = RowValues.of();
-    var options = Ipsec.kept(tunnel.options(), row.options());
+    var options = ipsec.options(tunnel.options(), tunnel.end().chassis(), port, row);
     if (!unchanged && !row.options().equals(options)) {
       columns = columns.with("options", options);
     }
@@ -273,10 +260,11 @@ final class TunnelMesh {
     }
   }
 
-  private static Map<String, String> marks(Map<String, String> present, Tunnel tunnel) {
+  private Map<String, String> marks(Map<String, String> present, Tunnel tunnel) {
     var marks = new HashMap<>(present);
     marks.put(CHASSIS_MARK, tunnel.mark());
     marks.put(HostConfiguration.MARK, "tunnel");
+    ipsec.mark(marks);
     return marks;
   }
 
@@ -300,7 +288,7 @@ final class TunnelMesh {
     var columns =
         RowValues.of()
             .with("type", tunnel.end().type())
-            .with("options", tunnel.options())
+            .with("options", ipsec.options(tunnel.options(), tunnel.end().chassis()))
             .with("ofport_request", (long) tunnel.ofport());
     if (!tunnel.bfd().isEmpty()) {
       columns = columns.with("bfd", tunnel.bfd());

@@ -336,54 +336,58 @@ class TunnelMeshTest {
         .toList();
   }
 
-  private void ipsec(boolean required) {
-    var row = NbGlobal.newBuilder().setIpsec(required).putOptions("encapsulation", "gre");
+  private void global(NbGlobal.Builder row) {
     network.apply(Edit.transaction(Edit.put(new UUID(1, 1), row.build())));
   }
 
-  private void encryptedTunnelOfOvn(String chassis, String ip) {
-    var options =
-        Map.of(
-            "remote_ip", ip, "key", "flow", "remote_name", chassis, "ipsec_encapsulation", "yes");
-    host.port(
-        bridge,
-        "ovn-" + chassis + "-0",
-        RowValues.of().with("type", "geneve").with("options", options),
-        Map.of("ovn-chassis-id", chassis + "@" + ip));
+  private Map<String, String> ipsecOptions(String tunnel) {
+    var options = new HashMap<>(tunnel(tunnel).options());
+    options.keySet().removeAll(options("", "").keySet());
+    return options;
   }
 
+  /** The options are those of tunnel_add in OVN's controller/encaps.c. */
   @Test
-  void aNetworkThatRequiresIpsecKeepsOnlyEncryptedTunnels() {
-    network.chassis("hv2", "192.0.2.2", "geneve", "vxlan");
-    network.chassis("hv3", "192.0.2.3", "geneve");
-    encryptedTunnelOfOvn("hv2", "192.0.2.2");
-    assertEquals(3, converge().tunnels());
+  void withIpsecEachTunnelNamesItsOtherEndAndNoPortIsShared() {
     network.observe(
         Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
-    ipsec(true);
-    var configuration = converge();
-    assertEquals(1, configuration.tunnels());
-    assertEquals(List.of("ovn-hv2-0 geneve 192.0.2.2 " + ofport("hv2", "geneve")), tunnels());
-    assertEquals("hv2", tunnel("ovn-hv2-0").options().get("remote_name"));
-    assertEquals("yes", tunnel("ovn-hv2-0").options().get("ipsec_encapsulation"));
-    assertTrue(
-        configuration.faults().get(0).startsWith("it has no tunnel to \"hv3\": NB_Global.ipsec"),
-        configuration.faults()::toString);
-    ipsec(false);
-    assertEquals(List.of(), converge().faults());
-    assertEquals("hv2", tunnel("ovn-hv2-0").options().get("remote_name"));
+    network.chassis("hv2", "192.0.2.2", "geneve", "vxlan");
+    converge();
+    network.chassis("hv3", "192.0.2.3", "geneve");
+    var row = NbGlobal.newBuilder().setIpsec(true).putOptions("encapsulation", "gre");
+    global(row.putOptions("ipsec_encapsulation", "false"));
+    assertEquals(3, converge().tunnels());
+    assertEquals(3, tunnels().size());
+    assertEquals(Map.of("remote_name", "hv2"), ipsecOptions("ovn-hv2-0"));
+    assertEquals(Map.of("remote_name", "hv2"), ipsecOptions("ovn-hv2-1"));
+    assertEquals(Map.of("remote_name", "hv3"), ipsecOptions("ovn-hv3-0"));
+
+    global(row.putOptions("ipsec_encapsulation", "true").putOptions("ipsec_forceencaps", "TRUE"));
+    converge();
+    assertEquals(
+        Map.of("remote_name", "hv3", "ipsec_encapsulation", "yes", "ipsec_forceencaps", "yes"),
+        ipsecOptions("ovn-hv3-0"));
+
+    global(row.setIpsec(false).removeOptions("encapsulation"));
+    converge();
+    assertEquals(Map.of(), ipsecOptions("ovn-hv3-0"));
+    assertEquals(Map.of("ovn-chassis-id", "hv3@192.0.2.3", "heddle", "tunnel"), port("ovn-hv3-0"));
   }
 
+  /** ovs-monitor-ipsec ignores a tunnel that has both a key and a name. */
   @Test
-  void anEncryptedTunnelWaitsForItsHostToJoinAndGoesWithIt() {
-    ipsec(true);
-    encryptedTunnelOfOvn("hv2", "192.0.2.2");
+  void anOperatorsKeyStaysUntilTheNetworkRequiresIpsec() {
+    network.chassis("hv2", "192.0.2.2", "geneve");
+    var options = Map.of("remote_ip", "192.0.2.2", "psk", "secret", "ipsec_forceencaps", "yes");
+    host.port(
+        bridge,
+        "ovn-hv2-0",
+        RowValues.of().with("type", "geneve").with("options", options),
+        Map.of("ovn-chassis-id", "hv2@192.0.2.2"));
     converge();
-    var hv2 = network.chassis("hv2", "192.0.2.2", "geneve");
-    assertEquals(1, converge().tunnels());
-    assertEquals("hv2", tunnel("ovn-hv2-0").options().get("remote_name"));
-    network.observe(Edit.delete(Chassis.class, hv2.uuid()));
+    assertEquals(Map.of("psk", "secret", "ipsec_forceencaps", "yes"), ipsecOptions("ovn-hv2-0"));
+    global(NbGlobal.newBuilder().setIpsec(true));
     converge();
-    assertEquals(List.of(), tunnels());
+    assertEquals(Map.of("remote_name", "hv2"), ipsecOptions("ovn-hv2-0"));
   }
 }

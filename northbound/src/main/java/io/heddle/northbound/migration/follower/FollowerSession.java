@@ -90,12 +90,7 @@ final class FollowerSession implements AutoCloseable {
   }
 
   private void takeOvn() throws IOException {
-    for (var change : ovn.northbound().poll()) {
-      rows.northboundChanged(change);
-      if (change.table().equals("NB_Global") && change.touches("ipsec")) {
-        obstacles = Optional.empty();
-      }
-    }
+    ovn.northbound().poll().forEach(rows::northboundChanged);
     var southbound = ovn.southbound().poll();
     southbound.forEach(network::follow);
     for (var change : southbound) {

@@ -14,15 +14,6 @@ public final class Obstacles {
 
   public static List<Problem> of(OvnNetwork network) {
     var found = new ArrayList<Problem>();
-    if (network.northbound().rows("NB_Global").stream().anyMatch(row -> row.isTrue("ipsec"))) {
-      found.add(
-          new Problem(
-              Impact.SECURITY,
-              "NbGlobal",
-              "ipsec",
-              "Heddle does not set up IPsec yet, so it cannot take over encrypted tunnels; protect"
-                  + " them by other means and set ipsec=false"));
-    }
     for (var chassis : network.chassis()) {
       obstacle(network, chassis)
           .ifPresent(
