@@ -134,6 +134,9 @@ public record PacketTrace(long revision, TracedNetwork fabric, Trace trace) {
     boolean delivered = !trace.deliveries().isEmpty();
     boolean arrives = delivered || !trace.departures().isEmpty();
     var end = delivered ? "the packet is delivered" : "the packet is sent to a remote chassis";
+    if (delivered && trace.deliveries().stream().allMatch(Trace.Delivery::toVtep)) {
+      end = "the packet is sent to a VTEP";
+    }
     return new Reachability.Answer(
         revision,
         arrives,

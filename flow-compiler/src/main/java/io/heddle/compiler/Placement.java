@@ -40,6 +40,7 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
       tunnels.clear();
     }
     layers.addAll(tunnels);
+    layers.stream().filter(Layer.Vteps.class::isInstance).forEach(tunnels::add);
     network.ask(new Underlay.Addresses(chassis)).stream()
         .findFirst()
         .ifPresent(own -> tunnels.forEach(by -> layers.add(new Layer.Addressed(by, own.family()))));

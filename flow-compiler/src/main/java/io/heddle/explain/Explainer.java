@@ -95,7 +95,7 @@ public final class Explainer {
 
   private record Route(PortEnd.Held source, IpAddress destination) {}
 
-  /** The packet has reached a remote chassis, whose flows Heddle does not know. */
+  /** The packet has reached a remote chassis or a VTEP, whose flows Heddle does not know. */
   private static final class Departure extends Exception {
     Departure(String sentence) {
       super(sentence);
@@ -180,6 +180,18 @@ public final class Explainer {
     }
   }
 
+  /** Copies of a flood do not count if a port must receive the packet. */
+  private void endAtVtep(Trace trace, Optional<PortEnd> target) throws Departure {
+    var sent = trace.arrivals().stream().filter(Delivery::toVtep).toList();
+    if (target.isEmpty() && !sent.isEmpty()) {
+      var way =
+          sent.size() == 1 ? sent.get(0).to().name() : "to all %d VTEPs".formatted(sent.size());
+      throw new Departure(
+          "%s sends to %s (%s) by EVPN, %s, where the trace ends"
+              .formatted(question.from(), question.to(), question.service(), way));
+    }
+  }
+
   /** Where a packet begins. */
   private record Start(UUID chassis, int ofport, LearnedState learned) {}
 
@@ -203,7 +215,7 @@ public final class Explainer {
         target
             .map(PortEnd::carrier)
             .<Predicate<Delivery>>map(name -> at -> at.to().logicalPort().equals(name))
-            .orElse(at -> physical.of(at).isEmpty() && !functions.got(at));
+            .orElse(at -> physical.of(at).isEmpty() && !functions.got(at) && !at.toVtep());
     var trace = Tracer.trace(network, start.learned(), start.chassis(), start.ofport(), packet);
     for (int crossing = 0; ; crossing++) {
       var now = trace;
@@ -219,6 +231,7 @@ public final class Explainer {
               .or(() -> functions.carry(now));
       if (onward.isEmpty()) {
         endAtRemote(reply, now, receiver);
+        endAtVtep(now, target);
       }
       if (onward.isEmpty() && left.isPresent() && target.isEmpty()) {
         return new Arrival(left.get(), now.learned());

@@ -13,6 +13,7 @@ import io.heddle.packet.Packet;
 import io.heddle.trace.LearnedState;
 import io.heddle.trace.TracedNetwork;
 import io.heddle.trace.Tracer;
+import io.heddle.v1.EvpnRoute;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -20,6 +21,7 @@ import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -80,11 +82,11 @@ final class FirstHop {
     if (router.isPresent() && !inNetworks(router.get(), destination)) {
       return AddressText.mac(router.get().getMac()).orElseThrow().low();
     }
-    var answer = answer(source, destination, binding);
+    var answer = answer(source, destination, binding).or(() -> announced(destination));
     if (answer.isPresent()) {
       return answer.get();
     }
-    if (ports.stream().anyMatch(FirstHop::leadsToOthers)) {
+    if (ports.stream().anyMatch(FirstHop::leadsToOthers) || hasVteps()) {
       return UNKNOWN;
     }
     var where = "the switch " + name();
@@ -94,6 +96,20 @@ final class FirstHop {
                 .formatted(where, destination.text(), served(router.get(), destination))
             : "%s has no router port whose networks contain %s, the address of %s"
                 .formatted(where, source.ip().text(), from.name()));
+  }
+
+  /** The MAC address that a route of EVPN has for an address. */
+  private Optional<Long> announced(IpAddress destination) {
+    return snapshot.index(EvpnRoute.class, "ip", destination.text()).stream()
+        .flatMap(uuid -> snapshot.get(EvpnRoute.class, uuid).stream())
+        .filter(route -> route.getLogicalSwitch().equals(from.logicalSwitch().toString()))
+        .max(Comparator.comparingLong(route -> Integer.toUnsignedLong(route.getSequence())))
+        .flatMap(route -> AddressText.mac(route.getMac()))
+        .map(Address::low);
+  }
+
+  private boolean hasVteps() {
+    return !snapshot.index(EvpnRoute.class, "logical_switch", "" + from.logicalSwitch()).isEmpty();
   }
 
   private static boolean leadsToOthers(LogicalSwitchPort port) {

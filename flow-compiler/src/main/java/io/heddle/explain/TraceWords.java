@@ -121,6 +121,10 @@ final class TraceWords {
   private Step delivered(boolean reply, Hop hop, Delivered delivered) {
     var host = hop.host();
     var delivery = new Delivery(host, delivered.ofport(), delivered.to(), delivered.packet());
+    if (delivery.toVtep()) {
+      var text = "sent " + delivered.to().name() + " as " + delivered.packet();
+      return new Step(reply, host.name(), StepKind.TUNNEL, text);
+    }
     var outside = physical.of(delivery);
     return new Step(
         reply,

@@ -17,6 +17,8 @@ import io.heddle.feature.direct.DirectRouting;
 import io.heddle.feature.dns.DnsQueries;
 import io.heddle.feature.dns.MachineQueries;
 import io.heddle.feature.dns.RoutedQueries;
+import io.heddle.feature.evpn.EvpnAnnouncements;
+import io.heddle.feature.evpn.EvpnBridging;
 import io.heddle.feature.fabric.EncryptedTunnels;
 import io.heddle.feature.fabric.EscapedMacs;
 import io.heddle.feature.fabric.LocalPorts;
@@ -165,6 +167,8 @@ public final class Features {
           new ToRemoteGateways(),
           new FromRemoteHosts(),
           new RemoteGroups(),
+          new EvpnBridging(),
+          new EvpnAnnouncements(),
           new RouterPipeline(),
           new Martians(),
           new RouterPorts(),

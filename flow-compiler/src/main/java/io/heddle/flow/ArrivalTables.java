@@ -74,14 +74,33 @@ public sealed interface ArrivalTables permits Table {
 
     /** All other packets of an interface or tunnel. Each flow names its OpenFlow port. */
     Band INTERFACES = Band.at(100);
+
+    /** Packets from the VTEPs of EVPN; below those of other hosts, which may use the same port. */
+    Band VTEPS = Band.at(90);
   }
+
+  /** Finds the switch of frames from a VTEP of EVPN. */
+  Table VTEP_IN =
+      Table.at(Stage.ARRIVAL, 1).matching(Field.TUNNEL_ID, TUNNEL_SRC_IPV4, TUNNEL_SRC_IPV6);
 
   /** Finds the network of packets that another chassis has routed and sent without a tunnel. */
   Table DIRECT_IN = Table.at(Stage.ARRIVAL, 2).matching(DATAPATH, ETH_TYPE, IPV4_DST, IPV6_DST);
 
-  /** Restores the MAC address of the router in frames that another host has routed into a VLAN. */
+  /** Restores the MAC address of the router in frames that another host or a VTEP has routed. */
   Table ROUTED_IN =
-      Table.at(Stage.ARRIVAL, 3).matching(DATAPATH, ETH_SRC).otherwise(Stage.SWITCH_ADMISSION);
+      Table.at(Stage.ARRIVAL, 3)
+          .matching(DATAPATH, ETH_SRC, ETH_DST)
+          .otherwise(Stage.SWITCH_ADMISSION)
+          .banded(RoutedInBands.class);
+
+  /** The priorities of {@link Table#ROUTED_IN}, from the highest. */
+  interface RoutedInBands {
+    /** Frames that another host has routed into a VLAN. Their switch has no VTEPs. */
+    Band VLANS = Band.at(100);
+
+    /** Frames to the MAC address that this host has as a VTEP. */
+    Band VTEPS = Band.at(50);
+  }
 
   /**
    * Finds the network of frames from VXLAN or GRE that have the number of the port they are from.

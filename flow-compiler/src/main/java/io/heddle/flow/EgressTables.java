@@ -287,6 +287,9 @@ public sealed interface EgressTables permits Table {
           .matching(FieldSets.LEAVING, INPORT, ETH_DST)
           .banded(ExitBands.class);
 
+  /** Sends frames to the VTEP of their destination, or to all VTEPs of their switch. */
+  Table VTEP_OUT = Table.at(Stage.EGRESS, 29).matching(DATAPATH, ETH_DST);
+
   /** Finds another gateway for frames whose own link to the physical network may be broken. */
   Table OTHER_LINK = Table.at(Stage.OTHER_LINKS, 0).matching(DATAPATH, ETH_SRC);
 

@@ -125,6 +125,12 @@ public record IpAddress(Family family, Bits bits) {
     return Action.loadWide(field, bits);
   }
 
+  /** Actions that give a packet this source address, at a tunnel port with local_ip=flow. */
+  public List<Action> fromTunnelSource() {
+    var field = family == Family.IPV4 ? Field.TUNNEL_SRC_IPV4 : Field.TUNNEL_SRC_IPV6;
+    return Action.loadWide(field, bits);
+  }
+
   /** The usual notation (RFC 5952). */
   public String text() {
     var bytes = bits.bytes(family.width() / Byte.SIZE);

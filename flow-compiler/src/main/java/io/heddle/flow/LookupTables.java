@@ -255,6 +255,9 @@ public sealed interface LookupTables permits Table {
     /** MAC addresses behind a link or an ARP proxy; below all that the switch has itself. */
     Band BEYOND_PORTS = Band.of(39, 40);
 
+    /** MAC addresses that routes of EVPN have; below all that rows have. */
+    Band VTEPS = Band.at(30);
+
     /** All other frames, which are looked up among the learned addresses. */
     Band UNKNOWN = Band.at(0);
   }
@@ -273,7 +276,7 @@ public sealed interface LookupTables permits Table {
   /** Handles frames to an unknown address. */
   Table SWITCH_IN_UNKNOWN =
       Table.at(Stage.LOOKUP, 6)
-          .matching(DATAPATH, INPORT, OUTPORT)
+          .matching(DATAPATH, INPORT, OUTPORT, FLAGS, ETH_DST)
           .otherwise(Stage.AFTER_LOOKUP)
           .banded(UnknownBands.class);
 
@@ -284,6 +287,9 @@ public sealed interface LookupTables permits Table {
      * not judged them.
      */
     Band FROM_FUNCTIONS = Band.at(60);
+
+    /** MAC addresses that routes of EVPN have, where learned ones go first; above the flood. */
+    Band VTEPS = Band.at(55);
 
     /** Frames of switches with ports for unknown addresses. */
     Band FLOOD = Band.at(50);

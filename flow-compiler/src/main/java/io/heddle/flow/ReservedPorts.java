@@ -1,7 +1,7 @@
 package io.heddle.flow;
 
 /**
- * Values of {@link Field#OUTPORT}, and one of {@link Field#CHASSIS}, that stand for more, or less,
+ * Values of {@link Field#OUTPORT}, and some of {@link Field#CHASSIS}, that stand for more, or less,
  * than one known port or chassis.
  */
 public final class ReservedPorts {
@@ -31,6 +31,15 @@ public final class ReservedPorts {
    * this key.
    */
   public static final int EVERYWHERE = 0;
+
+  /**
+   * The VTEPs of EVPN, also in {@link Field#INPORT}. The 15 bits that Geneve carries of it are no
+   * port's key.
+   */
+  public static final int VTEPS = 0xffff;
+
+  /** In {@link Field#CHASSIS}: the VTEPs of EVPN. No chassis has this key. */
+  public static final int VTEP_CHASSIS = 0x3fff;
 
   private ReservedPorts() {}
 }

@@ -341,6 +341,9 @@ public sealed interface RoutingTables permits Table {
     /** Static bindings that override learned ones. */
     Band OVERRIDING_BINDINGS = Band.at(48);
 
+    /** Addresses that routes of EVPN have; above those that the router has learned. */
+    Band VTEPS = Band.at(47);
+
     /** Addresses that the router has learned. */
     Band LEARNED_BINDINGS = Band.at(46);
 
@@ -362,6 +365,9 @@ public sealed interface RoutingTables permits Table {
      * Networks of another router's ARP proxy; below single addresses. Inner networks come first.
      */
     Band PROXIED = Band.of(8, 39);
+
+    /** Addresses that routes of EVPN have, in switches that prefer all bindings to them. */
+    Band LAST_VTEPS = Band.at(7);
 
     /** Unknown IPv6 next hops of routes; below all known addresses. */
     Band NAMED_NEXT_HOPS = Band.at(5);
@@ -394,8 +400,8 @@ public sealed interface RoutingTables permits Table {
     Band FROM_TUNNELS = Band.at(200);
 
     /**
-     * Next hops in a physical network, which each gateway finds by itself; above the ways to other
-     * chassis.
+     * Next hops in a physical network or behind a VTEP, which each host finds by itself; above the
+     * ways to other chassis.
      */
     Band PHYSICAL_NETWORKS = Band.at(150);
 

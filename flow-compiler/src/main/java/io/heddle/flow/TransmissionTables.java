@@ -250,6 +250,11 @@ public sealed interface TransmissionTables permits Table {
     /** Packets for a chassis that speaks OVN's dialect; above all ways with Heddle's. */
     Band OVN_DIALECT = Band.at(115);
 
+    /**
+     * Frames for the VTEPs of EVPN, which are no chassis. Those with an escaped address come first.
+     */
+    Band VTEPS = Band.of(112, 113);
+
     /** Routed packets that take a physical network; above all tunnels. */
     Band DIRECT = Band.at(110);
 

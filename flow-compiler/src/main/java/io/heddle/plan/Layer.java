@@ -76,6 +76,9 @@ public sealed interface Layer {
   /** Flows that send by a protocol before all others, for the chassis that prefer it. */
   record PreferredTunnels(TunnelProtocol protocol) implements Layer {}
 
+  /** Flows for the VTEPs of a switch with EVPN. They are all in its {@link Addressed} layers. */
+  record Vteps(UUID logicalSwitch) implements Layer {}
+
   /**
    * Flows that name tunnel addresses, for those chassis of a layer of tunnels that have an address
    * of the same IP version.

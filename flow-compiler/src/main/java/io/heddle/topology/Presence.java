@@ -24,9 +24,7 @@ public final class Presence {
   /** Further layers that a chassis needs. */
   public static final Relation<UUID, Layer> LAYERS = Relation.union("LAYERS_OF_CHASSIS");
 
-  /**
-   * Further switches whose flows each chassis in a domain needs, while any speaks OVN's dialect.
-   */
+  /** Further switches whose flows each chassis in a domain needs. */
   public static final Relation<Layer, UUID> DOMAIN_SWITCHES = Relation.union("SWITCHES_OF_DOMAINS");
 
   /** Further layers that these chassis need. */
@@ -43,11 +41,9 @@ public final class Presence {
       switches.addAll(network.related(SWITCHES, chassis));
       var layers = new HashSet<>(network.related(LAYERS, chassis));
       switches.forEach(logicalSwitch -> add(logicalSwitch, layers, network));
-      if (network.ask(new Remotes.Any())) {
-        for (var domain : layers.stream().filter(Layer.Domain.class::isInstance).toList()) {
-          network.related(DOMAIN_SWITCHES, domain).forEach(more -> add(more, layers, network));
-          layers.addAll(network.related(DOMAIN_LAYERS, domain));
-        }
+      for (var domain : layers.stream().filter(Layer.Domain.class::isInstance).toList()) {
+        network.related(DOMAIN_SWITCHES, domain).forEach(more -> add(more, layers, network));
+        layers.addAll(network.related(DOMAIN_LAYERS, domain));
       }
       for (long groups : network.related(PortGroups.SETS_AT, chassis)) {
         layers.add(new Layer.Groups(groups));

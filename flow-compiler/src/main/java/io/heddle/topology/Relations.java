@@ -19,7 +19,8 @@ public final class Relations {
           Addressing.RELATIONS,
           List.of(Machines.MACHINES, Machines.SWITCHES_BY_MACHINE),
           Segments.RELATIONS,
-          Nodes.RELATIONS);
+          Nodes.RELATIONS,
+          EvpnSwitches.RELATIONS);
 
   /** The unions that topics contribute to. */
   public static final List<Relation<?, ?>> UNIONS =

@@ -3,6 +3,7 @@ package io.heddle.trace;
 import io.heddle.model.schema.Row;
 import io.heddle.plan.Decision;
 import io.heddle.v1.Acl;
+import io.heddle.v1.EvpnRoute;
 import io.heddle.v1.LearnedRoute;
 import io.heddle.v1.Nat;
 import io.heddle.v1.Qos;
@@ -54,6 +55,9 @@ final class DecisionText {
     }
     if (row.value() instanceof Nat nat) {
       return NAT + nat.getType() + " " + nat.getLogicalIp() + " as " + nat.getExternalIp();
+    }
+    if (row.value() instanceof EvpnRoute route) {
+      return "EVPN route to " + route.getMac() + " at VTEP " + route.getVtep();
     }
     return row.value() instanceof Acl acl
         ? "access rule %s (%s, %s, tier %d, priority %d)"

@@ -4,6 +4,7 @@ import io.heddle.flow.IpAddress;
 import io.heddle.model.RemoteChassis;
 import io.heddle.model.TunnelPlan;
 import io.heddle.model.WatchedHosts;
+import io.heddle.model.bgp.EvpnHost;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelProtocol;
@@ -17,6 +18,7 @@ import io.heddle.trace.TracedNetwork.Wire;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.KeptNumbers;
+import io.heddle.v1.EvpnRoute;
 import io.heddle.v1.MirrorPort;
 import io.heddle.v1.PortBinding;
 import java.util.Comparator;
@@ -86,6 +88,9 @@ final class HostWires {
                             wires.put(
                                 protocol.ofport(),
                                 new Wire.SharedTunnel(protocol, own, receivers(protocol)))));
+    if (!snapshot.rows(EvpnRoute.class).isEmpty() && !plan.encrypted()) {
+      wires.put(EvpnHost.OFPORT, new Wire.Vteps(EvpnHost.of(row).udpPort()));
+    }
     watches(chassis, wires);
     return new Host(chassis, row.getName(), wires);
   }

@@ -35,13 +35,23 @@ final class PortOutput {
           .<Step>map(tunnel -> tunnelled(host, port, tunnel, state))
           .orElseGet(() -> new Lost(port));
     }
+    if (wire instanceof TracedNetwork.Wire.Vteps) {
+      var from = address(state, Field.TUNNEL_SRC_IPV4, Field.TUNNEL_SRC_IPV6);
+      long vni = state.get(Field.TUNNEL_ID).orElseThrow().and(VNI).low();
+      return new Delivered(
+          port, TracedNetwork.Wire.Vteps.end(from, receiver(state), vni), state.packet());
+    }
     return new Lost(port);
   }
 
   private static IpAddress receiver(PacketState state) {
-    var ipv4 = state.get(Field.TUNNEL_DST_IPV4).orElseThrow();
+    return address(state, Field.TUNNEL_DST_IPV4, Field.TUNNEL_DST_IPV6);
+  }
+
+  private static IpAddress address(PacketState state, Field asIpv4, Field asIpv6) {
+    var ipv4 = state.get(asIpv4).orElseThrow();
     return ipv4.isZero()
-        ? new IpAddress(Family.IPV6, state.get(Field.TUNNEL_DST_IPV6).orElseThrow())
+        ? new IpAddress(Family.IPV6, state.get(asIpv6).orElseThrow())
         : new IpAddress(Family.IPV4, ipv4);
   }
 

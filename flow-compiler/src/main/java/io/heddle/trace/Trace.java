@@ -146,7 +146,12 @@ public record Trace(List<Hop> hops, LearnedState learned) {
 
   /** A packet that left the network. */
   public record Delivery(
-      TracedNetwork.Host host, int ofport, TracedNetwork.Wire.Interface to, Packet packet) {}
+      TracedNetwork.Host host, int ofport, TracedNetwork.Wire.Interface to, Packet packet) {
+    /** Whether it left for a VTEP of EVPN. */
+    public boolean toVtep() {
+      return host.wires().get(ofport) instanceof TracedNetwork.Wire.Vteps;
+    }
+  }
 
   /** A packet-in. */
   public record Handover(

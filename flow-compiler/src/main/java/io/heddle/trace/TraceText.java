@@ -73,7 +73,8 @@ public final class TraceText {
     var deliveries = trace.deliveries();
     var dropped = trace.delivered() ? List.<Drop>of() : trace.drops();
     return Stream.of(
-            deliveries.stream().map(d -> at(d.host(), d.ofport()) + ": " + d.packet()),
+            deliveries.stream()
+                .map(d -> d.host().name() + " " + d.to().shown() + ": " + d.packet()),
             trace.departures().stream().map(sent -> departure(fabric, sent)),
             trace.handovers().stream().map(TraceText::handover),
             dropped.stream().map(d -> drop(fabric, d)).distinct())
@@ -173,7 +174,7 @@ public final class TraceText {
       } else if (step instanceof LearnedFlow learned) {
         line(indent + INDENT, "learn " + learned.entry());
       } else if (step instanceof Delivered delivered) {
-        line(indent + INDENT, "output to " + at(hop.host(), delivered.ofport()));
+        line(indent + INDENT, "output to " + hop.host().name() + " " + delivered.to().shown());
       } else if (step instanceof Tunnelled sent) {
         line(indent + INDENT, sent(sent));
       } else if (step instanceof Suppressed suppressed) {

@@ -44,6 +44,15 @@ public final class TracedNetwork {
       }
     }
 
+    /** The tunnel port to all VTEPs of EVPN, where traces end. */
+    record Vteps(int udpPort) implements Wire {
+      /** The place of a delivery to a VTEP. */
+      public static Interface end(IpAddress from, IpAddress to, long vni) {
+        return new Interface(
+            "to VTEP %s from %s, VNI %d".formatted(to.text(), from.text(), vni), "");
+      }
+    }
+
     /** An end of a patch by which the host watches another one ({@link WatchPort}). */
     record Watch(UUID chassis) implements Wire {}
 

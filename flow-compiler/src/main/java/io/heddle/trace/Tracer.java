@@ -4,6 +4,7 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Table;
+import io.heddle.model.bgp.EvpnHost;
 import io.heddle.packet.Packet;
 import io.heddle.trace.Trace.Hop;
 import io.heddle.trace.Trace.Tunnelled;
@@ -45,6 +46,21 @@ public final class Tracer {
       TracedNetwork fabric, LearnedState learned, UUID chassis, int ofport, Packet packet) {
     var state = new PacketState(packet, ofport);
     return new Tracer(fabric, learned).trace(fabric.host(chassis), FIRST, ofport, state);
+  }
+
+  /** Traces a frame that a VTEP of EVPN sends to a host. */
+  public static Trace fromVtep(
+      TracedNetwork fabric,
+      LearnedState learned,
+      UUID chassis,
+      IpAddress vtep,
+      int vni,
+      Packet packet) {
+    var state = new PacketState(packet, EvpnHost.OFPORT);
+    state.set(Field.TUNNEL_ID, Bits.of(vni));
+    boolean ipv4 = vtep.family() == IpAddress.Family.IPV4;
+    state.set(ipv4 ? Field.TUNNEL_SRC_IPV4 : Field.TUNNEL_SRC_IPV6, vtep.bits());
+    return new Tracer(fabric, learned).trace(fabric.host(chassis), FIRST, EvpnHost.OFPORT, state);
   }
 
   /**

@@ -5,9 +5,11 @@ import io.heddle.explain.Explainer;
 import io.heddle.explain.Question;
 import io.heddle.feature.Features;
 import io.heddle.flow.ConnectionState;
+import io.heddle.flow.IpAddress;
 import io.heddle.model.Edit;
 import io.heddle.model.Reachability;
 import io.heddle.model.Store;
+import io.heddle.model.net.AddressText;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
@@ -16,6 +18,7 @@ import io.heddle.packet.WordReader;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInReceiver;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.topology.Addressing;
 import io.heddle.trace.Failures;
 import io.heddle.trace.LearnedState;
 import io.heddle.trace.Trace;
@@ -61,6 +64,7 @@ import java.util.stream.Stream;
  * delete port|switch|host|KIND NAME   or, instead of a name, FIELD=VALUE…
  * send INTERFACE [at HOST] PACKET     prints where the packet and the controller's replies to its
  *                                     packet-ins come out, or else where and why they do not
+ * send vtep IP vni VNI at HOST PACKET the same for a frame from a VTEP of EVPN
  * trace INTERFACE [at HOST] PACKET    the same with every step; the switches learn nothing from it
  * recirculations INTERFACE [at HOST] PACKET
  *                                     prints how often it comes back from each host's datapath; the
@@ -113,6 +117,15 @@ public final class TestScene {
     /** A packet was sent, and the tracer returned this trace. */
     default void sent(
         TestScene scene, TracedNetwork.Host host, int ofport, Packet packet, Trace trace) {}
+
+    /** The same for a frame from a VTEP. */
+    default void sentByVtep(
+        TestScene scene,
+        TracedNetwork.Host host,
+        IpAddress vtep,
+        int vni,
+        Packet packet,
+        Trace trace) {}
 
     /** The file asked what the switches have learned, and the tracer returned this. */
     default void learned(TestScene scene, LearnedState learned) {}
@@ -267,7 +280,28 @@ public final class TestScene {
         : TracedNetwork.of(snapshot, planned, failures());
   }
 
+  private List<String> sendFromVtep(WordReader words, String command) {
+    var vtep = Addressing.ip(AddressText.address(words.word("an address")).orElseThrow());
+    words.expect("vni");
+    int vni = words.number("a VNI", 24);
+    words.expect("at");
+    var name = words.word("a host");
+    var host =
+        fabric().hosts().stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow();
+    var packet = Packet.parse(command.substring(Script.packetAt(command)));
+    var trace = answered(Tracer.fromVtep(fabric(), learned, host.chassis(), vtep, vni, packet));
+    if (!trace.ambiguities().isEmpty()) {
+      throw new IllegalArgumentException("ambiguous: " + trace.ambiguities());
+    }
+    learned = trace.learned();
+    witness.sentByVtep(this, host, vtep, vni, packet, trace);
+    return answer(trace);
+  }
+
   private List<String> send(WordReader words, String verb, String command) {
+    if (verb.equals("send") && words.take("vtep")) {
+      return sendFromVtep(words, command);
+    }
     var name = words.word("an interface");
     var from = place(name, words.take("at") ? words.word("a host") : "");
     var packet = Packet.parse(command.substring(Script.packetAt(command)));

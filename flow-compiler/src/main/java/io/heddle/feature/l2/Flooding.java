@@ -17,9 +17,11 @@ import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.ReplicateBands;
+import io.heddle.model.bgp.EvpnLimits;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
+import io.heddle.topology.EvpnSwitches;
 import io.heddle.topology.Segments;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.ChassisKey;
@@ -47,7 +49,8 @@ public final class Flooding implements Feature {
         Rule.forEach(Domain.keys(Segments.LINKS_OF), Flooding::emitWithoutPorts),
         Rule.forEach(Domain.keys(Uplinks.NETWORK_PORTS), Flooding::emitToNetwork),
         toPorts(Topology.PORTS_AT, ReservedPorts.FLOOD),
-        toPorts(Topology.UNKNOWN_PORTS_AT, ReservedPorts.UNKNOWN));
+        toPorts(Topology.UNKNOWN_PORTS_AT, ReservedPorts.UNKNOWN),
+        Rule.forEach(Domain.keys(EvpnSwitches.CONNECTED), Flooding::emitToNetwork));
   }
 
   private static void emitAll(UUID logicalSwitch, Reads network, Emission.Sink out) {
@@ -67,7 +70,9 @@ public final class Flooding implements Feature {
             .proceed());
   }
 
-  /** Emits the flows of a switch with a physical network, unless another rule emits them. */
+  /**
+   * Emits the flows of a switch with a physical network or VTEPs, unless another rule emits them.
+   */
   private static void emitToNetwork(UUID logicalSwitch, Reads network, Emission.Sink out) {
     if (network.related(Segments.LINKS_OF, logicalSwitch).isEmpty()) {
       emitWithoutPorts(logicalSwitch, network, out);
@@ -101,9 +106,16 @@ public final class Flooding implements Feature {
     var chassis =
         network.related(members, logicalSwitch).stream().map(c -> network.ask(new ChassisKey(c)));
     var copies = Copies.each(chassis, share.chassis(), Field.CHASSIS, Stage.TUNNELS);
+    boolean vteps = EvpnSwitches.of(logicalSwitch, network).isPresent();
+    var quota = share.chassis().leaving(vteps ? EvpnLimits.FLOODED_VTEPS : 0);
     var actions =
-        new Batches(Table.REPLICATE_BATCH, logicalSwitch, group, layer)
-            .of(copies, share.chassis(), network, out);
+        new ArrayList<>(
+            new Batches(Table.REPLICATE_BATCH, logicalSwitch, group, layer)
+                .of(copies, quota, network, out));
+    if (vteps) {
+      var toVteps = load(Field.CHASSIS, ReservedPorts.VTEP_CHASSIS);
+      actions.add(Action.clone(toVteps, Action.resubmit(Stage.TUNNELS)));
+    }
     out.flow(layer, Flow.of(Table.REPLICATE, ReplicateBands.GROUPS, match, actions));
   }
 

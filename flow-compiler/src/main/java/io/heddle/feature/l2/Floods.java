@@ -155,6 +155,11 @@ public final class Floods {
     /** For copies that cost one look-up each, of which there are normally few. */
     public static final Quota PLAIN = atOnce(PORTS);
 
+    /** The same with room for other copies outside of batches. */
+    Quota leaving(int others) {
+      return new Quota(most, Math.max(0, direct - others), batch);
+    }
+
     /** A quota without batches. */
     public static Quota atOnce(int most) {
       return new Quota(most, most, most);

@@ -18,6 +18,7 @@ import io.heddle.feature.mirror.Mirroring;
 import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.flow.Action;
 import io.heddle.flow.ArrivalTables.PhysicalInBands;
+import io.heddle.flow.ArrivalTables.RoutedInBands;
 import io.heddle.flow.Bits;
 import io.heddle.flow.EgressTables.ExitBands;
 import io.heddle.flow.Field;
@@ -243,7 +244,11 @@ public final class RoutingHosts implements Feature {
       var from = here.and(Field.ETH_SRC, Bits.of(form.prefix() | number), besides(form.own()));
       out.flow(
           new Layer.Datapath(logicalSwitch),
-          Flow.of(Table.ROUTED_IN, 100, from, load(Field.ETH_SRC, routers.get(number).mac()))
+          Flow.of(
+                  Table.ROUTED_IN,
+                  RoutedInBands.VLANS,
+                  from,
+                  load(Field.ETH_SRC, routers.get(number).mac()))
               .then(Stage.SWITCH_ADMISSION));
     }
   }

@@ -77,9 +77,12 @@ public final class ConnectedSwitches<S extends TestSwitch> implements AutoClosea
       if (!other.equals(host)) {
         addresses(scene, other.chassis()).values().stream()
             .filter(ip -> ips.stream().anyMatch(mine -> mine.contains(":") == ip.contains(":")))
-            .forEach(ip -> own.know(ip, switches.get(other.chassis())));
+            .forEach(ip -> own.know(ip, switches.get(other.chassis()).hardwareAddress()));
       }
     }
+    VtepPackets.addresses(scene)
+        .filter(ip -> ips.stream().anyMatch(mine -> mine.contains(":") == ip.contains(":")))
+        .forEach(ip -> own.know(ip, VtepPackets.MAC));
   }
 
   /** A chassis' addresses by tunnel type. */
@@ -124,6 +127,7 @@ public final class ConnectedSwitches<S extends TestSwitch> implements AutoClosea
                 if (port.equals(TestSwitch.NIC)) {
                   owner(packet)
                       .ifPresent(to -> underway.add(new Arrival(to, TestSwitch.NIC, packet)));
+                  VtepPackets.unwrap(host, packet).ifPresent(delivered::add);
                 } else {
                   delivered.add(TestScene.text(/* host= */ host.name(), /* name= */ port, packet));
                 }

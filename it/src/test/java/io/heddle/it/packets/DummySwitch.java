@@ -143,9 +143,9 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
   }
 
   @Override
-  public void know(String ip, TestSwitch other) {
-    if (!other.hardwareAddress().equals(neighbours.put(ip, other.hardwareAddress()))) {
-      control.call("tnl/neigh/set", "br-phys", ip, other.hardwareAddress());
+  public void know(String ip, String mac) {
+    if (!mac.equals(neighbours.put(ip, mac))) {
+      control.call("tnl/neigh/set", "br-phys", ip, mac);
       if (!routed.contains(ip)) {
         control.call("ovs/route/add", prefix(ip), "br-phys");
         routed.add(ip);

@@ -149,9 +149,9 @@ final class KernelSwitch implements TestSwitch {
   }
 
   @Override
-  public void know(String address, TestSwitch other) {
-    if (!other.hardwareAddress().equals(neighbours.put(address, other.hardwareAddress()))) {
-      ip.add("neighbour replace %s lladdr %s dev nic".formatted(address, other.hardwareAddress()));
+  public void know(String address, String mac) {
+    if (!mac.equals(neighbours.put(address, mac))) {
+      ip.add("neighbour replace %s lladdr %s dev nic".formatted(address, mac));
     }
   }
 

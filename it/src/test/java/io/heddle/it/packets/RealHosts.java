@@ -8,6 +8,7 @@ import io.heddle.model.MemoryStore;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
 import io.heddle.model.Store;
+import io.heddle.model.bgp.EvpnHost;
 import io.heddle.model.problem.Problems;
 import io.heddle.openflow.OpenflowSettings;
 import io.heddle.openflow.OpenflowSouthbound;
@@ -118,13 +119,32 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
   public void sent(
       TestScene scene, TracedNetwork.Host from, int ofport, Packet packet, Trace trace) {
     var wire = (TracedNetwork.Wire.Interface) from.wires().get(ofport);
+    var delivered = switches.send(scene, from.chassis(), wire.name(), ports.toReal(packet));
+    compare(scene, from, ofport, packet, trace, delivered);
+  }
+
+  @Override
+  public void sentByVtep(
+      TestScene scene, TracedNetwork.Host to, IpAddress vtep, int vni, Packet packet, Trace trace) {
+    var outer =
+        VtepPackets.wrap(scene, to, switches.at(to.chassis()), vtep, vni, ports.toReal(packet));
+    var delivered = switches.send(scene, to.chassis(), TestSwitch.NIC, outer);
+    compare(scene, to, EvpnHost.OFPORT, packet, trace, delivered);
+  }
+
+  private void compare(
+      TestScene scene,
+      TracedNetwork.Host from,
+      int ofport,
+      Packet packet,
+      Trace trace,
+      List<String> delivered) {
     var expected =
         Stream.concat(
                 trace.deliveries().stream().map(TestScene::text),
                 trace.handovers().stream().map(TestScene::text))
             .sorted()
             .toList();
-    var delivered = switches.send(scene, from.chassis(), wire.name(), ports.toReal(packet));
     var came = ports.asTraced(packet, withReplies(scene, delivered, expected), expected);
     if (!came.equals(expected)) {
       throw new AssertionError(
@@ -212,6 +232,8 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
                 ports.put(i.name(), List.of("type=dummy", number));
               } else if (wire instanceof TracedNetwork.Wire.Watch) {
                 ports.put("w" + ofport, List.of("type=dummy", number));
+              } else if (wire instanceof TracedNetwork.Wire.Vteps vteps) {
+                ports.put("t" + ofport, VtepPackets.columns(vteps, number));
               } else if (wire instanceof TracedNetwork.Wire.Tunnel tunnel) {
                 var ip = ConnectedSwitches.addresses(scene, tunnel.chassis()).get(tunnel.type());
                 ports.put(

@@ -33,7 +33,7 @@ public interface TestSwitch {
   void have(List<String> ips);
 
   /** Adds the way to an address of another host. */
-  void know(String ip, TestSwitch other);
+  void know(String ip, String mac);
 
   /**
    * Changes the ports of br-int to exactly these.

@@ -7,7 +7,8 @@ import java.util.Optional;
 /** A kind of route that BGP carries (RFC 4760). */
 public enum AddressFamily {
   IPV4(1, 1),
-  IPV6(2, 1);
+  IPV6(2, 1),
+  EVPN(25, 70);
 
   private final int afi;
   private final int safi;

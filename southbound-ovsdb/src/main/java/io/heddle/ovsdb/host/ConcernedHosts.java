@@ -51,9 +51,10 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
 
   public static ConcernedHosts of(Snapshot before, Snapshot after, List<Change> changes) {
     boolean all =
-        changes.stream()
-            .anyMatch(
-                change -> concernsAll(change, after) || changesGateways(change, before, after));
+        VtepPort.isNeeded(before) != VtepPort.isNeeded(after)
+            || changes.stream()
+                .anyMatch(
+                    change -> concernsAll(change, after) || changesGateways(change, before, after));
     var hosts = new ConcernedHosts(new HashMap<>(), all);
     changes.forEach(change -> hosts.add(change, after));
     if (all) {

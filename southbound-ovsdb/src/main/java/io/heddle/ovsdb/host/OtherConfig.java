@@ -2,6 +2,7 @@ package io.heddle.ovsdb.host;
 
 import io.heddle.model.Encryption;
 import io.heddle.model.RemoteChassis;
+import io.heddle.model.bgp.EvpnHost;
 import io.heddle.model.gateway.AnnouncementPeriod;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
@@ -27,6 +28,8 @@ record OtherConfig(Map<String, String> entries, List<String> faults) {
           "ovn-bridge-mappings",
           "ovn-chassis-mac-mappings",
           "ovn-cms-options",
+          EvpnHost.LOCAL_IP,
+          EvpnHost.UDP_PORTS,
           AnnouncementPeriod.KEY);
 
   static OtherConfig of(JoinRequest request, HostState host) {

@@ -14,6 +14,7 @@ interface NlriCodec {
     return switch (family) {
       case IPV4 -> UnicastCodec.IPV4;
       case IPV6 -> UnicastCodec.IPV6;
+      case EVPN -> EvpnCodec.INSTANCE;
     };
   }
 
