@@ -53,6 +53,7 @@ import io.heddle.feature.l3.RemoteNextHops;
 import io.heddle.feature.l3.RouterPipeline;
 import io.heddle.feature.l3.RouterPolicies;
 import io.heddle.feature.l3.RouterPorts;
+import io.heddle.feature.l3.RoutingDaemons;
 import io.heddle.feature.l3.StaticRoutes;
 import io.heddle.feature.l3.SymmetricReplies;
 import io.heddle.feature.limits.ExceededLimits;
@@ -179,6 +180,7 @@ public final class Features {
           new WatchedNextHops(),
           new RouterPolicies(),
           new RemoteNextHops(),
+          new RoutingDaemons(),
           new Neighbours(),
           new MacBindings(),
           new PathMtu(),

@@ -89,6 +89,9 @@ public sealed interface LookupTables permits Table {
     /** Answers from a linked switch, which still look like solicitations; above replies. */
     Band LINKED_ANSWERS = Band.at(210);
 
+    /** Advertisements for a routing daemon; above the flows that keep known ones from routers. */
+    Band FOR_DAEMONS = Band.at(205);
+
     /**
      * Requests of a port for its own address, which get no reply; above the reply for that address.
      */
@@ -208,6 +211,10 @@ public sealed interface LookupTables permits Table {
               IPV4_DST,
               IPV6_DST,
               IP_TTL,
+              Field.TCP_SRC,
+              Field.TCP_DST,
+              UDP_SRC,
+              UDP_DST,
               ARP_OP,
               ARP_TPA,
               ND_TARGET,
@@ -225,6 +232,9 @@ public sealed interface LookupTables permits Table {
      * flood to all group addresses.
      */
     Band SPECIAL_GROUPS = Band.of(80, 92);
+
+    /** Packets for a routing daemon, whatever their MAC address; below the switch's own replies. */
+    Band ROUTING_DAEMONS = Band.at(75);
 
     /**
      * ARP and neighbour requests that not all ports get; above the flood to all group addresses.

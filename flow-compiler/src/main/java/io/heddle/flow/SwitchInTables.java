@@ -107,9 +107,11 @@ public sealed interface SwitchInTables permits Table {
               ETH_DST,
               ETH_TYPE,
               VLAN_TCI,
+              Field.ARP_OP,
               ARP_SPA,
               ARP_SHA,
               IP_PROTO,
+              Field.IP_TTL,
               IPV4_DST,
               IPV6_SRC,
               IPV6_DST,
@@ -137,6 +139,9 @@ public sealed interface SwitchInTables permits Table {
      * of a VM.
      */
     Band UNLIMITED = Band.at(300);
+
+    /** A routing daemon's replies for its router; above the flows that would believe them. */
+    Band ROUTING_DAEMONS = Band.at(250);
 
     /**
      * Frames with the tag that marks rejections in tunnels; above the flows that let tagged frames

@@ -1,0 +1,239 @@
+package io.heddle.feature.l3;
+
+import static io.heddle.flow.Action.load;
+
+import com.google.common.base.Splitter;
+import io.heddle.engine.Domain;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
+import io.heddle.flow.Action;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.LookupTables.LookupBands;
+import io.heddle.flow.LookupTables.ReplyBands;
+import io.heddle.flow.Match;
+import io.heddle.flow.Stage;
+import io.heddle.flow.SwitchInTables.AdmissionBands;
+import io.heddle.flow.Table;
+import io.heddle.plan.Emission;
+import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
+import io.heddle.plan.Layer;
+import io.heddle.topology.Addressing;
+import io.heddle.topology.ConnectedDatapaths;
+import io.heddle.topology.Presence;
+import io.heddle.topology.Routing;
+import io.heddle.topology.Routing.RouterPort;
+import io.heddle.topology.Topology.Port;
+import io.heddle.topology.Topology.PortOf;
+import io.heddle.v1.Bfd;
+import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Lets a routing daemon use the addresses of a router's port ({@code
+ * options:routing-protocol-redirect}). The switch gives the daemon's port the packets of BGP and
+ * BFD for these addresses, and copies of ARP replies and neighbour advertisements. Only the router
+ * answers for the addresses, so the daemon's own replies and router advertisements are dropped.
+ */
+public final class RoutingDaemons implements Feature {
+  private static final String PORT = "routing-protocol-redirect";
+  private static final String PROTOCOLS = "routing-protocols";
+  private static final int ARP_REPLY = 2;
+  private static final int ROUTER_ADVERTISEMENT = 134;
+  private static final int NEIGHBOUR_ADVERTISEMENT = 136;
+
+  private enum Protocol {
+    BGP(6, 179, Field.TCP_SRC, Field.TCP_DST),
+    BFD(17, 3784, Field.UDP_SRC, Field.UDP_DST);
+
+    private final int transport;
+    private final int port;
+    private final List<Field> ends;
+
+    Protocol(int transport, int port, Field... ends) {
+      this.transport = transport;
+      this.port = port;
+      this.ends = List.of(ends);
+    }
+
+    Stream<Match> among(Match packets) {
+      return ends.stream().map(end -> packets.and(Field.IP_PROTO, transport).and(end, port));
+    }
+  }
+
+  /**
+   * @param link the switch's port that leads to the router
+   */
+  private record Redirect(Port link, Port daemon, Set<Protocol> protocols) {}
+
+  /** Router ports with the option, each mapped to itself. */
+  private static final Relation<UUID, UUID> REQUESTING =
+      new Relation<>(
+          "PORTS_WITH_DAEMONS",
+          LogicalRouterPort.class,
+          (uuid, network) ->
+              row(uuid, network).containsOptions(PORT)
+                  ? List.of(new Pair<>(uuid, uuid))
+                  : List.of());
+
+  /** The router ports of each daemon's port. */
+  private static final Relation<UUID, UUID> DAEMONS =
+      new Relation<>(
+          "ROUTING_DAEMONS",
+          Domain.keys(REQUESTING),
+          (uuid, network) ->
+              redirect(uuid, network).map(to -> new Pair<>(to.daemon().uuid(), uuid)).stream()
+                  .toList());
+
+  /** Packets from another router of the switch need the daemon's port on each of its hosts. */
+  private static final Relation<Layer, UUID> IN_DOMAINS =
+      Presence.DOMAIN_SWITCHES.part(
+          new Relation<>(
+              "SWITCHES_WITH_DAEMONS",
+              Domain.keys(DAEMONS),
+              (daemon, network) -> {
+                var uuid = network.ask(new PortOf(daemon)).orElseThrow().logicalSwitch();
+                return network.ask(new ConnectedDatapaths.Transit(uuid))
+                    ? List.of(new Pair<>(network.ask(new ConnectedDatapaths.DomainOf(uuid)), uuid))
+                    : List.of();
+              }));
+
+  @Override
+  public List<Relation<?, ?>> exports() {
+    return List.of(REQUESTING, DAEMONS, IN_DOMAINS);
+  }
+
+  @Override
+  public List<Rule<?>> rules() {
+    return List.of(
+        Rule.forEach(Domain.keys(REQUESTING), RoutingDaemons::emit),
+        Rule.forEach(Domain.keys(DAEMONS), RoutingDaemons::emitSilence));
+  }
+
+  private static LogicalRouterPort row(UUID uuid, Reads network) {
+    return network.get(LogicalRouterPort.class, uuid).orElseThrow();
+  }
+
+  private static List<String> names(LogicalRouterPort row) {
+    return Splitter.on(',').omitEmptyStrings().splitToList(row.getOptionsOrDefault(PROTOCOLS, ""));
+  }
+
+  private static Set<Protocol> protocols(LogicalRouterPort row) {
+    return Stream.of(Protocol.values())
+        .filter(known -> names(row).contains(known.name()))
+        .collect(Collectors.toSet());
+  }
+
+  /** Empty unless the daemon's port is in the switch of the router's port, and has a protocol. */
+  private static Optional<Redirect> redirect(UUID uuid, Reads network) {
+    var row = row(uuid, network);
+    var link =
+        network
+            .ask(new Routing.Attachment(row.getName()))
+            .flatMap(at -> network.ask(new PortOf(at)));
+    return network
+        .index(LogicalSwitchPort.class, "name", row.getOptionsOrDefault(PORT, ""))
+        .stream()
+        .findFirst()
+        .flatMap(daemon -> network.ask(new PortOf(daemon)))
+        .flatMap(
+            daemon ->
+                link.filter(at -> at.logicalSwitch().equals(daemon.logicalSwitch()))
+                    .map(at -> new Redirect(at, daemon, protocols(row))))
+        .filter(redirect -> !redirect.protocols().isEmpty());
+  }
+
+  private static void emit(UUID uuid, Reads network, Emission.Sink out) {
+    var row = row(uuid, network);
+    var redirect = redirect(uuid, network);
+    if (protocols(row).isEmpty()
+        || names(row).stream().distinct().count() > protocols(row).size()) {
+      out.problem(
+          "LogicalRouterPort",
+          row.getName(),
+          "options:" + PROTOCOLS + " is missing or has unknown words; set BGP, BFD or BGP,BFD");
+    } else if (redirect.isEmpty()) {
+      out.problem(
+          "LogicalRouterPort",
+          row.getName(),
+          "options:" + PORT + " is no port of the switch that this port leads to; name one");
+    }
+    var port = network.ask(new Routing.RouterPortOf(uuid));
+    if (redirect.isPresent() && port.isPresent()) {
+      emit(port.get(), redirect.get(), network, out);
+    }
+  }
+
+  private static void emit(RouterPort port, Redirect redirect, Reads network, Emission.Sink out) {
+    var link = redirect.link();
+    var layer = new Layer.Datapath(link.logicalSwitch());
+    var here = Match.of(Field.DATAPATH, link.datapath());
+    var toDaemon = load(Field.OUTPORT, redirect.daemon().key());
+    var toBoth =
+        List.of(
+            Action.clone(toDaemon, Action.resubmit(Stage.AFTER_LOOKUP)),
+            load(Field.OUTPORT, link.key()));
+    boolean ownBfd = !network.index(Bfd.class, "logical_port", port.name()).isEmpty();
+    for (var ip : port.addresses().ips().stream().map(Addressing::ip).distinct().toList()) {
+      var address = new Addressing.Address(link.logicalSwitch(), ip);
+      if (!Addressing.owner(network, Addressing.PORTS_WITH_IP, address).equals(Optional.of(link))) {
+        continue;
+      }
+      var packets = ip.in(ip.family().destination(), here);
+      for (var protocol : redirect.protocols()) {
+        var actions = protocol == Protocol.BFD && ownBfd ? toBoth : List.of(toDaemon);
+        protocol.among(packets).forEach(match -> out.flow(layer, redirected(match, actions)));
+      }
+      var replies =
+          ip.family() == Family.IPV4
+              ? arpReplies(here).and(Field.ARP_TPA, ip.bits())
+              : discovery(here, NEIGHBOUR_ADVERTISEMENT).and(Field.IPV6_DST, ip.bits());
+      out.flow(layer, redirected(replies, toBoth));
+      if (ip.family() == Family.IPV6) {
+        out.flow(
+            layer, Flow.of(Table.SWITCH_IN_NEIGHBOURS, ReplyBands.FOR_DAEMONS, replies).proceed());
+      }
+    }
+  }
+
+  private static Flow redirected(Match match, List<Action> actions) {
+    return Flow.of(Table.SWITCH_IN_LOOKUP, LookupBands.ROUTING_DAEMONS, match, actions)
+        .then(Stage.AFTER_LOOKUP);
+  }
+
+  private static void emitSilence(UUID uuid, Reads network, Emission.Sink out) {
+    var daemon = network.ask(new PortOf(uuid)).orElseThrow();
+    var sent = Match.of(Field.DATAPATH, daemon.datapath()).and(Field.INPORT, daemon.key());
+    for (var match :
+        List.of(
+            arpReplies(sent),
+            discovery(sent, ROUTER_ADVERTISEMENT),
+            discovery(sent, NEIGHBOUR_ADVERTISEMENT))) {
+      out.flow(
+          new Layer.Datapath(daemon.logicalSwitch()),
+          Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.ROUTING_DAEMONS, match));
+    }
+  }
+
+  private static Match arpReplies(Match frames) {
+    return frames.and(Match.arp()).and(Field.ARP_OP, ARP_REPLY);
+  }
+
+  private static Match discovery(Match frames, int type) {
+    return Family.IPV6
+        .of(frames)
+        .and(Field.IP_PROTO, 58)
+        .and(Field.IP_TTL, 255)
+        .and(Field.ICMPV6_TYPE, type)
+        .and(Field.ICMPV6_CODE, 0);
+  }
+}
