@@ -19,6 +19,7 @@ import io.heddle.feature.dns.MachineQueries;
 import io.heddle.feature.dns.RoutedQueries;
 import io.heddle.feature.evpn.EvpnAnnouncements;
 import io.heddle.feature.evpn.EvpnBridging;
+import io.heddle.feature.evpn.EvpnRouting;
 import io.heddle.feature.fabric.EncryptedTunnels;
 import io.heddle.feature.fabric.EscapedMacs;
 import io.heddle.feature.fabric.LocalPorts;
@@ -170,6 +171,7 @@ public final class Features {
           new RemoteGroups(),
           new EvpnBridging(),
           new EvpnAnnouncements(),
+          new EvpnRouting(),
           new RouterPipeline(),
           new Martians(),
           new RouterPorts(),

@@ -4,6 +4,7 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.evpn.EvpnRouting;
 import io.heddle.feature.l3.Routes;
 import io.heddle.model.bgp.RouteKind;
 import io.heddle.model.bgp.RoutingOptions;
@@ -66,6 +67,10 @@ final class NetworkRoutes {
         .filter(options -> options.announces(kind));
   }
 
+  private static boolean leadsOut(Routing.RouterPort port, Reads network) {
+    return network.ask(new DynamicRouters.IsExit(port.uuid())) || EvpnRouting.isExit(port, network);
+  }
+
   private static void emitConnected(UUID uuid, Reads network, Emission.Sink out) {
     var port = network.ask(new Routing.RouterPortOf(uuid));
     var asHosts = options(uuid, RouteKind.CONNECTED_AS_HOST, network);
@@ -78,7 +83,7 @@ final class NetworkRoutes {
         }
       }
     } else if (options(uuid, RouteKind.CONNECTED, network).isPresent()
-        && !network.ask(new DynamicRouters.IsExit(uuid))) {
+        && !leadsOut(port.orElseThrow(), network)) {
       for (var own : port.orElseThrow().networks()) {
         OfferedRoute.of(Subnet.of(own), RouteKind.CONNECTED)
             .through(port.get().router(), false, network, out);
@@ -129,7 +134,7 @@ final class NetworkRoutes {
         && RoutingOptions.advertises(row.getOptionsMap())
         && network.ask(new Routes.HopOf(uuid)) instanceof Routes.Hop.Out hop
         && options(hop.port().uuid(), RouteKind.STATIC, network).isPresent()
-        && !network.ask(new DynamicRouters.IsExit(hop.port().uuid()))) {
+        && !leadsOut(hop.port(), network)) {
       Prefix.parse(row.getIpPrefix())
           .map(prefix -> OfferedRoute.of(Subnet.of(prefix), RouteKind.STATIC))
           .ifPresent(route -> route.through(hop.port().router(), false, network, out));

@@ -2,6 +2,7 @@ package io.heddle.feature.bgp;
 
 import io.heddle.engine.Reads;
 import io.heddle.feature.bgp.DynamicRouters.Entrance;
+import io.heddle.feature.evpn.EvpnRouting;
 import io.heddle.feature.gateway.Gateways;
 import io.heddle.flow.IpAddress;
 import io.heddle.model.bgp.Announcement;
@@ -62,6 +63,7 @@ record OfferedRoute(
   void through(UUID router, boolean localOnly, Reads network, Emission.Sink out) {
     var dynamic = network.ask(new DynamicRouters.DynamicOf(router)).orElseThrow();
     var vrf = dynamic.options().vrf();
+    throughVteps(router, dynamic.name(), localOnly, network, out);
     var fixed = dynamic.nextHop(subnet.network());
     if (fixed.isPresent()) {
       if (!localOnly || holders.filter(Set::isEmpty).isEmpty()) {
@@ -74,6 +76,26 @@ record OfferedRoute(
       if (local || !localOnly || holders.isEmpty()) {
         address(entrance.port())
             .ifPresent(hop -> announce(vrf, hop, local ? HOLDER : OTHERS, dynamic.name(), out));
+      }
+    }
+  }
+
+  /** The same by EVPN, with hosts as next hops. */
+  private void throughVteps(
+      UUID router, String name, boolean localOnly, Reads network, Emission.Sink out) {
+    for (var exit : network.ask(new EvpnRouting.ExitsOf(router))) {
+      for (var chassis : exit.entrances(holders.orElse(Set.of()), network)) {
+        boolean local = holders.filter(all -> all.contains(chassis)).isPresent();
+        if ((local || !localOnly || holders.isEmpty()) && !subnet.isLinkLocal()) {
+          out.announce(
+              exit.route(
+                  subnet,
+                  chassis,
+                  local ? HOLDER : OTHERS,
+                  communities,
+                  source + " of " + name,
+                  network));
+        }
       }
     }
   }

@@ -5,6 +5,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.feature.bgp.DynamicRouters.Dynamic;
+import io.heddle.feature.evpn.EvpnRouting;
 import io.heddle.model.bgp.RouteKind;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.net.Address;
@@ -48,7 +49,8 @@ public final class RouteAnnouncements implements Feature {
   private static void reportRouter(UUID uuid, Reads network, Emission.Sink out) {
     var router = network.ask(new DynamicRouters.DynamicOf(uuid)).orElseThrow();
     var vrf = router.options().vrf();
-    if (!network.ask(new HasPeer(vrf))) {
+    boolean byEvpn = !network.ask(new EvpnRouting.ExitsOf(uuid)).isEmpty();
+    if (!byEvpn && !network.ask(new HasPeer(vrf))) {
       out.problem(
           ROUTER,
           router.name(),
@@ -59,7 +61,8 @@ public final class RouteAnnouncements implements Feature {
     reportWords(ROUTER, router.name(), router.options(), out);
     reportNextHop(4, router.ipv4Hop(), router.nextHop(Address.ipv4(0)), router, out);
     reportNextHop(6, router.ipv6Hop(), router.nextHop(Address.ip(new byte[16])), router, out);
-    if (router.ipv4Hop().isEmpty()
+    if (!byEvpn
+        && router.ipv4Hop().isEmpty()
         && router.ipv6Hop().isEmpty()
         && !network.ask(new HasRows(uuid))) {
       reportExits(uuid, router, network, out);

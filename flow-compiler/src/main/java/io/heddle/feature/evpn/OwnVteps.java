@@ -14,7 +14,6 @@ import io.heddle.model.bgp.EvpnHost;
 import io.heddle.model.bgp.EvpnLimits;
 import io.heddle.model.bgp.EvpnNlri;
 import io.heddle.model.bgp.EvpnSwitch;
-import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.net.Address;
 import io.heddle.plan.Layer;
 import io.heddle.topology.ConnectedDatapaths;
@@ -26,7 +25,6 @@ import io.heddle.topology.Topology.Site;
 import io.heddle.topology.Underlay;
 import io.heddle.v1.BgpPeer;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -175,8 +173,9 @@ final class OwnVteps {
       if (network.ask(new Gateways.PlaceOf(routerPort)).everywhere()) {
         return network.ask(new FirstHosts(logicalSwitch));
       }
-      var row = network.get(LogicalRouterPort.class, routerPort).orElseThrow();
-      return GatewayChoice.of(routerPort, row, network).active(network).stream().toList();
+      return network.ask(new Gateways.Active(routerPort)).stream()
+          .filter(chassis -> !network.ask(new Gateways.Failed(chassis)))
+          .toList();
     }
   }
 
@@ -184,6 +183,7 @@ final class OwnVteps {
     @Override
     public List<UUID> answer(Reads network) {
       return network.related(HOSTS, logicalSwitch).stream()
+          .filter(chassis -> !network.ask(new Gateways.Failed(chassis)))
           .sorted(Comparator.comparingInt(chassis -> network.ask(new Topology.ChassisKey(chassis))))
           .limit(EvpnLimits.ENTRANCES)
           .toList();

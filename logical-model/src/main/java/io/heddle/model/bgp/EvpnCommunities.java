@@ -79,6 +79,17 @@ public final class EvpnCommunities {
         || values(route, ENCAPSULATION).findAny().isEmpty();
   }
 
+  /** Describes those that users look for, such as "target:65000:100". */
+  public static Stream<String> texts(Attributes route) {
+    var targets =
+        route.extendedCommunities().stream()
+            .filter(community -> (community >>> 48 & 0xff) == ROUTE_TARGET && community >>> 56 <= 2)
+            .map(community -> "target:" + text((int) (community >>> 56), community));
+    var mac = routerMac(route).map(address -> "router-mac:" + address).stream();
+    var moves = values(route, MOBILITY).map(value -> "moves:" + (value & WORD));
+    return Stream.of(targets, mac, moves).flatMap(texts -> texts);
+  }
+
   /**
    * Returns the usual notation of a route distinguisher or route target.
    *

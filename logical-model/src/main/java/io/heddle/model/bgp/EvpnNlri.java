@@ -42,6 +42,11 @@ public sealed interface EvpnNlri extends Nlri {
     }
 
     @Override
+    public Optional<Subnet> subject() {
+      return ip.map(Subnet::of);
+    }
+
+    @Override
     public String toString() {
       return text(2, mac + ip.map(address -> " " + address).orElse(""), vni, distinguisher);
     }
@@ -51,6 +56,11 @@ public sealed interface EvpnNlri extends Nlri {
   record Floods(long distinguisher, long tag, Address origin) implements EvpnNlri {
     /** The type of tunnel with which senders copy floods themselves (RFC 6514 section 5). */
     public static final int INGRESS_REPLICATION = 6;
+
+    @Override
+    public Optional<Subnet> subject() {
+      return Optional.of(Subnet.of(origin));
+    }
 
     @Override
     public String toString() {

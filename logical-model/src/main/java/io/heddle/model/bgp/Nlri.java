@@ -18,6 +18,11 @@ public interface Nlri {
   /** The network that prefix filters judge. Routes without one pass all filters. */
   Optional<Subnet> subnet();
 
+  /** The network by which users find the route. */
+  default Optional<Subnet> subject() {
+    return subnet();
+  }
+
   /** An IPv4 or IPv6 network. */
   record Unicast(Subnet network) implements Nlri {
     @Override

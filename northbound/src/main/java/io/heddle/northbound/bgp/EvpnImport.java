@@ -101,19 +101,26 @@ record EvpnImport(
     return port.getType().equals("router");
   }
 
-  /** Whether a change may alter the result of {@link #of}. */
-  static boolean dependsOn(Change change) {
+  /** Whether a change alters which switches take which routes. */
+  static boolean changesSwitches(Change change) {
+    Function<Row, Optional<EvpnSwitch>> settings =
+        row -> EvpnSwitch.of(row.as(LogicalSwitch.class));
+    return change.kind().type() == LogicalSwitch.class
+        && !change.before().flatMap(settings).equals(change.after().flatMap(settings));
+  }
+
+  /** Whether a change may alter the routers of switches, or the addresses of hosts. */
+  static boolean changesEnds(Change change) {
     var type = change.kind().type();
-    if (type == LogicalSwitch.class) {
-      Function<Row, Optional<EvpnSwitch>> settings =
-          row -> EvpnSwitch.of(row.as(LogicalSwitch.class));
-      return !change.before().flatMap(settings).equals(change.after().flatMap(settings));
-    }
     if (type == LogicalSwitchPort.class) {
       return Stream.concat(change.before().stream(), change.after().stream())
           .anyMatch(row -> isLink(row.as(LogicalSwitchPort.class)));
     }
     return type == Encap.class || type == Chassis.class;
+  }
+
+  boolean hasSwitches() {
+    return !byTarget.isEmpty() || !byVni.isEmpty();
   }
 
   boolean hasSwitchesOf(EvpnImport other) {
@@ -169,7 +176,11 @@ record EvpnImport(
   private Optional<Imported> routed(
       Subnet network, int vni, Attributes attributes, Importer importer) {
     return EvpnCommunities.routerMac(attributes)
-        .filter(mac -> !importer.routerPorts().isEmpty())
+        .filter(
+            mac ->
+                !importer.routerPorts().isEmpty()
+                    && !network.isLinkLocal()
+                    && !network.isMulticast())
         .filter(EvpnImport::isUnicast)
         .flatMap(
             mac ->

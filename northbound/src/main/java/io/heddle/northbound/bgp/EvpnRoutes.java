@@ -11,12 +11,15 @@ import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.bgp.Destination;
 import io.heddle.model.bgp.EvpnNlri;
 import io.heddle.model.net.Subnet;
+import io.heddle.model.problem.Problem;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.bgp.EvpnImport.Imported;
+import io.heddle.northbound.bgp.LearningRouter.Offer;
 import io.heddle.northbound.bgp.ReceivedRoutes.Received;
 import io.heddle.northbound.bgp.wire.Path;
 import io.heddle.v1.EvpnRoute;
+import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -39,15 +42,12 @@ import java.util.stream.Stream;
 
 /**
  * The part of the {@link RouteLearner} for EVPN. It turns received routes into {@code EvpnRoute}
- * rows, and into networks that it offers to routers. Only {@link #changed} and {@link #committed}
- * may be called by other threads than the learner's.
+ * rows, and into networks that it offers to routers. Only {@link #changed}, {@link #committed} and
+ * {@link #hasNews} may be called by other threads than the learner's.
  */
 final class EvpnRoutes {
   /** A network at a router's port. */
   record Target(String routerPort, Subnet network) {}
-
-  /** A VTEP that leads to a network. */
-  record Offer(String vtep, Path path) {}
 
   private record Meaning(Imported imported, Path path) {
     Stream<Target> targets() {
@@ -68,6 +68,9 @@ final class EvpnRoutes {
   private final Queue<Destination> changed = new ConcurrentLinkedQueue<>();
   private final Queue<UUID> written = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean reconfigured = new AtomicBoolean();
+
+  /** Whether a switch has had a VNI. Until then, other rows do not matter. */
+  private volatile boolean used;
 
   private Optional<EvpnImport> rules = Optional.empty();
   private final Map<Destination, List<Meaning>> meanings = new HashMap<>();
@@ -94,18 +97,26 @@ final class EvpnRoutes {
   void committed(Change change) {
     if (change.kind().type() == EvpnRoute.class) {
       written.add(change.uuid());
-    } else if (EvpnImport.dependsOn(change)) {
+    } else if (EvpnImport.changesSwitches(change) || (used && EvpnImport.changesEnds(change))) {
+      used = true;
       reconfigured.set(true);
     }
   }
 
-  boolean isBusy() {
-    return !changed.isEmpty() || !written.isEmpty() || reconfigured.get() || !unchecked.isEmpty();
+  /** Whether other threads have noticed changes. */
+  boolean hasNews() {
+    return !changed.isEmpty() || !written.isEmpty() || reconfigured.get();
   }
 
-  /** Whether rows are missing because of the limit. */
-  boolean isFull() {
-    return !withoutRoom.isEmpty();
+  boolean isBusy() {
+    return hasNews() || !unchecked.isEmpty();
+  }
+
+  List<Problem> problems() {
+    var fault =
+        "some routes of EVPN are not used: all switches together may have %d; remove VNIs, or let the peers send fewer routes"
+            .formatted(limit);
+    return withoutRoom.isEmpty() ? List.of() : List.of(new Problem("EvpnRoute", "all", fault));
   }
 
   /** Drops all knowledge, so that the next {@link #follow} compares everything. */
@@ -126,6 +137,11 @@ final class EvpnRoutes {
     if (reconfigured.getAndSet(false) || rules.isEmpty()) {
       var snapshot = store.snapshot();
       var now = EvpnImport.of(snapshot);
+      if (!used && now.hasSwitches()) {
+        // Changes since the snapshot have gone unnoticed.
+        used = true;
+        reconfigured.set(true);
+      }
       if (rules.filter(now::hasSwitchesOf).isEmpty()) {
         received.destinations().stream().filter(EvpnRoutes::isUsed).forEach(destinations::add);
         unchecked.addAll(snapshot.rows(EvpnRoute.class).keySet());
@@ -136,12 +152,13 @@ final class EvpnRoutes {
     return targets;
   }
 
-  Set<Subnet> networks(String routerPort) {
-    return offers(routerPort).keySet();
+  /** The networks that are offered to a router. */
+  Stream<Subnet> networks(LearningRouter router) {
+    return router.ports().stream().flatMap(port -> offers(port).keySet().stream());
   }
 
-  List<Offer> offers(Target target) {
-    return offers(target.routerPort()).get(target.network());
+  Stream<Offer> offers(LearningRouter router, Subnet network) {
+    return router.ports().stream().flatMap(port -> offers(port).get(network).stream());
   }
 
   /** Returns the next changes of rows. */
@@ -157,7 +174,12 @@ final class EvpnRoutes {
       var stored = snapshot.get(EvpnRoute.class, uuid);
       var row =
           Optional.ofNullable(wanted.get(uuid))
-              .map(versions -> Collections.max(versions.elementSet(), NEWEST));
+              .map(versions -> Collections.max(versions.elementSet(), NEWEST))
+              .filter(
+                  one ->
+                      snapshot
+                          .row(LogicalSwitch.class, UUID.fromString(one.getLogicalSwitch()))
+                          .isPresent());
       if (row.isEmpty()) {
         stored
             .filter(any -> received.isComplete())
@@ -205,8 +227,8 @@ final class EvpnRoutes {
       wanted.remove(uuid);
     }
     unchecked.add(uuid);
-    var offer = new Offer(row.getVtep(), meaning.path());
     for (var target : meaning.targets().toList()) {
+      var offer = new Offer(row.getVtep(), target.routerPort(), meaning.path());
       var ofPort = offers.computeIfAbsent(target.routerPort(), port -> ArrayListMultimap.create());
       if (added) {
         ofPort.put(target.network(), offer);

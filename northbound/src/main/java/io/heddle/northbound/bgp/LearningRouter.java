@@ -8,6 +8,7 @@ import io.heddle.model.net.Prefix;
 import io.heddle.model.net.Subnet;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.northbound.bgp.wire.Path;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.Comparator;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,10 +27,15 @@ import java.util.stream.Stream;
  *
  * @param links the networks in which it accepts next hops, the longest prefix first
  * @param own its addresses
+ * @param ports the names of its ports that take the networks of EVPN, if they lead to any
  */
-record LearningRouter(UUID uuid, String vrf, List<Link> links, Set<Address> own) {
+record LearningRouter(
+    UUID uuid, String vrf, List<Link> links, Set<Address> own, Set<String> ports) {
   /** A network of a port. */
   record Link(Subnet network, String port) {}
+
+  /** A next hop that a route offers at a port. */
+  record Offer(String nextHop, String port, Path path) {}
 
   /**
    * As in OVN, a router learns at its ports with a gateway. If it has none, it learns at all ports.
@@ -48,10 +55,7 @@ record LearningRouter(UUID uuid, String vrf, List<Link> links, Set<Address> own)
         (bound.isEmpty() ? ports : bound)
             .stream()
                 .map(row -> row.as(LogicalRouterPort.class))
-                .filter(
-                    port ->
-                        (!port.hasEnabled() || port.getEnabled())
-                            && options.get().at(port).learns())
+                .filter(port -> learns(port, options.get()))
                 .flatMap(
                     port -> networks(port).map(own -> new Link(Subnet.of(own), port.getName())))
                 .filter(link -> link.network().network().isIpv4() || !link.network().isLinkLocal())
@@ -65,21 +69,45 @@ record LearningRouter(UUID uuid, String vrf, List<Link> links, Set<Address> own)
             .flatMap(row -> networks(row.as(LogicalRouterPort.class)))
             .map(prefix -> Address.of(prefix.address()))
             .collect(Collectors.toUnmodifiableSet());
-    return links.isEmpty()
+    var names =
+        ports.stream()
+            .map(row -> row.as(LogicalRouterPort.class))
+            .filter(port -> learns(port, options.get()))
+            .map(LogicalRouterPort::getName)
+            .collect(Collectors.toUnmodifiableSet());
+    return names.isEmpty()
         ? Optional.empty()
-        : Optional.of(new LearningRouter(uuid, options.get().vrf(), links, own));
+        : Optional.of(new LearningRouter(uuid, options.get().vrf(), links, own, names));
   }
 
   /**
    * Returns the ports towards the best of the next hops that the router can reach, by the next
    * hop's address; empty if it reaches none.
    */
-  SortedMap<String, String> nextHops(List<ReceivedRoutes.Received> routes) {
+  SortedMap<String, String> nextHops(List<ReceivedRoutes.Received> routes, Stream<Offer> byEvpn) {
+    var direct =
+        routes.stream()
+            .flatMap(
+                route ->
+                    towards(route)
+                        .map(
+                            port ->
+                                new Offer(
+                                    route.path().attributes().nextHop().toString(),
+                                    port,
+                                    route.path()))
+                        .stream());
+    var offers = Stream.concat(direct, byEvpn).toList();
+    var best = offers.stream().map(Offer::path).min(Path.PREFERRED);
     var hops = new TreeMap<String, String>();
-    var usable = routes.stream().filter(route -> towards(route).isPresent()).toList();
-    for (var route : ReceivedRoutes.best(usable)) {
-      hops.put(route.path().attributes().nextHop().toString(), towards(route).orElseThrow());
-    }
+    offers.stream()
+        .filter(offer -> Path.PREFERRED.compare(offer.path(), best.get()) == 0)
+        .forEach(
+            offer ->
+                hops.merge(
+                    offer.nextHop(),
+                    offer.port(),
+                    BinaryOperator.minBy(Comparator.naturalOrder())));
     while (hops.size() > BgpLimits.NEXT_HOPS) {
       hops.pollLastEntry();
     }
@@ -91,6 +119,10 @@ record LearningRouter(UUID uuid, String vrf, List<Link> links, Set<Address> own)
     return own.contains(hop)
         ? Optional.empty()
         : links.stream().filter(link -> link.network().contains(hop)).findFirst().map(Link::port);
+  }
+
+  private static boolean learns(LogicalRouterPort port, RoutingOptions options) {
+    return (!port.hasEnabled() || port.getEnabled()) && options.at(port).learns();
   }
 
   private static boolean hasGateway(Row port, Snapshot snapshot) {

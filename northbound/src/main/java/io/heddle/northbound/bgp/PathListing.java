@@ -1,9 +1,12 @@
 package io.heddle.northbound.bgp;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Comparators;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.bgp.Attributes;
 import io.heddle.model.bgp.Destination;
+import io.heddle.model.bgp.EvpnCommunities;
+import io.heddle.model.bgp.EvpnNlri;
 import io.heddle.model.bgp.Nlri;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.net.Community;
@@ -16,12 +19,14 @@ import io.heddle.v1.BgpPeer;
 import io.heddle.v1.LearnedNextHops;
 import io.heddle.v1.LearnedRoute;
 import io.heddle.v1.LogicalRouter;
+import io.heddle.v1.LogicalSwitch;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Describes the first routes that overlap with a network. */
@@ -36,11 +41,13 @@ final class PathListing {
   private final Snapshot snapshot;
   private final Optional<Subnet> network;
   private final int limit;
+  private final Supplier<EvpnImport> evpn;
 
   PathListing(Snapshot snapshot, Optional<Subnet> network, int limit) {
     this.snapshot = snapshot;
     this.network = network;
     this.limit = limit;
+    this.evpn = Suppliers.memoize(() -> EvpnImport.of(snapshot));
   }
 
   BgpPaths of(Announcements announcements) {
@@ -92,7 +99,7 @@ final class PathListing {
   private boolean overlaps(Destination to) {
     return network.isEmpty()
         || to.key()
-            .subnet()
+            .subject()
             .filter(own -> own.contains(network.get()) || network.get().contains(own))
             .isPresent();
   }
@@ -116,13 +123,25 @@ final class PathListing {
         .filter(router -> uses(router, to, path.getNextHop()))
         .map(Row::name)
         .forEach(path::addRouters);
+    if (to.key() instanceof EvpnNlri && to.vrf().isEmpty()) {
+      evpn.get().of(route).stream()
+          .filter(imported -> imported.network().isEmpty())
+          .flatMap(
+              imported ->
+                  snapshot
+                      .row(LogicalSwitch.class, UUID.fromString(imported.row().getLogicalSwitch()))
+                      .stream())
+          .map(Row::name)
+          .sorted()
+          .forEach(path::addSwitches);
+    }
     return path;
   }
 
   private boolean uses(Row router, Destination to, String nextHop) {
     var vrf = RoutingOptions.of(router.as(LogicalRouter.class)).map(RoutingOptions::vrf);
-    var key = router.uuid() + "," + to.key().subnet().map(Subnet::toString).orElse("");
-    return vrf.equals(Optional.of(to.vrf()))
+    var key = router.uuid() + "," + to.key().subject().map(Subnet::toString).orElse("");
+    return (vrf.equals(Optional.of(to.vrf())) || to.key() instanceof EvpnNlri)
         && snapshot.index(LearnedRoute.class, "logical_router,ip_prefix", key).stream()
             .flatMap(uuid -> snapshot.get(LearnedRoute.class, uuid).stream())
             .flatMap(
@@ -139,6 +158,7 @@ final class PathListing {
         .setDestination(nlri.toString())
         .setNextHop(attributes.nextHop().toString())
         .setMetric((int) attributes.metric())
-        .addAllCommunities(attributes.communities().stream().map(Community::toString).toList());
+        .addAllCommunities(attributes.communities().stream().map(Community::toString).toList())
+        .addAllCommunities(EvpnCommunities.texts(attributes).toList());
   }
 }

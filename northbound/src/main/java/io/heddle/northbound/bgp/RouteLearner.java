@@ -7,6 +7,7 @@ import io.heddle.model.Store;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.bgp.Destination;
+import io.heddle.model.bgp.EvpnLimits;
 import io.heddle.model.bgp.Nlri;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.net.Subnet;
@@ -23,6 +24,7 @@ import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.Operation;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -54,6 +56,7 @@ import org.slf4j.LoggerFactory;
 public final class RouteLearner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RouteLearner.class);
   private static final String SOURCE = "learned routes";
+  private static final String EVPN_SOURCE = "routes of EVPN";
   private static final Duration RETRY = Duration.ofMillis(500);
 
   /** The time from a deletion until routes that had no room are compared again. */
@@ -68,6 +71,7 @@ public final class RouteLearner implements AutoCloseable {
   private final Announcements announcements;
   private final Problems problems;
   private final int limit;
+  private final EvpnRoutes evpn;
   private final ScheduledExecutorService thread = BackgroundTasks.thread("heddle-bgp-routes");
   private final Store.Subscription commits;
   private final Membership.Subscription views;
@@ -110,12 +114,14 @@ public final class RouteLearner implements AutoCloseable {
     this.announcements = speaker.announcements();
     this.problems = problems;
     this.limit = limit;
+    this.evpn = new EvpnRoutes(received, Math.min(limit, EvpnLimits.ROUTES));
     received.listen(
         new ReceivedRoutes.Listener() {
           @Override
           public void changed(Set<Destination> these) {
             if (membership.view().leads()) {
               these.stream().filter(RouteLearner::isUnicast).forEach(changed::add);
+              evpn.changed(these);
               wake();
             }
           }
@@ -135,6 +141,7 @@ public final class RouteLearner implements AutoCloseable {
     commits.close();
     views.close();
     thread.shutdownNow();
+    problems.replace(EVPN_SOURCE, List.of());
     problems.replace(SOURCE, List.of());
   }
 
@@ -149,6 +156,7 @@ public final class RouteLearner implements AutoCloseable {
       return;
     }
     for (var change : changes) {
+      evpn.committed(change);
       var type = change.kind().type();
       if (type == LearnedRoute.class) {
         // A restored backup or a former leader may have written it.
@@ -161,7 +169,7 @@ public final class RouteLearner implements AutoCloseable {
             .forEach(changedRouters::add);
       }
     }
-    if (!changedRows.isEmpty() || !changedRouters.isEmpty()) {
+    if (!changedRows.isEmpty() || !changedRouters.isEmpty() || evpn.hasNews()) {
       wake();
     }
   }
@@ -216,6 +224,7 @@ public final class RouteLearner implements AutoCloseable {
     scheduled.set(false);
     if (membership.view().leads()
         && (everything.get()
+            || evpn.hasNews()
             || !changed.isEmpty()
             || !changedRouters.isEmpty()
             || !changedRows.isEmpty())) {
@@ -227,6 +236,8 @@ public final class RouteLearner implements AutoCloseable {
     Stream.of(changed, changedRouters, changedRows, unchecked, destinations)
         .forEach(Collection::clear);
     routers.clear();
+    evpn.forget();
+    problems.replace(EVPN_SOURCE, List.of());
     everything.set(true);
     setFull(false);
     return Optional.empty();
@@ -234,13 +245,14 @@ public final class RouteLearner implements AutoCloseable {
 
   /** Writes one transaction. Returns the pause before the next one; empty if all is done. */
   private Optional<Duration> step() throws InterruptedException, ExecutionException {
-    var rows = next();
-    if (rows.operations().isEmpty()) {
-      return isBusy() || collect ? Optional.of(Duration.ZERO) : Optional.empty();
+    var operations = new ArrayList<>(next().operations());
+    operations.addAll(evpn.edits(store.snapshot()));
+    problems.replace(EVPN_SOURCE, evpn.problems());
+    if (operations.isEmpty()) {
+      return isBusy() || evpn.isBusy() || collect ? Optional.of(Duration.ZERO) : Optional.empty();
     }
     long begun = System.nanoTime();
-    if (store.commit(Edit.observation(rows.operations())).get()
-        instanceof Outcome.Refused refused) {
+    if (store.commit(Edit.observation(operations)).get() instanceof Outcome.Refused refused) {
       // A router may have been deleted at the same time.
       LOG.debug("could not write learned routes yet: {}", refused);
       everything.set(true);
@@ -265,10 +277,13 @@ public final class RouteLearner implements AutoCloseable {
       concerned.addAll(routers.keySet());
       concerned.addAll(snapshot.rows(LogicalRouter.class).keySet());
       routers.clear();
+      evpn.forget();
       setFull(false);
       collect = true;
     }
+    var offered = evpn.follow(store);
     concerned.forEach(router -> follow(router, snapshot));
+    offered.forEach(target -> check(target, snapshot));
     unchecked.addAll(written);
     var rows = new LearnedRows(snapshot);
     var seen = new HashSet<Route>();
@@ -309,6 +324,14 @@ public final class RouteLearner implements AutoCloseable {
     startOver();
   }
 
+  private void check(EvpnRoutes.Target target, Snapshot snapshot) {
+    snapshot.index(LogicalRouterPort.class, "name", target.routerPort()).stream()
+        .flatMap(port -> snapshot.get(LogicalRouterPort.class, port).stream())
+        .map(port -> UUID.fromString(port.getLogicalRouter()))
+        .filter(routers::containsKey)
+        .forEach(router -> unchecked.add(new Route(router, target.network())));
+  }
+
   /** Notes the routes of a router if it learns in another way now. */
   private void follow(UUID uuid, Snapshot snapshot) {
     var now = LearningRouter.of(uuid, snapshot);
@@ -320,6 +343,7 @@ public final class RouteLearner implements AutoCloseable {
       received.destinations().stream()
           .filter(to -> isUnicast(to) && to.vrf().equals(now.get().vrf()))
           .forEach(to -> unchecked.add(new Route(uuid, to.key().subnet().orElseThrow())));
+      evpn.networks(now.get()).forEach(network -> unchecked.add(new Route(uuid, network)));
     }
     snapshot.index(LearnedRoute.class, "logical_router", uuid.toString()).stream()
         .flatMap(row -> snapshot.row(LearnedRoute.class, row).stream())
@@ -359,7 +383,8 @@ public final class RouteLearner implements AutoCloseable {
     return router.nextHops(
         received.of(destination).stream()
             .filter(one -> !own.contains(one.path().attributes().nextHop()))
-            .toList());
+            .toList(),
+        evpn.offers(router, route.subnet()));
   }
 
   private void setFull(boolean now) {

@@ -106,7 +106,9 @@ public final class BgpView {
             path.getAsPathList().stream()
                 .map(Integer::toUnsignedString)
                 .collect(Collectors.joining(" ")));
-        cells.addAll(List.of(names(path.getPeersList()), names(path.getRoutersList())));
+        var users = new ArrayList<>(path.getRoutersList());
+        users.addAll(path.getSwitchesList());
+        cells.addAll(List.of(names(path.getPeersList()), names(users)));
       }
       table.add(cells);
     }
