@@ -111,6 +111,11 @@ public final class Lab implements AutoCloseable {
     call("wire", name, outside.name());
   }
 
+  /** Connects a machine outside with the underlay, as {@code phys0} with this IPv4 address. */
+  public void vtep(Vm outside, String address) {
+    call("vtep", outside.name(), address);
+  }
+
   /** The path of a program beside the script. */
   public String program(String name) {
     return script.resolveSibling(name).toString();

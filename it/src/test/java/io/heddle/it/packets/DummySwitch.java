@@ -1,6 +1,7 @@
 package io.heddle.it.packets;
 
 import static io.heddle.it.packets.SwitchFolder.words;
+import static java.util.function.Predicate.not;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
@@ -172,7 +173,8 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
       if (ports.putIfAbsent(port.getKey(), port.getValue()) == null) {
         command.addAll(List.of("--", "add-port", "br-int", port.getKey(), "--", "set"));
         command.addAll(List.of("Interface", port.getKey()));
-        command.addAll(port.getValue());
+        // Open vSwitch 3.1 does not take the address of a dummy device for a local one.
+        port.getValue().stream().filter(not("options:local_ip=flow"::equals)).forEach(command::add);
         if (port.getValue().contains("type=dummy")) {
           command.add(JUMBO);
           command.add("options:tx_pcap=" + pcap(port.getKey()));
