@@ -193,6 +193,11 @@ final class TunnelMesh {
     missing.values().stream().filter(Tunnel::needed).forEach(this::add);
   }
 
+  /** The name of the chassis that a tunnel port leads to. */
+  static Optional<String> remote(HostState host, Port port) {
+    return end(host, port).map(End::chassis);
+  }
+
   /**
    * Marked ports. If several match the same tunnel, an encrypted port comes first, and then one
    * with the right addresses: on a host with several addresses, OVN creates one port for each.
