@@ -34,9 +34,9 @@ import java.util.stream.Stream;
  * external_ids:ovn-chassis-id, as OVN marks its tunnels, and those with Heddle's mark on former
  * integration bridges; interfaces of the host in logical switches; ports that OVN marks as
  * connections to physical networks, also in the bridges of these networks; patch ports by which it
- * watches other hosts; ports for mirrors and EVPN; other_config:vlan-limit; queues that OVN marks with
- * external_ids:ovn_port, and their QoS rows; external_ids:ovn-installed of interfaces; limits of
- * connection tracking zones. It adds a missing row of table Datapath for the bridge's datapath
+ * watches other hosts; ports for mirrors and EVPN; other_config:vlan-limit; queues that OVN marks
+ * with external_ids:ovn_port, and their QoS rows; external_ids:ovn-installed of interfaces; limits
+ * of connection tracking zones. It adds a missing row of table Datapath for the bridge's datapath
  * type. On a host that comes from OVN it also writes what {@link OvnHost} describes. It changes
  * nothing else.
  *
