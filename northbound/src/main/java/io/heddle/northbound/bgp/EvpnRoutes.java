@@ -72,6 +72,9 @@ final class EvpnRoutes {
   /** Whether a switch has had a VNI. Until then, other rows do not matter. */
   private volatile boolean used;
 
+  /** Whether the peers had sent all their routes when these were last taken in. */
+  private boolean complete;
+
   private Optional<EvpnImport> rules = Optional.empty();
   private final Map<Destination, List<Meaning>> meanings = new HashMap<>();
 
@@ -129,6 +132,7 @@ final class EvpnRoutes {
 
   /** Takes in what has changed, and returns the networks whose offers may differ now. */
   Set<Target> follow(Store store) {
+    complete = received.isComplete();
     var targets = new HashSet<Target>();
     // Taken before the snapshot, which then has the hosts whose routes have returned.
     var destinations = new HashSet<Destination>();
@@ -182,7 +186,7 @@ final class EvpnRoutes {
                           .isPresent());
       if (row.isEmpty()) {
         stored
-            .filter(any -> received.isComplete())
+            .filter(any -> complete)
             .ifPresent(any -> edits.add(Edit.delete(EvpnRoute.class, uuid)));
       } else if (stored.isEmpty() && room <= 0) {
         withoutRoom.add(uuid);

@@ -45,6 +45,7 @@ final class Peer implements Connection.Events {
       Runnable changed) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
+  private static final Duration SILENCE = Duration.ofSeconds(5);
   private static final int ADMINISTRATIVE_SHUTDOWN = 2;
   private static final int DECONFIGURED = 3;
 
@@ -182,6 +183,9 @@ final class Peer implements Connection.Events {
         Sets.intersection(
             families, restart(agreement).map(Capabilities.Restart::forwarding).orElse(Set.of())));
     expireAfter(BgpLimits.FIRST_ROUTES);
+    if (agreement.peer().restart().isEmpty()) {
+      awaitSilence(session.get());
+    }
     status.setEstablishments(status.getEstablishments() + 1).setSince(Timestamps.now());
     status.addAllCapabilities(capabilities(agreement));
     LOG.info("BGP session with {} established", settings.name());
@@ -358,6 +362,23 @@ final class Peer implements Connection.Events {
     } catch (IOException e) {
       next.close(Connection.reason(e));
     }
+  }
+
+  /** A peer without graceful restart need not mark the end of its routes. */
+  private void awaitSilence(Session open) {
+    long updates = status.getUpdatesReceived();
+    Runnable check =
+        () -> {
+          if (settled || !session.equals(Optional.of(open))) {
+            return;
+          }
+          if (status.getUpdatesReceived() == updates) {
+            expire();
+          } else {
+            awaitSilence(open);
+          }
+        };
+    var unused = after(SILENCE, check);
   }
 
   private void expireAfter(Duration time) {

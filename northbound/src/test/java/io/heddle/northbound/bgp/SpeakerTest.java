@@ -201,6 +201,7 @@ class SpeakerTest {
       start(peer.row("a"));
       peer.accept(90, PLAIN);
       other.accept(90, PLAIN);
+      // Neither peer marks the end of its routes.
       other.send(update("", USUAL, "10 0a03"));
       peer.send(update("", USUAL, FIRST + SECOND));
       becomes(List.of("10.1.0.0/16", "10.2.0.0/16", "10.3.0.0/16"), this::learned);
@@ -336,6 +337,7 @@ class SpeakerTest {
     var sizes = new CopyOnWriteArrayList<Integer>();
     start(peer.row("a"));
     peer.accept(90, PLAIN);
+    peer.send(END_OF_RIB);
     try (var commits = store.subscribe((after, changes) -> sizes.add(changes.size()))) {
       long begun = System.nanoTime();
       peer.send((update("", USUAL, FIRST) + update(FIRST, "", "")).repeat(20_000));
