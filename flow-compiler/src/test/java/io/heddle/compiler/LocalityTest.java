@@ -232,7 +232,7 @@ class LocalityTest {
     world.commit(TestNetwork.logicalSwitch("lonely"));
     var uuid = world.uuid(LogicalSwitch.class, "lonely").toString();
     assertTrue(ran.stream().allMatch(query -> query.toString().contains(uuid)), ran::toString);
-    assertTrue(ran.size() <= 7, ran::toString);
+    assertTrue(ran.size() <= 8, ran::toString);
   }
 
   private static Operation[] link(String one, String other) {
@@ -288,7 +288,7 @@ class LocalityTest {
     world.network().observe(ran::add);
     var step = world.commit(Edit.observation(TestNetwork.chassis("new", chassis, "geneve")));
     assertEquals(1, step.placements().size(), "the tunnels of others are one layer");
-    assertTrue(ran.size() < 30, () -> "one chassis ran " + ran.size() + " queries: " + ran);
+    assertTrue(ran.size() < 32, () -> "one chassis ran " + ran.size() + " queries: " + ran);
     return ran.size();
   }
 

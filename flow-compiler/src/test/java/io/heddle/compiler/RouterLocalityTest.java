@@ -161,7 +161,7 @@ class RouterLocalityTest {
     var ran = ran(world, 1, List.of(route("r", "172.31.0.0/16", "10.0.0.3")));
     untouchedBut(world, Set.of("r-s0"), ran);
     untouched(others, ran);
-    assertTrue(ran.size() < 12, () -> "one route ran " + ran.size() + " queries: " + ran);
+    assertTrue(ran.size() < 13, () -> "one route ran " + ran.size() + " queries: " + ran);
   }
 
   @Test

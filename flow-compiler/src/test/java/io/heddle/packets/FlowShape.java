@@ -242,7 +242,12 @@ record FlowShape(
     public List<Step> output(Action.Output output) {
       return reads(
           List.of(
-              Field.TUNNEL_ID, Field.TUNNEL_PORTS, Field.TUNNEL_DST_IPV4, Field.TUNNEL_DST_IPV6));
+              Field.TUNNEL_ID,
+              Field.TUNNEL_PORTS,
+              Field.TUNNEL_SRC_IPV4,
+              Field.TUNNEL_SRC_IPV6,
+              Field.TUNNEL_DST_IPV4,
+              Field.TUNNEL_DST_IPV6));
     }
 
     @Override
