@@ -1,5 +1,6 @@
 package io.heddle.reach;
 
+import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.flow.IpAddress.Family;
@@ -13,7 +14,11 @@ import io.heddle.reach.network.PortClass;
 import io.heddle.reach.network.PortEnd;
 import io.heddle.reach.network.SwitchModel;
 import io.heddle.reach.network.SwitchRules;
+import io.heddle.reach.network.Walk;
 import io.heddle.reach.sets.HeaderField;
+import io.heddle.topology.EvpnSwitches;
+import io.heddle.topology.Nodes;
+import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Mirror;
 import io.heddle.v1.NetworkFunction;
@@ -31,7 +36,32 @@ record Caveats(Claim claim) implements Query<Optional<Cause>> {
   public Optional<Cause> answer(Reads network) {
     return indirect(network)
         .or(() -> remote(network))
-        .or(() -> claim.always() ? unaddressed(network) : bypassed(network));
+        .or(() -> claim.always() ? unaddressed(network) : bypassed(network))
+        .or(() -> fabric(claim.from(), claim.to(), network))
+        .or(() -> fabric(claim.to(), claim.from(), network));
+  }
+
+  /** The machines of an EVPN fabric are outside, but behind no port. */
+  private Optional<Cause> fabric(Party end, Party other, Reads network) {
+    if (claim.always() || !hasOutside(end)) {
+      return Optional.empty();
+    }
+    return network.related(EvpnSwitches.ALL, new Domain.Once()).stream()
+        .filter(in -> Walk.isConnected(other, new Nodes.SwitchNode(in), network))
+        .sorted()
+        .findFirst()
+        .map(
+            in ->
+                Cause.of(
+                    Role.DOUBTS,
+                    Cause.row(LogicalSwitch.class, in),
+                    "extends into a fabric by EVPN",
+                    network));
+  }
+
+  private static boolean hasOutside(Party party) {
+    return party instanceof Party.Outside
+        || (party instanceof Party.Others others && !hasOutside(others.excluded()));
   }
 
   private static Optional<Cause> doubt(Stream<UUID> ports, String verb, Reads network) {

@@ -45,7 +45,14 @@ public final class EvpnSwitches {
                   .map(own -> new Pair<>(uuid, own))
                   .toList());
 
-  static final List<Relation<?, ?>> RELATIONS = List.of(REQUESTING, CLAIMS, CONNECTED);
+  /** The switches that are connected. */
+  public static final Relation<Domain.Once, UUID> ALL =
+      new Relation<>(
+          "ALL_EVPN_SWITCHES",
+          Domain.keys(CONNECTED),
+          (uuid, network) -> List.of(new Pair<>(new Domain.Once(), uuid)));
+
+  static final List<Relation<?, ?>> RELATIONS = List.of(REQUESTING, CLAIMS, CONNECTED, ALL);
 
   private EvpnSwitches() {}
 

@@ -54,16 +54,10 @@ final class OwnVteps {
               (uuid, network) ->
                   List.of(new Pair<>(network.ask(new ConnectedDatapaths.DomainOf(uuid)), uuid))));
 
-  private static final Relation<Domain.Once, UUID> ALL =
-      new Relation<>(
-          "ALL_EVPN_SWITCHES",
-          Domain.keys(EvpnSwitches.CONNECTED),
-          (uuid, network) -> List.of(new Pair<>(new Domain.Once(), uuid)));
-
   private record Any() implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {
-      return !network.related(ALL, new Domain.Once()).isEmpty();
+      return !network.related(EvpnSwitches.ALL, new Domain.Once()).isEmpty();
     }
   }
 
@@ -100,7 +94,7 @@ final class OwnVteps {
           (site, network) -> List.of(new Pair<>(site.logicalSwitch(), site.chassis())));
 
   static final List<Relation<?, ?>> EXPORTS = List.of(LAYERS, IN_DOMAINS);
-  static final List<Relation<?, ?>> RELATIONS = List.of(ALL, SWITCHES_AT, SITES, HOSTS);
+  static final List<Relation<?, ?>> RELATIONS = List.of(SWITCHES_AT, SITES, HOSTS);
 
   record SettingsOf(UUID chassis) implements Query<EvpnHost> {
     @Override

@@ -20,6 +20,7 @@ import io.heddle.rule.RulePackets;
 import io.heddle.rule.WrittenMatch;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterPortOf;
+import io.heddle.v1.BgpPeer;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.LogicalRouterPort;
@@ -110,6 +111,16 @@ final class RouteTables {
         var row = network.get(StaticRoute.class, uuid).orElseThrow();
         if (row.getRouteTable().equals(table)) {
           entry(uuid, row, network).ifPresent(entries::add);
+        }
+      }
+      if (table.isEmpty()) {
+        for (var offer : LearnableRoutes.of(router, direction.destination(), network)) {
+          entries.add(
+              new Entry<>(
+                  STEP * offer.length() + 1,
+                  Estimate.atMost(offer.packets()),
+                  Optional.of(offer.hop()),
+                  Cause.row(BgpPeer.class, offer.peer())));
         }
       }
       return entries;

@@ -127,10 +127,15 @@ public final class Walk {
     if (scope.isEmpty()) {
       return nothing();
     }
-    var part = network.part(ConnectedDatapaths.CONNECTED, network.ask(place));
-    return network.ask(new Connected(target)).contains(part)
+    return isConnected(target, place, network)
         ? noted(Passage.astray(scope), Role.DOUBTS, row, verb)
         : nothing();
+  }
+
+  /** Whether any links lead from a switch or router to the ports of a party. */
+  public static boolean isConnected(Party party, Query<Node> place, Reads network) {
+    var part = network.part(ConnectedDatapaths.CONNECTED, network.ask(place));
+    return network.ask(new Connected(party)).contains(part);
   }
 
   /** The sets of connected switches and routers in which a party has ports. */
