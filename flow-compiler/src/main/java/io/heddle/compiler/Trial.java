@@ -1,9 +1,13 @@
 package io.heddle.compiler;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Iterables;
 import io.heddle.engine.Engine;
 import io.heddle.engine.Query;
 import io.heddle.flow.Flow;
 import io.heddle.model.Forecast;
+import io.heddle.model.bgp.Destination;
+import io.heddle.model.change.ChangeLimits;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
@@ -13,6 +17,7 @@ import io.heddle.plan.EmissionQuery;
 import io.heddle.plan.Layer;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.HostFlows;
+import io.heddle.v1.PlannedRoutes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -36,6 +41,9 @@ final class Trial {
 
   /** For each changed layer, how many more or fewer times it has the flow with a cookie. */
   private final Map<Layer, Map<Long, Integer>> flows = new HashMap<>();
+
+  /** How many more or fewer routes of BGP each destination has. */
+  private final Map<Destination, Integer> routes = new HashMap<>();
 
   /** The layers through which a chassis gets other flows. Many chassis have the same. */
   private record Exposure(Set<Layer> changed, Set<Layer> gained, Set<Layer> lost) {}
@@ -65,6 +73,9 @@ final class Trial {
   }
 
   private void count(Emission emission, int sign) {
+    emission.announcements().stream()
+        .distinct()
+        .forEach(route -> routes.merge(route.destination(), sign, Integer::sum));
     emission
         .flows()
         .forEach(
@@ -107,7 +118,32 @@ final class Trial {
         result,
         Problem.planned(network.problems()),
         Problem.planned(after),
-        List.copyOf(hosts));
+        List.copyOf(hosts),
+        routes());
+  }
+
+  private PlannedRoutes routes() {
+    routes.values().removeIf(more -> more == 0);
+    var present = HashMultiset.<Destination>create();
+    if (!routes.isEmpty()) {
+      network.announcements().forEach(route -> present.add(route.destination()));
+    }
+    var announced = names(to -> !present.contains(to));
+    var withdrawn = names(to -> present.count(to) + routes.get(to) == 0);
+    return PlannedRoutes.newBuilder()
+        .setAnnounced(announced.size())
+        .setWithdrawn(withdrawn.size())
+        .addAllFirstAnnounced(Iterables.limit(announced, ChangeLimits.LISTED_ROUTES))
+        .addAllFirstWithdrawn(Iterables.limit(withdrawn, ChangeLimits.LISTED_ROUTES))
+        .build();
+  }
+
+  private List<String> names(Predicate<Destination> wanted) {
+    return routes.keySet().stream()
+        .filter(wanted)
+        .map(to -> to.key() + (to.vrf().isEmpty() ? "" : " in VRF " + to.vrf()))
+        .sorted()
+        .toList();
   }
 
   private Exposure exposure(UUID chassis) {

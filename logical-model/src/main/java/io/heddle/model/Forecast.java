@@ -4,6 +4,7 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.TransactionResult;
 import io.heddle.v1.HostFlows;
 import io.heddle.v1.PlannedProblem;
+import io.heddle.v1.PlannedRoutes;
 import java.util.List;
 
 /**
@@ -19,4 +20,5 @@ public record Forecast(
     TransactionResult result,
     List<PlannedProblem> problemsBefore,
     List<PlannedProblem> problemsAfter,
-    List<HostFlows> hosts) {}
+    List<HostFlows> hosts,
+    PlannedRoutes routes) {}

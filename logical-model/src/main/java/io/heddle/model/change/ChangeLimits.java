@@ -8,6 +8,9 @@ public final class ChangeLimits {
   /** New problems in a plan, and resolved ones. */
   public static final int LISTED_PROBLEMS = 1_000;
 
+  /** Routes of BGP that a plan lists as announced, and as withdrawn. */
+  public static final int LISTED_ROUTES = 100;
+
   /** Rows that are named for each commit of the history. */
   public static final int NAMED_ROWS = 3;
 

@@ -88,7 +88,8 @@ public record Planner(Reachability compiler, AccessAnalysis analysis) {
             .setConfigurationRevision(before.history.newest())
             .setOwner(transaction.getOwner())
             .setDifference(rows.whole(change -> !named.contains(change.uuid().toString())))
-            .addAllHosts(forecast.hosts());
+            .addAllHosts(forecast.hosts())
+            .setRoutes(forecast.routes());
     addProblems(forecast, plan);
     return new Planned(plan.setAccess(access.join()).build(), transaction, receipt);
   }

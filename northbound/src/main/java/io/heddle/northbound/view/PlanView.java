@@ -26,6 +26,7 @@ public record PlanView(ChangePlan plan) {
       section("New problems", problems(plan.getNewProblemsList()), lines);
       section("Resolved problems", problems(plan.getResolvedProblemsList()), lines);
       section("Flows", plan.getHostsList().stream().map(PlanView::flows).toList(), lines);
+      section("BGP", routes(), lines);
       var access = AccessView.lines(plan.getAccess());
       section(
           "Access", access.isEmpty() ? List.of("No port gains or loses access.") : access, lines);
@@ -51,6 +52,19 @@ public record PlanView(ChangePlan plan) {
                     .formatted(p.getKind(), p.getName(), p.getMessage(), p.getImpact())));
     if (plan.getProblemsTruncated() && problems.size() == ChangeLimits.LISTED_PROBLEMS) {
       lines.add("The list ends at its limit.");
+    }
+    return lines;
+  }
+
+  private List<String> routes() {
+    var routes = plan.getRoutes();
+    var lines = new ArrayList<String>();
+    routes.getFirstAnnouncedList().forEach(route -> lines.add("+ " + route));
+    routes.getFirstWithdrawnList().forEach(route -> lines.add("- " + route));
+    if (lines.size() < routes.getAnnounced() + routes.getWithdrawn()) {
+      lines.add(
+          "In all, %d announced and %d withdrawn."
+              .formatted(routes.getAnnounced(), routes.getWithdrawn()));
     }
     return lines;
   }
