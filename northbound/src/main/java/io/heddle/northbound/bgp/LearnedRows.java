@@ -43,8 +43,9 @@ final class LearnedRows {
    * Makes the row of a route have these next hops, or deletes it if there are none.
    *
    * @param limit the number of rows that may exist
+   * @return whether the route has a row afterwards
    */
-  void set(UUID router, Subnet subnet, SortedMap<String, String> hops, int limit) {
+  boolean set(UUID router, Subnet subnet, SortedMap<String, String> hops, int limit) {
     var prefix = subnet.toString();
     var row = row(router, subnet);
     boolean full = !hops.isEmpty() && row.isEmpty() && routes >= limit;
@@ -55,7 +56,7 @@ final class LearnedRows {
             : set(router, subnet.network().isIpv6(), hops);
     if (set.isEmpty()) {
       row.ifPresent(uuid -> operations.add(Edit.delete(LearnedRoute.class, uuid)));
-      return;
+      return false;
     }
     var wanted =
         LearnedRoute.newBuilder()
@@ -67,6 +68,7 @@ final class LearnedRows {
       operations.add(Edit.put(row.orElseGet(() -> uuid(router + " " + prefix)), wanted));
       routes += row.isEmpty() ? 1 : 0;
     }
+    return true;
   }
 
   /** The stored row of a route. */

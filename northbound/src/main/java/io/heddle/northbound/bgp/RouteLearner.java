@@ -10,28 +10,24 @@ import io.heddle.model.bgp.Destination;
 import io.heddle.model.bgp.EvpnLimits;
 import io.heddle.model.bgp.Nlri;
 import io.heddle.model.bgp.RoutingOptions;
-import io.heddle.model.net.Subnet;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.northbound.bgp.RouteQueue.Route;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LearnedRoute;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.Operation;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,23 +81,16 @@ public final class RouteLearner implements AutoCloseable {
 
   // Only for the thread.
   private final Map<UUID, LearningRouter> routers = new HashMap<>();
-  private final Set<Route> unchecked = new LinkedHashSet<>();
-  private final Deque<Destination> destinations = new ArrayDeque<>();
+  private final RouteQueue unchecked;
   private boolean collect;
+
+  /** The rows that this member has created while it lacks the routes of some peers. */
+  private final Set<Route> created = new HashSet<>();
 
   /** Whether routes were left out because of a limit. */
   private boolean full;
 
   private boolean retrying;
-
-  private record Route(UUID router, Subnet subnet) {
-    static Route of(Row row) {
-      var route = row.as(LearnedRoute.class);
-      return new Route(
-          UUID.fromString(route.getLogicalRouter()),
-          Subnet.parse(route.getIpPrefix()).orElseThrow());
-    }
-  }
 
   public RouteLearner(Store store, Membership membership, Speaker speaker, Problems problems) {
     this(store, membership, speaker, problems, BgpLimits.LEARNED_ROUTES);
@@ -114,13 +103,14 @@ public final class RouteLearner implements AutoCloseable {
     this.announcements = speaker.announcements();
     this.problems = problems;
     this.limit = limit;
+    this.unchecked = new RouteQueue(received);
     this.evpn = new EvpnRoutes(received, Math.min(limit, EvpnLimits.ROUTES));
     received.listen(
         new ReceivedRoutes.Listener() {
           @Override
           public void changed(Set<Destination> these) {
             if (membership.view().leads()) {
-              these.stream().filter(RouteLearner::isUnicast).forEach(changed::add);
+              these.stream().filter(RouteQueue::isUnicast).forEach(changed::add);
               evpn.changed(these);
               wake();
             }
@@ -143,12 +133,6 @@ public final class RouteLearner implements AutoCloseable {
     thread.shutdownNow();
     problems.replace(EVPN_SOURCE, List.of());
     problems.replace(SOURCE, List.of());
-  }
-
-  private static boolean isUnicast(Destination destination) {
-    return destination.key() instanceof Nlri.Unicast unicast
-        && !unicast.network().isLinkLocal()
-        && !unicast.network().isMulticast();
   }
 
   private void committed(Snapshot after, List<Change> changes) {
@@ -233,8 +217,8 @@ public final class RouteLearner implements AutoCloseable {
   }
 
   private Optional<Duration> forget() {
-    Stream.of(changed, changedRouters, changedRows, unchecked, destinations)
-        .forEach(Collection::clear);
+    Stream.of(changed, changedRouters, changedRows, created).forEach(Collection::clear);
+    unchecked.clear();
     routers.clear();
     evpn.forget();
     problems.replace(EVPN_SOURCE, List.of());
@@ -265,7 +249,7 @@ public final class RouteLearner implements AutoCloseable {
   }
 
   private boolean isBusy() {
-    return !unchecked.isEmpty() || !destinations.isEmpty() || !changed.isEmpty();
+    return !unchecked.isEmpty() || !changed.isEmpty();
   }
 
   private LearnedRows next() {
@@ -284,27 +268,23 @@ public final class RouteLearner implements AutoCloseable {
     var offered = evpn.follow(store);
     concerned.forEach(router -> follow(router, snapshot));
     offered.forEach(target -> check(target, snapshot));
-    unchecked.addAll(written);
+    written.forEach(unchecked::add);
+    drain(changed).forEach(unchecked::add);
     var rows = new LearnedRows(snapshot);
     var seen = new HashSet<Route>();
-    while (isBusy()
+    // A transaction writes a row once, so a route that comes again waits for the next one.
+    var again = new ArrayList<Route>();
+    while (!unchecked.isEmpty()
         && seen.size() < LOOKS_AT_ONCE
         && rows.operations().size() < BgpLimits.ROUTES_AT_ONCE) {
-      var route = take();
-      if (route.isPresent() && !seen.add(route.get())) {
-        // It has changed again, and a transaction writes a row once.
-        unchecked.add(route.get());
-        break;
+      var route = unchecked.take(routers.values());
+      if (route.isPresent() && seen.add(route.get())) {
+        compare(route.get(), rows);
+      } else {
+        route.ifPresent(again::add);
       }
-      // After a start, a peer that is yet to send its routes may have the next hops of a row.
-      route
-          .filter(
-              one ->
-                  received.isComplete()
-                      || !routers.containsKey(one.router())
-                      || rows.row(one.router(), one.subnet()).isEmpty())
-          .ifPresent(one -> rows.set(one.router(), one.subnet(), nextHops(one), limit));
     }
+    again.forEach(unchecked::add);
     if (rows.hasRefused()) {
       setFull(true);
     }
@@ -317,6 +297,24 @@ public final class RouteLearner implements AutoCloseable {
       BackgroundTasks.schedule(thread, this::retry, REFILL.toMillis(), TimeUnit.MILLISECONDS);
     }
     return rows;
+  }
+
+  /**
+   * After a start, a peer that is yet to send its routes may have the next hops of an older row. So
+   * until all peers have sent theirs, the member changes only rows that it has created.
+   */
+  private void compare(Route route, LearnedRows rows) {
+    boolean complete = received.isComplete();
+    if (complete
+        || created.contains(route)
+        || !routers.containsKey(route.router())
+        || rows.row(route.router(), route.subnet()).isEmpty()) {
+      if (rows.set(route.router(), route.subnet(), nextHops(route), limit) && !complete) {
+        created.add(route);
+      } else {
+        created.remove(route);
+      }
+    }
   }
 
   private void retry() {
@@ -340,35 +338,12 @@ public final class RouteLearner implements AutoCloseable {
     }
     routers.compute(uuid, (same, old) -> now.orElse(null));
     if (now.isPresent()) {
-      received.destinations().stream()
-          .filter(to -> isUnicast(to) && to.vrf().equals(now.get().vrf()))
-          .forEach(to -> unchecked.add(new Route(uuid, to.key().subnet().orElseThrow())));
+      unchecked.add(now.get());
       evpn.networks(now.get()).forEach(network -> unchecked.add(new Route(uuid, network)));
     }
     snapshot.index(LearnedRoute.class, "logical_router", uuid.toString()).stream()
         .flatMap(row -> snapshot.row(LearnedRoute.class, row).stream())
         .forEach(row -> unchecked.add(Route.of(row)));
-  }
-
-  /** Removes and returns the next route to compare, or only prepares some. */
-  private Optional<Route> take() {
-    if (!unchecked.isEmpty()) {
-      var first = unchecked.iterator().next();
-      unchecked.remove(first);
-      return Optional.of(first);
-    }
-    if (destinations.isEmpty()) {
-      // Short prefixes first, so that a default route does not wait for a full table.
-      drain(changed).stream()
-          .sorted(Comparator.comparingInt(to -> to.key().subnet().orElseThrow().length()))
-          .forEach(destinations::add);
-    }
-    var to = destinations.remove();
-    routers.values().stream()
-        .filter(router -> router.vrf().equals(to.vrf()))
-        .forEach(
-            router -> unchecked.add(new Route(router.uuid(), to.key().subnet().orElseThrow())));
-    return Optional.empty();
   }
 
   private SortedMap<String, String> nextHops(Route route) {
@@ -377,7 +352,7 @@ public final class RouteLearner implements AutoCloseable {
       return Collections.emptySortedMap();
     }
     var destination = new Destination(router.vrf(), new Nlri.Unicast(route.subnet()));
-    // A route reflector returns the routes of the other members.
+    // Own routes can also return without the mark of a route reflector.
     var own =
         announcements.of(destination).stream().map(one -> one.attributes().nextHop()).toList();
     return router.nextHops(
