@@ -28,5 +28,8 @@ public final class BgpLimits {
   /** The longest pause before a member connects again to a peer whose sessions keep ending. */
   public static final Duration FLAP_PAUSE = Duration.ofSeconds(60);
 
+  /** The time from one member to the next when an edit of a peer needs new sessions. */
+  public static final Duration MEMBER_TURN = Duration.ofSeconds(10);
+
   private BgpLimits() {}
 }

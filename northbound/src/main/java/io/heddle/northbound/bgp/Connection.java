@@ -6,6 +6,7 @@ import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.handler.codec.ByteToMessageDecoder;
+import io.heddle.model.bgp.AddressFamily;
 import io.heddle.northbound.bgp.wire.Capabilities;
 import io.heddle.northbound.bgp.wire.Encoding;
 import io.heddle.northbound.bgp.wire.MalformedException;
@@ -15,6 +16,7 @@ import io.heddle.northbound.bgp.wire.Messages;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -53,8 +55,25 @@ final class Connection extends ByteToMessageDecoder {
    *
    * @param identifier this member's BGP identifier
    * @param peer what the peer supports
+   * @param restart the peer's graceful restart, if both have offered it
    */
-  record Agreement(int identifier, Encoding sending, Encoding receiving, Capabilities peer) {}
+  record Agreement(
+      int identifier,
+      Encoding sending,
+      Encoding receiving,
+      Capabilities peer,
+      Optional<Capabilities.Restart> restart) {
+    /** The families and capabilities in use, for users. */
+    List<String> names() {
+      var names = new ArrayList<String>();
+      sending.families().stream().sorted().map(AddressFamily::text).forEach(names::add);
+      if (!sending.withPathIds().isEmpty()) {
+        names.add("add-path");
+      }
+      restart.ifPresent(offered -> names.add("graceful-restart"));
+      return names;
+    }
+  }
 
   /** The states of RFC 4271. */
   enum State {
@@ -254,7 +273,12 @@ final class Connection extends ByteToMessageDecoder {
     }
     agreement =
         Optional.of(
-            new Agreement(identifier, sending, peer.towards(own, settings.internal()), peer));
+            new Agreement(
+                identifier,
+                sending,
+                peer.towards(own, settings.internal()),
+                peer,
+                peer.restart().filter(offered -> own.restart().isPresent())));
     state = State.OPEN_CONFIRM;
     hold(Math.min(settings.holdTime(), open.holdTime()));
     send(List.of(Messages.keepalive()));

@@ -1,6 +1,7 @@
 package io.heddle.northbound.bgp;
 
 import io.heddle.model.bgp.AddressFamily;
+import io.heddle.model.bgp.Announcements;
 import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.bgp.Destination;
 import io.heddle.model.bgp.Nlri;
@@ -18,6 +19,7 @@ import java.util.function.Predicate;
 final class InboundRoutes {
   private final UUID peer;
   private final ReceivedRoutes all;
+  private final Announcements own;
 
   /** The routes, by key and path identifier. */
   private final Set<Entry> entries = new HashSet<>();
@@ -28,10 +30,11 @@ final class InboundRoutes {
   private PeerProfile settings;
   private boolean overflowed;
 
-  InboundRoutes(UUID peer, PeerProfile settings, ReceivedRoutes all) {
+  InboundRoutes(UUID peer, PeerProfile settings, ReceivedRoutes all, Announcements own) {
     this.peer = peer;
     this.settings = settings;
     this.all = all;
+    this.own = own;
   }
 
   int size() {
@@ -66,10 +69,21 @@ final class InboundRoutes {
     for (var reach : update.reached()) {
       boolean loop = isLoop(reach.path(), identifier);
       for (var entry : reach.entries()) {
-        if (loop || !passes(entry.nlri())) {
+        if (loop || !passes(entry.nlri()) || isOwn(destination(key(entry)), reach.path())) {
           remove(key(entry));
         } else {
           put(entry, reach.path());
+        }
+      }
+    }
+  }
+
+  /** Drops own routes that have returned before this member compiled them. */
+  void dropOwn(Set<Destination> announced) {
+    for (var destination : announced) {
+      for (var route : all.of(destination)) {
+        if (route.peer().equals(peer) && isOwn(destination, route.path())) {
+          remove(new Entry(destination.key(), route.pathId()));
         }
       }
     }
@@ -98,6 +112,13 @@ final class InboundRoutes {
   private boolean isLoop(Path path, int identifier) {
     return path.asPath().contains(settings.transport().localAs())
         || path.originator().equals(OptionalInt.of(identifier));
+  }
+
+  /** A route reflector sends each member the routes of the others, with their identifiers. */
+  private boolean isOwn(Destination destination, Path path) {
+    return path.originator().isPresent()
+        && own.of(destination).stream()
+            .anyMatch(one -> one.attributes().nextHop().equals(path.attributes().nextHop()));
   }
 
   private boolean passes(Nlri nlri) {

@@ -78,9 +78,10 @@ final class Peer implements Connection.Events {
   Peer(UUID uuid, PeerProfile settings, Context context) {
     this.settings = settings;
     this.context = context;
-    this.inbound = new InboundRoutes(uuid, settings, context.received());
+    this.inbound = new InboundRoutes(uuid, settings, context.received(), context.announcements());
     status.setSince(Timestamps.now());
-    expireAfter(Duration.ofSeconds(settings.transport().restartTime()));
+    var restart = Duration.ofSeconds(settings.transport().restartTime());
+    expireAfter(Collections.max(List.of(restart, BgpLimits.FIRST_ROUTES)));
     connectAfter(Duration.ZERO);
   }
 
@@ -89,19 +90,30 @@ final class Peer implements Connection.Events {
     return settled || !settings.enabled();
   }
 
+  /** Whether {@link #configure} would replace a running session with a new one. */
+  boolean isInterruptedBy(PeerProfile now) {
+    return now.enabled()
+        && session.isPresent()
+        && !(now.transport().continues(settings.transport())
+            && (now.learnsLike(settings) || session.get().agreement().peer().refresh()));
+  }
+
   void configure(PeerProfile now) {
     var before = settings;
     settings = now;
-    boolean learnsOthers =
-        !now.learnFilter().equals(before.learnFilter()) || now.maxRoutes() != before.maxRoutes();
+    // Without a session, new timers are a reason to try again at once.
+    boolean continues =
+        session.isPresent()
+            ? now.transport().continues(before.transport())
+            : now.transport().equals(before.transport());
     if (!now.enabled()) {
       stop(ADMINISTRATIVE_SHUTDOWN);
-    } else if (!now.transport().equals(before.transport()) || !before.enabled()) {
+    } else if (!continues || !before.enabled()) {
       if (!now.transport().address().equals(before.transport().address())) {
         stop(DECONFIGURED);
       }
       reconnect();
-    } else if (learnsOthers) {
+    } else if (!now.learnsLike(before)) {
       requestAll();
     }
     if (!now.equals(before)) {
@@ -129,6 +141,8 @@ final class Peer implements Connection.Events {
 
   void announce(Set<Destination> changed) {
     session.ifPresent(open -> open.outbound().changed(changed));
+    inbound.dropOwn(changed);
+    paused();
     writable();
   }
 
@@ -181,13 +195,13 @@ final class Peer implements Connection.Events {
     inbound.expectAll();
     inbound.retain(
         Sets.intersection(
-            families, restart(agreement).map(Capabilities.Restart::forwarding).orElse(Set.of())));
+            families, agreement.restart().map(Capabilities.Restart::forwarding).orElse(Set.of())));
     expireAfter(BgpLimits.FIRST_ROUTES);
-    if (agreement.peer().restart().isEmpty()) {
+    if (agreement.restart().isEmpty()) {
       awaitSilence(session.get());
     }
     status.setEstablishments(status.getEstablishments() + 1).setSince(Timestamps.now());
-    status.addAllCapabilities(capabilities(agreement));
+    status.addAllCapabilities(agreement.names());
     LOG.info("BGP session with {} established", settings.name());
     context.changed().run();
     writable();
@@ -220,7 +234,7 @@ final class Peer implements Connection.Events {
   public void paused() {
     context.received().publish();
     // The gap keeps a peer whose routes hover at the limit from being asked again and again.
-    if (inbound.hasOverflowed() && inbound.size() < settings.maxRoutes() * 9L / 10) {
+    if (inbound.hasOverflowed() && inbound.size() * 10L < settings.maxRoutes() * 9L) {
       requestAll();
       context.changed().run();
     }
@@ -256,7 +270,7 @@ final class Peer implements Connection.Events {
   /** Keeps or drops the routes of a session, and returns the pause before the next one. */
   private Duration lost(Session open, boolean notified) {
     status.setSince(Timestamps.now());
-    var restart = restart(open.agreement()).filter(offered -> !notified);
+    var restart = open.agreement().restart().filter(offered -> !notified);
     // Routes that were stale already do not outlast a second restart (RFC 4724 section 4.2).
     inbound.dropStale(settings.transport().families());
     inbound.markStale(restart.map(Capabilities.Restart::families).orElse(Set.of()));
@@ -264,20 +278,6 @@ final class Peer implements Connection.Events {
     boolean brief = System.nanoTime() - open.begun() < BgpLimits.FLAP_PAUSE.toNanos();
     flaps = brief ? Math.min(flaps + 1, Byte.SIZE) : 0;
     return Collections.min(List.of(Duration.ofMillis(500L << flaps), BgpLimits.FLAP_PAUSE));
-  }
-
-  private Optional<Capabilities.Restart> restart(Agreement agreement) {
-    return agreement.peer().restart().filter(offered -> settings.transport().restartTime() > 0);
-  }
-
-  private List<String> capabilities(Agreement agreement) {
-    var names = new ArrayList<String>();
-    agreement.sending().families().stream().sorted().map(AddressFamily::text).forEach(names::add);
-    if (!agreement.sending().withPathIds().isEmpty()) {
-      names.add("add-path");
-    }
-    restart(agreement).ifPresent(offered -> names.add("graceful-restart"));
-    return names;
   }
 
   private void report(String fault) {

@@ -49,6 +49,22 @@ record PeerProfile(
       int holdTime,
       int restartTime,
       int staleTime) {
+    /**
+     * Whether a session that began with other settings can go on. Timers and further local
+     * addresses then apply to the next one.
+     */
+    boolean continues(Transport before) {
+      return address.equals(before.address)
+          && port == before.port
+          && localAddresses.isEmpty() == before.localAddresses.isEmpty()
+          && localAddresses.containsAll(before.localAddresses)
+          && password.equals(before.password)
+          && localAs == before.localAs
+          && peerAs == before.peerAs
+          && vrf.equals(before.vrf)
+          && families.equals(before.families);
+    }
+
     boolean internal() {
       return localAs == peerAs;
     }
@@ -81,6 +97,11 @@ record PeerProfile(
 
   /** What is done to routes for the peer. */
   record Export(PrefixFilter filter, List<Community> communities, long localPreference) {}
+
+  /** Whether both accept the same routes of a peer. */
+  boolean learnsLike(PeerProfile other) {
+    return learnFilter.equals(other.learnFilter) && maxRoutes == other.maxRoutes;
+  }
 
   static PeerProfile of(BgpPeer row) {
     var names = row.getFamiliesCount() == 0 ? List.of("ipv4", "ipv6") : row.getFamiliesList();

@@ -4,6 +4,7 @@ import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Membership;
 import io.heddle.model.Store;
 import io.heddle.model.bgp.Announcements;
+import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.bgp.BgpState;
 import io.heddle.model.bgp.Destination;
 import io.heddle.model.net.Subnet;
@@ -18,6 +19,7 @@ import io.heddle.v1.BgpSession;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,6 +62,9 @@ public final class Speaker implements BgpState, AutoCloseable {
   // Only for the connector's thread.
   private final Map<UUID, Peer> peers = new HashMap<>();
   private boolean configuring;
+
+  /** Peers with an edit that waits for this member's turn. */
+  private final Set<UUID> postponed = new HashSet<>();
 
   public Speaker(
       Store store, Membership membership, Announcements announcements, Problems problems) {
@@ -196,12 +201,37 @@ public final class Speaker implements BgpState, AutoCloseable {
         (uuid, row) -> {
           var settings = PeerProfile.of(row.as(BgpPeer.class));
           if (peers.containsKey(uuid)) {
-            peers.get(uuid).configure(settings);
+            edit(uuid, settings);
           } else {
             peers.put(uuid, new Peer(uuid, settings, context()));
           }
         });
     configuring = false;
+    changed();
+  }
+
+  /** Members begin new sessions one after the other, so that the peer always has the routes. */
+  private void edit(UUID uuid, PeerProfile settings) {
+    var view = membership.view();
+    var wait = BgpLimits.MEMBER_TURN.multipliedBy(view.members().headSet(view.self()).size());
+    if (wait.isZero() || !peers.get(uuid).isInterruptedBy(settings)) {
+      peers.get(uuid).configure(settings);
+    } else if (postponed.add(uuid)) {
+      BackgroundTasks.schedule(
+          context().connector().thread(),
+          () -> takeTurn(uuid),
+          wait.toMillis(),
+          TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void takeTurn(UUID uuid) {
+    postponed.remove(uuid);
+    store
+        .snapshot()
+        .get(BgpPeer.class, uuid)
+        .filter(row -> peers.containsKey(uuid))
+        .ifPresent(row -> peers.get(uuid).configure(PeerProfile.of(row)));
     changed();
   }
 

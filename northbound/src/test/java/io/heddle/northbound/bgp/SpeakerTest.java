@@ -10,11 +10,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Edit;
+import io.heddle.model.Membership.View;
 import io.heddle.model.bgp.BgpLimits;
 import io.heddle.v1.BgpPeer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Sessions with a peer that misbehaves, or that is edited. */
@@ -128,5 +132,86 @@ class SpeakerTest extends SpeakerTestBase {
       peer.accept(90, PLAIN);
       assertTrue(System.nanoTime() - lost >= Duration.ofSeconds(seconds).toNanos());
     }
+  }
+
+  @Test
+  void newTimersWaitForTheNextSession() throws IOException {
+    start(peer.row("a").addLocalAddresses("127.0.0.1"));
+    peer.accept(90, PLAIN);
+    assertEquals(END_OF_RIB, peer.next());
+    var timers = peer.row("b").setHoldTime(30).setRestartTime(0).setStaleTime(1);
+    var uuid = store.snapshot().rows(BgpPeer.class).keySet().iterator().next();
+    commit(
+        Edit.put(
+            uuid, timers.addLocalAddresses("127.0.0.1").addLocalAddresses("127.0.0.2").build()));
+    becomes("b", () -> speaker.sessions().get(0).getPeer());
+    assertEquals("Established", speaker.sessions().get(0).getState());
+    assertEquals(1, speaker.sessions().get(0).getEstablishments());
+
+    peer.hangUp();
+    assertTrue(peer.accept(90, PLAIN).startsWith("04fde8001e", 38));
+  }
+
+  @Test
+  void membersBeginNewSessionsInTurn() throws IOException {
+    var all = new TreeSet<>(Set.of("m0", "m1"));
+    membership.set(new View("m1", all, all, Optional.of("m0"), 1));
+    start(peer.row("a"));
+    peer.accept(90, PLAIN);
+    assertEquals(END_OF_RIB, peer.next());
+    long edited = System.nanoTime();
+    commit(Edit.put(peer.row("a").setLocalAs(65002).build()));
+    // An edit during the wait does not get lost.
+    commit(Edit.put(peer.row("a").setLocalAs(65003).build()));
+    assertEquals("", peer.next());
+    assertTrue(System.nanoTime() - edited >= BgpLimits.MEMBER_TURN.toNanos());
+    assertTrue(peer.accept(90, PLAIN).startsWith("04fdeb", 38));
+  }
+
+  @Test
+  void reflectedOwnRoutesDoNotCountTowardsTheLimit() throws IOException {
+    start(peer.row("a").setLocalAs(65001).setMaxRoutes(2));
+    var third = route("10.3.0.0/16", 0xc6336401L, 0);
+    var fourth = route("10.4.0.0/16", 0xc6336401L, 0);
+    announcements.replace(List.of(third), store.snapshot().revision());
+    peer.accept(90, PLAIN + REFRESH);
+    var reflected = "40 01 01 00  40 02 00  40 05 04 00000064  80 09 04 7f000002  40 03 04 ";
+    peer.send(
+        update("", reflected + "c6336401", "10 0a03")
+            + update("", reflected + "c63364fe", FIRST + SECOND)
+            + END_OF_RIB);
+    var both = List.of("10.1.0.0/16", "10.2.0.0/16");
+    becomes(both, this::learned);
+    assertEquals(List.of(), problems());
+
+    // Another member has compiled a route earlier than this one.
+    peer.send(
+        update(SECOND, "", "")
+            + update("", reflected + "c6336401", "10 0a04")
+            + update("", reflected + "c63364fe", SECOND));
+    becomes(List.of("member m1 ignores routes beyond the first 2"), this::problems);
+    announcements.replace(List.of(third, fourth), store.snapshot().revision());
+    assertEquals(message(5, "0001 00 01"), peer.afterUpdates());
+    peer.send(update("", reflected + "c63364fe", SECOND));
+    becomes(both, this::learned);
+  }
+
+  @Test
+  void rowsOutlastARestartWithoutGracefulRestart() throws IOException {
+    var row = peer.row("a").setRestartTime(0);
+    start(row);
+    peer.accept(90, PLAIN);
+    peer.send(update("", USUAL, FIRST + SECOND) + END_OF_RIB);
+    var both = List.of("10.1.0.0/16", "10.2.0.0/16");
+    becomes(both, this::learned);
+    stop();
+    start(row);
+    stays("both routes", Duration.ofSeconds(1), () -> learned().equals(both));
+    // Graceful restart is not agreed on, so the peer need not mark the end of its routes.
+    peer.accept(90, PLAIN + RESTART);
+    long begun = System.nanoTime();
+    peer.send(update("", USUAL, SECOND));
+    becomes(List.of("10.2.0.0/16"), this::learned);
+    assertTrue(System.nanoTime() - begun < BgpLimits.FIRST_ROUTES.toNanos() / 2);
   }
 }
