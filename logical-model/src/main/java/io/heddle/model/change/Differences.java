@@ -6,6 +6,7 @@ import io.heddle.model.schema.Column;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
+import io.heddle.model.schema.Secrets;
 import io.heddle.model.schema.Uuids;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Configuration;
@@ -116,7 +117,7 @@ final class Differences {
     var common = new HashSet<>(before);
     common.retainAll(new HashSet<>(after));
     if (common.containsAll(before) && common.containsAll(after)) {
-      // Only the order has changed.
+      // Only the order has changed, or a secret.
       common.clear();
     }
     var field = FieldDifference.newBuilder().setName(column.name());
@@ -130,6 +131,9 @@ final class Differences {
   private static List<String> values(Column column, Message row) {
     if (column.isDefault(row)) {
       return List.of();
+    }
+    if (Secrets.isSecret(column)) {
+      return List.of(Secrets.HIDDEN);
     }
     if (column.isMap()) {
       return column.elements(row).stream()

@@ -50,6 +50,11 @@ public final class FieldRules {
       faults.add(InvalidValue.of(column, "must be set"));
       return;
     }
+    if (Secrets.isSecret(column) && value.equals(Secrets.HIDDEN)) {
+      faults.add(
+          InvalidValue.of(column, Secrets.HIDDEN + " is only a placeholder; write the real value"));
+      return;
+    }
     checkElement(column, value, formatVersion)
         .ifPresent(why -> faults.add(InvalidValue.of(column, why)));
   }

@@ -59,7 +59,7 @@ final class Caller {
         Map.of("role", needed.toString()));
   }
 
-  /** Authorises each call and attaches the caller's identity to it. */
+  /** Authorises each call, attaches the caller's identity to it, and hides secrets from readers. */
   static final class Admission implements ServerInterceptor {
     private final Endpoint endpoint;
 
@@ -79,7 +79,10 @@ final class Caller {
         return new ServerCall.Listener<>() {};
       }
       return Contexts.interceptCall(
-          Context.current().withValue(KEY, endpointClient), call, headers, next);
+          Context.current().withValue(KEY, endpointClient),
+          new SecretFilter<>(call, endpointClient),
+          headers,
+          next);
     }
   }
 }

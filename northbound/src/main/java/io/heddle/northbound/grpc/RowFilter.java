@@ -9,6 +9,7 @@ import io.heddle.model.schema.Column;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
+import io.heddle.model.schema.Secrets;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.api.Filter;
 import io.heddle.v1.api.ListRequest;
@@ -62,6 +63,9 @@ record RowFilter(Kind kind, List<Condition> conditions) {
                   var hint = SimilarNames.hint(name, names);
                   return refusals.invalid(path, kind + " has no field " + name + hint);
                 });
+    if (Secrets.isSecret(column)) {
+      throw refusals.invalid(path, name + " is secret, so filters cannot compare it");
+    }
     if (column.field().isMapField() != colon >= 0) {
       throw refusals.invalid(
           path,
