@@ -48,6 +48,8 @@ class CheckAndExportIT extends FollowerTestBase {
         """
         nb --name=odd acl-add sw0 to-lport 5 'reg0 == 1' drop -- set Logical_Switch sw0 other_config:interconn-typo=x
         nb lsp-add sw0 vt -- lsp-set-type vt vtep -- set NB_Global . ipsec=true
+        nb lr-add edge -- set Logical_Router edge options:dynamic-routing=true
+        nb ls-add fabric -- set Logical_Switch fabric other_config:dynamic-routing-vni=100
         sb chassis-add hv3 vxlan 192.0.2.3 -- set Chassis hv2 transport_zones=a
         """);
     var before = ovn.rows(ovn.northbound());
@@ -55,7 +57,11 @@ class CheckAndExportIT extends FollowerTestBase {
     assertInOrder(
         live,
         "prevents the migration:",
+        "NbGlobal ipsec",
         "Chassis hv3: it has only vxlan",
+        "outage:",
+        "LogicalRouter edge: a moved host exchanges no routes with its FRR",
+        "LogicalSwitch fabric: a moved host exchanges no routes with its FRR",
         "failure:",
         "Acl odd",
         "reg0",
@@ -68,7 +74,7 @@ class CheckAndExportIT extends FollowerTestBase {
         "notice:",
         "Nat ",
         "docs/gateways.md#restrictions-of-nat",
-        "Obstacles: 1");
+        "Obstacles: 2");
     assertFalse(live.contains("no certificate"), live);
     assertEquals(before, ovn.rows(ovn.northbound()));
 
@@ -77,11 +83,10 @@ class CheckAndExportIT extends FollowerTestBase {
         "ovsdb-client backup %s >nb.backup; ovsdb-client backup %s >sb.backup"
             .formatted(ovn.northbound(), ovn.southbound()));
     assertEquals(live, check(1, ovn.file("nb.backup"), ovn.file("sb.backup")));
-    var json =
-        JsonParser.parseString(check(1, "--json", ovn.file("nb.backup"), ovn.file("sb.backup")))
-            .getAsJsonObject();
+    var json = JsonParser.parseString(check(1, "--json", ovn.file("nb.backup"))).getAsJsonObject();
     assertEquals(
-        "hv3", json.getAsJsonArray("obstacles").get(0).getAsJsonObject().get("name").getAsString());
+        "ipsec",
+        json.getAsJsonArray("obstacles").get(0).getAsJsonObject().get("name").getAsString());
   }
 
   @Test

@@ -189,7 +189,9 @@ class FollowOvnIT extends FollowerTestBase {
   void refusesWhatCannotMove() throws Exception {
     begin(Version.INSTALLED);
     var start = new String[] {"migrate", "start", ovn.northbound(), ovn.southbound()};
-    ovn.run("sb chassis-add hv3 vxlan 192.0.2.3");
+    ovn.run("nb set NB_Global . ipsec=true");
+    heddle.assertRefuses("cannot move while IPsec is on", start);
+    ovn.run("nb set NB_Global . ipsec=false; sb chassis-add hv3 vxlan 192.0.2.3");
     heddle.assertRefuses("Chassis hv3: it has only vxlan tunnels", start);
     ovn.run("sb chassis-del hv3 -- set-connection read-only punix:$PWD/ro.sock");
     var readOnly = "unix:" + ovn.file("ro.sock");

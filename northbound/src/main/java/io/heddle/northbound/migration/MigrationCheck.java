@@ -1,5 +1,6 @@
 package io.heddle.northbound.migration;
 
+import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.ovn.OvnCaveats;
 import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.model.problem.CompilerCheck;
@@ -50,6 +51,7 @@ public final class MigrationCheck {
     var obstacles = new ArrayList<>(Obstacles.of(network));
     var check = new MigrationCheck(network);
     check.hosts();
+    check.dynamicRouting();
     check.unknownParts();
     OvnCaveats.read().forEach(check::caveat);
     var differences = new ArrayList<>(check.findings.list());
@@ -96,6 +98,19 @@ public final class MigrationCheck {
                 + " Heddle; give it another requested-tnl-key");
       }
     }
+  }
+
+  /** OVN relies on FRR on each host, and Heddle imports none of the routes learned there. */
+  private void dynamicRouting() {
+    var message =
+        "a moved host exchanges no routes with its FRR; add BgpPeer rows before you move one, see"
+            + " docs/migration.md#with-bgp-or-evpn";
+    network.northbound().rows("Logical_Router").stream()
+        .filter(row -> row.entry("options", RoutingOptions.ENABLED).equalsIgnoreCase("true"))
+        .forEach(row -> findings.add(Impact.OUTAGE, "LogicalRouter", name(row), message));
+    network.northbound().rows("Logical_Switch").stream()
+        .filter(row -> !row.entry("other_config", RoutingOptions.ENABLED + "-vni").isEmpty())
+        .forEach(row -> findings.add(Impact.OUTAGE, "LogicalSwitch", name(row), message));
   }
 
   /** Reports the tables and columns of a newer OVN, where they have values. */

@@ -90,7 +90,12 @@ final class FollowerSession implements AutoCloseable {
   }
 
   private void takeOvn() throws IOException {
-    ovn.northbound().poll().forEach(rows::northboundChanged);
+    for (var change : ovn.northbound().poll()) {
+      rows.northboundChanged(change);
+      if (change.table().equals("NB_Global") && change.touches("ipsec")) {
+        obstacles = Optional.empty();
+      }
+    }
     var southbound = ovn.southbound().poll();
     southbound.forEach(network::follow);
     for (var change : southbound) {

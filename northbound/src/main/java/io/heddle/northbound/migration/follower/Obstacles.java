@@ -14,6 +14,15 @@ public final class Obstacles {
 
   public static List<Problem> of(OvnNetwork network) {
     var found = new ArrayList<Problem>();
+    if (network.northbound().rows("NB_Global").stream().anyMatch(row -> row.isTrue("ipsec"))) {
+      found.add(
+          new Problem(
+              Impact.SECURITY,
+              "NbGlobal",
+              "ipsec",
+              "hosts cannot move while IPsec is on; protect the tunnels by other means, set ipsec=false,"
+                  + " and turn it on again after the finish"));
+    }
     for (var chassis : network.chassis()) {
       obstacle(network, chassis)
           .ifPresent(
