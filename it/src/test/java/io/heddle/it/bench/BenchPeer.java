@@ -44,15 +44,19 @@ final class BenchPeer implements AutoCloseable {
     return listener.getLocalPort();
   }
 
-  /** Accepts a session without a hold time. */
-  void accept() throws IOException, MalformedException {
+  /**
+   * Accepts a session, in which this peer sends no keepalives.
+   *
+   * @param holdTime in seconds; 0 for none, with which GoBGP 3.10 closes the connection
+   */
+  void accept(int holdTime) throws IOException, MalformedException {
     socket.close();
     socket = listener.accept();
     in = new BufferedInputStream(socket.getInputStream());
     read();
     var capabilities =
         new Capabilities(IPV4, true, false, Set.of(), Set.of(), false, Optional.empty());
-    socket.getOutputStream().write(Messages.open(new Message.Open(AS, 0, 9, capabilities)));
+    socket.getOutputStream().write(Messages.open(new Message.Open(AS, holdTime, 9, capabilities)));
     read();
     socket.getOutputStream().write(Messages.keepalive());
   }
@@ -96,6 +100,10 @@ final class BenchPeer implements AutoCloseable {
   private Message read() throws IOException, MalformedException {
     var header = in.readNBytes(Messages.HEADER);
     var whole = ByteBuffer.allocate(Messages.length(ByteBuffer.wrap(header))).put(header);
-    return Messages.read(whole.put(in.readNBytes(whole.remaining())).flip(), ENCODING);
+    var message = Messages.read(whole.put(in.readNBytes(whole.remaining())).flip(), ENCODING);
+    if (message instanceof Message.Notification notification) {
+      throw new IOException("the other end reported: " + notification);
+    }
+    return message;
   }
 }

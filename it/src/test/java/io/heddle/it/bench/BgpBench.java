@@ -133,7 +133,7 @@ class BgpBench {
       var other = new double[ROUNDS];
       for (int i = 0; i < ROUNDS; i++) {
         commit(peer("counter", "127.0.0.1", peer.port(), BenchPeer.AS));
-        peer.accept();
+        peer.accept(90);
         own[i] = peer.receive(ROUTES);
         commit(Edit.delete(BgpPeer.class, "counter"));
       }
@@ -146,7 +146,7 @@ class BgpBench {
           () -> gobgp.run("global rib summary").contains("Path: " + ROUTES));
       for (int i = 0; i < ROUNDS; i++) {
         gobgp.run("neighbor 127.0.0.1 enable");
-        peer.accept();
+        peer.accept(90);
         other[i] = peer.receive(ROUTES);
         gobgp.run("neighbor 127.0.0.1 disable");
       }
@@ -161,7 +161,7 @@ class BgpBench {
     var nextHop = AddressText.address("198.51.100.254").orElseThrow();
     try (var peer = new BenchPeer()) {
       commit(peer("sender", "127.0.0.1", peer.port(), BenchPeer.AS));
-      peer.accept();
+      peer.accept(0);
       timeCommits("to warm up", () -> ports >= 500);
       timeCommits("without routes", () -> ports >= 1000);
 
