@@ -92,6 +92,9 @@ final class Connection extends ByteToMessageDecoder {
 
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
+  /** A third of the hold time is divided into so many ticks, each of which checks the timers. */
+  private static final int TICKS_PER_KEEPALIVE = 10;
+
   private final PeerProfile.Transport settings;
   private final Capabilities own;
   private final String member;
@@ -106,6 +109,7 @@ final class Connection extends ByteToMessageDecoder {
   private long holdTime;
 
   private long heard;
+  private long ticks;
 
   /** When the connection was last seen to accept messages. */
   private long accepting;
@@ -291,10 +295,8 @@ final class Connection extends ByteToMessageDecoder {
     accepting = heard;
     if (seconds > 0) {
       var thread = channel.orElseThrow().eventLoop();
-      timer =
-          Optional.of(
-              thread.scheduleAtFixedRate(
-                  this::tick, holdTime / 3, holdTime / 3, TimeUnit.NANOSECONDS));
+      long tick = holdTime / 3 / TICKS_PER_KEEPALIVE;
+      timer = Optional.of(thread.scheduleAtFixedRate(this::tick, tick, tick, TimeUnit.NANOSECONDS));
     }
   }
 
@@ -302,12 +304,13 @@ final class Connection extends ByteToMessageDecoder {
     long now = System.nanoTime();
     boolean accepts = channel.orElseThrow().isWritable();
     accepting = accepts ? now : accepting;
+    ticks++;
     if (now - heard >= holdTime) {
       abort(new Notification(Notification.HOLD_TIMER, 0), "it sent nothing for the hold time");
     } else if (now - accepting >= 2 * holdTime) {
       // RFC 9687
       close("it read nothing for twice the hold time");
-    } else if (accepts && state != State.OPEN_SENT) {
+    } else if (accepts && state != State.OPEN_SENT && ticks % TICKS_PER_KEEPALIVE == 0) {
       send(List.of(Messages.keepalive()));
     }
   }

@@ -19,6 +19,7 @@ final class ScriptedPeer implements AutoCloseable {
 
   private final ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
   private Socket socket = new Socket();
+  private int keepalives;
 
   ScriptedPeer() throws IOException {
     listener.setSoTimeout(PATIENCE_MILLIS);
@@ -39,6 +40,7 @@ final class ScriptedPeer implements AutoCloseable {
     socket.close();
     socket = listener.accept();
     socket.setSoTimeout(PATIENCE_MILLIS);
+    keepalives = 0;
     var open = next();
     send(Hex.open(holdTime, capabilities) + Hex.message(4, ""));
     return open;
@@ -60,7 +62,13 @@ final class ScriptedPeer implements AutoCloseable {
       if (header[18] != 4) {
         return HexFormat.of().formatHex(header) + HexFormat.of().formatHex(body);
       }
+      keepalives++;
     }
+  }
+
+  /** The number of keepalives that {@link #next} has skipped in this connection. */
+  int keepalives() {
+    return keepalives;
   }
 
   /** Skips updates, and returns the message after them. */

@@ -71,9 +71,14 @@ class SpeakerTest extends SpeakerTestBase {
         this::problems);
 
     commit(Edit.put(peer.row("a").build()));
-    peer.accept(3, PLAIN);
+    peer.accept(90, PLAIN);
+    assertEquals(END_OF_RIB, peer.next());
     becomes(List.of(), this::problems);
+    peer.hangUp();
+    peer.accept(3, PLAIN);
     assertEquals(message(3, "04 00"), peer.afterUpdates());
+    // One for the OPEN message, and one each second.
+    assertTrue(peer.keepalives() >= 2 && peer.keepalives() <= 10, () -> "" + peer.keepalives());
   }
 
   @Test
