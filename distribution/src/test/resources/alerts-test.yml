@@ -74,6 +74,20 @@ tests:
               summary: "A TLS certificate expires within 14 days, or new TLS files cannot be used"
               description: "heddlectl problems names the file, and heddlectl certificates shows those of all members."
 
+  - name: a BGP peer without a session
+    interval: 1m
+    input_series:
+      - {series: 'heddle_problems{instance="m1",kind="BgpPeer",impact="failure",security="false"}', values: "1x10"}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: HeddleBgpPeer}
+      - eval_time: 5m
+        alertname: HeddleBgpPeer
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: BgpPeer}
+            exp_annotations:
+              summary: "A member has no session with a BGP peer, or ignores some of its routes"
+              description: "heddlectl problems names the member, the peer and the cause."
+
   # A restarted controller has neither connections nor revisions of its hosts for a moment.
   - name: a restart
     interval: 1m

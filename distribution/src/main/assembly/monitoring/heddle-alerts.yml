@@ -62,6 +62,13 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Traffic passes, or can be read, that should not: see heddlectl problems"
+      - alert: HeddleBgpPeer
+        expr: max by (kind) (heddle_problems{kind="BgpPeer"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A member has no session with a BGP peer, or ignores some of its routes"
+          description: "heddlectl problems names the member, the peer and the cause."
       - alert: HeddleCertificate
         expr: max by (kind) (heddle_problems{kind="TLS"}) > 0
         for: 5m
