@@ -40,6 +40,8 @@ final class DomainChanges {
       }
     } else if (domain instanceof Domain.Keys<?> keys) {
       relations.get(keys.relation()).forEachKeyChange(each);
+    } else {
+      each.accept(domain, true);
     }
   }
 }

@@ -63,11 +63,6 @@ public final class Engine {
       graph.add(partition, parted);
     }
     this.families = List.copyOf(families);
-    for (var family : families) {
-      if (family.domain() instanceof Domain.Once once) {
-        add(family, once);
-      }
-    }
   }
 
   /** Number of queries run since the engine was created. */
