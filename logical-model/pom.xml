@@ -101,6 +101,7 @@
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.counter.SwitchCounters",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.activity.OwnActivity",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.activity.LossyTunnels",
+              osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.observation.Observations",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.Reachability",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.AccessAnalysis",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.bgp.Announcements",

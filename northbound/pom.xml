@@ -198,6 +198,8 @@
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.Store",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.MemberMessenger",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.counter.CounterReader",
+              osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.activity.ActivityReader",
+              osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.observation.ConnectionReader",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.Membership",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.Cluster",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.bgp.BgpState",

@@ -296,6 +296,8 @@ class ConsoleIT {
     assertTrue(
         lines.get(1).matches("web +to-lport +0 +5 +drop +3 +294 +0 +0 +closed .*"), "" + lines);
     assertEquals("There are no such rules.", done("heddle:counters", "--rule", "open").strip());
+    var observed = done("heddle:observe", "--verdict", "refused");
+    assertTrue(observed.contains("Nothing is observed"), observed);
   }
 
   private static JsonElement counted(JsonElement answer) {

@@ -79,10 +79,11 @@ public final class Network {
 
   public Network(List<Feature> features) {
     var roots = new ArrayList<Roots<?, ?>>();
+    var finishers = features.stream().flatMap(feature -> feature.finishers().stream()).toList();
     for (var feature : features) {
       int number = 0;
       for (var rule : feature.rules()) {
-        roots.add(EmissionQuery.roots(feature.name(), number++, rule));
+        roots.add(EmissionQuery.roots(feature.name(), number++, rule.finishedBy(finishers)));
       }
     }
     roots.add(Placement.ROOTS);

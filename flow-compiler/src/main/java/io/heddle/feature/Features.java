@@ -72,6 +72,7 @@ import io.heddle.feature.neighbour.MacBindings;
 import io.heddle.feature.neighbour.NeighbourAnswers;
 import io.heddle.feature.neighbour.Neighbours;
 import io.heddle.feature.neighbour.Solicitations;
+import io.heddle.feature.observation.Observation;
 import io.heddle.feature.provider.ProviderNetworks;
 import io.heddle.feature.provider.ProxyReplies;
 import io.heddle.feature.provider.RoutingHosts;
@@ -187,6 +188,7 @@ public final class Features {
           new MacBindings(),
           new PathMtu(),
           new PromisedMtus(),
+          new Observation(),
           new PacketInMeters(),
           new ProtocolMeters(),
           new ExceededLimits());

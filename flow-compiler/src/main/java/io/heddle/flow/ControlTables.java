@@ -11,7 +11,7 @@ import static io.heddle.flow.Field.OUTPORT;
 import static io.heddle.flow.Field.PUNT;
 import static io.heddle.flow.Field.VLAN_TCI;
 
-/** Tables for packets to the controller and copies for mirrors. */
+/** Tables for packets to the controller, and for the copies of samples and mirrors. */
 public sealed interface ControlTables permits Table {
   /** Chooses the source address of a router's ICMP error. */
   Table ROUTER_ERROR =
@@ -73,6 +73,10 @@ public sealed interface ControlTables permits Table {
     /** All other packets. */
     Band SHARED_METERS = Band.at(100);
   }
+
+  /** Samples copies of new connections and of dropped packets, for heddlectl observe. */
+  Table OBSERVE =
+      Table.at(Stage.OBSERVATION, 0).matching(Field.HEADERS, DATAPATH, INPORT, Field.CT_STATE);
 
   /** Finds the mirrors of the port that sends a packet. */
   Table MIRROR_SENT = Table.at(Stage.SENT_COPIES, 0).matching(FieldSets.COPIED, INPORT);

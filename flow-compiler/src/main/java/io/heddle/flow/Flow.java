@@ -76,6 +76,11 @@ public final class Flow {
     return checked(table, 0, true, Match.ALL, List.of()).proceed();
   }
 
+  /** A flow that drops all other packets, as a table without {@link Table#miss} does anyway. */
+  public static Flow dropOnMiss(Table table) {
+    return checked(table, 0, true, Match.ALL, List.of());
+  }
+
   /** Returns a flow with the same priority and next table. */
   public Flow with(Match otherMatch, List<Action> otherActions) {
     var flow = checked(table, priority, placed, otherMatch, List.copyOf(otherActions));

@@ -125,6 +125,20 @@ public enum Meter {
   }
 
   /**
+   * The ID of a meter that limits samples.
+   *
+   * @param number from 0, less than 64
+   */
+  public static int ofSamples(int number) {
+    return ofAnnouncements() + 1 + number;
+  }
+
+  /** Whether the meter with this ID limits samples. */
+  public static boolean limitsSamples(int id) {
+    return id >= ofSamples(0) && id < ofSamples(Long.SIZE);
+  }
+
+  /**
    * Returns the share of a port, or of a whole datapath if the port is 0. It depends only on their
    * keys.
    */

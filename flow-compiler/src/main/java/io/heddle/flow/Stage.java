@@ -113,7 +113,9 @@ public enum Stage {
   /** Routers choose the source address of ICMP errors. */
   ROUTER_ERRORS(2),
   /** Packets go to the controller, limited by meters. */
-  CONTROL(2),
+  CONTROL(1),
+  /** Copies of new connections and of dropped packets are sampled. */
+  OBSERVATION(1),
 
   /** Finds the mirrors of a port for a copy of a packet that it sends. */
   SENT_COPIES(2),

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 
 /**
  * The output of a feature for one key: flows by layer, routes for BGP, and problems.
@@ -80,6 +81,30 @@ public record Emission(
         announcements = new ArrayList<>(FEW);
       }
       announcements.add(announcement);
+    }
+
+    /** What a flow that was added decides. */
+    public Optional<Decision> decision(Flow flow) {
+      return decisions.isEmpty()
+          ? Optional.empty()
+          : Optional.ofNullable(decisions.get(flow.cookie()));
+    }
+
+    /**
+     * Replaces the flows that were added. They keep their layers and decisions.
+     *
+     * @param change returns the same object for a flow that stays
+     */
+    @SuppressWarnings("ReferenceEquality") // Equality would compute the cookies of all flows.
+    public void change(UnaryOperator<Flow> change) {
+      for (int i = 0; i < flows.size(); i++) {
+        var before = flows.get(i);
+        var after = change.apply(before);
+        if (after != before) {
+          flows.set(i, after);
+          decision(before).ifPresent(decision -> decisions.put(after.cookie(), decision));
+        }
+      }
     }
 
     /** Adds a problem of the usual impact: one port, rule or service does not work. */

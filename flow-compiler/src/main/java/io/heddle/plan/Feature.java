@@ -40,6 +40,11 @@ public interface Feature {
     return List.of();
   }
 
+  /** Changes that the feature makes to the flows of all features. */
+  default List<Finisher> finishers() {
+    return List.of();
+  }
+
   default String name() {
     return getClass().getSimpleName();
   }
@@ -49,6 +54,22 @@ public interface Feature {
     public static <K> Rule<K> forEach(Domain<K> domain, Emitter<K> emitter) {
       return new Rule<>(domain, emitter);
     }
+
+    /** Returns a rule whose output passes the finishers. */
+    public Rule<K> finishedBy(List<Finisher> finishers) {
+      return new Rule<>(
+          domain,
+          (key, network, out) -> {
+            emitter.emit(key, network, out);
+            finishers.forEach(finisher -> finisher.finish(network, out));
+          });
+    }
+  }
+
+  /** Changes the flows of one key after they were emitted. */
+  @FunctionalInterface
+  interface Finisher {
+    void finish(Reads network, Emission.Sink out);
   }
 
   /** Emits the flows and problems of one key. */

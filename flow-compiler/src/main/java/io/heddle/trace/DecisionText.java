@@ -5,8 +5,10 @@ import io.heddle.plan.Decision;
 import io.heddle.v1.Acl;
 import io.heddle.v1.EvpnRoute;
 import io.heddle.v1.LearnedRoute;
+import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.Nat;
 import io.heddle.v1.Qos;
+import io.heddle.v1.StaticRoute;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -52,6 +54,12 @@ final class DecisionText {
     }
     if (row.value() instanceof LearnedRoute route) {
       return "route to " + route.getIpPrefix() + ", learned by BGP";
+    }
+    if (row.value() instanceof LogicalRouterPolicy policy) {
+      return "router policy (%s, priority %d)".formatted(policy.getAction(), policy.getPriority());
+    }
+    if (row.value() instanceof StaticRoute route) {
+      return "static route " + route.getIpPrefix() + " (" + route.getNexthop() + ")";
     }
     if (row.value() instanceof Nat nat) {
       return NAT + nat.getType() + " " + nat.getLogicalIp() + " as " + nat.getExternalIp();

@@ -139,10 +139,13 @@ final class PacketResults {
     return step instanceof Punted punted && punted.why().reason().copy();
   }
 
-  /** Whether a copy was made for the controller. */
+  /** Whether a copy was made for the controller, as a packet-in or a sample. */
   private static boolean reports(Copied copy) {
     return copy.steps().stream()
-        .anyMatch(step -> step instanceof Resubmitted to && to.table() == Table.CONTROL);
+        .anyMatch(
+            step ->
+                step instanceof Resubmitted to
+                    && (to.table() == Table.CONTROL || to.table() == Table.OBSERVE));
   }
 
   /**
@@ -194,8 +197,19 @@ final class PacketResults {
     return resubmitted.isEmpty()
         || enforces(last)
         || last.hit()
-            .map(h -> h.actions().stream().allMatch(Action.Sample.class::isInstance))
+            .map(h -> h.actions().stream().allMatch(PacketResults::samples))
             .orElse(!searched(last.table()));
+  }
+
+  private static boolean samples(Action action) {
+    return action instanceof Action.Sample
+        || (action instanceof Action.Clone copy
+            && copy.actions().contains(Action.resubmit(Table.OBSERVE)));
+  }
+
+  /** The flow that matched, unless it exists only to sample the packets that no flow matches. */
+  private static Optional<Trace.Hit> hit(Looked looked) {
+    return looked.hit().filter(hit -> !hit.origin().feature().equals("Observation"));
   }
 
   /** Whether packets go on if they match no flow of the table. */
@@ -206,7 +220,7 @@ final class PacketResults {
   }
 
   private static Drop end(Hop hop, Looked last) {
-    return drop(hop, Optional.of(last), last.hit().isPresent() ? "" : "no flow matched");
+    return drop(hop, Optional.of(last), hit(last).isPresent() ? "" : "no flow matched");
   }
 
   private static Drop drop(Hop hop, Optional<Looked> last, String why) {
@@ -214,7 +228,7 @@ final class PacketResults {
         hop.host(),
         last.map(looked -> looked.registers().get(Field.DATAPATH)).map(Bits::low),
         last.map(Looked::table),
-        last.flatMap(looked -> looked.hit().map(hit -> origin(hit, looked))),
+        last.flatMap(looked -> hit(looked).map(hit -> origin(hit, looked))),
         why);
   }
 

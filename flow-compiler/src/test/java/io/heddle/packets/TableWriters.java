@@ -2,7 +2,7 @@ package io.heddle.packets;
 
 import io.heddle.compiler.Network;
 import io.heddle.feature.Features;
-import io.heddle.flow.Flow;
+import io.heddle.flow.Match;
 import io.heddle.flow.Table;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Unit;
@@ -18,13 +18,6 @@ final class TableWriters {
       Features.ALL.stream()
           .collect(Collectors.toMap(Feature::name, feature -> feature.getClass().getPackageName()));
 
-  /** One feature emits these for all tables. */
-  private static final Set<Flow> MISSES =
-      Table.all().stream()
-          .filter(table -> table.miss().isPresent())
-          .map(Flow::onMiss)
-          .collect(Collectors.toSet());
-
   private final Map<Table, Set<String>> writers = new ConcurrentHashMap<>();
 
   void add(Network network) {
@@ -34,7 +27,8 @@ final class TableWriters {
   private void add(Unit unit) {
     var topic = TOPICS.get(unit.key().feature());
     for (var flow : unit.flows()) {
-      if (!MISSES.contains(flow)) {
+      // One feature emits the miss flows of all tables.
+      if (flow.priority() > 0 || !flow.match().equals(Match.ALL)) {
         writers.computeIfAbsent(flow.table(), table -> ConcurrentHashMap.newKeySet()).add(topic);
       }
     }

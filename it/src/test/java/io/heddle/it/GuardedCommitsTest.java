@@ -18,6 +18,7 @@ import io.heddle.model.Store;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.apply.GuardAdmission;
 import io.heddle.model.counter.CounterReader;
+import io.heddle.model.observation.ConnectionReader;
 import io.heddle.model.problem.MatchCheck;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
@@ -136,6 +137,7 @@ class GuardedCommitsTest {
                 new MatchCheck(),
                 CounterReader.NOTHING,
                 ActivityReader.NOTHING,
+                ConnectionReader.NOTHING,
                 new Reachability(),
                 analysis,
                 new LogLevels(),

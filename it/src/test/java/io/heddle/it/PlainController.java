@@ -16,6 +16,7 @@ import io.heddle.model.Progress;
 import io.heddle.model.Reachability;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.bgp.Announcements;
+import io.heddle.model.observation.Observations;
 import io.heddle.model.ovn.OvnDatabase;
 import io.heddle.model.problem.MatchCheck;
 import io.heddle.model.problem.Problem;
@@ -27,6 +28,7 @@ import io.heddle.northbound.ChassisDivider.Pace;
 import io.heddle.northbound.ChassisNumbers;
 import io.heddle.northbound.ChassisSwitches;
 import io.heddle.northbound.ClusterActivity;
+import io.heddle.northbound.ClusterConnections;
 import io.heddle.northbound.ClusterCounters;
 import io.heddle.northbound.ClusterProblems;
 import io.heddle.northbound.CommitHistory;
@@ -227,6 +229,10 @@ public final class PlainController implements AutoCloseable {
                       .withListen(new InetSocketAddress("0.0.0.0", ports.openflow()))
                       .withTls(tls)));
       openflow.start();
+      var observations = new Observations();
+      observations.overRateBy(openflow::unsampled);
+      var connections =
+          part(new ClusterConnections(observations, store, membership, store.messenger()));
       var ovsdb =
           part(
               new OvsdbSouthbound(
@@ -240,7 +246,8 @@ public final class PlainController implements AutoCloseable {
                           s ->
                               s.openFlowPort(ports.openflow())
                                   .tls(tls)
-                                  .openFlowTls(tls.isPresent()))));
+                                  .openFlowTls(tls.isPresent())),
+                  observations));
       ovsdb.start();
       part(new OvnFollower(store, store.membership(), problems));
       part(
@@ -254,6 +261,7 @@ public final class PlainController implements AutoCloseable {
               part(
                   new ClusterActivity(
                       MemberActivity::getDefaultInstance, speaker, membership, store.messenger())),
+              connections,
               reachability,
               analysis,
               new LogLevels(),

@@ -16,6 +16,7 @@ import io.heddle.model.Progress;
 import io.heddle.model.Reachability;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.counter.CounterReader;
+import io.heddle.model.observation.ConnectionReader;
 import io.heddle.model.problem.MatchCheck;
 import io.heddle.model.problem.Problems;
 import io.heddle.northbound.CommitHistory;
@@ -91,6 +92,7 @@ class TraceCommandTest {
             new MatchCheck(),
             CounterReader.NOTHING,
             ActivityReader.NOTHING,
+            ConnectionReader.NOTHING,
             reachability,
             new AccessAnalysis(),
             new LogLevels(),

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.function.LongConsumer;
 
 /**
  * Counts the packet-ins that a switch has dropped by itself, because a port or network sent too
@@ -27,6 +28,12 @@ final class MeterDrops {
 
   private final Outbox outbox;
   private final Duration interval;
+  private final LongConsumer unsampled;
+
+  /** What the meters of samples have dropped in the replies so far, and in the last reading. */
+  private long samples;
+
+  private long lastSamples;
 
   /** Transaction ID of the request without a complete reply; 0 if there is none. */
   private int awaited;
@@ -46,8 +53,10 @@ final class MeterDrops {
 
   /**
    * @param interval time between two readings
+   * @param unsampled receives the number of further packets that meters kept from being sampled
    */
-  MeterDrops(Outbox outbox, Duration interval) {
+  MeterDrops(Outbox outbox, Duration interval, LongConsumer unsampled) {
+    this.unsampled = unsampled;
     this.outbox = outbox;
     this.interval = interval;
     this.askedAt = System.nanoTime() - interval.toNanos();
@@ -62,6 +71,7 @@ final class MeterDrops {
     awaited = xid;
     askedAt = now;
     reading.clear();
+    samples = 0;
     outbox.send(Requests.meterStatistics(xid));
   }
 
@@ -99,6 +109,7 @@ final class MeterDrops {
         long dropped = statistics.getLong(band);
         if (dropped != UNKNOWN) {
           kind.ifPresent(meter -> reading.merge(meter, dropped, Long::sum));
+          samples += Meter.limitsSamples(statistics.getInt(at)) ? dropped : 0;
         }
       }
       statistics.position(at + length);
@@ -114,6 +125,8 @@ final class MeterDrops {
             sum.merge(meter, Math.max(0, count - last.getOrDefault(meter, 0L)), Long::sum));
     total = Map.copyOf(sum);
     last = Map.copyOf(reading);
+    unsampled.accept(Math.max(0, samples - lastSamples));
+    lastSamples = samples;
   }
 
   /** Ends the reading to which the switch answered with an error; returns whether there is one. */

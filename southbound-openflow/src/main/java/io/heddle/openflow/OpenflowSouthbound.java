@@ -149,6 +149,11 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
     return service.map(s -> s.board().connections()).orElse(List.of());
   }
 
+  /** The number of packets that the meters of switches kept from being sampled. */
+  public synchronized long unsampled() {
+    return service.map(s -> s.board().unsampled().sum()).orElse(0L);
+  }
+
   /** Disconnects all switches, which keep their flows. Can be started again. */
   @Override
   public synchronized void close() {

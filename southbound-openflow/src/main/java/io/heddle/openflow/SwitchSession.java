@@ -63,7 +63,8 @@ final class SwitchSession {
     this.switchProblems = new SwitchProblems(() -> directory.name(chassis));
     this.flows = new FlowInstaller(this, dialogue, outbox, board, switchProblems);
     this.counters = new FlowCounters(outbox, dialogue::nextXid);
-    this.meterDrops = new MeterDrops(outbox, settings.keepalive().multipliedBy(3));
+    this.meterDrops =
+        new MeterDrops(outbox, settings.keepalive().multipliedBy(3), board.unsampled()::add);
   }
 
   void start() {

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -51,6 +52,7 @@ final class Switchboard {
   private final UnitEncoder unlimitedEncoder = new UnitEncoder(false);
   private final Executor executor;
   private final ChassisDirectory directory;
+  private final LongAdder unsampled = new LongAdder();
   private final Set<OpenflowConnection> open = ConcurrentHashMap.newKeySet();
 
   /** Last state of each disconnected chassis. */
@@ -119,6 +121,11 @@ final class Switchboard {
   }
 
   /** The chassis in the newest snapshot. */
+  /** Packets that the meters of all switches kept from being sampled. */
+  LongAdder unsampled() {
+    return unsampled;
+  }
+
   ChassisDirectory directory() {
     return directory;
   }

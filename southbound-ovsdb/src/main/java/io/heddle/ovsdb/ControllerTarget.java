@@ -1,6 +1,8 @@
 package io.heddle.ovsdb;
 
 import io.heddle.ovsdb.host.HostConfiguration.ControllerAddress;
+import io.heddle.ovsdb.host.SampleExport;
+import io.heddle.ovsdb.ipfix.Collector;
 import io.heddle.ovsdb.wire.SocketAddresses;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -12,8 +14,18 @@ import java.util.List;
  */
 record ControllerTarget(OvsdbSettings settings, InetSocketAddress local) {
   String text() {
-    var address = settings.openFlowAddress().orElseGet(() -> SocketAddresses.address(local));
-    return new ControllerAddress(settings.openFlowTls(), address, settings.openFlowPort()).target();
+    return new ControllerAddress(settings.openFlowTls(), address(), settings.openFlowPort())
+        .target();
+  }
+
+  /** Where the host sends its samples. */
+  SampleExport.Wanted samples(Collector.Target collector) {
+    var target = SocketAddresses.inBrackets(address()) + ":" + collector.port();
+    return new SampleExport.Wanted(target, collector.token());
+  }
+
+  private String address() {
+    return settings.openFlowAddress().orElseGet(() -> SocketAddresses.address(local));
   }
 
   /** Why the bridge cannot use the address, worded for operators. */

@@ -14,6 +14,7 @@ import io.heddle.ovsdb.host.JoinRequest.Encapsulation;
 import io.heddle.ovsdb.host.Managers;
 import io.heddle.ovsdb.host.MemberTargets;
 import io.heddle.ovsdb.host.Observation;
+import io.heddle.ovsdb.host.SampleExport;
 import io.heddle.ovsdb.wire.ConnectionEnd;
 import io.heddle.ovsdb.wire.OvsdbConnection;
 import io.heddle.ovsdb.wire.SocketAddresses;
@@ -351,6 +352,8 @@ final class HostSession implements OvsdbConnection.Listener {
     var edits = new ArrayList<>(managers);
     edits.addAll(
         firstFlows.due(configuration.edits(), chassis, configurator.isApplied(), snapshot));
+    var samples = context.collector().target(chassis.uuid()).map(target::samples);
+    edits.addAll(SampleExport.edits(comparison.host(), request, samples));
     configurator.apply(edits);
     problems
         .add(Impact.FAILURE, configuration.faults())

@@ -15,6 +15,7 @@ import java.util.Optional;
  *     address at which the host reached Heddle, which is right unless there is NAT between them
  * @param openFlowPort TCP port that hosts get for their OpenFlow controller
  * @param openFlowTls whether hosts use TLS for OpenFlow
+ * @param ipfixPort UDP port for the samples of hosts; 0 takes any free port
  * @param tls encrypts connections and authenticates hosts by certificate; empty for plain TCP
  * @param maxConnections limit on open connections; further ones are closed at once
  * @param maxMessageBytes limit on the length of a message in bytes; a host that exceeds it is
@@ -27,6 +28,7 @@ public record OvsdbSettings(
     Optional<String> openFlowAddress,
     int openFlowPort,
     boolean openFlowTls,
+    int ipfixPort,
     Optional<Tls> tls,
     int maxConnections,
     int maxMessageBytes,
@@ -34,6 +36,9 @@ public record OvsdbSettings(
     implements OvsdbSettingsBuilder.With {
   /** OVSDB port registered by IANA. */
   public static final int OVSDB_PORT = 6640;
+
+  /** IPFIX port registered by IANA. */
+  public static final int IPFIX_PORT = 4739;
 
   /** OpenFlow port registered by IANA. */
   public static final int OPENFLOW_PORT = 6653;
@@ -73,13 +78,14 @@ public record OvsdbSettings(
     }
   }
 
-  /** All addresses and the registered ports. */
+  /** All addresses, the registered ports of OVSDB and OpenFlow, and any port for samples. */
   public static OvsdbSettings defaults() {
     return new OvsdbSettings(
         new InetSocketAddress(OVSDB_PORT),
         Optional.empty(),
         OPENFLOW_PORT,
         false,
+        0,
         Optional.empty(),
         10_000,
         32 << 20,

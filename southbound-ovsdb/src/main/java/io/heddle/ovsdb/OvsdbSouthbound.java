@@ -5,6 +5,7 @@ import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
 import io.heddle.model.RemoteChassis;
 import io.heddle.model.Store;
+import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
@@ -75,6 +76,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
   private final Problems problems;
   private final Function<Snapshot, Ownership> ownership;
   private final OvsdbSettings settings;
+  private final Observations observations;
   private Optional<Running> running = Optional.empty();
 
   /** An OVSDB side whose progress no other part waits for. */
@@ -83,20 +85,23 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
       Problems problems,
       Function<Snapshot, Ownership> ownership,
       OvsdbSettings settings) {
-    this(store, new Progress(), problems, ownership, settings);
+    this(store, new Progress(), problems, ownership, settings, new Observations());
   }
 
   /**
    * @param progress is told which hosts still lack ports or queues
    * @param ownership which chassis this member observes and configures; for the others it only
    *     keeps a connection
+   * @param observations receives the samples of hosts
    */
   public OvsdbSouthbound(
       Store store,
       Progress progress,
       Problems problems,
       Function<Snapshot, Ownership> ownership,
-      OvsdbSettings settings) {
+      OvsdbSettings settings,
+      Observations observations) {
+    this.observations = observations;
     this.store = store;
     this.progress = progress;
     this.problems = problems;
@@ -113,7 +118,8 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     if (running.isPresent()) {
       throw new IllegalStateException("it is running already");
     }
-    running = Optional.of(new Running(store, progress, problems, ownership, settings));
+    running =
+        Optional.of(new Running(store, progress, problems, ownership, settings, observations));
   }
 
   /** The address that hosts connect to, with the actual port if the settings have port 0. */
@@ -155,12 +161,15 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
         Progress progress,
         Problems problems,
         Function<Snapshot, Ownership> ownership,
-        OvsdbSettings settings) {
+        OvsdbSettings settings,
+        Observations observations) {
       int threads = Math.max(2, Runtime.getRuntime().availableProcessors());
       workers = Executors.newFixedThreadPool(threads, threads("heddle-ovsdb-work"));
       timer = Executors.newSingleThreadScheduledExecutor(threads("heddle-ovsdb-timer"));
       var pending = new PendingHosts(progress, new SerialExecutor(workers));
-      context = SessionContext.of(store, progress, pending, problems, ownership, settings, timer);
+      context =
+          SessionContext.of(
+              store, progress, pending, problems, ownership, settings, observations, timer);
       transport = new OvsdbTransport(settings.maxMessageBytes(), () -> new SerialExecutor(workers));
       dialer = new Dialer(context, this);
       conflicts = new AddressConflicts(context);
@@ -303,6 +312,9 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
 
     /** Resolves address conflicts and updates the problems that depend on time. */
     private void sweep() {
+      if (context.collector().retry()) {
+        checkAll();
+      }
       try {
         dialer.reconcile();
         conflicts.resolve();
@@ -366,6 +378,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     private void close(Optional<Store.Subscription> listening) {
       listening.ifPresent(Store.Subscription::close);
       dialer.close();
+      context.collector().close();
       context.sessions().forEach(session -> session.close("Heddle is being stopped"));
       transport.close();
       timer.shutdownNow();

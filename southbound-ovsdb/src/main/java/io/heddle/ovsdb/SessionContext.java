@@ -4,8 +4,11 @@ import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
 import io.heddle.model.Store;
+import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Snapshot;
+import io.heddle.ovsdb.ipfix.Collector;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +31,7 @@ record SessionContext(
     Progress progress,
     PendingHosts pending,
     StoreChanges changes,
+    Collector collector,
     Set<HostSession> sessions,
     Map<UUID, HostSession> byChassis) {
   static SessionContext of(
@@ -37,6 +41,7 @@ record SessionContext(
       Problems problems,
       Function<Snapshot, Ownership> ownership,
       OvsdbSettings settings,
+      Observations observations,
       ScheduledExecutorService timer) {
     return new SessionContext(
         store,
@@ -49,6 +54,11 @@ record SessionContext(
         progress,
         pending,
         new StoreChanges(),
+        new Collector(
+            new InetSocketAddress(settings.listen().getAddress(), settings.ipfixPort()),
+            store,
+            problems,
+            observations),
         ConcurrentHashMap.newKeySet(),
         new ConcurrentHashMap<>());
   }

@@ -7,6 +7,7 @@ import io.heddle.model.FreePort;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
+import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.Row;
@@ -58,7 +59,8 @@ final class ControllerSide implements AutoCloseable {
       OvsdbSettings settings, MemoryStore store, Function<Snapshot, Ownership> ownership) {
     this.store = store;
     this.ownership = ownership;
-    southbound = new OvsdbSouthbound(store, progress, problems, ownership, settings);
+    southbound =
+        new OvsdbSouthbound(store, progress, problems, ownership, settings, new Observations());
     southbound.start();
     this.settings = settings.withListen(southbound.address());
   }
@@ -77,7 +79,8 @@ final class ControllerSide implements AutoCloseable {
    * in use.
    */
   void start() {
-    southbound = new OvsdbSouthbound(store, progress, problems, ownership, settings);
+    southbound =
+        new OvsdbSouthbound(store, progress, problems, ownership, settings, new Observations());
     eventually("its port is free", () -> starts(southbound));
   }
 

@@ -16,6 +16,7 @@ import io.heddle.pipeline.DropSamples;
 import io.heddle.plan.AddressSource;
 import io.heddle.plan.Conjunctions;
 import io.heddle.plan.Conjunctions.Clause;
+import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -117,7 +118,7 @@ public final class RouterPolicies implements Feature {
     for (var policy : Policies.all(uuid, network)) {
       var matches = decided(uuid, policy, network, out);
       var layer = RulePlaces.layer(policy.chassis(), domain);
-      emit(policy, router.datapath(), matches, layer, network, out);
+      emit(uuid, policy, router.datapath(), matches, layer, network, out);
     }
   }
 
@@ -160,6 +161,7 @@ public final class RouterPolicies implements Feature {
   }
 
   private static void emit(
+      UUID uuid,
       Policy policy,
       int datapath,
       List<Match> matches,
@@ -187,8 +189,8 @@ public final class RouterPolicies implements Feature {
       } else if (policy.verdict() instanceof Verdict.Allow) {
         out.flow(layer, Flow.of(table, priority, match, mark).proceed());
       } else {
-        out.flow(
-            layer, Flow.of(table, priority, match, DropSamples.of(datapath, network).in(table)));
+        var samples = DropSamples.of(datapath, network).in(table);
+        out.flow(layer, Flow.of(table, priority, match, samples), Decision.of(uuid));
       }
     }
   }

@@ -13,6 +13,7 @@ import io.heddle.flow.Register;
 import io.heddle.flow.RoutingTables.RouteBands;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.DropSamples;
+import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
@@ -85,7 +86,12 @@ public final class StaticRoutes implements Feature {
             .toList();
     if (outs.isEmpty()) {
       var samples = DropSamples.of(router.datapath(), network).in(Table.ROUTER_IN_ROUTING);
-      out.flow(layer, Flow.of(Table.ROUTER_IN_ROUTING, priority, match, samples));
+      var flow = Flow.of(Table.ROUTER_IN_ROUTING, priority, match, samples);
+      network.related(Routes.ROUTES, key).stream()
+          .filter(uuid -> network.ask(new HopOf(uuid)) instanceof Hop.Discard)
+          .min(Comparator.naturalOrder())
+          .ifPresentOrElse(
+              uuid -> out.flow(layer, flow, Decision.of(uuid)), () -> out.flow(layer, flow));
     } else {
       var group = new NextHops.Group(router.datapath(), outs.get(0).key(), Set.of(family), outs);
       boolean symmetric = !SymmetricReplies.ports(key, network).isEmpty();

@@ -93,7 +93,7 @@ class ConnectionBench {
   @TempDir Path folder;
 
   /** The client of a service that one of the implementations provides. */
-  private static final class Client {
+  static final class Client {
     private final Vm vm;
 
     /** The number of ports that were used. */

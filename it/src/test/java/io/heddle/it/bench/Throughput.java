@@ -19,7 +19,7 @@ final class Throughput {
   /** A client and a server that reach each other through one of the networks. */
   record Path(Vm client, Vm server, String address) {
     /** Mbit/s during two seconds, after the stream has become fast. */
-    private double measure(String... options) {
+    double measure(String... options) {
       var words = ObjectArrays.concat(new String[] {"-t", "2", "-O", "0.5"}, options, String.class);
       return client.iperf(server, address, words) / 1e6;
     }

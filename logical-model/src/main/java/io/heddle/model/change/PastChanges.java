@@ -96,4 +96,10 @@ public record PastChanges(Snapshot snapshot) {
   private UnknownRevisionException unknown(long revision) {
     return new UnknownRevisionException(snapshot.history.absence(revision, snapshot.revision()));
   }
+
+  /** Removes the client's name and address, which need the role for the audit log. */
+  public static HistoryEntry anonymous(HistoryEntry entry) {
+    var origin = entry.getOrigin().toBuilder().clearProof().clearWho().clearAddress();
+    return entry.hasOrigin() ? entry.toBuilder().setOrigin(origin).build() : entry;
+  }
 }

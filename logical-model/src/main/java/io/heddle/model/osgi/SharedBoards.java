@@ -9,6 +9,7 @@ import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.activity.OwnActivity;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.counter.SwitchCounters;
+import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.MatchCheck;
 import io.heddle.model.problem.Problem;
@@ -64,6 +65,7 @@ public final class SharedBoards {
     context.registerService(Readiness.class, new Readiness(), null);
     context.registerService(MatchCheck.class, new MatchCheck(), null);
     context.registerService(OwnActivity.class, new OwnActivity(), null);
+    context.registerService(Observations.class, new Observations(), null);
     context.registerService(LossyTunnels.class, new LossyTunnels(), null);
     context.registerService(SwitchCounters.class, new SwitchCounters(), null);
     context.registerService(Reachability.class, new Reachability(), null);

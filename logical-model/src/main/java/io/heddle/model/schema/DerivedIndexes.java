@@ -2,6 +2,7 @@ package io.heddle.model.schema;
 
 import com.google.protobuf.Message;
 import io.heddle.v1.LogicalRouter;
+import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
 import java.util.function.Predicate;
@@ -17,6 +18,9 @@ public final class DerivedIndexes {
   /** The index of routers that have {@code options:ct-zone-limit}, all with the value "". */
   public static final String ZONE_LIMITS = "zone limits";
 
+  /** The switches whose option of this name is true, under the empty value. */
+  public static final String OBSERVED = "observe";
+
   private DerivedIndexes() {}
 
   static List<Index> of(Kind kind) {
@@ -25,6 +29,16 @@ public final class DerivedIndexes {
           RequestedChassis.index(kind),
           new Index(kind, ROUTER_LINKS, row -> linkedSwitch((LogicalSwitchPort) row)),
           having(kind, ROUTER_ZONES, row -> ((LogicalSwitchPort) row).getRouterZone() != 0));
+    }
+    if (kind.type() == LogicalSwitch.class) {
+      return List.of(
+          having(
+              kind,
+              OBSERVED,
+              row ->
+                  ((LogicalSwitch) row)
+                      .getOtherConfigOrDefault(OBSERVED, "")
+                      .equalsIgnoreCase("true")));
     }
     return kind.type() == LogicalRouter.class
         ? List.of(

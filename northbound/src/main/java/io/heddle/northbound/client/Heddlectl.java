@@ -72,6 +72,7 @@ public final class Heddlectl {
     COMMANDS.put("top", TopCommand.class);
     COMMANDS.put("trace", TraceCommand.class);
     COMMANDS.put("verify", VerifyCommand.class);
+    COMMANDS.put("observe", ObserveCommand.class);
     COMMANDS.put("counters", CountersCommand.class);
     COMMANDS.put("status", StatusCommand.class);
     COMMANDS.put("audit", AuditCommand.class);

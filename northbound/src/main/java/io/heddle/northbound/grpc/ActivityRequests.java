@@ -5,8 +5,11 @@ import io.heddle.model.Store;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.activity.ActivityReport;
 import io.heddle.model.net.Subnet;
+import io.heddle.model.observation.ConnectionReader;
 import io.heddle.model.schema.Row;
 import io.heddle.v1.BgpPaths;
+import io.heddle.v1.ConnectionQuery;
+import io.heddle.v1.ConnectionReport;
 import io.heddle.v1.HostActivity;
 import io.heddle.v1.api.Activity;
 import io.heddle.v1.api.ListBgpPathsRequest;
@@ -17,11 +20,18 @@ import java.util.stream.Collectors;
 final class ActivityRequests {
   private final Store store;
   private final ActivityReader reader;
+  private final ConnectionReader connections;
   private final ApiLimits limits;
   private final GrpcErrors refusals;
 
-  ActivityRequests(Store store, ActivityReader reader, ApiLimits limits, GrpcErrors refusals) {
+  ActivityRequests(
+      Store store,
+      ActivityReader reader,
+      ConnectionReader connections,
+      ApiLimits limits,
+      GrpcErrors refusals) {
     this.limits = limits;
+    this.connections = connections;
     this.refusals = refusals;
     this.store = store;
     this.reader = reader;
@@ -41,6 +51,14 @@ final class ActivityRequests {
       throw refusals.invalid("network", "is not an IP address or network");
     }
     return reader.bgp().paths(request.getReceived(), network, limit);
+  }
+
+  CompletableFuture<ConnectionReport> connections(ConnectionQuery query) {
+    try {
+      return connections.read(query);
+    } catch (IllegalArgumentException invalid) {
+      throw refusals.invalid("address, pod, limit", invalid.getMessage());
+    }
   }
 
   private Activity response(ActivityReport report) {

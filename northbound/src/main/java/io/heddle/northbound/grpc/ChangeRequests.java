@@ -8,7 +8,6 @@ import io.heddle.model.change.Planner;
 import io.heddle.northbound.access.EndpointClient;
 import io.heddle.northbound.access.Role;
 import io.heddle.v1.Difference;
-import io.heddle.v1.HistoryEntry;
 import io.heddle.v1.api.DiffRequest;
 import io.heddle.v1.api.ListHistoryRequest;
 import io.heddle.v1.api.ListHistoryResponse;
@@ -103,15 +102,9 @@ final class ChangeRequests {
               ListHistoryResponse.newBuilder()
                   .setCompleteAfter(past.snapshot().history.completeAfter());
           past.list(request.getBefore(), limit)
-              .forEach(entry -> response.addCommits(audits ? entry : anonymous(entry)));
+              .forEach(entry -> response.addCommits(audits ? entry : PastChanges.anonymous(entry)));
           return response.build();
         });
-  }
-
-  /** Names and addresses of clients need the role for the audit log. */
-  private static HistoryEntry anonymous(HistoryEntry entry) {
-    var origin = entry.getOrigin().toBuilder().clearProof().clearWho().clearAddress();
-    return entry.hasOrigin() ? entry.toBuilder().setOrigin(origin).build() : entry;
   }
 
   CompletableFuture<Difference> diff(DiffRequest request) {

@@ -19,6 +19,7 @@ import io.heddle.model.Store;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.change.Planner;
 import io.heddle.model.counter.CounterReader;
+import io.heddle.model.observation.ConnectionReader;
 import io.heddle.model.problem.MatchCheck;
 import io.heddle.model.problem.Problems;
 import io.heddle.northbound.CannotListenException;
@@ -80,6 +81,7 @@ public final class GrpcServer implements AutoCloseable {
         new MatchCheck(),
         CounterReader.NOTHING,
         ActivityReader.NOTHING,
+        ConnectionReader.NOTHING,
         new Reachability(),
         new AccessAnalysis(),
         new LogLevels(),
@@ -94,6 +96,7 @@ public final class GrpcServer implements AutoCloseable {
    * @param language checks the match expressions of transactions
    * @param counters reads the counters of all hosts
    * @param activity reads what all members and hosts do
+   * @param observed reads the connections that all hosts have sampled
    * @param reachability explains whether ports reach each other
    * @param analysis checks guards for all packets
    * @param lacking what does not work, one sentence each; the health service reports SERVING if the
@@ -108,6 +111,7 @@ public final class GrpcServer implements AutoCloseable {
       MatchCheck language,
       CounterReader counters,
       ActivityReader activity,
+      ConnectionReader observed,
       Reachability reachability,
       AccessAnalysis analysis,
       LogLevels logLevels,
@@ -148,7 +152,7 @@ public final class GrpcServer implements AutoCloseable {
             new CounterRequests(store, counters, reads, lists, refusals),
             new TraceRequests(reachability, counters, problems, refusals),
             analysis,
-            new ActivityRequests(store, activity, limits, refusals),
+            new ActivityRequests(store, activity, observed, limits, refusals),
             watchers,
             waiters);
     var self = cluster.map(Cluster::self).orElse("");

@@ -38,6 +38,7 @@ final class MethodRoles {
               NorthboundGrpc.getVerifyMethod(),
               NorthboundGrpc.getGetActivityMethod(),
               NorthboundGrpc.getListBgpPathsMethod(),
+              NorthboundGrpc.getListConnectionsMethod(),
               ClusterGrpc.getGetMembersMethod(),
               OvnMigrationGrpc.getGetMigrationMethod(),
               ServerReflectionGrpc.getServerReflectionInfoMethod(),

@@ -8,6 +8,8 @@ import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Store;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.BgpPaths;
+import io.heddle.v1.ConnectionQuery;
+import io.heddle.v1.ConnectionReport;
 import io.heddle.v1.Difference;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.Transaction;
@@ -133,6 +135,11 @@ final class NorthboundService extends NorthboundGrpc.NorthboundImplBase {
   @Override
   public void listBgpPaths(ListBgpPathsRequest request, StreamObserver<BgpPaths> client) {
     answer(client, () -> activity.paths(request));
+  }
+
+  @Override
+  public void listConnections(ConnectionQuery query, StreamObserver<ConnectionReport> client) {
+    answerLater(client, () -> activity.connections(query));
   }
 
   @Override

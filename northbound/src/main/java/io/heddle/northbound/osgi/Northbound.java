@@ -9,11 +9,14 @@ import io.heddle.model.Progress;
 import io.heddle.model.Reachability;
 import io.heddle.model.Readiness;
 import io.heddle.model.Store;
+import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.activity.OwnActivity;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.bgp.BgpState;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.counter.SwitchCounters;
+import io.heddle.model.observation.ConnectionReader;
+import io.heddle.model.observation.Observations;
 import io.heddle.model.ovn.OvnDatabase;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.MatchCheck;
@@ -24,6 +27,7 @@ import io.heddle.northbound.ChassisDivider;
 import io.heddle.northbound.ChassisNumbers;
 import io.heddle.northbound.ChassisSwitches;
 import io.heddle.northbound.ClusterActivity;
+import io.heddle.northbound.ClusterConnections;
 import io.heddle.northbound.ClusterCounters;
 import io.heddle.northbound.ClusterProblems;
 import io.heddle.northbound.CommitHistory;
@@ -138,6 +142,7 @@ public final class Northbound {
   private final RouteLearner learner;
   private final ClusterCounters counters;
   private final ClusterActivity activity;
+  private final ClusterConnections connections;
   private final ClusterProblems clusterProblems;
   private final GrpcServer server;
   private final List<OvsdbServer> ovn;
@@ -147,6 +152,8 @@ public final class Northbound {
   private final ServiceRegistration<Cluster> cluster;
   private final ServiceRegistration<CounterReader> counterReader;
   private final ServiceRegistration<BgpState> bgpState;
+  private final ServiceRegistration<ActivityReader> activityReader;
+  private final ServiceRegistration<ConnectionReader> connectionReader;
   private final ServiceRegistration<AccessControl> accessService;
 
   @Activate
@@ -158,6 +165,7 @@ public final class Northbound {
       @Reference MatchCheck language,
       @Reference SwitchCounters switchCounters,
       @Reference OwnActivity ownActivity,
+      @Reference Observations observations,
       @Reference Reachability reachability,
       @Reference AccessAnalysis analysis,
       @Reference Announcements announcements,
@@ -197,6 +205,8 @@ public final class Northbound {
             speaker,
             store.membership(),
             store.messenger());
+    this.connections =
+        new ClusterConnections(observations, store, store.membership(), store.messenger());
     try {
       this.history = new CommitHistory(store, CommitHistory.DEFAULT_CAPACITY);
       this.server =
@@ -208,6 +218,7 @@ public final class Northbound {
               language,
               counters,
               activity,
+              connections,
               reachability,
               analysis,
               logLevels,
@@ -248,6 +259,8 @@ public final class Northbound {
     this.messenger = context.registerService(MemberMessenger.class, store.messenger(), null);
     this.counterReader = context.registerService(CounterReader.class, counters, null);
     this.bgpState = context.registerService(BgpState.class, speaker, null);
+    this.activityReader = context.registerService(ActivityReader.class, activity, null);
+    this.connectionReader = context.registerService(ConnectionReader.class, connections, null);
     this.accessService = context.registerService(AccessControl.class, access, null);
     this.cluster = context.registerService(Cluster.class, store.cluster(), null);
     this.membership = context.registerService(Membership.class, store.membership(), null);
@@ -340,7 +353,10 @@ public final class Northbound {
     messenger.unregister();
     counterReader.unregister();
     bgpState.unregister();
+    activityReader.unregister();
+    connectionReader.unregister();
     accessService.unregister();
+    connections.close();
     counters.close();
     activity.close();
     reports.close();

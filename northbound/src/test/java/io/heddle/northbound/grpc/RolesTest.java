@@ -74,6 +74,7 @@ class RolesTest {
           Map.entry("heddle.v1.Northbound/Verify", "read"),
           Map.entry("heddle.v1.Northbound/GetActivity", "read"),
           Map.entry("heddle.v1.Northbound/ListBgpPaths", "read"),
+          Map.entry("heddle.v1.Northbound/ListConnections", "read"),
           Map.entry("heddle.v1.Northbound/ListProblems", "read"),
           Map.entry("heddle.v1.Northbound/GetStatus", "read"),
           Map.entry("heddle.v1.Northbound/Commit", "write"),

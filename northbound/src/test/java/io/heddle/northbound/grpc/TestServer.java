@@ -18,6 +18,7 @@ import io.heddle.model.Reachability;
 import io.heddle.model.Store;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.counter.CounterReader;
+import io.heddle.model.observation.ConnectionReader;
 import io.heddle.model.problem.MatchCheck;
 import io.heddle.model.problem.Problems;
 import io.heddle.northbound.CannotListenException;
@@ -83,6 +84,8 @@ public final class TestServer implements AutoCloseable {
   public final LogLevels logLevels = new LogLevels();
 
   /** The activity that the server reports. */
+  public volatile ConnectionReader connections = ConnectionReader.NOTHING;
+
   public volatile ActivityReader activity = ActivityReader.NOTHING;
 
   /** The counters that the server reads. */
@@ -113,6 +116,7 @@ public final class TestServer implements AutoCloseable {
             language,
             rows -> counters.read(rows),
             () -> activity.read(),
+            query -> connections.read(query),
             reachability,
             new AccessAnalysis(),
             logLevels,

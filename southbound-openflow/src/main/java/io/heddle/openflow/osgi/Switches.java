@@ -6,6 +6,7 @@ import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
 import io.heddle.model.Store;
 import io.heddle.model.counter.SwitchCounters;
+import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Problems;
 import io.heddle.openflow.OpenflowSessions;
 import io.heddle.openflow.OpenflowSettings;
@@ -72,6 +73,7 @@ public final class Switches {
       @Reference Progress progress,
       @Reference Problems problems,
       @Reference SwitchCounters counters,
+      @Reference Observations observations,
       @Reference ListenerTls listenerTls)
       throws ListenException, TlsException {
     var settings =
@@ -90,6 +92,7 @@ public final class Switches {
             settings);
     southbound.start();
     counters.readBy(southbound);
+    observations.overRateBy(southbound::unsampled);
     this.offered = context.registerService(OpenflowSessions.class, southbound, null);
   }
 

@@ -7,6 +7,7 @@ import io.heddle.model.ProviderPort;
 import io.heddle.model.TunnelPlan;
 import io.heddle.model.WatchedHosts;
 import io.heddle.model.gateway.WatchTimers;
+import io.heddle.model.observation.ObservationOptions;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
@@ -52,6 +53,7 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
   public static ConcernedHosts of(Snapshot before, Snapshot after, List<Change> changes) {
     boolean all =
         VtepPort.isNeeded(before) != VtepPort.isNeeded(after)
+            || ObservationOptions.anywhere(before) != ObservationOptions.anywhere(after)
             || changes.stream()
                 .anyMatch(
                     change -> concernsAll(change, after) || changesGateways(change, before, after));

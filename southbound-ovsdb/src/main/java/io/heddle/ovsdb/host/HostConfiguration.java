@@ -37,8 +37,8 @@ import java.util.stream.Stream;
  * watches other hosts; ports for mirrors and EVPN; other_config:vlan-limit; queues that OVN marks
  * with external_ids:ovn_port, and their QoS rows; external_ids:ovn-installed of interfaces; limits
  * of connection tracking zones. It adds a missing row of table Datapath for the bridge's datapath
- * type. On a host that comes from OVN it also writes what {@link OvnHost} describes. It changes
- * nothing else.
+ * type. On a host that comes from OVN it also writes what {@link OvnHost} describes. Apart from the
+ * rows of {@link SampleExport}, it changes nothing else.
  *
  * @param edits changes, in this order
  * @param unsettled settings that Open vSwitch has not applied; a problem only if that lasts

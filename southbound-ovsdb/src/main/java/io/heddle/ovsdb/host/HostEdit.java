@@ -110,6 +110,21 @@ public sealed interface HostEdit {
     }
   }
 
+  /** Adds Heddle's set of IPFIX collectors, with these columns of its exporter. */
+  record AddCollectors(UUID bridge, RowValues columns) implements HostEdit {
+    @Override
+    public List<RowEdit> operations(int number) {
+      return SampleExport.added(bridge, columns, number);
+    }
+  }
+
+  record RemoveCollectors(UUID set) implements HostEdit {
+    @Override
+    public List<RowEdit> operations(int number) {
+      return List.of(new RowEdit.Delete(SampleExport.SETS, set));
+    }
+  }
+
   /** Adds a manager that the host's database connects to. */
   record AddManagerRow(UUID root, RowValues columns) implements HostEdit {
     @Override

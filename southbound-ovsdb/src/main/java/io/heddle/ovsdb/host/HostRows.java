@@ -1,5 +1,6 @@
 package io.heddle.ovsdb.host;
 
+import com.google.common.collect.ImmutableMap;
 import io.heddle.ovsdb.wire.RowValues;
 import java.util.Map;
 import java.util.Optional;
@@ -12,66 +13,70 @@ import java.util.UUID;
 public final class HostRows {
   /** Monitored columns by table. */
   public static final Map<String, Set<String>> COLUMNS =
-      Map.of(
-          "Open_vSwitch",
-          Set.of(
-              "external_ids",
-              "other_config",
-              "datapath_types",
-              "iface_types",
-              "ovs_version",
-              "manager_options",
-              "next_cfg",
-              "cur_cfg",
-              "datapaths"),
-          "Bridge",
-          Set.of(
-              "name",
-              "ports",
-              "controller",
-              "protocols",
-              "fail_mode",
-              "datapath_type",
-              "datapath_id",
-              "other_config",
-              "external_ids"),
-          "Port",
-          Set.of("name", "interfaces", "external_ids", "tag", "vlan_mode", "other_config", "qos"),
-          "Interface",
-          Set.of(
-              "name",
-              "type",
-              "options",
-              "external_ids",
-              "ofport",
-              "ofport_request",
-              "bfd",
-              "bfd_status",
-              "error",
-              "mac",
-              "mtu_request",
-              "mtu",
-              "status",
-              "admin_state",
-              "link_speed"),
-          "Controller",
-          Set.of(
-              "target",
-              "inactivity_probe",
-              "max_backoff",
-              "controller_rate_limit",
-              "controller_burst_limit",
-              "external_ids"),
-          "Manager",
-          Set.of("target", "inactivity_probe", "max_backoff", "external_ids"),
-          "Datapath",
-          Set.of("capabilities", "ct_zones", "ct_zone_default_limit"),
-          "CT_Zone",
-          Set.of("limit", "timeout_policy", "external_ids"),
-          "QoS",
-          Set.of("queues", "other_config", "external_ids"),
-          "Queue",
-          Set.of("other_config", "external_ids"));
+      ImmutableMap.<String, Set<String>>builder()
+          .put(
+              "Open_vSwitch",
+              Set.of(
+                  "external_ids",
+                  "other_config",
+                  "datapath_types",
+                  "iface_types",
+                  "ovs_version",
+                  "manager_options",
+                  "next_cfg",
+                  "cur_cfg",
+                  "datapaths"))
+          .put(
+              "Bridge",
+              Set.of(
+                  "name",
+                  "ports",
+                  "controller",
+                  "protocols",
+                  "fail_mode",
+                  "datapath_type",
+                  "datapath_id",
+                  "other_config",
+                  "external_ids"))
+          .put(
+              "Port",
+              Set.of(
+                  "name", "interfaces", "external_ids", "tag", "vlan_mode", "other_config", "qos"))
+          .put(
+              "Interface",
+              Set.of(
+                  "name",
+                  "type",
+                  "options",
+                  "external_ids",
+                  "ofport",
+                  "ofport_request",
+                  "bfd",
+                  "bfd_status",
+                  "error",
+                  "mac",
+                  "mtu_request",
+                  "mtu",
+                  "status",
+                  "admin_state",
+                  "link_speed"))
+          .put(
+              "Controller",
+              Set.of(
+                  "target",
+                  "inactivity_probe",
+                  "max_backoff",
+                  "controller_rate_limit",
+                  "controller_burst_limit",
+                  "external_ids"))
+          .put("Manager", Set.of("target", "inactivity_probe", "max_backoff", "external_ids"))
+          .put("Datapath", Set.of("capabilities", "ct_zones", "ct_zone_default_limit"))
+          .put("CT_Zone", Set.of("limit", "timeout_policy", "external_ids"))
+          .put("QoS", Set.of("queues", "other_config", "external_ids"))
+          .put("Queue", Set.of("other_config", "external_ids"))
+          .put(SampleExport.SETS, Set.of("id", "bridge", "ipfix"))
+          .put(SampleExport.EXPORTERS, Set.of("targets", "other_config"))
+          .buildOrThrow();
 
   private HostRows() {}
 

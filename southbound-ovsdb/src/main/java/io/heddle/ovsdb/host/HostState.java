@@ -36,6 +36,7 @@ public record HostState(
     Map<UUID, Shaping> shapings,
     Map<UUID, Queue> queues,
     Map<UUID, Zone> zones,
+    SampleExport samples,
     PortIndex index) {
   public static HostState empty() {
     return new HostState(
@@ -49,6 +50,7 @@ public record HostState(
         HashMap.empty(),
         HashMap.empty(),
         HashMap.empty(),
+        new SampleExport(HashMap.empty(), HashMap.empty()),
         PortIndex.EMPTY);
   }
 
@@ -66,6 +68,9 @@ public record HostState(
         after(shapings, changes, "QoS", Shaping::of),
         after(queues, changes, "Queue", Queue::of),
         after(zones, changes, "CT_Zone", Zone::of),
+        new SampleExport(
+            after(samples.sets(), changes, SampleExport.SETS, (uuid, row) -> row),
+            after(samples.exporters(), changes, SampleExport.EXPORTERS, (uuid, row) -> row)),
         index.after(changes, this, nextPorts, nextInterfaces));
   }
 

@@ -4,6 +4,7 @@ import io.heddle.model.Membership;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
 import io.heddle.model.Store;
+import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Problems;
 import io.heddle.ovsdb.OvsdbHosts;
 import io.heddle.ovsdb.OvsdbSettings;
@@ -35,6 +36,8 @@ public final class Hosts {
 
     boolean ovsdb_tls() default false;
 
+    int ipfix_port() default OvsdbSettings.IPFIX_PORT;
+
     String openflow_advertised_address() default "";
 
     int openflow_port() default OvsdbSettings.OPENFLOW_PORT;
@@ -53,6 +56,7 @@ public final class Hosts {
       @Reference Membership membership,
       @Reference Progress progress,
       @Reference Problems problems,
+      @Reference Observations observations,
       @Reference ListenerTls listenerTls)
       throws TlsException {
     var advertised =
@@ -62,6 +66,7 @@ public final class Hosts {
             .withListen(new InetSocketAddress(config.ovsdb_address(), config.ovsdb_port()))
             .withOpenFlowAddress(advertised)
             .withOpenFlowPort(config.openflow_port())
+            .withIpfixPort(config.ipfix_port())
             .withOpenFlowTls(config.openflow_tls())
             .withTls(listenerTls.door("ovsdb.tls", config.ovsdb_tls()));
     this.southbound =
@@ -70,7 +75,8 @@ public final class Hosts {
             progress,
             problems,
             snapshot -> Ownership.of(snapshot, membership.view()),
-            settings);
+            settings,
+            observations);
     southbound.start();
     this.offered = context.registerService(OvsdbHosts.class, southbound, null);
   }

@@ -17,6 +17,8 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.stub.MetadataUtils;
 import io.heddle.tls.Tls;
 import io.heddle.v1.BgpPaths;
+import io.heddle.v1.ConnectionQuery;
+import io.heddle.v1.ConnectionReport;
 import io.heddle.v1.Difference;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.RowId;
@@ -333,6 +335,11 @@ public final class HeddleClient implements AutoCloseable {
 
   public BgpPaths bgpPaths(ListBgpPathsRequest request) {
     return ask(CALL_TIME, api -> api.listBgpPaths(request));
+  }
+
+  /** The connections that hosts have recently accepted or refused. */
+  public ConnectionReport connections(ConnectionQuery query) {
+    return ask(CALL_TIME, api -> api.listConnections(query));
   }
 
   public SystemStatus status() {

@@ -1,0 +1,52 @@
+package io.heddle.feature.acl;
+
+import io.heddle.flow.Action;
+import io.heddle.flow.Flow;
+import io.heddle.flow.Table;
+import io.heddle.pipeline.RejectedPackets;
+import io.heddle.rule.RuleSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads from a flow what it does in the name of access rules. */
+public final class Verdicts {
+  /** What happens to the packets of a flow. */
+  public enum Effect {
+    ACCEPTS,
+    DROPS,
+    REJECTS
+  }
+
+  private static final Set<Table> TIERS =
+      Stream.of(RuleSet.values())
+          .flatMap(set -> Tables.tiers(set).stream())
+          .collect(Collectors.toUnmodifiableSet());
+
+  private Verdicts() {}
+
+  /** Whether the table evaluates rules. */
+  public static boolean decides(Table table) {
+    return TIERS.contains(table);
+  }
+
+  /**
+   * The effect of a flow in such a table. Empty if it is no verdict of a rule or for lack of one:
+   * the flow passes packets to the next tier, or decides by their connection.
+   */
+  public static Optional<Effect> of(Flow flow, boolean leaving) {
+    return flow.actions().stream()
+        .filter(Action.Load.class::isInstance)
+        .map(Action.Load.class::cast)
+        .filter(load -> load.field() == Tables.rule(leaving) && !load.value().isZero())
+        .findFirst()
+        .map(
+            load ->
+                load.value().low() != Tables.REFUSED
+                    ? Effect.ACCEPTS
+                    : flow.actions().contains(RejectedPackets.copy(leaving))
+                        ? Effect.REJECTS
+                        : Effect.DROPS);
+  }
+}

@@ -1,0 +1,83 @@
+package io.heddle.model.observation;
+
+import io.heddle.model.schema.DerivedIndexes;
+import io.heddle.model.state.Change;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Groups the switches and routers that are connected without a physical network between them. In
+ * such a group an address usually has one holder, while other groups may use it too. Groups are
+ * computed when they are needed. Not thread-safe.
+ */
+final class Tenants {
+  private final RowIndex index;
+
+  /** The first node of each node's group, by UUID. */
+  private final Map<String, String> groups = new HashMap<>();
+
+  Tenants(RowIndex index) {
+    this.index = index;
+  }
+
+  void follow(List<Change> changes) {
+    boolean relinked =
+        changes.stream()
+            .flatMap(change -> Stream.concat(change.before().stream(), change.after().stream()))
+            .anyMatch(
+                row ->
+                    row.value() instanceof LogicalRouterPort
+                        || (row.value() instanceof LogicalSwitchPort port
+                            && !port.getType().isEmpty()));
+    if (relinked) {
+      groups.clear();
+    }
+  }
+
+  /** Whether two switches or routers are in one group, by their UUIDs. */
+  boolean connected(String network, String other, Snapshot snapshot) {
+    if (!groups.containsKey(network)) {
+      groups.put(network, network);
+      var open = new ArrayDeque<>(isPhysical(network) ? List.<String>of() : List.of(network));
+      while (!open.isEmpty()) {
+        neighbours(open.remove(), snapshot)
+            .filter(node -> !isPhysical(node) && groups.putIfAbsent(node, network) == null)
+            .forEach(open::add);
+      }
+    }
+    return groups.get(network).equals(groups.get(other));
+  }
+
+  private boolean isPhysical(String node) {
+    return !index.find(new RowIndex.Physical(node)).isEmpty();
+  }
+
+  private Stream<String> neighbours(String node, Snapshot snapshot) {
+    var ofSwitch =
+        snapshot.index(LogicalSwitchPort.class, DerivedIndexes.ROUTER_LINKS, node).stream()
+            .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+            .flatMap(link -> router(link.getOptionsOrDefault("router-port", ""), snapshot));
+    var ofRouter =
+        snapshot.index(LogicalRouterPort.class, "logical_router", node).stream()
+            .flatMap(uuid -> snapshot.get(LogicalRouterPort.class, uuid).stream())
+            .flatMap(
+                port ->
+                    Stream.concat(
+                        router(port.getPeer(), snapshot),
+                        index.find(new RowIndex.Link(port.getName())).stream()
+                            .map(link -> link.as(LogicalSwitchPort.class).getLogicalSwitch())));
+    return Stream.concat(ofSwitch, ofRouter);
+  }
+
+  private static Stream<String> router(String port, Snapshot snapshot) {
+    return snapshot.index(LogicalRouterPort.class, "name", port).stream()
+        .flatMap(uuid -> snapshot.get(LogicalRouterPort.class, uuid).stream())
+        .map(LogicalRouterPort::getLogicalRouter);
+  }
+}
