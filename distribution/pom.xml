@@ -226,6 +226,9 @@
                     </tokenfilter>
                   </filterchain>
                 </copy>
+                <copy todir="${project.build.directory}/assembly">
+                  <fileset dir="${project.basedir}/.." includes="docs/*.png"/>
+                </copy>
                 <!-- The definition of the API. -->
                 <copy todir="${project.build.directory}/assembly/proto">
                   <fileset dir="${project.basedir}/../logical-model/src/main/proto" includes="heddle/v1/*" excludes="**/effect.proto,**/snapshot.proto"/>

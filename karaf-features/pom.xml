@@ -184,6 +184,9 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
+        <directory>${project.build.directory}/page</directory>
+      </resource>
+      <resource>
         <directory>src/main/feature</directory>
         <targetPath>${project.build.directory}/feature</targetPath>
         <filtering>true</filtering>
@@ -191,13 +194,38 @@
     </resources>
     <plugins>
       <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
+        <executions>
+          <execution>
+            <id>page</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <condition property="page.options" value="--no-lint" else="">
+                  <isset property="lint.skip"/>
+                </condition>
+                <exec executable="${project.basedir}/web/build" failonerror="true">
+                  <arg value="${project.build.directory}/page"/>
+                  <arg line="${page.options}"/>
+                </exec>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.felix</groupId>
         <artifactId>maven-bundle-plugin</artifactId>
         <configuration>
           <instructions>
             <!-- Without the launcher, which runs before the container and has its own jar. The views are copied
                  from the northbound bundle, because they return objects of the Gson that is embedded here. -->
-            <Private-Package>io.heddle.console.*,io.heddle.metrics.*,io.heddle.readiness.*,io.heddle.northbound.view</Private-Package>
+            <Private-Package>io.heddle.console.*,io.heddle.http,io.heddle.metrics.*,io.heddle.web.*,io.heddle.readiness.*,io.heddle.northbound.view</Private-Package>
             <Export-Package/>
             <_noimportjava>true</_noimportjava>
             <!-- Embedded, because its bundle requires javax.annotation, which no bundle provides. -->

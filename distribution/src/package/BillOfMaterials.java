@@ -39,8 +39,10 @@ final class BillOfMaterials {
       Pattern.compile("([^,;]+);g=\"([^\"]+)\";a=\"([^\"]+)\";v=\"([^\"]+)\"(?:;c=\"([^\"]+)\")?");
 
   /** SPDX identifiers by Maven name, for libraries whose jars contain no licence. */
-  private static final Map<String, String> LICENCES = Map.of("org.bitbucket.vahidi:jdd", "Zlib");
+  private static final Map<String, String> LICENCES =
+      Map.of("org.bitbucket.vahidi:jdd", "Zlib", ":preact", "MIT");
 
+  /** The libraries of the web page come from npm, and have no group. */
   private record Artifact(String group, String name, String version, String classifier) {
     /** From a path such as org/jline/jline/3.30.6/jline-3.30.6.jar. */
     static Artifact inRepository(Path path) {
@@ -62,6 +64,9 @@ final class BillOfMaterials {
     }
 
     String purl() {
+      if (group.isEmpty()) {
+        return "pkg:npm/" + name + "@" + version;
+      }
       return "pkg:maven/"
           + group
           + "/"
@@ -203,6 +208,10 @@ final class BillOfMaterials {
                 values.getProperty("artifactId"),
                 values.getProperty("version"),
                 ""));
+      } else if (entry.getKey().matches("META-INF/npm/[^/]+/package\\.properties")) {
+        values.load(new ByteArrayInputStream(entry.getValue()));
+        var name = entry.getKey().split("/", -1)[2];
+        artifacts.add(new Artifact("", name, values.getProperty("version"), ""));
       } else if (entry.getKey().equals(SHADED_NETTY)) {
         values.load(new ByteArrayInputStream(entry.getValue()));
         for (var key : values.stringPropertyNames()) {

@@ -34,7 +34,7 @@ class BillOfMaterialsIT {
             .map(Component::getName)
             .collect(toSet());
     assertTrue(
-        names.containsAll(Set.of("picocli", "log4j-core", "httpclient", "netty-common")),
+        names.containsAll(Set.of("picocli", "log4j-core", "httpclient", "netty-common", "preact")),
         names::toString);
   }
 
@@ -51,7 +51,7 @@ class BillOfMaterialsIT {
   @Test
   void updatesReachEveryCopyOfALibrary() throws Exception {
     for (var group : List.of("org.bouncycastle", "org.apache.sshd", "io.netty", "io.grpc")) {
-      assertEquals(1, versions(library -> library.getGroup().equals(group)).size(), group);
+      assertEquals(1, versions(library -> group.equals(library.getGroup())).size(), group);
     }
     assertEquals(
         Set.of(System.getProperty("sshd.version")),

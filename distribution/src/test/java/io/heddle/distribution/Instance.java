@@ -116,6 +116,7 @@ final class Instance implements AutoCloseable {
                 "HEDDLE_HEAP",
                 "512m"));
     builder.environment().put("HEDDLE_METRICS_PORT", "0");
+    builder.environment().put("HEDDLE_WEB_PORT", "0");
     builder.environment().putAll(more);
     return new Instance(builder.start(), data, ports);
   }

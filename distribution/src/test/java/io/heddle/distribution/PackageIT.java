@@ -80,7 +80,7 @@ class PackageIT {
     installed(Map.of(), script, PACKAGES);
   }
 
-  private static Map<String, String> environment(Ports ports) {
+  static Map<String, String> environment(Ports ports) {
     return Map.of(
         "HEDDLE_OPENFLOW_PORT",
         "" + ports.openflow(),
@@ -96,6 +96,8 @@ class PackageIT {
         "" + ports.southbound(),
         "HEDDLE_SSH_PORT",
         "" + ports.ssh(),
+        "HEDDLE_WEB_PORT",
+        "0",
         "HEDDLE_METRICS_PORT",
         "0");
   }

@@ -2,6 +2,8 @@ package io.heddle.launcher;
 
 import io.heddle.metrics.MetricsServer;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
+import io.heddle.ovsdb.OvsdbSettings;
+import io.heddle.web.WebServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringReader;
@@ -54,6 +56,11 @@ final class LauncherSettings {
           Map.entry("metrics.address", "127.0.0.1"),
           Map.entry("metrics.port", "" + MetricsServer.DEFAULT_PORT),
           Map.entry("metrics.tls", "false"),
+          Map.entry("web.address", "127.0.0.1"),
+          Map.entry("web.port", "" + WebServer.DEFAULT_PORT),
+          Map.entry("web.tls", "false"),
+          Map.entry("web.names", ""),
+          Map.entry("ipfix.port", "" + OvsdbSettings.IPFIX_PORT),
           Map.entry("kubernetes.enabled", "false"),
           Map.entry("kubernetes.server", ""),
           Map.entry("kubernetes.config", ""),

@@ -21,6 +21,7 @@ final class UnknownSettings {
           northbound.address northbound.port northbound.tls northbound.probe
           southbound.address southbound.port southbound.tls
           metrics.address metrics.port metrics.tls
+          web.address web.port web.tls web.names ipfix.port
           cluster.member cluster.members cluster.address cluster.port cluster.tls
           ssh.address ssh.port
           kubernetes.enabled kubernetes.server kubernetes.config kubernetes.service.networks

@@ -13,8 +13,5 @@ public final class MetricsLimits {
   /** Simultaneous requests; further ones wait. */
   public static final int REQUESTS = 4;
 
-  /** Time in which a client must have sent its request. */
-  public static final Duration REQUEST_TIME = Duration.ofSeconds(10);
-
   private MetricsLimits() {}
 }

@@ -2,7 +2,6 @@ package io.heddle.metrics;
 
 import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
-import io.heddle.model.Cluster;
 import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Progress;
@@ -108,36 +107,6 @@ final class MeasuredController implements AutoCloseable {
             Optional.empty()));
     hosts.add(new OvsdbHost("hv1", OvsdbHost.State.CONNECTED, "p", "l", Instant.EPOCH, 4, "3.1.0"));
     tunnels.replace(Map.of(chassis, new LossyTunnels.Count(2, 1)));
-  }
-
-  /** This member alone. */
-  private static final class OneMember implements Cluster {
-    @Override
-    public UUID id() {
-      return new UUID(0, 1);
-    }
-
-    @Override
-    public String self() {
-      return "m1";
-    }
-
-    @Override
-    public long term() {
-      return 3;
-    }
-
-    @Override
-    public List<Member> members() {
-      return List.of(
-          new Member("m1", Optional.empty(), true, true, true, Optional.of(new Reached(1, 10, 6))),
-          new Member("m2", Optional.empty(), true, false, false, Optional.empty()));
-    }
-
-    @Override
-    public CompletableFuture<Void> remove(String name) {
-      throw new UnsupportedOperationException(name);
-    }
   }
 
   @Override

@@ -41,16 +41,27 @@ public final class Distribution implements AutoCloseable {
         .environment()
         .putAll(
             Map.of(
-                "HEDDLE_DATA", data(folder).toString(),
-                "HEDDLE_OPENFLOW_PORT", "" + openflow,
-                "HEDDLE_OPENFLOW_ADDRESS", "127.0.0.1",
-                "HEDDLE_OVSDB_PORT", "" + ovsdb,
-                "HEDDLE_OVSDB_ADDRESS", "127.0.0.1",
-                "HEDDLE_GRPC_PORT", "" + grpc,
-                "HEDDLE_NORTHBOUND_PORT", "" + northbound,
-                "HEDDLE_SOUTHBOUND_PORT", "" + southbound,
-                "HEDDLE_SSH_PORT", "" + ssh,
-                "HEDDLE_METRICS_PORT", "0"));
+                "HEDDLE_DATA",
+                data(folder).toString(),
+                "HEDDLE_OPENFLOW_PORT",
+                "" + openflow,
+                "HEDDLE_OPENFLOW_ADDRESS",
+                "127.0.0.1",
+                "HEDDLE_OVSDB_PORT",
+                "" + ovsdb,
+                "HEDDLE_OVSDB_ADDRESS",
+                "127.0.0.1",
+                "HEDDLE_GRPC_PORT",
+                "" + grpc,
+                "HEDDLE_NORTHBOUND_PORT",
+                "" + northbound,
+                "HEDDLE_SOUTHBOUND_PORT",
+                "" + southbound,
+                "HEDDLE_SSH_PORT",
+                "" + ssh,
+                "HEDDLE_METRICS_PORT",
+                "0"));
+    builder.environment().put("HEDDLE_WEB_PORT", "0");
     builder.environment().putAll(settings);
     process = builder.start();
   }

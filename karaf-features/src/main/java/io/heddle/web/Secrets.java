@@ -1,0 +1,49 @@
+package io.heddle.web;
+
+import io.heddle.model.schema.Column;
+import io.heddle.v1.FieldDifference;
+import io.heddle.v1.RowDifference;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Keeps passwords and keys from the page, whatever the client's role, because screens are shared. A
+ * value is secret if the name of its field, or its key in a map, says so.
+ */
+final class Secrets {
+  private static final String HIDDEN = "(hidden)";
+  private static final Pattern SECRET =
+      Pattern.compile("(?i)passw|passphrase|secret|psk|token|private[-_]key");
+
+  private Secrets() {}
+
+  /**
+   * Returns the value, or a replacement if it is secret.
+   *
+   * @param value "key=value" for the entry of a map
+   */
+  static String shown(Column column, String value) {
+    var key = column.isMap() ? value.substring(0, value.indexOf('=') + 1) : "";
+    return SECRET.matcher(column.name() + " " + key).find() ? key + HIDDEN : value;
+  }
+
+  /** Returns a row's difference without secrets. It still shows that one has changed. */
+  static RowDifference shown(RowDifference row) {
+    var columns = RowData.kind(row.getKind()).orElseThrow().columns();
+    var shown = row.toBuilder().clearFields();
+    for (var field : row.getFieldsList()) {
+      var column =
+          columns.stream().filter(c -> c.name().equals(field.getName())).findFirst().orElseThrow();
+      shown.addFields(
+          FieldDifference.newBuilder()
+              .setName(field.getName())
+              .addAllRemoved(shown(column, field.getRemovedList()))
+              .addAllAdded(shown(column, field.getAddedList())));
+    }
+    return shown.build();
+  }
+
+  private static List<String> shown(Column column, List<String> values) {
+    return values.stream().map(value -> shown(column, value)).toList();
+  }
+}

@@ -1,0 +1,141 @@
+package io.heddle.web;
+
+import com.google.protobuf.Message;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
+import io.heddle.model.observation.RowNames;
+import io.heddle.model.schema.Row;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.LogicalRouter;
+import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Routers and switches with their links, the oldest first. Ports are only counted.
+ *
+ * @param links pairs of positions in the list of nodes
+ */
+record TopologyData(List<Node> nodes, List<List<Integer>> links, List<Namespace> namespaces) {
+  /**
+   * @param type "router", "switch", or "provider" for a switch with a physical network
+   * @param detail the physical network, or the subnet that a router has there
+   * @param ports those of VMs and pods
+   */
+  record Node(String id, String name, String type, String detail, int ports, int up) {}
+
+  /**
+   * @param switches the positions of the switches with its pods
+   */
+  record Namespace(String name, int ports, int up, Set<Integer> switches) {}
+
+  /** What is known about a node or a namespace so far. */
+  private static final class Sum {
+    int ports;
+    int up;
+    String physical = "";
+    final SortedSet<String> subnets = new TreeSet<>();
+    final Set<Integer> switches = new TreeSet<>();
+
+    void count(LogicalSwitchPort port) {
+      ports++;
+      up += port.getUp() ? 1 : 0;
+    }
+  }
+
+  static TopologyData of(Snapshot snapshot) {
+    var rows =
+        Stream.concat(
+                snapshot.rows(LogicalRouter.class).values().stream(),
+                snapshot.rows(LogicalSwitch.class).values().stream())
+            .sorted(Comparator.comparingLong(Row::created).thenComparing(Row::name))
+            .toList();
+    var places = new HashMap<String, Integer>();
+    rows.forEach(row -> places.put(row.uuid().toString(), places.size()));
+    var sums = Stream.generate(Sum::new).limit(rows.size()).toList();
+    var namespaces = new TreeMap<String, Sum>();
+    var links = new HashSet<List<Integer>>();
+    BiConsumer<Integer, String> link =
+        (one, uuid) -> {
+          int other = places.get(uuid);
+          links.add(List.of(Math.min(one, other), Math.max(one, other)));
+        };
+    for (var row : snapshot.rows(LogicalSwitchPort.class).values()) {
+      var port = row.as(LogicalSwitchPort.class);
+      int place = places.get(port.getLogicalSwitch());
+      var sum = sums.get(place);
+      switch (port.getType()) {
+        case "router" ->
+            named(LogicalRouterPort.class, port.getOptionsOrDefault("router-port", ""), snapshot)
+                .ifPresent(
+                    peer -> {
+                      link.accept(place, peer.getLogicalRouter());
+                      sum.subnets.addAll(peer.getNetworksList());
+                    });
+        case "switch" ->
+            Stream.of(port.getPeer(), port.getLinkedPort())
+                .flatMap(name -> named(LogicalSwitchPort.class, name, snapshot).stream())
+                .forEach(peer -> link.accept(place, peer.getLogicalSwitch()));
+        case "localnet", "l2gateway" ->
+            sum.physical = "physical network " + port.getOptionsOrDefault("network_name", "");
+        default -> sum.count(port);
+      }
+      if (RowNames.isPod(port)) {
+        var pods = namespaces.computeIfAbsent(PortData.namespace(port), name -> new Sum());
+        pods.count(port);
+        pods.switches.add(place);
+      }
+    }
+    for (var row : snapshot.rows(LogicalRouterPort.class).values()) {
+      var port = row.as(LogicalRouterPort.class);
+      named(LogicalRouterPort.class, port.getPeer(), snapshot)
+          .ifPresent(
+              peer -> link.accept(places.get(port.getLogicalRouter()), peer.getLogicalRouter()));
+    }
+    return new TopologyData(
+        IntStream.range(0, rows.size()).mapToObj(i -> node(rows.get(i), sums.get(i))).toList(),
+        links.stream()
+            .sorted(
+                Comparator.<List<Integer>>comparingInt(ends -> ends.get(0))
+                    .thenComparingInt(ends -> ends.get(1)))
+            .toList(),
+        namespaces.entrySet().stream().map(e -> namespace(e.getKey(), e.getValue())).toList());
+  }
+
+  private static Namespace namespace(String name, Sum sum) {
+    return new Namespace(name, sum.ports, sum.up, sum.switches);
+  }
+
+  private static Node node(Row row, Sum sum) {
+    var type =
+        row.value() instanceof LogicalRouter
+            ? "router"
+            : sum.physical.isEmpty() ? "switch" : "provider";
+    var subnet =
+        sum.subnets.stream()
+            .findFirst()
+            .flatMap(Prefix::parse)
+            .map(prefix -> Address.of(prefix.network()) + "/" + prefix.length());
+    var detail = sum.physical.isEmpty() ? subnet.orElse("") : sum.physical;
+    return new Node(row.uuid().toString(), row.name(), type, detail, sum.ports, sum.up);
+  }
+
+  private static <T extends Message> Optional<T> named(
+      Class<T> type, String name, Snapshot snapshot) {
+    return snapshot.index(type, "name", name).stream()
+        .findFirst()
+        .flatMap(uuid -> snapshot.get(type, uuid));
+  }
+}

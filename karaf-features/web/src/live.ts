@@ -1,0 +1,165 @@
+// Keeps the page current. It asks the controller for its pulse several times a second, and views load their data again
+// when the pulse has changed.
+import { useEffect, useState } from "preact/hooks";
+import type { Answers, Pulse } from "./data";
+import { type Parameters, query } from "./route";
+
+const PULSE_MS = 300;
+const PULSE_TIMEOUT_MS = 4000;
+const RETRY_MS = 1000;
+const TOKEN = "heddle-token";
+
+/** After a request, a view pauses this many times as long. So a browser cannot keep the controller busy. */
+const REST = 3;
+
+export interface Contact {
+  state: "connecting" | "live" | "lost" | "refused";
+  /** The last answer, and when it came. */
+  pulse?: Pulse;
+  at?: number;
+  refusal?: string;
+}
+
+let contact: Contact = { state: "connecting" };
+const events = new EventTarget();
+
+function version({ state, pulse }: Contact): string {
+  return `${state} ${JSON.stringify(pulse)}`;
+}
+
+function sleep(milliseconds: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, milliseconds));
+}
+
+function get(path: string, signal: AbortSignal, tag = ""): Promise<Response> {
+  const headers = new Headers();
+  const token = sessionStorage.getItem(TOKEN);
+  if (token) headers.set("Authorization", `Bearer ${token}`);
+  if (tag) headers.set("If-None-Match", tag);
+  return fetch(`data/${path}`, { headers, signal });
+}
+
+/** Sends this token from now on, until the tab is closed. */
+export function signIn(token: string): void {
+  sessionStorage.setItem(TOKEN, token);
+  events.dispatchEvent(new Event("token"));
+}
+
+async function ask(): Promise<Contact> {
+  try {
+    const response = await get("pulse", AbortSignal.timeout(PULSE_TIMEOUT_MS));
+    if (response.status === 401 || response.status === 403) return { state: "refused", refusal: await response.text() };
+    if (response.ok) return { state: "live", pulse: (await response.json()) as Pulse, at: Date.now() };
+  } catch {
+    // The connection failed, or the answer was late.
+  }
+  return { ...contact, state: "lost" };
+}
+
+function next(target: EventTarget, event: string): Promise<unknown> {
+  return new Promise((resolve) => target.addEventListener(event, resolve, { once: true }));
+}
+
+export async function followPulse(): Promise<never> {
+  for (;;) {
+    const before = contact;
+    contact = await ask();
+    if (version(contact) !== version(before) || contact.state === "refused") events.dispatchEvent(new Event("change"));
+    // Each refusal is a line in the controller's log.
+    await (contact.state === "refused" ? next(events, "token") : sleep(contact.state === "live" ? PULSE_MS : RETRY_MS));
+    if (document.hidden) await next(document, "visibilitychange");
+  }
+}
+
+export function useContact(): Contact {
+  const [now, setNow] = useState(contact);
+  useEffect(() => {
+    const follow = () => setNow(contact);
+    follow();
+    events.addEventListener("change", follow);
+    return () => events.removeEventListener("change", follow);
+  }, []);
+  return now;
+}
+
+/** Waits until the pulse differs from the one that was seen, or for some time while the controller answers. */
+function due(seen: string, milliseconds: number | undefined, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const done = () => {
+      clearInterval(timer);
+      events.removeEventListener("change", done);
+      signal.removeEventListener("abort", done);
+      resolve();
+    };
+    const tick = () => contact.state === "live" && !document.hidden && done();
+    const timer = milliseconds === undefined ? undefined : setInterval(tick, milliseconds);
+    events.addEventListener("change", done);
+    signal.addEventListener("abort", done);
+    if (seen !== version(contact) || signal.aborted) done();
+  });
+}
+
+export interface Loaded<T> {
+  data?: T | undefined;
+  error?: string | undefined;
+}
+
+export interface Options {
+  /** Milliseconds after which data is loaded again that can change without a commit. */
+  every?: number;
+  /** Loads once, and then keeps what it has. */
+  paused?: boolean;
+  /** Keeps the last data while that for other parameters loads, so that typing does not flicker. */
+  keep?: boolean;
+}
+
+interface State<T> extends Loaded<T> {
+  path: string;
+}
+
+export function useData<Name extends keyof Answers>(
+  name: Name,
+  parameters: Parameters = {},
+  { every, paused = false, keep = false }: Options = {},
+): Loaded<Answers[Name]> {
+  const path = name + query(parameters);
+  const [state, setState] = useState<State<Answers[Name]>>({ path: "" });
+  const resting = paused && state.path === path;
+  useEffect(() => {
+    if (resting) return undefined;
+    const abort = new AbortController();
+    const { signal } = abort;
+    const load = async (tag: string): Promise<string> => {
+      const response = await get(path, signal, tag);
+      if (response.status === 304) return tag;
+      if (response.ok) {
+        setState({ path, data: (await response.json()) as Answers[Name] });
+        return response.headers.get("ETag") ?? "";
+      }
+      const error = await response.text();
+      const passing = response.status === 503;
+      setState((last) => ({ path, error, data: passing && last.path === path ? last.data : undefined }));
+      if (passing) throw new Error(error);
+      return "";
+    };
+    void (async () => {
+      let tag = "";
+      while (!signal.aborted) {
+        const seen = version(contact);
+        const begun = performance.now();
+        let interval = every;
+        try {
+          tag = await load(tag);
+        } catch {
+          // The page reports a lost controller in one place.
+          tag = "";
+          interval = RETRY_MS;
+        }
+        await sleep(Math.min(REST * (performance.now() - begun), 10_000));
+        await due(seen, interval, signal);
+      }
+    })();
+    return () => abort.abort();
+  }, [path, every, resting]);
+  return state.path === path || keep ? state : {};
+}
