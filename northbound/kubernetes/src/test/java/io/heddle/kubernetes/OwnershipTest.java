@@ -57,6 +57,18 @@ class OwnershipTest {
   }
 
   @Test
+  void aSwitchStaysObserved() {
+    cluster.apply(twoNodes());
+    var uuid = uuid(LogicalSwitch.class, "k8s.n1");
+    var row = traced.store.snapshot().get(LogicalSwitch.class, uuid).orElseThrow();
+    var observed = row.toBuilder().putOtherConfig("observe", "true").build();
+    traced.commit(Edit.put(uuid, observed.toBuilder().putOtherConfig("other", "x").build()));
+    cluster.settle();
+
+    assertEquals(observed, traced.store.snapshot().get(LogicalSwitch.class, uuid).orElseThrow());
+  }
+
+  @Test
   void aRefusedRowIsAFaultAndDelaysNoOther() {
     var foreign = TestRows.port("shop/a", "blue");
     traced.commit(Edit.put(TestRows.sw("blue")), Edit.put(foreign));

@@ -3,6 +3,7 @@ package io.heddle.kubernetes.store;
 import com.google.common.collect.Lists;
 import com.google.protobuf.Message;
 import io.heddle.model.Edit;
+import io.heddle.model.observation.ObservationOptions;
 import io.heddle.model.schema.Column;
 import io.heddle.model.schema.IndexKey;
 import io.heddle.model.schema.Kind;
@@ -11,6 +12,7 @@ import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LoadBalancer;
+import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.OnDelete;
 import io.heddle.v1.Operation;
@@ -120,6 +122,11 @@ final class RowDifference {
           row.setField(column.field(), references.get(0));
         }
       }
+    }
+    if (row instanceof LogicalSwitch.Builder own) {
+      // Operators set this with "heddlectl observe --start --switch".
+      Optional.ofNullable(((LogicalSwitch) old).getOtherConfigMap().get(ObservationOptions.OBSERVE))
+          .ifPresent(value -> own.putOtherConfig(ObservationOptions.OBSERVE, value));
     }
     return row.build();
   }
