@@ -19,7 +19,9 @@ final class SwitchProblems {
     CONNECTION_FLUSH(
         "clients keep sending to removed back ends of load balancers with ct_flush, because it does"
             + " not delete their connections (Open vSwitch does since 3.1)"),
-    METERS("the packets that it sends to Heddle and those of Qos rows are not limited"),
+    METERS(
+        "the packets that it sends to Heddle and those of Qos rows are not limited, and its"
+            + " connections are not observed"),
     PACKET_INS("it cannot send packets to Heddle");
 
     private final String consequence;

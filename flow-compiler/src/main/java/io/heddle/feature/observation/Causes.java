@@ -51,13 +51,13 @@ final class Causes {
         Table.ROUTER_IN_POLICY_ECMP);
     drops(Cause.NO_GATEWAY, Table.ACTIVE_GATEWAY, Table.TO_GATEWAY);
     drops(Cause.NOT_TRANSLATED, Table.ROUTER_IN_NAT, Table.GATEWAY, Table.TRANSLATED);
-    drops(Cause.NO_NEXT_HOP, Table.NEIGHBOUR, Table.LOCATE_NETWORK);
+    drops(Cause.NO_NEXT_HOP, Table.NEIGHBOUR, Table.LOCATE_NETWORK, Table.REMOTE_OUT);
     drops(Cause.INVALID_FRAME, Table.SWITCH_IN_ADMISSION);
     drops(Cause.NO_CONNECTION, Table.SWITCH_IN_CHOOSE, Table.ROUTER_IN_CHOOSE);
     drops(Cause.FUNCTION_DOWN, Table.SWITCH_IN_HAIRPIN, Table.SWITCH_OUT_FUNCTION);
     drops(Cause.UNKNOWN_MAC, Table.SWITCH_IN_UNKNOWN);
     drops(Cause.PORT_DOWN, Table.SWITCH_IN_LOOKUP, Table.LOCATE);
-    drops(Cause.NO_TUNNEL, Table.TUNNEL_OUT);
+    drops(Cause.NO_TUNNEL, Table.TUNNEL_OUT, Table.REMOTE_TUNNEL, Table.VTEP_OUT);
     drops(Cause.TOO_LARGE, Table.TUNNEL_ERROR);
     drops(Cause.NOT_RECEIVED, Table.PHYSICAL_OUT, Table.PORT_OUT);
     drops(Cause.SECURITY_OF_RECEIVER, Table.SWITCH_OUT_SECURITY);

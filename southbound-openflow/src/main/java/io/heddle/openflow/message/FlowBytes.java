@@ -67,7 +67,9 @@ public final class FlowBytes {
       if (limited) {
         out.u16(Protocol.INSTRUCTION_METER).u16(8).u32(police.limit().id());
       }
-      instructions(out, cookie, actions.subList(1, actions.size()), next);
+      // Without its meter, a flood would cost the host an upcall for each sample.
+      boolean unsafe = !limited && key.table() == Table.OBSERVE;
+      instructions(out, cookie, actions.subList(1, unsafe ? 1 : actions.size()), next);
     } else {
       instructions(out, cookie, actions, next);
     }
