@@ -41,6 +41,10 @@ final class WebData {
   private final Semaphore slow = new Semaphore(WebLimits.SLOW_REQUESTS);
   private final Map<String, Function<Request, Object>> answers;
 
+  private Optional<Judged> guards = Optional.empty();
+
+  private record Judged(long configuration, CompletableFuture<?> results) {}
+
   WebData(WebSources sources) {
     this.sources = sources;
     var store = sources.store();
@@ -59,8 +63,7 @@ final class WebData {
             Map.entry("ports", request -> PortData.page(store.snapshot(), request)),
             Map.entry("trace", request -> await(() -> TraceData.of(sources, request))),
             Map.entry("connections", request -> await(() -> connections(request))),
-            Map.entry(
-                "guards", request -> await(() -> sources.analysis().guards(store.snapshot()))),
+            Map.entry("guards", request -> await(this::guards)),
             Map.entry("commits", this::commits),
             Map.entry("commit", this::commit));
   }
@@ -89,6 +92,18 @@ final class WebData {
                 .addAllVerdicts(ConnectionsView.verdicts(request.text("verdict")))
                 .setLimit((int) Math.min(request.number("limit"), Integer.MAX_VALUE))
                 .build());
+  }
+
+  /** Commits wait for the same analysis, so all browsers share one answer for a configuration. */
+  private synchronized CompletableFuture<?> guards() {
+    var snapshot = sources.store().snapshot();
+    long configuration = snapshot.history.newest();
+    if (guards.isEmpty()
+        || guards.get().configuration() != configuration
+        || guards.get().results().isCompletedExceptionally()) {
+      guards = Optional.of(new Judged(configuration, sources.analysis().guards(snapshot)));
+    }
+    return guards.get().results();
   }
 
   private PastChanges past() {
