@@ -14,6 +14,8 @@ const TONES: Record<Connection["verdict"], Tone> = {
 };
 const VERDICTS = ["", "refused", "accepted"];
 const TRACEABLE = ["icmp", "tcp", "udp", "sctp"];
+/** A trace sends a fresh, small packet from the port's own address, which these causes do not drop. */
+const UNTRACEABLE = ["security-of-sender", "no-connection", "too-large", "ttl-expired"];
 
 function isOn({ sampling }: Report): boolean {
   return Boolean(sampling.everywhere || sampling.switches);
@@ -21,11 +23,12 @@ function isOn({ sampling }: Report): boolean {
 
 /** The trace of a connection. A trace begins at a port, and with the port's own addresses. */
 function traceHref({ source, destination, protocol, port, cause }: Connection): string | undefined {
-  if (source.row?.kind !== "LogicalSwitchPort" || !TRACEABLE.includes(protocol) || cause === "security-of-sender") {
+  if (source.row?.kind !== "LogicalSwitchPort" || !TRACEABLE.includes(protocol) || UNTRACEABLE.includes(cause)) {
     return undefined;
   }
   // For a name, the trace prefers IPv4.
-  const named = destination.row?.kind === "LogicalSwitchPort" && !destination.address?.includes(":");
+  const own = destination.row?.kind === "LogicalSwitchPort" && cause !== "security-of-receiver";
+  const named = own && !destination.address?.includes(":");
   const to = named ? destination.row?.name : destination.address;
   return href("trace", { from: source.row.name, to, protocol, port: port?.toString() });
 }
@@ -94,6 +97,16 @@ export function ConnectionTable({ report, none, paused }: { report: Report; none
       </Table>
     );
   }
+  if (isOn(report) && !report.sampling.records) {
+    return (
+      <Empty icon="connections" title="No sample has arrived yet.">
+        If this lasts while the network has traffic, let the hosts reach the controller on UDP port 4739.
+      </Empty>
+    );
+  }
+  if (report.silent_members) {
+    return <Empty icon="connections" title={`No answer from ${report.silent_members.join(", ")}.`} />;
+  }
   return isOn(report) ? (
     <Empty icon="good" title={none} />
   ) : (
@@ -116,6 +129,7 @@ function Sampling({ report }: { report: Report }) {
       <span>{count(Number(lost ?? 0), "record")} lost</span>
       <span>{count(Number(over_rate ?? 0), "packet")} over the rate</span>
       {evicted && <span>{count(Number(evicted), "line")} evicted</span>}
+      {(lost || over_rate || Number(one_in) > 1) && <span>An accepted line may lack the sample of a later drop</span>}
       {report.silent_members && <Badge tone="warn">No answer from {report.silent_members.join(", ")}</Badge>}
     </footer>
   );

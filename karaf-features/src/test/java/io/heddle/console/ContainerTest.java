@@ -103,10 +103,10 @@ class ContainerTest {
       settings.load(in);
     }
     var ports =
-        List.of("openflow.port", "ovsdb.port").stream()
+        List.of("openflow.port", "ovsdb.port", "ipfix.port").stream()
             .map(name -> found(":-(\\d+)}", settings.getProperty(name)).first())
             .collect(Collectors.joining(" "));
-    assertEquals(ports, only("EXPOSE"));
+    assertEquals(ports + "/udp", only("EXPOSE"));
   }
 
   @Test

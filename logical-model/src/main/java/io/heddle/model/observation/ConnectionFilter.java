@@ -1,5 +1,6 @@
 package io.heddle.model.observation;
 
+import com.google.protobuf.Timestamp;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.state.Snapshot;
@@ -56,16 +57,33 @@ public final class ConnectionFilter {
   }
 
   /**
-   * Selects the sums that a member contributes, from all accepted or all other ones. Refusals are
-   * included if accepted connections are wanted, because they may overrule these.
+   * Selects the sums that a member contributes. Refusals are included if accepted connections are
+   * wanted, because they may overrule those of other members.
    */
-  List<ObservedConnection> select(Stream<ObservedConnection> sums) {
+  void select(List<ObservedConnection> sums, ConnectionReport.Builder answer) {
     boolean accepted = wants(Verdict.ACCEPTED);
-    return sums.filter(sum -> accepted || wants(sum.getVerdict()))
-        .filter(this::matches)
+    var matching =
+        sums.stream()
+            .filter(sum -> accepted || wants(sum.getVerdict()))
+            .filter(sum -> lastMillis(sum) >= millis(query.getSince()) - 2 * SAME_PACKET)
+            .filter(this::matches);
+    standing(matching)
         .sorted(NEWEST_FIRST)
-        .limit(2L * limit() + 1)
-        .toList();
+        .collect(Collectors.partitioningBy(sum -> sum.getVerdict() == Verdict.ACCEPTED))
+        .values()
+        .forEach(
+            some -> {
+              var sent = some.subList(0, Math.min(2 * limit() + 1, some.size()));
+              answer.addAllConnections(sent);
+              if (sent.size() < some.size() && wants(some.get(sent.size()).getVerdict())) {
+                answer.setTruncated(true);
+              }
+            });
+  }
+
+  private static Stream<ObservedConnection> standing(Stream<ObservedConnection> sums) {
+    return sums.collect(Collectors.groupingBy(ConnectionFilter::ends)).values().stream()
+        .flatMap(same -> same.stream().filter(one -> !overruled(one, same)));
   }
 
   /** Merges the answers of members, and adds the options of the snapshot. */
@@ -83,23 +101,25 @@ public final class ConnectionFilter {
       add(sampling, answer.getSampling());
     }
     var shown =
-        byId.values().stream()
-            .collect(Collectors.groupingBy(ConnectionFilter::ends))
-            .values()
-            .stream()
-            .flatMap(same -> same.stream().filter(one -> !overruled(one, same)))
+        standing(byId.values().stream())
+            .filter(connection -> lastMillis(connection) >= millis(query.getSince()))
             .filter(connection -> wants(connection.getVerdict()))
             .sorted(NEWEST_FIRST)
             .toList();
     return ConnectionReport.newBuilder()
         .addAllConnections(shown.subList(0, Math.min(limit(), shown.size())))
-        .setTruncated(shown.size() > limit())
+        .setTruncated(
+            shown.size() > limit() || answers.stream().anyMatch(ConnectionReport::getTruncated))
         .setSampling(sampling)
         .build();
   }
 
   static long lastMillis(ObservedConnection connection) {
-    return connection.getLast().getSeconds() * 1_000 + connection.getLast().getNanos() / 1_000_000;
+    return millis(connection.getLast());
+  }
+
+  private static long millis(Timestamp time) {
+    return time.getSeconds() * 1_000 + time.getNanos() / 1_000_000;
   }
 
   private int limit() {
@@ -173,7 +193,19 @@ public final class ConnectionFilter {
     return same.stream()
         .filter(other -> other.getVerdict() != Verdict.WAITING)
         .anyMatch(
-            other -> step(other) > step(one) && lastMillis(other) >= lastMillis(one) - SAME_PACKET);
+            other ->
+                (step(other) > step(one) || repeats(one, other))
+                    && lastMillis(other) >= lastMillis(one) - SAME_PACKET);
+  }
+
+  /** Each switch on the way may accept a packet without a row. One such line is enough. */
+  private static boolean repeats(ObservedConnection one, ObservedConnection other) {
+    return one.getVerdict() == Verdict.ACCEPTED
+        && !one.hasRow()
+        && one.getCause().equals(other.getCause())
+        && (other.hasRow()
+            || (other.getId().compareTo(one.getId()) < 0
+                && lastMillis(one) >= lastMillis(other) - SAME_PACKET));
   }
 
   /**

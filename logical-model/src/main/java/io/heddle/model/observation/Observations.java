@@ -81,16 +81,16 @@ public final class Observations {
   /** Returns this member's part of a report, for {@link ConnectionFilter#merge}. */
   public ConnectionReport read(ConnectionFilter filter) {
     var report = ConnectionReport.newBuilder();
-    var copies = new ArrayList<List<ObservedConnection>>();
+    var copies = new ArrayList<ObservedConnection>();
     synchronized (this) {
       for (var sums : List.of(accepted, refused)) {
         sums.expire(clock.millis() - ObservationLimits.AGE.toMillis());
-        copies.add(sums.all());
+        copies.addAll(sums.all());
       }
       report.setSampling(counters.setEvicted(accepted.evicted() + refused.evicted()));
     }
     report.getSamplingBuilder().setOverRate(overRate.getAsLong());
-    copies.forEach(copy -> report.addAllConnections(filter.select(copy.stream())));
+    filter.select(copies, report);
     return report.build();
   }
 }

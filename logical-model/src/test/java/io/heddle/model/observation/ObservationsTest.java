@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.Timestamp;
 import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.net.AddressText;
@@ -174,6 +175,30 @@ class ObservationsTest {
     now = now.plusSeconds(10);
     sample(Cause.ALLOWED_FROM_PORT, "a1", 0, 22);
     assertEquals(1, read(all().addVerdicts(Verdict.ACCEPTED)).size());
+  }
+
+  @Test
+  void aScanDoesNotHideOlderAcceptedConnections() {
+    sample(Cause.UNFILTERED, "a1", 0, 80);
+    for (int port = 1; port <= 3; port++) {
+      sample(Cause.UNFILTERED, "a1", 0, port);
+      sample(Cause.DROPPED_TO_PORT, "a2", 0, port);
+    }
+    assertEquals(
+        List.of("a/vm1 > a/vm2:80 unfiltered  x1"),
+        read(all().addVerdicts(Verdict.ACCEPTED).setLimit(1)));
+  }
+
+  @Test
+  void aRoutedConnectionHasOneLineAndOldOnesCanBeLeftOut() {
+    sample(Cause.UNFILTERED, "a1", 0, 80);
+    sample(Cause.UNFILTERED, "a2", 0, 80);
+    assertEquals(List.of("a/vm1 > a/vm2:80 unfiltered  x1"), read(all()));
+
+    now = now.plusSeconds(1);
+    sample(Cause.UNFILTERED, "a1", 0, 81);
+    var since = Timestamp.newBuilder().setSeconds(now.getEpochSecond());
+    assertEquals(List.of("a/vm1 > a/vm2:81 unfiltered  x1"), read(all().setSince(since)));
   }
 
   @Test

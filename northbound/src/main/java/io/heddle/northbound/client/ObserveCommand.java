@@ -3,6 +3,7 @@ package io.heddle.northbound.client;
 import static io.heddle.v1.api.Stage.INSTALLED;
 
 import com.google.protobuf.Message;
+import com.google.protobuf.Timestamp;
 import io.heddle.model.Edit;
 import io.heddle.model.observation.ObservationLimits;
 import io.heddle.model.observation.ObservationOptions;
@@ -42,6 +43,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 final class ObserveCommand implements Callable<Integer> {
   private static final Duration INTERVAL = Duration.ofMillis(500);
+  private static final Duration MARGIN = Duration.ofSeconds(10);
   private static final Duration INSTALLING = Duration.ofSeconds(60);
 
   @ParentCommand private Heddlectl heddlectl;
@@ -185,15 +187,29 @@ final class ObserveCommand implements Callable<Integer> {
     long newest = report.getConnectionsCount() == 0 ? 0 : last(report.getConnections(0));
     all.getConnectionsList().stream().filter(c -> last(c) < newest).forEach(printed::add);
     var note = "";
-    for (report = all; !out.checkError(); report = client.connections(most)) {
+    for (report = all; !out.checkError(); report = client.connections(recent(most, report))) {
       if (!note.equals(ConnectionsView.sampling(report))) {
         note = ConnectionsView.sampling(report);
         notes.println(RowText.safe(note));
+      }
+      if (!report.equals(all)
+          && report.getTruncated()
+          && report.getConnectionsList().stream().noneMatch(printed::contains)) {
+        notes.println("Too many connections; some are left out. Use filters.");
       }
       print(report, printed, out);
       printed = sums(report);
       Thread.sleep(INTERVAL.toMillis());
     }
+  }
+
+  /** Asks only for news. The margin allows for the clocks of other members. */
+  private static ConnectionQuery recent(ConnectionQuery query, ConnectionReport before) {
+    if (before.getConnectionsCount() == 0) {
+      return query;
+    }
+    long since = before.getConnections(0).getLast().getSeconds() - MARGIN.toSeconds();
+    return query.toBuilder().setSince(Timestamp.newBuilder().setSeconds(since)).build();
   }
 
   private static long last(ObservedConnection connection) {

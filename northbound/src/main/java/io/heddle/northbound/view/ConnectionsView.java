@@ -4,6 +4,7 @@ import io.heddle.v1.ConnectionEnd;
 import io.heddle.v1.ConnectionReport;
 import io.heddle.v1.ObservedConnection;
 import io.heddle.v1.ObservedConnection.Verdict;
+import io.heddle.v1.Sampling;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -76,14 +77,24 @@ public final class ConnectionsView {
   /** What is missing in a report. */
   public static String losses(ConnectionReport report) {
     var sampling = report.getSampling();
-    return "Lost records: %d; packets over the rate: %d; evicted sums: %d.%s"
+    return "Lost records: %d; packets over the rate: %d; evicted sums: %d.%s%s"
         .formatted(
             sampling.getLost(),
             sampling.getOverRate(),
             sampling.getEvicted(),
+            caution(sampling),
             report.getSilentMembersCount() == 0
                 ? ""
                 : " No answer from " + String.join(", ", report.getSilentMembersList()) + ".");
+  }
+
+  private static String caution(Sampling sampling) {
+    if (sampling.getRecords() == 0) {
+      return " No sample has arrived yet; hosts must reach the UDP port ipfix.port (4739).";
+    }
+    return sampling.getOneIn() > 1 || sampling.getOverRate() + sampling.getLost() > 0
+        ? " An accepted connection may have been dropped later without a sample."
+        : "";
   }
 
   public static boolean isOn(ConnectionReport report) {
