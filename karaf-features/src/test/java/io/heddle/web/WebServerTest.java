@@ -156,7 +156,9 @@ class WebServerTest {
 
   @Test
   void dataNeedsTheRoleReadAndTheNamesOfClientsTheRoleAdmin() throws Exception {
-    store.commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(7).build())));
+    store
+        .commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(7).build())))
+        .join();
     commit(LogicalSwitch.newBuilder().setName("blue").build());
     var reader = BearerToken.generate("reader");
     var admin = BearerToken.generate("admin");
@@ -174,7 +176,9 @@ class WebServerTest {
 
   @Test
   void secretsAreHiddenEvenFromAdmins() throws IOException {
-    store.commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(7).build())));
+    store
+        .commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(7).build())))
+        .join();
     var peer = BgpPeer.newBuilder().setName("leaf").setAddress("192.0.2.254").setLocalAs(65000);
     commit(peer.setPassword("sesame-1").putExternalIds("api-token", "sesame=2").build());
     commit(peer.setPassword("sesame-3").putExternalIds("api-token", "sesame=4").build());

@@ -40,7 +40,9 @@ class ObservationsTest {
 
   ObservationsTest() {
     store.subscribe(names::committed);
-    store.commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(7).build())));
+    store
+        .commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(7).build())))
+        .join();
     commit(Edit.put(HOST, Chassis.newBuilder().setName("hv1").build()));
     for (var tenant : List.of("a", "b")) {
       commit(Edit.put(LogicalRouter.newBuilder().setName(tenant).build()));
