@@ -1,6 +1,7 @@
 package io.heddle.web;
 
 import com.google.protobuf.MapEntry;
+import io.heddle.model.RemoteChassis;
 import io.heddle.model.observation.RowNames;
 import io.heddle.model.schema.Column;
 import io.heddle.model.schema.Kind;
@@ -90,7 +91,7 @@ record RowData(
                 new Counter(
                     report.of(uuid).packets(),
                     report.of(uuid).replyPackets(),
-                    report.silent(sources.store().snapshot())));
+                    report.silent(RemoteChassis.others(sources.store().snapshot()))));
   }
 
   static Optional<Kind> kind(String name) {
