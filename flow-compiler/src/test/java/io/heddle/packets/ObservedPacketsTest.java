@@ -9,6 +9,7 @@ import com.google.common.collect.Sets;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress;
 import io.heddle.flow.Table;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.observation.Mark;
@@ -42,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class ObservedPacketsTest {
   private static final String FILES =
-      System.getProperty("observed.files", "observation,drop-samples,explanations-causes");
+      System.getProperty("observed.files", "observation,drop-samples,evpn.,explanations-causes");
 
   private static final String OPTION = " options.observe=true";
 
@@ -65,6 +66,17 @@ class ObservedPacketsTest {
             TestScene scene, TracedNetwork.Host host, int ofport, Packet packet, Trace trace) {
           traces.clear();
           traces.add(trace);
+        }
+
+        @Override
+        public void sentByVtep(
+            TestScene scene,
+            TracedNetwork.Host host,
+            IpAddress vtep,
+            int vni,
+            Packet packet,
+            Trace trace) {
+          sent(scene, host, 0, packet, trace);
         }
       };
 

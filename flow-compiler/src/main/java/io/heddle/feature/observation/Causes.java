@@ -27,6 +27,7 @@ final class Causes {
 
   static {
     drops(Cause.NO_PORT, Table.PHYSICAL_IN);
+    drops(Cause.UNKNOWN_VTEP, Table.VTEP_IN);
     drops(Cause.VLAN, Table.VLAN_IN, Table.VLAN_OUT);
     drops(
         Cause.SECURITY_OF_SENDER,

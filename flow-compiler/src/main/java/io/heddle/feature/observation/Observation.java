@@ -155,7 +155,7 @@ public final class Observation implements Feature {
 
   /** The registers of a {@link Mark} that are not set yet, or still are from the last datapath. */
   private static List<Field> unknown(Table table) {
-    if (table == Table.PHYSICAL_IN) {
+    if (table == Table.PHYSICAL_IN || table == Table.VTEP_IN) {
       return List.of(Field.DATAPATH, Field.OUTPORT);
     }
     boolean found = table.compareTo(Table.LOCATE) >= 0 && table.compareTo(Table.ROUTER_ERROR) < 0;

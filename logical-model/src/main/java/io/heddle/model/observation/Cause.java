@@ -45,6 +45,7 @@ public enum Cause {
   NO_PORT(0x58, Verdict.DROPPED, "the interface has no working port"),
   INVALID_FRAME(0x59, Verdict.DROPPED, "the switch does not admit such frames"),
   FUNCTION_DOWN(0x5a, Verdict.DROPPED, "the network function does not pass the packet"),
+  UNKNOWN_VTEP(0x5b, Verdict.DROPPED, "the sending VTEP has no route in a switch of this host"),
 
   DROPPED_FROM_PORT(0xc1, Verdict.DROPPED, "from-lport ACL", "no from-lport ACL matches"),
   REJECTED_FROM_PORT(0xc2, Verdict.REJECTED, "from-lport ACL"),
