@@ -1,7 +1,8 @@
 import { expect } from "@playwright/test";
 import { apply, nbctl, test } from "./demo";
 
-const PORTS = Number(process.env.HEDDLE_PAGE_PORTS ?? 25_000);
+/** The full size takes half a minute, so only `make test ALL=1` has it. */
+const PORTS = Number(process.env.ALL) ? 25_000 : 5000;
 
 /** A fifth of the ports is in one switch, and the others are in switches of 40. */
 function network(): object[] {

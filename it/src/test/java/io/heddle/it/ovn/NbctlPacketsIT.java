@@ -78,6 +78,7 @@ class NbctlPacketsIT {
           "nat-matches-stateless.packets",
           "nat-matches.packets",
           "nat-values.packets",
+          "observation.packets",
           "protocol-limits.packets",
           "qos-marks.packets",
           "qos.packets",

@@ -32,7 +32,7 @@ class ManualRowsTest {
   Stream<DynamicTest> pages() throws IOException {
     try (var pages = Files.list(PAGES)) {
       return Stream.concat(Stream.of(README), pages.sorted().toList().stream())
-          .filter(page -> !blocks(page).isEmpty())
+          .filter(page -> page.toString().endsWith(".md") && !blocks(page).isEmpty())
           .map(page -> DynamicTest.dynamicTest(page.getFileName().toString(), () -> write(page)));
     }
   }
