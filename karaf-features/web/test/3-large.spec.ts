@@ -25,7 +25,9 @@ function network(): object[] {
 
 test("a large network needs few elements, and a change appears at once", async ({ page }) => {
   const rows = network();
-  for (let i = 0; i < rows.length; i += 15_000) apply(rows.slice(i, i + 15_000));
+  // In parts, so that a busy machine checks the guards within the time limit of heddlectl.
+  const part = Math.ceil(rows.length / 4);
+  for (let i = 0; i < rows.length; i += part) apply(rows.slice(i, i + part));
   const timed = async (what: string, step: () => Promise<unknown>) => {
     const begun = Date.now();
     await step();
