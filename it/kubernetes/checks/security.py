@@ -20,7 +20,9 @@ class Security(unittest.TestCase):
         cases = [Case(OUT, "tcp", N1.addresses[0], port, {""}, more=CONNECT) for port in listening]
         detour = service(self, "detour", servers=[N1], port=6640)
         harmless = service(self, "harmless", servers=[N1])
-        targets = [(address, port) for address in addresses for port in (*listening, 6641, 6642, 8101, 9653, 9654, 50051)]
+        targets = [
+            (address, port) for address in addresses for port in (*listening, 6641, 6642, 8101, 9653, 9654, 50051)
+        ]
         targets += [(detour.addresses[family], 80) for family in FAMILIES]
         for pod in pods("a1 a2"):
             cases.append(Case(pod, "tcp", harmless.addresses[0], 80, {"n1"}))
