@@ -57,7 +57,15 @@ final class MacBindings implements Step {
       return;
     }
     if (change.after().isPresent()) {
-      unchecked.add(key(change.after().get()));
+      var key = key(change.after().get());
+      unchecked.add(key);
+      // The next round may already see a later address.
+      var mac = change.after().get().as(MacBinding.class).getMac();
+      network
+          .southbound()
+          .find(OvnNetwork.MAC_BINDING, key)
+          .filter(row -> row.text("mac").equals(mac))
+          .ifPresent(row -> addresses.agree(key, mac));
     } else {
       deletedAt = deleted.isEmpty() ? System.nanoTime() : deletedAt;
       deleted.add(key(change.before().orElseThrow()));
