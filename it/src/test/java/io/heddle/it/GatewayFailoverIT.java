@@ -28,16 +28,6 @@ class GatewayFailoverIT extends TwoGateways {
     inside.awaitReaches(OUTSIDE, Duration.ofSeconds(20));
   }
 
-  /** The port by which the physical network's switch sends packets for the router. */
-  private String learnedPort() {
-    return wires
-        .run("bridge", "fdb", "show", "br", "phys")
-        .lines()
-        .filter(line -> line.startsWith("02:00:00:00:01:02"))
-        .findFirst()
-        .orElse("none");
-  }
-
   @Test
   void theNextGatewayTakesOver() {
     survives(gw1::killVswitchd);

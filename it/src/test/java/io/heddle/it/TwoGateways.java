@@ -4,6 +4,8 @@ import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Vm;
 import io.heddle.model.Edit;
 import io.heddle.v1.GatewayChassis;
+import io.heddle.v1.MacBinding;
+import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 
 /**
@@ -54,8 +56,29 @@ abstract class TwoGateways extends LabTest {
     wires.vsctl("del-port", "tap-vm9");
     wires.run("ip", "link", "set", "tap-vm9", "master", "phys");
     northbound.awaitUp("p1");
-    inside.assertReaches(OUTSIDE);
+    // Until their sessions are up, the second gateway may take the first one for dead.
     awaitSessions(hv1, gw1, gw2);
+    Northbound.await(
+        "the first gateway to announce the router",
+        Duration.ofSeconds(60),
+        () -> learnedPort().contains(" to-" + gw1.name() + " "));
+    inside.assertReaches(OUTSIDE);
+    // Without a controller, the second gateway could not learn this address.
+    Northbound.await(
+        "the MAC binding",
+        Duration.ofSeconds(60),
+        () -> northbound.rows(MacBinding.class).stream().anyMatch(b -> b.getIp().equals(OUTSIDE)));
+    northbound.awaitInstalled();
+  }
+
+  /** The port by which the physical network's switch sends packets for the router. */
+  String learnedPort() {
+    return wires
+        .run("bridge", "fdb", "show", "br", "phys")
+        .lines()
+        .filter(line -> line.startsWith("02:00:00:00:01:02"))
+        .findFirst()
+        .orElse("none");
   }
 
   void gateway(String name, Host host, int priority) {
