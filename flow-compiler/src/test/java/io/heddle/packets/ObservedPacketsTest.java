@@ -43,7 +43,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class ObservedPacketsTest {
   private static final String FILES =
-      System.getProperty("observed.files", "observation,drop-samples,evpn.,explanations-causes");
+      System.getProperty(
+          "observed.files", "observation,drop-samples,evpn.,explanations-causes,ovn-dialect");
 
   private static final String OPTION = " options.observe=true";
 
@@ -54,6 +55,7 @@ class ObservedPacketsTest {
           Table.SWITCH_IN_ANSWER,
           Table.UPLINK,
           Table.RETURN,
+          Table.SWITCH_LINK,
           Table.REPLICATE,
           Table.DELIVER,
           Table.SWITCH_OUT_STATELESS);

@@ -73,6 +73,7 @@ final class Causes {
           Table.ROUTER_IN_ROUTING,
           Table.NEIGHBOUR,
           Table.SWITCH_IN_LOOKUP,
+          Table.REMOTE_OUT,
           Table.TUNNEL_ERROR);
 
   private Causes() {}
