@@ -1,6 +1,7 @@
 package io.heddle.northbound.client;
 
 import io.heddle.northbound.client.Heddlectl.FailedException;
+import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.MigrationText;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.migration.follower.OvnNetwork;

@@ -1,7 +1,11 @@
 package io.heddle.northbound.client;
 
 import io.grpc.StatusRuntimeException;
+import io.heddle.northbound.client.argument.ArgumentOrder;
+import io.heddle.northbound.client.argument.InvalidCommandLine;
+import io.heddle.northbound.client.argument.TlsOptions;
 import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.rowfile.FileText;
 import io.heddle.northbound.rowfile.RowFile.MalformedException;

@@ -2,6 +2,7 @@ package io.heddle.northbound.client;
 
 import com.google.gson.JsonArray;
 import io.heddle.model.schema.Kind;
+import io.heddle.northbound.client.argument.KindParameter;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.RowJson;

@@ -4,6 +4,7 @@ import io.heddle.model.migration.HostController;
 import io.heddle.model.net.Formats;
 import io.heddle.northbound.client.Heddlectl.FailedException;
 import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.v1.Format;
 import io.heddle.v1.api.MigratingHost;

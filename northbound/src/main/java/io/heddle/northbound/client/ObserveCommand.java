@@ -8,6 +8,7 @@ import io.heddle.model.Edit;
 import io.heddle.model.observation.ObservationLimits;
 import io.heddle.model.observation.ObservationOptions;
 import io.heddle.model.schema.Row;
+import io.heddle.northbound.client.argument.KindParameter;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.ConnectionsView;

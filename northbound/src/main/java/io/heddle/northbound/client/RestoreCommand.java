@@ -1,6 +1,7 @@
 package io.heddle.northbound.client;
 
 import io.heddle.northbound.client.Heddlectl.FailedException;
+import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.rowfile.UnusableFile;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,9 @@ package io.heddle.northbound.client;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.heddle.northbound.client.argument.SecondsParameter;
 import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.StatusText;
 import io.heddle.northbound.view.Terminal;

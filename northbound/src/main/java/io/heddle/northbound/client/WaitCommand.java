@@ -1,5 +1,7 @@
 package io.heddle.northbound.client;
 
+import io.heddle.northbound.client.argument.SecondsParameter;
+import io.heddle.northbound.client.argument.StageParameter;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.v1.api.Stage;
 import java.time.Duration;

@@ -3,6 +3,7 @@ package io.heddle.northbound.client;
 import com.google.protobuf.Message;
 import io.heddle.model.schema.Column;
 import io.heddle.model.schema.Kind;
+import io.heddle.northbound.client.argument.KindParameter;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.rowfile.KindNames;
 import io.heddle.v1.api.RowChange;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.access.BearerToken;
 import io.heddle.northbound.access.Role;
+import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.grpc.TestServer;
 import io.heddle.tls.Pki;
 import io.heddle.tls.Tls;

@@ -1,4 +1,4 @@
-package io.heddle.northbound.client;
+package io.heddle.northbound.client.argument;
 
 import io.heddle.v1.api.Stage;
 import java.util.Iterator;
@@ -8,11 +8,11 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Converts a stage on the command line. */
-final class StageParameter implements ITypeConverter<Stage>, Iterable<String> {
+public final class StageParameter implements ITypeConverter<Stage>, Iterable<String> {
   private static final List<Stage> STAGES =
       List.of(Stage.COMMITTED, Stage.COMPILED, Stage.INSTALLED);
 
-  StageParameter() {}
+  public StageParameter() {}
 
   @Override
   public Stage convert(String text) {

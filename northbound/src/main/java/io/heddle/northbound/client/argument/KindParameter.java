@@ -1,4 +1,4 @@
-package io.heddle.northbound.client;
+package io.heddle.northbound.client.argument;
 
 import io.grpc.StatusRuntimeException;
 import io.heddle.model.net.SimilarNames;
@@ -14,10 +14,10 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Converts a kind of row on the command line. */
-final class KindParameter implements ITypeConverter<Kind>, Iterable<String> {
+public final class KindParameter implements ITypeConverter<Kind>, Iterable<String> {
   private static final int UUID_LENGTH = 36;
 
-  KindParameter() {}
+  public KindParameter() {}
 
   @Override
   public Kind convert(String text) {
@@ -31,7 +31,7 @@ final class KindParameter implements ITypeConverter<Kind>, Iterable<String> {
   }
 
   /** Refers to a row by its name or its UUID. */
-  static RowRef row(Kind kind, String name) {
+  public static RowRef row(Kind kind, String name) {
     var row = RowRef.newBuilder().setKind(kind.name());
     return (isUuid(name) ? row.setUuid(name) : row.setName(name)).build();
   }
@@ -40,7 +40,7 @@ final class KindParameter implements ITypeConverter<Kind>, Iterable<String> {
    * The end of a message about a row that does not exist: the names of others that the user may
    * mean.
    */
-  static String similar(HeddleClient client, Kind kind, String name) {
+  public static String similar(HeddleClient client, Kind kind, String name) {
     if (isUuid(name)) {
       return "";
     }
@@ -52,7 +52,7 @@ final class KindParameter implements ITypeConverter<Kind>, Iterable<String> {
     }
   }
 
-  static boolean isUuid(String name) {
+  public static boolean isUuid(String name) {
     return name.length() == UUID_LENGTH && name.matches("[0-9a-fA-F-]+");
   }
 }

@@ -1,11 +1,11 @@
-package io.heddle.northbound.client;
+package io.heddle.northbound.client.argument;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
 /** Accepts the options of a command before it, too: {@code heddlectl --json list LogicalSwitch}. */
-final class ArgumentOrder {
+public final class ArgumentOrder {
   /** Options of all commands that have a value in the next word. */
   private static final Set<String> WITH_VALUE =
       Set.of("-s", "--server", "--token-file", "--ca", "--certificate", "--key", "--server-name");
@@ -13,7 +13,7 @@ final class ArgumentOrder {
   private ArgumentOrder() {}
 
   /** Moves the command to the front. All options may follow it. */
-  static List<String> commandFirst(List<String> words, Set<String> commands) {
+  public static List<String> commandFirst(List<String> words, Set<String> commands) {
     boolean afterOption = false;
     for (int i = 0; i < words.size(); i++) {
       var word = words.get(i);

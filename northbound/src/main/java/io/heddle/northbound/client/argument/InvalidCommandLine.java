@@ -1,4 +1,4 @@
-package io.heddle.northbound.client;
+package io.heddle.northbound.client.argument;
 
 import io.heddle.model.net.SimilarNames;
 import io.heddle.northbound.client.text.RowText;
@@ -16,7 +16,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
  * Explains an invalid command line in a few lines. The complete help, which lists all kinds of
  * rows, would push the error off the screen.
  */
-record InvalidCommandLine(Set<String> commands) implements IParameterExceptionHandler {
+public record InvalidCommandLine(Set<String> commands) implements IParameterExceptionHandler {
   /** Parts of the parser's messages, and the same in plain words. */
   private static final Map<Pattern, String> WORDS = new LinkedHashMap<>();
 

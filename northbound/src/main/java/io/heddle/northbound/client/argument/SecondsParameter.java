@@ -1,15 +1,15 @@
-package io.heddle.northbound.client;
+package io.heddle.northbound.client.argument;
 
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Converts a number of seconds on the command line. */
-final class SecondsParameter implements ITypeConverter<Duration> {
+public final class SecondsParameter implements ITypeConverter<Duration> {
   /** Longer durations, which mean "forever", exceed what Java's clock can count. */
   private static final long MOST = 1_000_000_000;
 
-  SecondsParameter() {}
+  public SecondsParameter() {}
 
   @Override
   public Duration convert(String text) {

@@ -1,4 +1,4 @@
-package io.heddle.northbound.client;
+package io.heddle.northbound.client.text;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -18,14 +18,14 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
 /** Error messages for users and exit codes for scripts. */
-final class ErrorMessages {
-  static final int REFUSED = 1;
-  static final int USAGE = 2;
-  static final int UNAVAILABLE = 3;
-  static final int NOT_FOUND = 4;
-  static final int TIMED_OUT = 5;
-  static final int NOT_READY = 6;
-  static final int CHANGES = 7;
+public final class ErrorMessages {
+  public static final int REFUSED = 1;
+  public static final int USAGE = 2;
+  public static final int UNAVAILABLE = 3;
+  public static final int NOT_FOUND = 4;
+  public static final int TIMED_OUT = 5;
+  public static final int NOT_READY = 6;
+  public static final int CHANGES = 7;
 
   private static final Pattern OPERATION =
       Pattern.compile("operations\\[(\\d+)](?:\\.put\\.row|\\.put|\\.delete)?\\.?(.*)");
@@ -35,7 +35,7 @@ final class ErrorMessages {
 
   private ErrorMessages() {}
 
-  static int exitCode(StatusRuntimeException failure) {
+  public static int exitCode(StatusRuntimeException failure) {
     return switch (failure.getStatus().getCode()) {
       case UNAVAILABLE -> UNAVAILABLE;
       case NOT_FOUND -> NOT_FOUND;
@@ -47,7 +47,8 @@ final class ErrorMessages {
   /**
    * @param labels the names of the transaction's operations in messages
    */
-  static List<String> lines(StatusRuntimeException failure, List<String> labels, String server) {
+  public static List<String> lines(
+      StatusRuntimeException failure, List<String> labels, String server) {
     var guards = detail(failure, AccessReport.class);
     if (guards.isPresent()) {
       return AccessView.lines(guards.get());

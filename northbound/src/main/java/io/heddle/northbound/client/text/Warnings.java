@@ -1,9 +1,8 @@
-package io.heddle.northbound.client;
+package io.heddle.northbound.client.text;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.heddle.northbound.client.connection.HeddleClient;
-import io.heddle.northbound.client.text.RowText;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.api.ProblemMessage;
 import io.heddle.v1.api.Stage;
@@ -14,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Warns the user about problems of the rows that were just written. */
-final class Warnings {
+public final class Warnings {
   /**
    * How long to wait for the compiler, which finds further problems, mostly within milliseconds. If
    * the commit took longer than this, the wait may take as long as the commit.
@@ -29,7 +28,7 @@ final class Warnings {
    * @param labels the names of the rows in messages, in the receipt's order
    * @param took how long the commit took
    */
-  static void print(
+  public static void print(
       HeddleClient client, Receipt receipt, List<String> labels, Duration took, PrintWriter err) {
     ofGuards(receipt, err);
     try {
@@ -51,7 +50,7 @@ final class Warnings {
   }
 
   /** Prints one line for each guard that warns about a commit. */
-  static void ofGuards(Receipt receipt, PrintWriter err) {
+  public static void ofGuards(Receipt receipt, PrintWriter err) {
     receipt.getWarningsList().forEach(warning -> err.println("warning: " + RowText.safe(warning)));
   }
 

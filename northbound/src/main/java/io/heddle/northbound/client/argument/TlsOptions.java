@@ -1,4 +1,4 @@
-package io.heddle.northbound.client;
+package io.heddle.northbound.client.argument;
 
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.tls.Tls;
@@ -14,7 +14,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 
 /** The TLS options. TLS needs all three files; without any of them the client uses plain TCP. */
-final class TlsOptions {
+public final class TlsOptions {
   @Option(
       names = "--ca",
       scope = ScopeType.INHERIT,
@@ -47,12 +47,12 @@ final class TlsOptions {
       description = "the name in the controller's certificate, if it is not HOST")
   private String serverName;
 
-  TlsOptions() {}
+  public TlsOptions() {}
 
   /**
    * @param token authenticates the client, in addition to its certificate
    */
-  HeddleClient connect(String server, Optional<String> token, CommandLine command) {
+  public HeddleClient connect(String server, Optional<String> token, CommandLine command) {
     if (Stream.of(ca, certificate, key).allMatch(String::isEmpty)) {
       return new HeddleClient(server, token);
     }
