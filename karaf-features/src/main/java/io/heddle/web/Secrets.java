@@ -1,5 +1,8 @@
 package io.heddle.web;
 
+import static io.heddle.model.schema.Secrets.HIDDEN;
+import static io.heddle.model.schema.Secrets.isSecret;
+
 import io.heddle.model.schema.Column;
 import io.heddle.v1.FieldDifference;
 import io.heddle.v1.RowDifference;
@@ -8,10 +11,9 @@ import java.util.regex.Pattern;
 
 /**
  * Keeps passwords and keys from the page, whatever the client's role, because screens are shared. A
- * value is secret if the name of its field, or its key in a map, says so.
+ * value is secret if the schema marks it, or if its field or map key has the name of a secret.
  */
 final class Secrets {
-  private static final String HIDDEN = "(hidden)";
   private static final Pattern SECRET =
       Pattern.compile("(?i)passw|passphrase|secret|psk|token|private[-_]key");
 
@@ -24,7 +26,9 @@ final class Secrets {
    */
   static String shown(Column column, String value) {
     var key = column.isMap() ? value.substring(0, value.indexOf('=') + 1) : "";
-    return SECRET.matcher(column.name() + " " + key).find() ? key + HIDDEN : value;
+    return isSecret(column) || SECRET.matcher(column.name() + " " + key).find()
+        ? key + HIDDEN
+        : value;
   }
 
   /** Returns a row's difference without secrets. It still shows that one has changed. */
