@@ -95,7 +95,7 @@ public final class Explainer {
 
   private record Route(PortEnd.Held source, IpAddress destination) {}
 
-  /** The packet has reached a remote chassis or a VTEP, whose flows Heddle does not know. */
+  /** The packet has reached a remote chassis or a VTEP. Heddle does not know the flows there. */
   private static final class Departure extends Exception {
     Departure(String sentence) {
       super(sentence);

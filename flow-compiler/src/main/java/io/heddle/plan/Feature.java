@@ -55,7 +55,7 @@ public interface Feature {
       return new Rule<>(domain, emitter);
     }
 
-    /** Returns a rule whose output passes the finishers. */
+    /** Returns a rule that hands this rule's output to the finishers. */
     public Rule<K> finishedBy(List<Finisher> finishers) {
       return new Rule<>(
           domain,

@@ -24,7 +24,7 @@ public final class Presence {
   /** Further layers that a chassis needs. */
   public static final Relation<UUID, Layer> LAYERS = Relation.union("LAYERS_OF_CHASSIS");
 
-  /** Further switches whose flows each chassis in a domain needs. */
+  /** Each chassis in a domain also needs the flows of these switches. */
   public static final Relation<Layer, UUID> DOMAIN_SWITCHES = Relation.union("SWITCHES_OF_DOMAINS");
 
   /** Further layers that these chassis need. */

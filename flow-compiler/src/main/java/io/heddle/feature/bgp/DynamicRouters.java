@@ -150,7 +150,7 @@ final class DynamicRouters {
   /** An exit with the chassis that packets pass it on. */
   record Entrance(RouterPort port, UUID chassis) {}
 
-  /** The exits whose chassis has the physical network and has not failed. */
+  /** The exits on working chassis that have the physical network. */
   record EntrancesOf(UUID router) implements Query<List<Entrance>> {
     @Override
     public List<Entrance> answer(Reads network) {

@@ -36,7 +36,7 @@ final class DirectLinks {
   private DirectLinks() {}
 
   /**
-   * The router whose packets a switch port of type localnet carries, if it exists. While the
+   * The router that sends packets through a switch port of type localnet, if it exists. While the
    * network requires IPsec there is none, because only tunnels are encrypted.
    */
   record CarriedRouter(UUID port) implements Query<Optional<UUID>> {

@@ -54,7 +54,7 @@ import java.util.UUID;
 
 /**
  * Joins a switch with the machines behind the VTEPs of a VXLAN fabric. Each host sends to the VTEPs
- * itself: to the one whose route has a frame's destination, or else to all that want floods.
+ * itself: to the VTEP that announces a frame's destination, or else to all VTEPs that want floods.
  *
  * <p>To the switch, the fabric is one port without connection tracking, and to the tables of
  * tunnels it is one more chassis. So access rules and the MTU apply as usual. Hosts accept frames

@@ -54,7 +54,7 @@ public final class EvpnRouting implements Feature {
         Rule.forEach(Domain.keys(EvpnSwitches.CONNECTED), EvpnRouting::report));
   }
 
-  /** A router's port in a switch whose VNI is for routers. */
+  /** A router's port in a switch with a VNI for routers. */
   public record Exit(RouterPort port, UUID logicalSwitch) {
     /**
      * The hosts that should get the packets for a network.

@@ -183,7 +183,7 @@ public final class LearnedRoutes implements Feature {
     return network.ask(new Gateways.Active(hop.port().uuid()));
   }
 
-  /** The next hops whose ports work, in a fixed order. */
+  /** The next hops behind working ports, in a fixed order. */
   private static List<Hop.Out> hops(LearnedNextHops row, Reads network) {
     var router = UUID.fromString(row.getLogicalRouter());
     var hops = new ArrayList<Hop.Out>();
