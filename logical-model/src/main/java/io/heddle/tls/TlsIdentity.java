@@ -155,7 +155,8 @@ record TlsIdentity(SSLContext context, X509Certificate certificate) {
     var keys = KeyStore.getInstance("PKCS12");
     keys.load(null, null);
     keys.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
-    var own = KeyManagerFactory.getInstance("PKIX");
+    // This key manager keeps the decrypted key; "PKIX" would decrypt it for each handshake.
+    var own = KeyManagerFactory.getInstance("SunX509");
     own.init(keys, NO_PASSWORD);
 
     var trusted = KeyStore.getInstance("PKCS12");
