@@ -58,7 +58,7 @@ class BgpClusterIT {
       try (var frr = new Frr(spine, FRR)) {
         cluster.start(ThreeControllers.NAMES);
         eventually(
-            "format version 7",
+            "format version 8",
             () -> cluster.northbound("m1").rows(ClusterVersion.class).size() == 1);
         cluster
             .northbound("m1")

@@ -23,7 +23,7 @@ import java.util.Optional;
  */
 public record FormatVersion(int version, String schema) {
   /** The format version of this build. */
-  public static final int VERSION = 7;
+  public static final int VERSION = 8;
 
   /** From this version on, {@code starts_false} fields of new rows are explicitly false. */
   static final int STARTING_FALSE = 2;
@@ -140,6 +140,12 @@ public record FormatVersion(int version, String schema) {
 
   /** The first version that has {@link io.heddle.v1.BgpPeer} rows and learned routes. */
   public static final int BGP = 7;
+
+  /**
+   * From this version on, members confirm the packet-ins that they answer, and report which hosts
+   * they can serve.
+   */
+  public static final int DEPUTIES = 8;
 
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
