@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.flatMapping;
 import static java.util.stream.Collectors.partitioningBy;
 import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.common.collect.Sets;
 import io.heddle.flow.Action;
@@ -93,10 +94,17 @@ class ObservedPacketsTest {
                 steps.size() >= 2
                     && steps.get(steps.size() - 1) instanceof Trace.Resubmitted to
                     && to.table() == Table.OBSERVE
-                    && (!sampled || to.steps().size() > 1))
+                    && (!sampled || takesSample(to)))
         .map(steps -> ((Action.Load) ((Trace.Changed) steps.get(0)).action()).value().low())
         .map(source -> Mark.read(source, 0).orElseThrow())
         .toList();
+  }
+
+  private static boolean takesSample(Trace.Resubmitted to) {
+    return to.steps().stream()
+        .flatMap(step -> step instanceof Trace.Looked in ? in.hit().stream() : Stream.empty())
+        .flatMap(hit -> hit.actions().stream())
+        .anyMatch(Action.Sample.class::isInstance);
   }
 
   private List<String> samples(TestScene scene, String send) {
@@ -143,6 +151,32 @@ class ObservedPacketsTest {
             List.of(sent, "unknown-mac"),
             List.of()),
         sends.stream().map(send -> samples(scene, send)).toList());
+  }
+
+  @Test
+  void theDropsOfAHealthyNetworkAreNotSampled() throws IOException {
+    var scene = new TestScene(new MemoryStore(), witness);
+    build(scene, OPTION);
+    var bfd = " ip 169.254.1.1 > 169.254.1.0 udp 49152 > 3784";
+    var linkLocal = "send a eth 0a:0a > 33:33:00:00:00:02 ip6 fe80::1 > ";
+    var solicitation = "send a eth 0a:0a > 33:33:ff:00:00:01 ip6 %s > ff02::1:ff00:1 icmp solicit ";
+    for (var send :
+        List.of(
+            "send b eth 0a:0b > 0a:fe:40:00:40:02" + bfd,
+            "send b eth 0a:0b > 0a:fe:88:00:60:02" + bfd,
+            linkLocal + "ff02::2 icmp type 133 data 00000000",
+            linkLocal + "ff02::16 icmp type 143 data 00000000",
+            solicitation.formatted("::") + "fe80::1 bare")) {
+      assertEquals(List.of(), samples(scene, send), send);
+      assertFalse(marks(traces.get(0), false).isEmpty(), send);
+    }
+    for (var forged :
+        List.of(
+            "send a eth 0a:0a > 0a:0b" + bfd,
+            linkLocal + "ff02::1 icmp type 134 data 00000000",
+            solicitation.formatted("fd00::9") + "fd00::1")) {
+      assertEquals(List.of("security-of-sender"), samples(scene, forged), forged);
+    }
   }
 
   @Test

@@ -114,6 +114,7 @@ public final class Observation implements Feature {
     }
     var layer = new Layer.Pipeline();
     Causes.withoutMissFlow().forEach(table -> out.flow(layer, Flow.dropOnMiss(table)));
+    Housekeeping.flows().forEach(flow -> out.flow(layer, flow));
     var options = network.ask(new Options());
     for (int share = 0; options.everywhere() && share < SampleFlows.SHARES; share++) {
       var some = Match.ALL.and(Field.DATAPATH, Bits.of(share), SampleFlows.SHARED_BY);

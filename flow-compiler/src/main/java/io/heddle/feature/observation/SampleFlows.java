@@ -30,8 +30,10 @@ final class SampleFlows {
 
   static final int SHARES = 4;
 
+  static final int PRIORITY = 100;
+  static final Bits GROUP_BIT = Bits.of(0x0100_0000_0000L);
+
   private static final int ALL_PACKETS = 0xffff;
-  private static final Bits GROUP_BIT = Bits.of(0x0100_0000_0000L);
   private static final Bits TRACKED = Bits.of(ConnectionState.TRACKED.bit());
   private static final Bits NEW = TRACKED.or(Bits.of(ConnectionState.NEW.bit()));
   private static final Bits SYN = Bits.of(0x02);
@@ -70,7 +72,8 @@ final class SampleFlows {
       var here = datapaths.and(Field.INPORT, Bits.of(port), SHARED_BY);
       for (var samples : Samples.values()) {
         var actions = actions(samples, share * SHARES + port, options);
-        matches(samples, here).forEach(m -> flows.add(Flow.of(Table.OBSERVE, 100, m, actions)));
+        matches(samples, here)
+            .forEach(m -> flows.add(Flow.of(Table.OBSERVE, PRIORITY, m, actions)));
       }
     }
     return flows;
@@ -95,7 +98,8 @@ final class SampleFlows {
     };
   }
 
-  private static Match in(Cause.Group group, Match match) {
+  /** Restricts a match to the copies with a cause of this group. */
+  static Match in(Cause.Group group, Match match) {
     return match.and(
         Field.ETH_SRC,
         Bits.of(group.bits()).shiftLeft(Mark.CAUSE_AT),
