@@ -4,15 +4,11 @@ import io.heddle.model.Store;
 import io.heddle.model.Store.UnavailableException;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
+import io.heddle.northbound.rowfile.PrivateFile;
 import io.heddle.northbound.rowfile.UnusableFile;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import org.apache.karaf.shell.api.action.Argument;
@@ -57,22 +53,11 @@ public final class Backup extends HeddleCommand {
     var store = service(Store.class);
     var snapshot = staleOk ? store.snapshot() : fresh(store);
     var target = Path.of(file).toAbsolutePath();
-    // Writes a temporary file first, so that the target never contains a partial backup.
-    var next = target.resolveSibling(target.getFileName() + ".new");
-    try (var channel =
-        FileChannel.open(
-            next,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
-      var out = new BufferedOutputStream(Channels.newOutputStream(channel));
-      SnapshotFile.write(snapshot, out);
-      out.flush();
-      channel.force(true);
+    try {
+      PrivateFile.write(target, out -> SnapshotFile.write(snapshot, out));
     } catch (IOException e) {
       throw new IllegalArgumentException(UnusableFile.unwritable(target, e), e);
     }
-    Files.move(next, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     session.getConsole().printf("Wrote revision %d to %s.%n", snapshot.revision(), target);
   }
 

@@ -1,11 +1,11 @@
 package io.heddle.console;
 
+import io.heddle.northbound.rowfile.PrivateFile;
 import io.heddle.northbound.rowfile.UnusableFile;
 import io.heddle.northbound.view.PlanView;
 import io.heddle.northbound.view.RowJson;
 import io.heddle.northbound.view.Terminal;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +62,7 @@ public final class PlanCommand extends QueryCommand {
     var planned = ConsoleChanges.plan(this, ConsoleChanges.read(file, prune, owner));
     if (!out.isEmpty()) {
       try {
-        Files.writeString(Path.of(out), RowJson.file(planned.saved()));
+        PrivateFile.write(Path.of(out), RowJson.file(planned.saved()));
       } catch (IOException e) {
         throw new IllegalArgumentException(UnusableFile.unwritable(Path.of(out), e), e);
       }

@@ -7,6 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -80,12 +81,20 @@ final class DataFolder implements AutoCloseable {
     return path.resolve("console");
   }
 
-  /** Empties {@code run}, because a killed container may leave an incomplete bundle cache. */
+  /**
+   * Empties {@code run}, because a killed container may leave an incomplete bundle cache. Closes
+   * the folders that may have secrets to other users, because the data folder itself may be open to
+   * them, and older versions created files that all can read.
+   */
   void renew() throws StartFailure {
     try {
       delete(run());
+      restrict(Files.createDirectories(run()));
+      restrict(Files.createDirectories(log()));
+      if (Files.isDirectory(path.resolve("store"))) {
+        restrict(path.resolve("store"));
+      }
       Files.createDirectories(run().resolve("tmp"));
-      Files.createDirectories(log());
     } catch (IOException e) {
       throw new StartFailure("the data folder " + path + " cannot be written: " + reason(e));
     }
@@ -155,8 +164,16 @@ final class DataFolder implements AutoCloseable {
 
   private static void create(Path path) throws IOException {
     if (!Files.isDirectory(path)) {
-      Files.createDirectories(path);
-      Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
+      restrict(Files.createDirectories(path));
+    }
+  }
+
+  private static void restrict(Path folder) throws IOException {
+    try {
+      Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
+    } catch (FileSystemException e) {
+      // A mounted volume may belong to another user. The umask still protects new files.
+      System.err.println("Heddle cannot close a folder to other users: " + reason(e));
     }
   }
 

@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -201,5 +202,20 @@ class LauncherTest {
     ConsoleKeys.ensure(console);
     assertEquals(key, Files.readString(console.resolve("key")));
     assertEquals("someone=AAAA,ssh\n", Files.readString(console.resolve("keys.properties")));
+  }
+
+  @Test
+  void rowsAndLogsOfAnOlderVersionAreClosedToOtherUsers() throws Exception {
+    var open = PosixFilePermissions.fromString("rwxr-xr-x");
+    try (var data = DataFolder.take(Files.setPosixFilePermissions(folder, open))) {
+      for (var name : List.of("store", "log")) {
+        Files.setPosixFilePermissions(Files.createDirectory(folder.resolve(name)), open);
+      }
+      data.renew();
+      for (var name : List.of("store", "log", "run")) {
+        var mode = Files.getPosixFilePermissions(folder.resolve(name));
+        assertEquals("rwx------", PosixFilePermissions.toString(mode), name);
+      }
+    }
   }
 }

@@ -2,14 +2,14 @@ package io.heddle.northbound.client;
 
 import io.heddle.northbound.client.Heddlectl.FailedException;
 import io.heddle.northbound.client.text.ErrorMessages;
+import io.heddle.northbound.rowfile.PrivateFile;
 import io.heddle.northbound.rowfile.UnusableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 
-/** A file that a command writes. An old one is replaced only by a complete one. */
+/** A {@link PrivateFile} that a command writes. Failures end the command. */
 record OutputFile(Path file) {
   OutputFile {
     if (Files.isDirectory(file)) {
@@ -19,22 +19,10 @@ record OutputFile(Path file) {
   }
 
   void write(byte[] content) {
-    var next = file.toAbsolutePath().resolveSibling(file.getFileName() + ".new");
     try {
-      Files.write(next, content);
-      Files.move(next, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+      PrivateFile.write(file, out -> out.write(content));
     } catch (IOException e) {
-      delete(next);
       throw new FailedException(ErrorMessages.USAGE, List.of(UnusableFile.unwritable(file, e)));
-    }
-  }
-
-  private static void delete(Path unfinished) {
-    try {
-      Files.deleteIfExists(unfinished);
-    } catch (IOException e) {
-      // The folder is unusable, which the command reports.
-      return;
     }
   }
 }

@@ -4,6 +4,7 @@ import io.grpc.StatusRuntimeException;
 import io.heddle.northbound.client.Heddlectl.FailedException;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.RowText;
+import io.heddle.northbound.rowfile.PrivateFile;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.northbound.rowfile.UnusableFile;
 import io.heddle.northbound.view.PlanView;
@@ -14,7 +15,6 @@ import io.heddle.v1.Transaction;
 import io.heddle.v1.api.PlanRequest;
 import io.heddle.v1.api.PlanResponse;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -77,7 +77,7 @@ final class PlanCommand implements Callable<Integer> {
 
   private static void save(Transaction saved, Path path) {
     try {
-      Files.writeString(path, RowJson.file(saved));
+      PrivateFile.write(path, RowJson.file(saved));
     } catch (IOException e) {
       throw new FailedException(ErrorMessages.USAGE, List.of(UnusableFile.unwritable(path, e)));
     }
