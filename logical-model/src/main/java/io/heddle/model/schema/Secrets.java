@@ -1,6 +1,10 @@
 package io.heddle.model.schema;
 
+import com.google.protobuf.Any;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.heddle.v1.Transaction;
+import java.util.UUID;
 
 /** Hides the fields that have the option {@code secret}. */
 public final class Secrets {
@@ -24,5 +28,39 @@ public final class Secrets {
         .filter(column -> isSecret(column) && !column.isDefault(row))
         .forEach(column -> column.write(shown, HIDDEN));
     return shown.build();
+  }
+
+  /**
+   * Returns the transaction with random values in place of its secrets, so that its result does not
+   * reveal whether they equal the stored ones. Invalid values stay, because they are refused
+   * anyway.
+   */
+  public static Transaction randomIn(Transaction transaction) {
+    var blind = transaction.toBuilder();
+    for (int i = 0; i < blind.getOperationsCount(); i++) {
+      var packed = blind.getOperations(i).getPut().getRow();
+      var kind = Schema.rows().kind(packed).filter(Secrets::anyIn);
+      if (kind.isPresent()) {
+        blind.getOperationsBuilder(i).getPutBuilder().setRow(randomIn(kind.get(), packed));
+      }
+    }
+    return blind.build();
+  }
+
+  private static Any randomIn(Kind kind, Any packed) {
+    try {
+      var row = kind.parse(packed);
+      var blind = row.toBuilder();
+      var invalid =
+          FieldRules.faults(kind, row, FormatVersion.VERSION).stream()
+              .flatMap(fault -> fault.column().stream())
+              .toList();
+      kind.columns().stream()
+          .filter(column -> isSecret(column) && !column.isDefault(row) && !invalid.contains(column))
+          .forEach(column -> column.write(blind, UUID.randomUUID().toString()));
+      return Any.pack(blind.build());
+    } catch (InvalidProtocolBufferException refusedLater) {
+      return packed;
+    }
   }
 }

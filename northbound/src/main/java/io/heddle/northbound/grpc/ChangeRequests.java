@@ -5,6 +5,7 @@ import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Store;
 import io.heddle.model.change.PastChanges;
 import io.heddle.model.change.Planner;
+import io.heddle.model.schema.Secrets;
 import io.heddle.northbound.access.EndpointClient;
 import io.heddle.northbound.access.Role;
 import io.heddle.v1.Difference;
@@ -61,7 +62,8 @@ final class ChangeRequests {
   /**
    * @param cancelled whether the client has given up
    */
-  CompletableFuture<PlanResponse> plan(PlanRequest request, BooleanSupplier cancelled) {
+  CompletableFuture<PlanResponse> plan(
+      PlanRequest request, EndpointClient caller, BooleanSupplier cancelled) {
     var refusal = commits.refusal(request.getTransaction());
     if (refusal.isPresent()) {
       throw refusal.get();
@@ -72,13 +74,18 @@ final class ChangeRequests {
           if (cancelled.getAsBoolean()) {
             throw GrpcErrors.plain(Code.CANCELLED, "the client has cancelled the call");
           }
-          return plan(request, past.snapshot().revision());
+          return plan(request, caller.hasRole(Role.WRITE), past.snapshot().revision());
         });
   }
 
-  private PlanResponse plan(PlanRequest request, long revision) {
+  /**
+   * @param seesSecrets otherwise each secret counts as changed, so that plans cannot try passwords
+   */
+  private PlanResponse plan(PlanRequest request, boolean seesSecrets, long revision) {
+    var asked = request.getTransaction();
     try {
-      var planned = planner.plan(request.getTransaction(), revision);
+      var tried = planner.plan(seesSecrets ? asked : Secrets.randomIn(asked), revision);
+      var planned = new Planner.Planned(tried.plan(), asked, tried.receipt());
       var response = PlanResponse.newBuilder().setPlan(planned.plan());
       return (request.getSave() ? response.setSaved(planned.saved()) : response).build();
     } catch (Planner.RefusedException refused) {

@@ -100,7 +100,8 @@ final class NorthboundService extends NorthboundGrpc.NorthboundImplBase {
 
   @Override
   public void plan(PlanRequest request, StreamObserver<PlanResponse> client) {
-    answerLater(client, () -> changes.plan(request, cancellable(client)::isCancelled));
+    answerLater(
+        client, () -> changes.plan(request, Caller.current(), cancellable(client)::isCancelled));
   }
 
   @Override
