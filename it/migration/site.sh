@@ -40,17 +40,6 @@ start_central() {
     --unixctl="$folder/northd.ctl" --log-file="$folder/northd.log"
 }
 
-# After any change, also of a host's interfaces, the revalidator updates the cached flows one by one. A packet that passes
-# meanwhile can be lost, with either controller. Here it waits instead, so that only faults of the move itself lose packets.
-favour_revalidator() { # HOST
-  local pid thread processors
-  pid=$(cat "$LAB_RUN/$LAB_PREFIX/hosts/$1/run/ovs-vswitchd.pid")
-  thread=$(ps -L -o tid=,comm= "$pid" | awk '/revalidator/ {print $1}')
-  read -ra processors < <(python3 -c 'import os; print(*os.sched_getaffinity(0))')
-  taskset --all-tasks --pid --cpu-list "${processors[${1#hv} % ${#processors[@]}]}" "$pid" >/dev/null
-  chrt --fifo --pid 1 "$thread" 2>/dev/null || renice --priority -20 "$thread" >/dev/null 2>&1 || true
-}
-
 start_host() { # NUMBER
   local host=hv$1 type=netdev options=()
   [ "$host" != "$kernel" ] || { type=system && options=(--kernel); }
@@ -69,7 +58,7 @@ start_host() { # NUMBER
     "$lab" exec "$host" sh -c 'renice -n -20 -p $(grep -l revalidator /proc/*/task/*/comm | cut -d / -f 5)
       ovs-appctl vlog/set bridge:warn'
   else
-    favour_revalidator "$host"
+    "$lab" steady "$host"
   fi
   on "$host" 'systemctl start ovn-controller'
 }

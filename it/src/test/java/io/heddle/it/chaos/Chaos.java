@@ -3,7 +3,6 @@ package io.heddle.it.chaos;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.heddle.compiler.Network;
@@ -20,7 +19,6 @@ import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Operation;
 import io.heddle.v1.SnapshotRecord;
-import io.heddle.v1.api.LostConnections;
 import io.heddle.v1.api.NorthboundGrpc;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -52,6 +50,7 @@ import java.util.regex.Pattern;
  */
 final class Chaos implements AutoCloseable {
   private static final int CLIENTS = 4;
+  private static final Duration LONGEST_PAUSE = Duration.ofMillis(60);
   private static final int SPREAD_MILLIS = 5_000;
   private static final int LONGEST_CALM_MILLIS = 3_000;
 
@@ -96,10 +95,7 @@ final class Chaos implements AutoCloseable {
     this.cluster = new LabCluster(logs);
     this.shared =
         new RegisterAppender.Shared(
-            cluster.addresses(),
-            LabCluster.PORTS.grpc(),
-            LabCluster.BOUND,
-            longRun ? BALLAST_BYTES : 0);
+            LabCluster.NAMES, cluster::connect, LONGEST_PAUSE, longRun ? BALLAST_BYTES : 0);
     this.watcher = new RegisterWatcher(shared, seed);
   }
 
@@ -132,22 +128,13 @@ final class Chaos implements AutoCloseable {
 
   private void begin() {
     cluster.start();
-    var operations = new ArrayList<Operation>();
-    operations.add(Edit.put(LogicalSwitch.newBuilder().setName("net").build()));
-    for (int i = 0; i < LabCluster.BOUND; i++) {
-      operations.add(Edit.put(RegisterAppender.port(i, i)));
-    }
-    Northbound.await("the network to be committed", NEVER, () -> commit(operations));
+    Northbound.await("the network to be committed", NEVER, () -> commit(Registers.rows()));
     cluster.addHosts();
     tell("all is there; seed " + seed);
   }
 
   private boolean commit(List<Operation> operations) {
-    var channel =
-        ManagedChannelBuilder.forAddress(cluster.addresses().get("m1"), LabCluster.PORTS.grpc())
-            .usePlaintext()
-            .intercept(new LostConnections())
-            .build();
+    var channel = cluster.connect("m1");
     try {
       var api = NorthboundGrpc.newBlockingStub(channel).withDeadlineAfter(20, TimeUnit.SECONDS);
       return api.commit(Edit.transaction(operations)).getRevision() > 0;
@@ -166,7 +153,7 @@ final class Chaos implements AutoCloseable {
     var threads = Executors.newFixedThreadPool(CLIENTS);
     var clients = new ArrayList<Future<?>>();
     for (int i = 0; i < CLIENTS; i++) {
-      clients.add(threads.submit(new RegisterAppender(shared, random.nextLong())));
+      clients.add(threads.submit(new RegisterAppender(shared, shared.members, random.nextLong())));
     }
     try {
       long end = System.nanoTime() + length.toNanos();

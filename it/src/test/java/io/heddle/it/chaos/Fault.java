@@ -139,12 +139,12 @@ sealed interface Fault {
   record FullDisk(String member, int left) implements Fault {
     @Override
     public void begin(LabCluster cluster) {
-      cluster.fill(member, left);
+      cluster.machine(member).fillDisk(left);
     }
 
     @Override
     public void end(LabCluster cluster) {
-      cluster.empty(member);
+      cluster.machine(member).freeDisk();
       var restart = new Kill(List.of(member));
       restart.begin(cluster);
       restart.end(cluster);

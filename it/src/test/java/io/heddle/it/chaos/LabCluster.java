@@ -16,16 +16,14 @@ import io.heddle.v1.api.BackupRequest;
 import io.heddle.v1.api.ClusterGrpc;
 import io.heddle.v1.api.GetMembersRequest;
 import io.heddle.v1.api.GetMembersResponse;
+import io.heddle.v1.api.LostConnections;
 import io.heddle.v1.api.MemberStatus;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,9 +37,6 @@ final class LabCluster implements AutoCloseable {
   static final List<String> NAMES = List.of("m1", "m2", "m3");
   static final Ports PORTS = new Ports(6653, 6640, 50051, 6641, 6642);
 
-  /** Logical ports that are bound on hosts, two on each. */
-  static final int BOUND = 4;
-
   private static final int RAFT_PORT = 6646;
 
   /** The library starts a new log file only if there is space for three. */
@@ -54,7 +49,6 @@ final class LabCluster implements AutoCloseable {
   private static final long STANDSTILL_MILLIS = 120_000;
 
   private static final long PATIENCE_SECONDS = 20;
-  private static final int BLOCK = 1 << 20;
 
   private final Lab lab = Lab.up(PORTS.ovsdb());
   private final Map<String, Machine> machines = new TreeMap<>();
@@ -105,35 +99,21 @@ final class LabCluster implements AutoCloseable {
     var managers = new ArrayList<String>();
     addresses.values().forEach(a -> managers.addAll(List.of("--manager", "tcp:" + a + ":6640")));
     for (int h = 0; h < 2; h++) {
-      var host = lab.host("hv" + h, "192.0.2." + (h + 1), managers.toArray(String[]::new));
-      hosts.add(host);
-      for (int i = 0; i < 2; i++) {
-        var name = "if" + i;
-        host.vsctl(
-            "--timeout=60",
-            "wait-until",
-            "Bridge",
-            "br-int",
-            "--",
-            "add-port",
-            "br-int",
-            name,
-            "--",
-            "set",
-            "Interface",
-            name,
-            "type=internal",
-            "external_ids:iface-id=p" + (2 * h + i));
-      }
+      hosts.add(lab.host("hv" + h, "192.0.2." + (h + 1), managers.toArray(String[]::new)));
     }
+    Registers.bind(hosts.get(0), hosts.get(1));
   }
 
   List<Host> hosts() {
     return hosts;
   }
 
-  Map<String, String> addresses() {
-    return addresses;
+  /** A new channel to a member. */
+  ManagedChannel connect(String name) {
+    return ManagedChannelBuilder.forAddress(addresses.get(name), PORTS.grpc())
+        .usePlaintext()
+        .intercept(new LostConnections())
+        .build();
   }
 
   Machine machine(String name) {
@@ -205,39 +185,11 @@ final class LabCluster implements AutoCloseable {
     }
   }
 
-  /** Fills the member's disk until at most this many bytes are free. */
-  void fill(String name, int left) {
-    var block = ByteBuffer.allocate(BLOCK);
-    try (var filler =
-        FileChannel.open(filler(name), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      var store = Files.getFileStore(disks.get(name));
-      for (long room = store.getUsableSpace(); room > left; room = store.getUsableSpace()) {
-        block.clear().limit((int) Math.min(BLOCK, room - left));
-        filler.write(block);
-      }
-    } catch (IOException full) {
-      // The disk is full, as intended: the member has written in the meantime.
-    }
-  }
-
-  private Path filler(String name) {
-    return disks.get(name).resolve("filler");
-  }
-
   /** Bytes used on a member's disk, which must not be filled at the time. */
   long used(String name) {
     try {
       var store = Files.getFileStore(disks.get(name));
       return store.getTotalSpace() - store.getUsableSpace();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /** Frees the space again. */
-  void empty(String name) {
-    try {
-      Files.deleteIfExists(filler(name));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

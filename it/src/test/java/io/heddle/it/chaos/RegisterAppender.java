@@ -2,7 +2,6 @@ package io.heddle.it.chaos;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.heddle.it.chaos.OperationHistory.Append;
@@ -21,8 +20,8 @@ import io.heddle.v1.RowVersion;
 import io.heddle.v1.Transaction;
 import io.heddle.v1.api.Filter;
 import io.heddle.v1.api.ListRequest;
-import io.heddle.v1.api.LostConnections;
 import io.heddle.v1.api.NorthboundGrpc;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -34,6 +33,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -53,7 +53,6 @@ final class RegisterAppender implements Runnable {
 
   private static final int TRIES = 4;
   private static final long DEADLINE_SECONDS = 8;
-  private static final int LONGEST_PAUSE_MILLIS = 60;
 
   /** Fills one text to its maximum length, together with the suffix written after it. */
   private static final String BALLAST = "ballast ".repeat(30);
@@ -61,24 +60,27 @@ final class RegisterAppender implements Runnable {
   /** State shared by all clients. */
   static final class Shared {
     final OperationHistory history = new OperationHistory();
-    final Map<String, String> addresses;
-    final int port;
-    final int ports;
+    final List<String> members;
+    final Function<String, ManagedChannel> connect;
+    final Duration longestPause;
     final int ballast;
     private final AtomicInteger values = new AtomicInteger();
     private final AtomicInteger generation = new AtomicInteger(1);
     private volatile boolean over;
 
     /**
-     * @param addresses the members' addresses by name
-     * @param port the port of all members
-     * @param ports the number of logical ports, named p0, p1, ...
+     * @param connect opens a new channel to a member
+     * @param longestPause between two operations of a client
      * @param ballast additional bytes written by each append
      */
-    Shared(Map<String, String> addresses, int port, int ports, int ballast) {
-      this.addresses = new TreeMap<>(addresses);
-      this.port = port;
-      this.ports = ports;
+    Shared(
+        List<String> members,
+        Function<String, ManagedChannel> connect,
+        Duration longestPause,
+        int ballast) {
+      this.members = List.copyOf(members);
+      this.connect = connect;
+      this.longestPause = longestPause;
       this.ballast = ballast;
     }
 
@@ -98,10 +100,13 @@ final class RegisterAppender implements Runnable {
   private final List<String> members;
   private final Map<String, ManagedChannel> channels = new HashMap<>();
 
-  RegisterAppender(Shared shared, long seed) {
+  /**
+   * @param members those that this client uses
+   */
+  RegisterAppender(Shared shared, List<String> members, long seed) {
     this.shared = shared;
     this.random = new SplittableRandom(seed);
-    this.members = List.copyOf(shared.addresses.keySet());
+    this.members = List.copyOf(members);
   }
 
   @Override
@@ -109,7 +114,7 @@ final class RegisterAppender implements Runnable {
     try {
       while (!shared.over) {
         step();
-        TimeUnit.MILLISECONDS.sleep(random.nextInt(LONGEST_PAUSE_MILLIS));
+        TimeUnit.MILLISECONDS.sleep(random.nextLong(shared.longestPause.toMillis()));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -217,7 +222,7 @@ final class RegisterAppender implements Runnable {
     if (shared.ballast > 0) {
       transaction.addOperations(Edit.put(ballast(value)));
     }
-    return transaction.addOperations(Edit.put(port(value % shared.ports, value))).build();
+    return transaction.addOperations(Edit.put(port(value % Registers.PORTS, value))).build();
   }
 
   private LogicalRouter ballast(int value) {
@@ -261,14 +266,7 @@ final class RegisterAppender implements Runnable {
   }
 
   private NorthboundGrpc.NorthboundBlockingStub api(String member) {
-    var channel =
-        channels.computeIfAbsent(
-            member,
-            m ->
-                ManagedChannelBuilder.forAddress(shared.addresses.get(m), shared.port)
-                    .usePlaintext()
-                    .intercept(new LostConnections())
-                    .build());
+    var channel = channels.computeIfAbsent(member, shared.connect);
     return NorthboundGrpc.newBlockingStub(channel)
         .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
   }

@@ -2,11 +2,9 @@ package io.heddle.it.chaos;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Deadline;
-import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
 import io.heddle.it.chaos.OperationHistory.Read;
 import io.heddle.v1.LogicalSwitch;
-import io.heddle.v1.api.LostConnections;
 import io.heddle.v1.api.NorthboundGrpc;
 import io.heddle.v1.api.RowMessage;
 import io.heddle.v1.api.WatchEvent;
@@ -45,7 +43,7 @@ final class RegisterWatcher implements Runnable {
   RegisterWatcher(RegisterAppender.Shared shared, long seed) {
     this.shared = shared;
     this.random = new SplittableRandom(seed);
-    this.members = List.copyOf(shared.addresses.keySet());
+    this.members = shared.members;
   }
 
   /** Ends the watch once it has reached that revision. */
@@ -84,11 +82,7 @@ final class RegisterWatcher implements Runnable {
   private void watch(String member) {
     var request =
         WatchRequest.newBuilder().setFromRevision(revision).addKinds("LogicalSwitch").build();
-    var channel =
-        ManagedChannelBuilder.forAddress(shared.addresses.get(member), shared.port)
-            .usePlaintext()
-            .intercept(new LostConnections())
-            .build();
+    var channel = shared.connect.apply(member);
     var name = "%s, call %d to watch".formatted(member, ++calls);
     long start = System.nanoTime();
     snapshot = false;

@@ -72,6 +72,11 @@ public record Host(Lab lab, String name) {
     lab.call("join", name);
   }
 
+  /** Lets packets wait instead of getting lost while the host updates its cached flows. */
+  public void steady() {
+    lab.call("steady", name);
+  }
+
   /** kill -9. */
   public void killVswitchd() {
     lab.call("ovs", name, "kill-vswitchd");

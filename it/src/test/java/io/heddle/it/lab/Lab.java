@@ -116,6 +116,19 @@ public final class Lab implements AutoCloseable {
     call("vtep", outside.name(), address);
   }
 
+  /**
+   * From now on a machine, host or seat gets no packets from another one on the management network,
+   * or gets them again.
+   */
+  public void deaf(String name, String from, boolean deaf) {
+    call("deaf", name, from, deaf ? "on" : "off");
+  }
+
+  /** The variables by which programs beside the script find this lab. */
+  public Map<String, String> environment() {
+    return environment;
+  }
+
   /** The path of a program beside the script. */
   public String program(String name) {
     return script.resolveSibling(name).toString();
