@@ -2,7 +2,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-down run build package image check test kernel kubernetes kubernetes-down migration oracle compare neutron bench soak fuzz setup
+.PHONY: help demo demo-down run build package image check test kernel kubernetes kubernetes-down migration storm oracle compare neutron bench soak fuzz setup
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-15s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -26,6 +26,11 @@ migration: setup ## move a network from OVN to Heddle and back under traffic; ON
 	@it/setup migration
 	@$(if $(DISTRIBUTION),,it/build)
 	@it/migration/migration $(if $(filter-out 0,$(ONCE)),--once)
+
+storm: setup ## three members with TLS under traffic and random faults; SEED, SEEDS=10 for several, DURATION=300 seconds, FAULTS=kill,pause
+	@it/setup storm
+	@$(if $(DISTRIBUTION),,it/build)
+	@it/storm/storm
 
 run: build ## the controller alone, in the foreground; HEDDLE_DATA names its data folder (default .run/data)
 	@HEDDLE_DATA="$${HEDDLE_DATA:-$(CURDIR)/.run/data}" exec .run/heddle/bin/heddle run

@@ -1,0 +1,100 @@
+package io.heddle.it.storm;
+
+import io.grpc.StatusRuntimeException;
+import io.heddle.v1.api.GetStatusRequest;
+import io.heddle.v1.api.ListProblemsRequest;
+import io.heddle.v1.api.ListRequest;
+import io.heddle.v1.api.ProblemMessage.Impact;
+import io.heddle.v1.api.Stage;
+import io.heddle.v1.api.WaitForRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Conditions of a cluster that has recovered. Each returns what is lacking, or nothing. */
+record Health(PackagedCluster cluster, Site site) {
+  private static final long POLL_MILLIS = 500;
+
+  /** Waits for a condition, and returns what is still lacking at the limit. */
+  static Optional<String> await(Duration limit, Supplier<Optional<String>> condition)
+      throws InterruptedException {
+    long end = System.nanoTime() + limit.toNanos();
+    var lacking = condition.get();
+    while (lacking.isPresent() && System.nanoTime() < end) {
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      lacking = condition.get();
+    }
+    return lacking;
+  }
+
+  /** All members are ready, and hear each other. */
+  Optional<String> members() {
+    return PackagedCluster.NAMES.stream()
+        .filter(member -> !cluster.isReady(member))
+        .findFirst()
+        .map(member -> member + " is not ready" + reasons(member));
+  }
+
+  /**
+   * All members report that all hosts have the newest revision, and no problem but notices. The
+   * router and the peer have their routes.
+   */
+  Optional<String> all() {
+    return members()
+        .or(() -> PackagedCluster.NAMES.stream().flatMap(m -> seenBy(m).stream()).findFirst())
+        .or(
+            () ->
+                Optional.of(site.announcers())
+                    .filter(count -> count != PackagedCluster.NAMES.size())
+                    .map(count -> "the peer has the floating IP from " + count + " members"));
+  }
+
+  private String reasons(String member) {
+    return cluster
+        .status(member)
+        .map(status -> ": " + status.getLackingList() + ", silent " + status.getSilentMembersList())
+        .orElse(": it does not answer");
+  }
+
+  private Optional<String> seenBy(String member) {
+    try {
+      return lacking(member).map(what -> member + " reports: " + what);
+    } catch (StatusRuntimeException e) {
+      return Optional.of(member + " fails: " + e.getMessage());
+    }
+  }
+
+  private Optional<String> lacking(String member) {
+    var routes =
+        cluster.ask(
+            member, api -> api.list(ListRequest.newBuilder().setKind("LearnedRoute").build()));
+    var installed =
+        WaitForRequest.newBuilder().setRevision(routes.getRevision()).setStage(Stage.INSTALLED);
+    if (cluster.tryAsk(member, api -> api.waitFor(installed.build())).isEmpty()) {
+      return Optional.of("revision " + routes.getRevision() + " is not installed");
+    }
+    List<String> inSync =
+        cluster
+            .ask(member, api -> api.getStatus(GetStatusRequest.getDefaultInstance()))
+            .getChassisList()
+            .stream()
+            .filter(host -> host.getConnected() && host.getInstalled() >= routes.getRevision())
+            .map(host -> host.getName())
+            .toList();
+    if (!inSync.equals(Site.HOSTS)) {
+      return Optional.of("the hosts in sync are " + inSync);
+    }
+    if (routes.getRowsCount() == 0) {
+      return Optional.of("no learned route");
+    }
+    return cluster
+        .ask(member, api -> api.listProblems(ListProblemsRequest.getDefaultInstance()))
+        .getProblemsList()
+        .stream()
+        .filter(problem -> problem.getImpact() != Impact.NOTICE)
+        .map(problem -> problem.getKind() + " " + problem.getName() + ": " + problem.getMessage())
+        .findFirst();
+  }
+}
