@@ -94,6 +94,8 @@ record Health(PackagedCluster cluster, Site site) {
         .getProblemsList()
         .stream()
         .filter(problem -> problem.getImpact() != Impact.NOTICE)
+        // These describe refusals in the past, such as those while a clock was wrong.
+        .filter(problem -> !problem.getKind().equals("connection"))
         .map(problem -> problem.getKind() + " " + problem.getName() + ": " + problem.getMessage())
         .findFirst();
   }
