@@ -19,6 +19,7 @@
     <module>logical-model</module>
     <module>flow-compiler</module>
     <module>northbound</module>
+    <module>northbound/heddlectl</module>
     <module>northbound/kubernetes</module>
     <module>southbound-openflow</module>
     <module>southbound-ovsdb</module>

@@ -60,6 +60,20 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Only so that it is built first. -->
+    <dependency>
+      <groupId>io.heddle</groupId>
+      <artifactId>northbound-client</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- API client for the tests. -->
     <dependency>
       <groupId>io.heddle</groupId>
@@ -92,23 +106,10 @@
               <artifactItems>
                 <artifactItem>
                   <groupId>io.heddle</groupId>
-                  <artifactId>northbound</artifactId>
+                  <artifactId>northbound-client</artifactId>
                   <version>${project.version}</version>
                   <classifier>heddlectl</classifier>
                   <destFileName>heddlectl.jar</destFileName>
-                </artifactItem>
-                <!-- For the compiler in "heddlectl migrate check". The container's logging needs OSGi. -->
-                <artifactItem>
-                  <groupId>org.slf4j</groupId>
-                  <artifactId>slf4j-api</artifactId>
-                  <version>${slf4j.version}</version>
-                  <outputDirectory>${project.build.directory}/assembly/lib/heddlectl/logging</outputDirectory>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.slf4j</groupId>
-                  <artifactId>slf4j-simple</artifactId>
-                  <version>${slf4j.version}</version>
-                  <outputDirectory>${project.build.directory}/assembly/lib/heddlectl/logging</outputDirectory>
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/assembly/lib/heddlectl</outputDirectory>
@@ -249,7 +250,7 @@
                   <arg value="${project.basedir}/src/package/ConsoleCommands.java"/>
                   <arg value="${project.build.directory}/assembly/system/io/heddle/karaf-features/${project.version}/karaf-features-${project.version}.jar"/>
                 </exec>
-                <pathconvert property="origins" refid="maven.test.classpath" pathsep=":"/>
+                <loadfile property="origins" srcFile="${project.basedir}/../northbound/heddlectl/target/origins"/>
                 <exec executable="${java.home}/bin/java" failonerror="true" logError="true"
                       output="${project.build.directory}/assembly/bom.cdx.json">
                   <arg value="-XX:TieredStopAtLevel=1"/>

@@ -58,7 +58,7 @@ take_build_lock() { # because two Maven runs in one working tree overwrite each 
 sources() { # all files that the distribution is made of, from the top folder
   find . -maxdepth 3 \( -name pom.xml -o -path './.mvn/*' \) -not -path './.run/*' -type f -print0
   find ./karaf-features/web \( -name node_modules -o -name test \) -prune -o -type f -print0
-  find ./*/src ./northbound/kubernetes/src -path '*/src/test' -prune -o -path './it/*' -prune -o -path ./distribution/src/debian -prune -o -type f -print0
+  find ./*/src ./northbound/*/src -path '*/src/test' -prune -o -path './it/*' -prune -o -path ./distribution/src/debian -prune -o -type f -print0
 }
 
 fingerprint() { sources | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum | cut -c 1-12; }

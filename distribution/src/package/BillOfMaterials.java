@@ -105,7 +105,7 @@ final class BillOfMaterials {
               identify(file, repositories), "" + home.relativize(file), Files.readAllBytes(file)));
     }
     var libraries = Stream.of(arguments[3].split(":")).map(Path::of).filter(BillOfMaterials::isJar);
-    var heddlectl = new Artifact("io.heddle", "northbound", product.version(), "heddlectl");
+    var heddlectl = new Artifact("io.heddle", "northbound-client", product.version(), "heddlectl");
     jars.add(bill.addJar(heddlectl, MERGED, Files.readAllBytes(home.resolve(MERGED))));
     bill.addOrigins(
         heddlectl,

@@ -5,6 +5,9 @@ import com.google.common.net.InetAddresses;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.v1.Controller;
+import io.heddle.v1.api.GetMembersResponse;
+import io.heddle.v1.api.MemberStatus;
+import io.heddle.v1.api.MigrationStatus;
 import io.heddle.v1.api.RowMessage;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -22,34 +25,52 @@ final class ManagerTarget {
   private ManagerTarget() {}
 
   /**
-   * Returns a target that a member has published. Otherwise it assumes the default port, at the
-   * address of the API or, if that is on this machine, at its address towards OVN or the host.
+   * Returns the target that a live member has published. A single controller may have published
+   * none. Then its address is that of the API or, if that is on this machine, this machine's
+   * address towards OVN or the host.
    *
    * @param servers the addresses of the API
-   * @param southbound the addresses of OVN's southbound database
    * @param host the tunnel address of the host
    */
-  static Optional<String> of(HeddleClient client, String servers, String southbound, String host) {
+  static Optional<String> of(
+      HeddleClient client, String servers, MigrationStatus status, String host) {
     var published =
         client.list("Controller", List.of()).stream()
-            .map(ManagerTarget::published)
-            .filter(target -> !target.isEmpty())
-            .findFirst();
-    var others = Stream.of(southbound.replaceFirst("^(tcp|ssl):", ""), host);
-    return published.or(
-        () ->
-            distant(servers)
-                .or(
-                    () ->
-                        others
-                            .flatMap(o -> distant(o).flatMap(ManagerTarget::towards).stream())
-                            .findFirst())
-                .map(address -> "tcp:" + InetAddresses.toUriString(address) + ":" + PORT));
+            .map(ManagerTarget::controller)
+            .filter(controller -> !controller.getOvsdb().isEmpty())
+            .toList();
+    return published.isEmpty() ? guess(servers, status, host) : live(published, client.members());
   }
 
-  private static String published(RowMessage row) {
+  /**
+   * Prefers the member that has just answered, because a failure of another one is noticed later.
+   */
+  static Optional<String> live(List<Controller> published, GetMembersResponse cluster) {
+    var live =
+        cluster.getMembersList().stream().filter(MemberStatus::getLive).map(MemberStatus::getName);
+    return Stream.concat(Stream.of(cluster.getSelf()), live)
+        .flatMap(name -> published.stream().filter(controller -> controller.getName().equals(name)))
+        .map(Controller::getOvsdb)
+        .findFirst();
+  }
+
+  static Optional<String> guess(String servers, MigrationStatus status, String host) {
+    var method = status.getManagerTls() ? "ssl:" : "tcp:";
+    // Older controllers do not report their port.
+    int port = status.getManagerPort() == 0 ? PORT : status.getManagerPort();
+    var others = Stream.of(status.getSouthbound().replaceFirst("^(tcp|ssl):", ""), host);
+    return distant(servers)
+        .or(
+            () ->
+                others
+                    .flatMap(o -> distant(o).flatMap(ManagerTarget::towards).stream())
+                    .findFirst())
+        .map(address -> method + InetAddresses.toUriString(address) + ":" + port);
+  }
+
+  private static Controller controller(RowMessage row) {
     try {
-      return row.getRow().unpack(Controller.class).getOvsdb();
+      return row.getRow().unpack(Controller.class);
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("the controller has sent a row of another kind", e);
     }

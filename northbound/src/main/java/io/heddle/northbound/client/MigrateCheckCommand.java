@@ -62,7 +62,7 @@ final class MigrateCheckCommand implements Callable<Integer> {
     return report.getObstaclesCount() == 0 ? 0 : ErrorMessages.REFUSED;
   }
 
-  /** The compiler is in a jar of its own, which bin/heddlectl adds for this command. */
+  /** This module does not know the compiler, but heddlectl's jar contains it. */
   private static CompilerCheck compiler() {
     return ServiceLoader.load(CompilerCheck.class)
         .findFirst()

@@ -73,7 +73,8 @@ final class MigrateHostCommand implements Callable<Integer> {
   @Option(
       names = "--manager",
       paramLabel = "TARGET",
-      description = "where the host reaches Heddle, such as tcp:192.0.2.10:6640 (default: a guess)")
+      description =
+          "where the host reaches Heddle, such as tcp:192.0.2.10:6640 (default: a live member)")
   private String manager = "";
 
   @Override
@@ -148,10 +149,7 @@ final class MigrateHostCommand implements Callable<Integer> {
     var target =
         Optional.of(manager)
             .filter(given -> !given.isEmpty())
-            .or(
-                () ->
-                    ManagerTarget.of(
-                        client, migrate.server(), status.getSouthbound(), host.getAddress()))
+            .or(() -> ManagerTarget.of(client, migrate.server(), status, host.getAddress()))
             .orElseThrow(
                 () -> refused("cannot tell where " + name + " reaches Heddle; add --manager"));
     // A host that is moving may be Heddle's by now.

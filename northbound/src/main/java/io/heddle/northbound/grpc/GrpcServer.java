@@ -158,7 +158,7 @@ public final class GrpcServer implements AutoCloseable {
     var self = cluster.map(Cluster::self).orElse("");
     var builder = builder(settings, threads, new Endpoint("grpc", self, settings.access()));
     builder.addService(service).addService(new AuditService(store, limits, refusals));
-    builder.addService(new MigrationService(store, progress, limits, refusals));
+    builder.addService(new MigrationService(store, progress, settings.program(), limits, refusals));
     cluster.ifPresent(
         c ->
             builder.addService(

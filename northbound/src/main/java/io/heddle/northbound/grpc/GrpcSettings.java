@@ -27,9 +27,11 @@ public record GrpcSettings(
    *
    * @param version empty if it is not known
    * @param log the file with its messages; empty if there is none
+   * @param managerPort the port on which it listens for hosts' OVSDB; 0 if it is not known
+   * @param managerTls whether hosts need TLS there
    */
-  public record Program(String version, Optional<Path> log) {
-    public static final Program UNKNOWN = new Program("", Optional.empty());
+  public record Program(String version, Optional<Path> log, int managerPort, boolean managerTls) {
+    public static final Program UNKNOWN = new Program("", Optional.empty(), 0, false);
   }
 
   public static final int DEFAULT_PORT = 50051;

@@ -34,12 +34,19 @@ final class MigrationService extends OvnMigrationGrpc.OvnMigrationImplBase {
 
   private final Store store;
   private final Progress progress;
+  private final GrpcSettings.Program program;
   private final ApiLimits limits;
   private final GrpcErrors refusals;
 
-  MigrationService(Store store, Progress progress, ApiLimits limits, GrpcErrors refusals) {
+  MigrationService(
+      Store store,
+      Progress progress,
+      GrpcSettings.Program program,
+      ApiLimits limits,
+      GrpcErrors refusals) {
     this.store = store;
     this.progress = progress;
+    this.program = program;
     this.limits = limits;
     this.refusals = refusals;
   }
@@ -52,7 +59,14 @@ final class MigrationService extends OvnMigrationGrpc.OvnMigrationImplBase {
 
   @Override
   public void getMigration(GetMigrationRequest request, StreamObserver<MigrationStatus> client) {
-    answer(client, control -> List.of(control.status()));
+    answer(client, control -> List.of(withListener(control.status())));
+  }
+
+  private MigrationStatus withListener(MigrationStatus status) {
+    return status.toBuilder()
+        .setManagerPort(program.managerPort())
+        .setManagerTls(program.managerTls())
+        .build();
   }
 
   @Override

@@ -103,6 +103,10 @@ public final class Northbound {
 
     boolean southbound_tls() default false;
 
+    int ovsdb_port() default 6640;
+
+    boolean ovsdb_tls() default false;
+
     String access_file() default "";
 
     String cluster_member() default "";
@@ -183,7 +187,9 @@ public final class Northbound {
             ApiLimits.DEFAULT,
             new GrpcSettings.Program(
                 context.getBundle().getVersion().toString(),
-                Optional.of(Path.of(config.data(), "log", "heddle.log"))));
+                Optional.of(Path.of(config.data(), "log", "heddle.log")),
+                config.ovsdb_port(),
+                config.ovsdb_tls()));
     var northbound =
         new OvsdbServerSettings(config.northbound_address(), config.northbound_port())
             .withProbe(config.northbound_probe())

@@ -126,7 +126,10 @@ public final class TestServer implements AutoCloseable {
                 .withPort(0)
                 .withProgram(
                     new GrpcSettings.Program(
-                        "1.2.3", folder.map(f -> f.resolve("log").resolve("heddle.log")))));
+                        "1.2.3",
+                        folder.map(f -> f.resolve("log").resolve("heddle.log")),
+                        0,
+                        false)));
     channel = connect();
   }
 
