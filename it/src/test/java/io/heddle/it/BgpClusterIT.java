@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,11 +67,44 @@ class BgpClusterIT {
         becomes(Collections.nCopies(3, "198.51.100.7 100"), () -> frr.paths(ROUTE));
         becomes(List.of("198.51.100.7"), () -> frr.installed(ROUTE));
         try (var changes = spine.start("ip", "-4", "monitor", "route")) {
+          loseTheLeadersWayToThePeer(cluster, frr, spine.managementAddress());
           loseTheLeader(cluster, frr);
           assertFalse(changes.output().contains("Deleted"), changes.output());
         }
       }
     }
+  }
+
+  /** The way fails silently, so the leader's session lasts for its hold time of 90 s. */
+  private static void loseTheLeadersWayToThePeer(ThreeControllers cluster, Frr frr, String peer) {
+    var member = cluster.northbound("m1");
+    var leader = leader(member);
+    network(frr, "network 100.64.0.0/24 route-map via");
+    becomes(List.of("100.64.0.0/24", "192.0.2.0/24"), () -> learned(member));
+
+    cluster.seat(leader).loses(peer);
+    network(frr, "no network 100.64.0.0/24", "network 100.64.1.0/24 route-map via");
+    becomes(List.of("100.64.1.0/24", "192.0.2.0/24"), () -> learned(member));
+    becomes(
+        List.of("DEGRADED member " + leader + " has no session: the peer has stopped answering"),
+        () -> problemsOfPeers(member));
+
+    cluster.seat(leader).reaches(peer);
+    network(frr, "no network 100.64.1.0/24");
+    becomes(List.of(), () -> problemsOfPeers(member));
+    becomes(List.of("192.0.2.0/24"), () -> learned(member));
+  }
+
+  private static void network(Frr frr, String... lines) {
+    var family = Stream.of("configure terminal", "router bgp 65000", "address-family ipv4 unicast");
+    frr.vtysh(Stream.concat(family, Stream.of(lines)).toArray(String[]::new));
+  }
+
+  private static List<String> problemsOfPeers(Northbound member) {
+    return member.problems().stream()
+        .filter(problem -> problem.getKind().equals("BgpPeer"))
+        .map(problem -> problem.getImpact() + " " + problem.getMessage().replaceFirst(";.*", ""))
+        .toList();
   }
 
   private static void loseTheLeader(ThreeControllers cluster, Frr frr) {
@@ -90,11 +124,7 @@ class BgpClusterIT {
     becomes(List.of("198.51.100.8"), () -> frr.installed(ROUTE));
 
     // The new leader goes on learning.
-    frr.vtysh(
-        "configure terminal",
-        "router bgp 65000",
-        "address-family ipv4 unicast",
-        "network 100.64.0.0/10 route-map via");
+    network(frr, "network 100.64.0.0/10 route-map via");
     eventually("the new route", () -> learned(other).contains("100.64.0.0/10"));
     assertTrue(other.list("LearnedRoute").contains(first));
 

@@ -209,7 +209,11 @@ public final class PlainController implements AutoCloseable {
       part(new RollingUpgrade(store, membership, store.cluster()));
       part(new HostingChassis(store, membership));
       speaker = part(new Speaker(store, membership, announcements, problems));
-      part(new RouteLearner(store, membership, speaker, problems));
+      var activity =
+          part(
+              new ClusterActivity(
+                  MemberActivity::getDefaultInstance, speaker, membership, store.messenger()));
+      part(new RouteLearner(store, membership, speaker, problems, store.messenger(), activity));
       part(new ChassisSwitches(guarded, membership, problems));
       part(new SilentMembers(store.cluster(), problems));
       part(new OverdueCommits(store, membership, problems, Clock.systemUTC()));
@@ -258,9 +262,7 @@ public final class PlainController implements AutoCloseable {
               problems,
               language(),
               part(new ClusterCounters(openflow, store.membership(), store.messenger())),
-              part(
-                  new ClusterActivity(
-                      MemberActivity::getDefaultInstance, speaker, membership, store.messenger())),
+              activity,
               connections,
               reachability,
               analysis,

@@ -25,6 +25,12 @@ public final class BgpLimits {
   /** How long a peer may take to send its routes after a session has begun. */
   public static final Duration FIRST_ROUTES = Duration.ofSeconds(120);
 
+  /** The time without an answer after which a peer's or a member's routes may be outdated. */
+  public static final Duration SILENCE = Duration.ofSeconds(5);
+
+  /** How long the routes of a lost member stay if no other member has a session with the peer. */
+  public static final Duration LOST_MEMBER = Duration.ofSeconds(120);
+
   /** The longest pause before a member connects again to a peer whose sessions keep ending. */
   public static final Duration FLAP_PAUSE = Duration.ofSeconds(60);
 

@@ -26,7 +26,7 @@ public interface BgpState {
   List<BgpSession> sessions();
 
   /**
-   * Lists announced or received routes.
+   * Lists the announced routes, or those that any member has received.
    *
    * @param network only routes that overlap with it
    * @param limit the maximum number of destinations

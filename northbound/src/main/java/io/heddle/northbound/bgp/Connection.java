@@ -129,6 +129,11 @@ final class Connection extends ByteToMessageDecoder {
     return state == State.ESTABLISHED && channel.orElseThrow().isWritable();
   }
 
+  /** Whether the session lasts only because its hold time has not passed yet. */
+  boolean isSilent() {
+    return state == State.ESTABLISHED && Connector.isSilent(channel.orElseThrow());
+  }
+
   void send(List<byte[]> messages) {
     if (!messages.isEmpty()) {
       var all = Unpooled.wrappedBuffer(messages.toArray(byte[][]::new));

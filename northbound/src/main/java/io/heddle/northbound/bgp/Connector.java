@@ -17,6 +17,7 @@ import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.SocketProtocolFamily;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.heddle.model.BackgroundTasks;
+import io.heddle.model.bgp.BgpLimits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -35,6 +36,9 @@ final class Connector {
   private static final int NETWORK_CONTROL = 0xc0;
 
   private static final int LONGEST_KEY = 80;
+
+  /** The most TCP keepalive probes that Linux sends before it ends a connection. */
+  private static final int PROBES = 127;
 
   private final boolean nativeSockets = Epoll.isAvailable();
   private final EventLoopGroup group =
@@ -64,6 +68,15 @@ final class Connector {
             .option(ChannelOption.TCP_NODELAY, true)
             .option(ChannelOption.IP_TOS, NETWORK_CONTROL)
             .handler(handler);
+    if (nativeSockets) {
+      // The probes only serve isSilent, so they must outlast the hold time.
+      int pause = to.holdTime() / PROBES + 1;
+      bootstrap
+          .option(ChannelOption.SO_KEEPALIVE, true)
+          .option(EpollChannelOption.TCP_KEEPIDLE, 1)
+          .option(EpollChannelOption.TCP_KEEPINTVL, pause)
+          .option(EpollChannelOption.TCP_KEEPCNT, PROBES);
+    }
     if (!to.password().isEmpty()) {
       bootstrap.option(EpollChannelOption.TCP_MD5SIG, Map.of(remote, key(to.password())));
     }
@@ -71,6 +84,18 @@ final class Connector {
       bootstrap.localAddress(local(to), 0);
     }
     return bootstrap.connect(remote, to.port());
+  }
+
+  /**
+   * Whether no segment has arrived for {@link BgpLimits#SILENCE}, although TCP probes the peer.
+   * BGP's own keepalives are too rare to show that. Always false without the native transport.
+   */
+  static boolean isSilent(Channel channel) {
+    if (channel instanceof EpollSocketChannel socket && socket.isActive()) {
+      var tcp = socket.tcpInfo();
+      return Math.min(tcp.lastAckRecv(), tcp.lastDataRecv()) > BgpLimits.SILENCE.toMillis();
+    }
+    return false;
   }
 
   /** Ends the thread after a last task. */

@@ -153,7 +153,13 @@ final class EvpnRoutes {
       rules = Optional.of(now);
     }
     destinations.forEach(destination -> follow(destination, targets));
+    complete &= received.isComplete();
     return targets;
+  }
+
+  /** Whether a network that is not offered is known not to exist. */
+  boolean isComplete() {
+    return complete;
   }
 
   /** The networks that are offered to a router. */

@@ -7,6 +7,7 @@ import io.heddle.model.bgp.Announcements;
 import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.bgp.Destination;
 import io.heddle.northbound.bgp.Connection.Agreement;
+import io.heddle.northbound.bgp.message.PeerSession;
 import io.heddle.northbound.bgp.wire.Capabilities;
 import io.heddle.northbound.bgp.wire.Message;
 import io.heddle.northbound.bgp.wire.Message.Notification;
@@ -49,6 +50,7 @@ final class Peer implements Connection.Events {
   private static final int ADMINISTRATIVE_SHUTDOWN = 2;
   private static final int DECONFIGURED = 3;
 
+  private final UUID uuid;
   private final Context context;
   private final InboundRoutes inbound;
   private final BgpSession.Builder status = BgpSession.newBuilder();
@@ -63,6 +65,10 @@ final class Peer implements Connection.Events {
   private Optional<Future<?>> expiry = Optional.empty();
   private Optional<String> malformed = Optional.empty();
   private boolean settled;
+
+  /** Whether the peer has yet to send all its routes in this session. */
+  private boolean loading;
+
   private boolean sending;
   private boolean closed;
 
@@ -76,6 +82,7 @@ final class Peer implements Connection.Events {
       Agreement agreement, OutboundRoutes outbound, Set<AddressFamily> unfinished, long begun) {}
 
   Peer(UUID uuid, PeerProfile settings, Context context) {
+    this.uuid = uuid;
     this.settings = settings;
     this.context = context;
     this.inbound = new InboundRoutes(uuid, settings, context.received(), context.announcements());
@@ -148,6 +155,8 @@ final class Peer implements Connection.Events {
 
   BgpSession status() {
     return status
+        .clone()
+        .setLastError(fault())
         .setPeer(settings.name())
         .setAddress(settings.transport().address().toString())
         .setPeerAs((int) settings.transport().peerAs())
@@ -157,15 +166,17 @@ final class Peer implements Connection.Events {
         .build();
   }
 
-  /** The faults of this member's session, each with its remedy. */
+  /** The state of the session for other members. */
+  PeerSession shared() {
+    var shared = PeerSession.newBuilder().setPeer(uuid.toString()).setSettled(isSettled());
+    return session.isEmpty() || isSilent()
+        ? shared.setFault(fault()).build()
+        : shared.setPhase(loading ? PeerSession.Phase.LOADING : PeerSession.Phase.CURRENT).build();
+  }
+
+  /** The faults of this member's routes, each with its remedy. */
   List<String> faults() {
     var faults = new ArrayList<String>();
-    if (settings.enabled() && session.isEmpty() && !status.getLastError().isEmpty()) {
-      faults.add(
-          "has no session: "
-              + status.getLastError()
-              + "; check the address, AS numbers and password here and at the peer");
-    }
     if (inbound.hasOverflowed()) {
       faults.add(
           "ignores routes beyond the first "
@@ -190,6 +201,7 @@ final class Peer implements Connection.Events {
     session =
         Optional.of(new Session(agreement, outbound, new HashSet<>(families), System.nanoTime()));
     malformed = Optional.empty();
+    loading = true;
     awaited.clear();
     awaited.addAll(families);
     inbound.expectAll();
@@ -261,10 +273,19 @@ final class Peer implements Connection.Events {
       LOG.warn("No BGP session with {}: {}", settings.name(), why);
     }
     status.setLastError(why).clearCapabilities();
-    var pause = session.map(open -> lost(open, notified)).orElse(settings.connectRetry());
+    var former = session;
     session = Optional.empty();
-    connectAfter(pause);
+    // Before the routes go, which would otherwise look withdrawn by the peer.
     context.changed().run();
+    connectAfter(former.map(open -> lost(open, notified)).orElse(settings.connectRetry()));
+  }
+
+  private boolean isSilent() {
+    return connection.filter(Connection::isSilent).isPresent();
+  }
+
+  private String fault() {
+    return isSilent() ? "the peer has stopped answering" : status.getLastError();
   }
 
   /** Keeps or drops the routes of a session, and returns the pause before the next one. */
@@ -369,7 +390,7 @@ final class Peer implements Connection.Events {
     long updates = status.getUpdatesReceived();
     Runnable check =
         () -> {
-          if (settled || !session.equals(Optional.of(open))) {
+          if (!loading || !session.equals(Optional.of(open))) {
             return;
           }
           if (status.getUpdatesReceived() == updates) {
@@ -391,6 +412,7 @@ final class Peer implements Connection.Events {
     expiry.ifPresent(waiting -> waiting.cancel(false));
     inbound.dropStale(Set.of(AddressFamily.values()));
     settled = true;
+    loading = false;
     context.changed().run();
   }
 

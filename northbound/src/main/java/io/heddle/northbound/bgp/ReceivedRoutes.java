@@ -13,7 +13,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The routes that this member has accepted from all its peers. Safe for threads. */
+/** Routes of all peers. One thread changes them, and any thread may read them. */
 public final class ReceivedRoutes {
   /**
    * One route.
@@ -22,7 +22,7 @@ public final class ReceivedRoutes {
    */
   public record Received(UUID peer, int pathId, Nlri nlri, Path path) {}
 
-  /** Called on the speaker's thread, and must return quickly. */
+  /** Called on the thread that changes the routes, and must return quickly. */
   public interface Listener {
     /** The routes of these destinations have changed. */
     void changed(Set<Destination> destinations);
@@ -35,7 +35,7 @@ public final class ReceivedRoutes {
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private volatile boolean complete;
 
-  // Only for the speaker's thread.
+  // Only for the thread that changes the routes.
   private Set<Destination> changed = new HashSet<>();
 
   public void listen(Listener listener) {
@@ -44,7 +44,8 @@ public final class ReceivedRoutes {
 
   /**
    * Whether each peer has sent all its routes since the member started, or has had its time for
-   * that. Before, a route that is missing here may still exist, so its row must stay.
+   * that, and these routes are here. Otherwise a route that is missing here may still exist, so its
+   * row must stay.
    */
   public boolean isComplete() {
     return complete;
@@ -83,6 +84,15 @@ public final class ReceivedRoutes {
     changed.add(destination);
   }
 
+  /** Replaces all routes of a destination. Their order has no meaning. */
+  void replace(Destination destination, List<Received> now) {
+    var before = of(destination);
+    if (before.size() != now.size() || !before.containsAll(now)) {
+      routes.compute(destination, (same, old) -> now.isEmpty() ? null : List.copyOf(now));
+      changed.add(destination);
+    }
+  }
+
   /** Reports the changes since the last call. */
   void publish() {
     if (!changed.isEmpty()) {
@@ -97,6 +107,11 @@ public final class ReceivedRoutes {
       complete = true;
       listeners.forEach(Listener::completed);
     }
+  }
+
+  /** Undoes {@link #complete}. Call it before routes are removed that may still exist. */
+  void suspend() {
+    complete = false;
   }
 
   private List<Received> without(Destination destination, UUID peer, int pathId) {

@@ -2,8 +2,10 @@ package io.heddle.northbound.bgp;
 
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Edit;
+import io.heddle.model.MemberMessenger;
 import io.heddle.model.Membership;
 import io.heddle.model.Store;
+import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.bgp.Destination;
@@ -45,7 +47,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * On the leader, writes the routes of its peers into the routers that can use them. Transactions
+ * On the leader, writes the routes of all members into the routers that can use them. Transactions
  * are small, only one is pending, and a pause follows each, so that other commits never wait long.
  * A route that changes meanwhile is written once.
  */
@@ -68,6 +70,7 @@ public final class RouteLearner implements AutoCloseable {
   private final Problems problems;
   private final int limit;
   private final EvpnRoutes evpn;
+  private final ClusterRoutes cluster;
   private final ScheduledExecutorService thread = BackgroundTasks.thread("heddle-bgp-routes");
   private final Store.Subscription commits;
   private final Membership.Subscription views;
@@ -77,6 +80,7 @@ public final class RouteLearner implements AutoCloseable {
   private final Set<UUID> changedRouters = ConcurrentHashMap.newKeySet();
   private final Set<Route> changedRows = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean everything = new AtomicBoolean(true);
+  private final AtomicBoolean completed = new AtomicBoolean();
   private final AtomicBoolean scheduled = new AtomicBoolean();
 
   // Only for the thread.
@@ -92,11 +96,37 @@ public final class RouteLearner implements AutoCloseable {
 
   private boolean retrying;
 
+  /** For a member that is alone. */
   public RouteLearner(Store store, Membership membership, Speaker speaker, Problems problems) {
-    this(store, membership, speaker, problems, BgpLimits.LEARNED_ROUTES);
+    this(store, membership, speaker, problems, MemberMessenger.NONE, ActivityReader.NOTHING);
   }
 
-  RouteLearner(Store store, Membership membership, Speaker speaker, Problems problems, int limit) {
+  /**
+   * @param activity finds the sessions of members that do not send their routes
+   */
+  public RouteLearner(
+      Store store,
+      Membership membership,
+      Speaker speaker,
+      Problems problems,
+      MemberMessenger messenger,
+      ActivityReader activity) {
+    this(
+        store,
+        membership,
+        speaker,
+        problems,
+        new ClusterRoutes.Links(messenger, activity, System::nanoTime),
+        BgpLimits.LEARNED_ROUTES);
+  }
+
+  RouteLearner(
+      Store store,
+      Membership membership,
+      Speaker speaker,
+      Problems problems,
+      ClusterRoutes.Links links,
+      int limit) {
     this.store = store.valid();
     this.membership = membership;
     this.received = speaker.received();
@@ -118,9 +148,11 @@ public final class RouteLearner implements AutoCloseable {
 
           @Override
           public void completed() {
+            completed.set(true);
             startOver();
           }
         });
+    this.cluster = new ClusterRoutes(this.store, membership, speaker, problems, links);
     this.commits = this.store.subscribe(this::committed);
     this.views = membership.subscribe(view -> startOver());
     wake();
@@ -128,6 +160,7 @@ public final class RouteLearner implements AutoCloseable {
 
   @Override
   public void close() {
+    cluster.close();
     commits.close();
     views.close();
     thread.shutdownNow();
@@ -257,6 +290,9 @@ public final class RouteLearner implements AutoCloseable {
     var concerned = drain(changedRouters);
     var written = drain(changedRows);
     var snapshot = store.snapshot();
+    if (completed.getAndSet(false)) {
+      created.clear();
+    }
     if (everything.getAndSet(false)) {
       concerned.addAll(routers.keySet());
       concerned.addAll(snapshot.rows(LogicalRouter.class).keySet());
@@ -301,15 +337,19 @@ public final class RouteLearner implements AutoCloseable {
 
   /**
    * After a start, a peer that is yet to send its routes may have the next hops of an older row. So
-   * until all peers have sent theirs, the member changes only rows that it has created.
+   * until all peers have sent theirs, the member changes only rows that it has created. It does the
+   * same while only members of an older version have a peer's routes.
    */
   private void compare(Route route, LearnedRows rows) {
     boolean complete = received.isComplete();
+    var hops = nextHops(route);
+    // Routes may have been removed meanwhile that still exist.
+    complete &= received.isComplete() && evpn.isComplete();
     if (complete
         || created.contains(route)
         || !routers.containsKey(route.router())
         || rows.row(route.router(), route.subnet()).isEmpty()) {
-      if (rows.set(route.router(), route.subnet(), nextHops(route), limit) && !complete) {
+      if (rows.set(route.router(), route.subnet(), hops, limit) && !complete) {
         created.add(route);
       } else {
         created.remove(route);

@@ -13,6 +13,7 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.northbound.bgp.message.PeerSession;
 import io.heddle.v1.BgpPaths;
 import io.heddle.v1.BgpPeer;
 import io.heddle.v1.BgpSession;
@@ -45,6 +46,7 @@ public final class Speaker implements BgpState, AutoCloseable {
   private final Membership membership;
   private final Announcements announcements;
   private final Problems problems;
+  private final ReceivedRoutes own = new ReceivedRoutes();
   private final ReceivedRoutes received = new ReceivedRoutes();
   private final Store.Subscription commits;
   private final Membership.Subscription views;
@@ -53,6 +55,8 @@ public final class Speaker implements BgpState, AutoCloseable {
    * Peers drop the routes that a restarted member does not repeat, so it waits for this revision.
    */
   private volatile long needed = Long.MAX_VALUE;
+
+  private volatile List<PeerSession> peerSessions = List.of();
 
   // Guarded by this.
   private Optional<Connector> connector = Optional.empty();
@@ -78,6 +82,7 @@ public final class Speaker implements BgpState, AutoCloseable {
     catchUp();
   }
 
+  /** The routes of all members, which {@link ClusterRoutes} merges. */
   public ReceivedRoutes received() {
     return received;
   }
@@ -120,6 +125,19 @@ public final class Speaker implements BgpState, AutoCloseable {
     views.close();
     running.ifPresent(open -> open.close(() -> peers.values().forEach(Peer::close)));
     problems.replace(SOURCE, List.of());
+  }
+
+  /** The routes of this member's sessions. */
+  ReceivedRoutes own() {
+    return own;
+  }
+
+  /**
+   * The states of these sessions. A session is current after its routes are published, and down
+   * before they go.
+   */
+  List<PeerSession> peerSessions() {
+    return peerSessions;
   }
 
   private void catchUp() {
@@ -173,10 +191,12 @@ public final class Speaker implements BgpState, AutoCloseable {
       }
       if (wanted && connector.isEmpty()) {
         connector = Optional.of(new Connector());
+        // No event reports that a peer has fallen silent.
+        BackgroundTasks.repeat(connector.get().thread(), this::changed, 1, 1, TimeUnit.SECONDS);
       }
     }
     if (!run(this::configure)) {
-      received.complete();
+      own.complete();
     }
   }
 
@@ -240,7 +260,7 @@ public final class Speaker implements BgpState, AutoCloseable {
         membership.view().self(),
         connector.orElseThrow(),
         announcements,
-        received,
+        own,
         () -> !membership.view().majority(),
         this::changed);
   }
@@ -249,8 +269,10 @@ public final class Speaker implements BgpState, AutoCloseable {
     if (configuring || isClosed()) {
       return;
     }
+    own.publish();
+    peerSessions = peers.values().stream().map(Peer::shared).toList();
     if (peers.values().stream().allMatch(Peer::isSettled)) {
-      received.complete();
+      own.complete();
     }
     var found = new ArrayList<Problem>();
     var member = "member " + membership.view().self() + " ";

@@ -253,7 +253,8 @@ public final class Northbound {
     access.watch(AccessControl.WATCH, fault -> report(fault, problems));
     this.chassisNumbers = new ChassisNumbers(store, progress, Clock.systemUTC());
     this.hostingChassis = new HostingChassis(store, store.membership());
-    this.learner = new RouteLearner(store, store.membership(), speaker, problems);
+    this.learner =
+        new RouteLearner(store, store.membership(), speaker, problems, store.messenger(), activity);
     this.follower = new OvnFollower(store, store.membership(), problems);
     this.chassisSwitches = new ChassisSwitches(guarded, store.membership(), problems);
     this.divider = new ChassisDivider(store, store.membership());

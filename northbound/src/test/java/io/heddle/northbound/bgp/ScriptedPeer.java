@@ -17,12 +17,22 @@ final class ScriptedPeer implements AutoCloseable {
 
   private static final int PATIENCE_MILLIS = 60_000;
 
-  private final ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+  private final ServerSocket listener;
   private Socket socket = new Socket();
   private int keepalives;
 
   ScriptedPeer() throws IOException {
+    this(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+  }
+
+  private ScriptedPeer(ServerSocket listener) throws IOException {
+    this.listener = listener;
     listener.setSoTimeout(PATIENCE_MILLIS);
+  }
+
+  /** The same peer, for the session of a further member. */
+  ScriptedPeer another() throws IOException {
+    return new ScriptedPeer(listener);
   }
 
   BgpPeer.Builder row(String name) {
@@ -37,13 +47,18 @@ final class ScriptedPeer implements AutoCloseable {
 
   /** Accepts the next connection, and returns the member's OPEN message. */
   String accept(int holdTime, String capabilities) throws IOException {
+    acceptSilently();
+    var open = next();
+    send(Hex.open(holdTime, capabilities) + Hex.message(4, ""));
+    return open;
+  }
+
+  /** Accepts the next connection, and does not answer. */
+  void acceptSilently() throws IOException {
     socket.close();
     socket = listener.accept();
     socket.setSoTimeout(PATIENCE_MILLIS);
     keepalives = 0;
-    var open = next();
-    send(Hex.open(holdTime, capabilities) + Hex.message(4, ""));
-    return open;
   }
 
   void send(String hex) throws IOException {

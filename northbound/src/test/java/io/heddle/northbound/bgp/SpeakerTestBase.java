@@ -4,8 +4,10 @@ import static io.heddle.northbound.bgp.wire.Hex.update;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.heddle.model.Edit;
+import io.heddle.model.MemberMessenger;
 import io.heddle.model.Membership.View;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.bgp.Announcement;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.bgp.Attributes;
@@ -69,7 +71,9 @@ abstract class SpeakerTestBase {
 
   void start(int limit) {
     speaker = new Speaker(store, membership, announcements, problems);
-    learner = new RouteLearner(store, membership, speaker, problems, limit);
+    var alone =
+        new ClusterRoutes.Links(MemberMessenger.NONE, ActivityReader.NOTHING, System::nanoTime);
+    learner = new RouteLearner(store, membership, speaker, problems, alone, limit);
   }
 
   void start(BgpPeer.Builder row) {

@@ -1,0 +1,253 @@
+package io.heddle.northbound.bgp;
+
+import io.heddle.model.BackgroundTasks;
+import io.heddle.model.MemberMessenger;
+import io.heddle.model.Membership;
+import io.heddle.model.Store;
+import io.heddle.model.activity.ActivityReader;
+import io.heddle.model.bgp.BgpLimits;
+import io.heddle.model.bgp.Destination;
+import io.heddle.model.problem.Problems;
+import io.heddle.model.schema.Row;
+import io.heddle.northbound.bgp.ReceivedRoutes.Received;
+import io.heddle.northbound.bgp.message.PeerSession;
+import io.heddle.v1.BgpPeer;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Merges the routes of all members into {@link Speaker#received}, so that no member's way to a peer
+ * is a single point of failure. Each member does so, and a new leader has the routes at once.
+ *
+ * <p>The routes of a peer are those of all members whose session with it is current. The others may
+ * have missed a withdrawal. If no session is current, the routes of the last ones stay for as long
+ * as their members keep them.
+ */
+final class ClusterRoutes implements AutoCloseable {
+  /**
+   * How a member reaches the others.
+   *
+   * @param clock as {@link System#nanoTime}
+   */
+  record Links(MemberMessenger messenger, ActivityReader activity, LongSupplier clock) {}
+
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterRoutes.class);
+  private static final String SOURCE = "bgp sessions";
+  private static final long TICK_MILLIS = 100;
+
+  private final Store store;
+  private final Membership membership;
+  private final Speaker speaker;
+  private final Problems problems;
+  private final LongSupplier clock;
+  private final ScheduledExecutorService thread = BackgroundTasks.thread("heddle-bgp-members");
+  private final Set<Destination> ownChanges = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean scheduled = new AtomicBoolean();
+
+  // Only for the thread.
+  private final RouteExchange exchange;
+  private final UnsharedSessions unshared;
+  private Set<Destination> changed = new HashSet<>();
+  private Map<UUID, Row> rows = Map.of();
+
+  /** The enabled peers. */
+  private final Map<UUID, PeerProfile> peers = new HashMap<>();
+
+  /** The last time at which this member had no peer to connect to. */
+  private long idleAt;
+
+  /** Whether this member has once had the routes of all peers, or has waited long enough. */
+  private boolean started;
+
+  ClusterRoutes(
+      Store store, Membership membership, Speaker speaker, Problems problems, Links links) {
+    this.store = store;
+    this.membership = membership;
+    this.speaker = speaker;
+    this.problems = problems;
+    this.clock = links.clock();
+    this.idleAt = clock.getAsLong();
+    this.unshared = new UnsharedSessions(links.activity(), clock);
+    this.exchange =
+        new RouteExchange(
+            membership.view().self(),
+            links.messenger(),
+            thread,
+            clock,
+            these -> changed.addAll(these));
+    speaker
+        .own()
+        .listen(
+            new ReceivedRoutes.Listener() {
+              @Override
+              public void changed(Set<Destination> these) {
+                ownChanges.addAll(these);
+                wake();
+              }
+
+              @Override
+              public void completed() {
+                wake();
+              }
+            });
+    ownChanges.addAll(speaker.own().destinations());
+    BackgroundTasks.repeat(thread, this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public void close() {
+    exchange.close();
+    thread.shutdownNow();
+    synchronized (this) {
+      problems.replace(SOURCE, List.of());
+    }
+  }
+
+  private void wake() {
+    try {
+      if (scheduled.compareAndSet(false, true)) {
+        BackgroundTasks.schedule(thread, this::merge, 0, TimeUnit.SECONDS);
+      }
+    } catch (RejectedExecutionException closed) {
+      LOG.debug("the routes are closed", closed);
+    }
+  }
+
+  private void tick() {
+    merge();
+    exchange.send();
+    var found = new SessionProblems(peers, exchange.all(), unshared).list();
+    synchronized (this) {
+      if (!thread.isShutdown()) {
+        problems.replace(SOURCE, found);
+      }
+    }
+  }
+
+  private void merge() {
+    scheduled.set(false);
+    // Read before the routes, which then are at least as new.
+    boolean settled = speaker.own().isComplete();
+    followOwn();
+    exchange.expire();
+    var members = exchange.all();
+    followRows(members);
+    var uncovered = judge(members);
+    boolean complete = isComplete(settled, uncovered, members);
+    var merged = speaker.received();
+    if (!complete) {
+      merged.suspend();
+    }
+    if (!changed.isEmpty()) {
+      changed.forEach(destination -> merged.replace(destination, routes(destination, members)));
+      changed = new HashSet<>();
+      merged.publish();
+    }
+    if (complete) {
+      merged.complete();
+    }
+  }
+
+  /** Repeats if a session has changed meanwhile, so that the routes fit the states. */
+  private void followOwn() {
+    do {
+      exchange.own().report(speaker.peerSessions());
+      for (var each = ownChanges.iterator(); each.hasNext(); ) {
+        var destination = each.next();
+        each.remove();
+        exchange.put(destination, withoutPathIds(speaker.own().of(destination)));
+      }
+    } while (!exchange.own().sessions().equals(speaker.peerSessions()));
+  }
+
+  /** Each session numbers the paths in its own way. */
+  private static List<Received> withoutPathIds(List<Received> routes) {
+    return routes.stream().allMatch(route -> route.pathId() == 0)
+        ? routes
+        : routes.stream().map(one -> new Received(one.peer(), 0, one.nlri(), one.path())).toList();
+  }
+
+  private void followRows(List<MemberRoutes> members) {
+    var now = store.snapshot().rows(BgpPeer.class);
+    if (!now.equals(rows)) {
+      rows = now;
+      peers.clear();
+      now.forEach((uuid, row) -> peers.put(uuid, PeerProfile.of(row.as(BgpPeer.class))));
+      peers.values().removeIf(peer -> !peer.enabled());
+      members.forEach(member -> changed.addAll(member.destinations()));
+    }
+  }
+
+  /** Decides whose routes count, and returns the peers with which no session is current. */
+  private Set<UUID> judge(List<MemberRoutes> members) {
+    var uncovered = new HashSet<UUID>();
+    for (var peer : peers.keySet()) {
+      boolean covered =
+          members.stream()
+              .anyMatch(member -> member.session(peer).getPhase() == PeerSession.Phase.CURRENT);
+      if (!covered) {
+        uncovered.add(peer);
+      }
+      for (var member : members) {
+        if (member.judge(peer, covered)) {
+          changed.addAll(member.destinations());
+        }
+      }
+    }
+    return uncovered;
+  }
+
+  /** Whether a route that no member here has is known not to exist. */
+  private boolean isComplete(boolean settled, Set<UUID> uncovered, List<MemberRoutes> members) {
+    var own = exchange.own();
+    var sharing =
+        members.stream()
+            .filter(member -> !member.sessions().isEmpty())
+            .map(MemberRoutes::member)
+            .collect(Collectors.toSet());
+    var unknown = new HashSet<>(membership.view().live());
+    unknown.remove(own.member());
+    unknown.removeAll(sharing);
+    unshared.follow(uncovered.isEmpty() ? Set.of() : unknown);
+    long now = clock.getAsLong();
+    if (own.sessions().isEmpty()) {
+      idleAt = now;
+      started |= settled;
+    } else if (unknown.isEmpty() || now - idleAt > BgpLimits.SILENCE.toNanos()) {
+      started |= uncovered.stream().allMatch(peer -> own.session(peer).getSettled());
+    }
+    return started
+        && uncovered.stream().noneMatch(peer -> unshared.mayReach(peers.get(peer).name()));
+  }
+
+  private List<Received> routes(Destination destination, List<MemberRoutes> members) {
+    return members.stream()
+        .flatMap(
+            member ->
+                member.of(destination).stream().filter(route -> !member.isSuperseded(route.peer())))
+        .distinct()
+        .filter(route -> isAllowed(destination, route))
+        .toList();
+  }
+
+  /** A member that is lost or behind has not applied the last edit of the peer. */
+  private boolean isAllowed(Destination destination, Received route) {
+    var peer = peers.get(route.peer());
+    return peer != null
+        && peer.transport().vrf().equals(destination.vrf())
+        && route.nlri().subnet().map(peer.learnFilter()::passes).orElse(true);
+  }
+}
