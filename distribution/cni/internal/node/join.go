@@ -169,10 +169,15 @@ func changeManagers(present []ovsdb.Row, targets []string) []ovsdb.Operation {
 	}
 	for target := range missing {
 		name := fmt.Sprint("manager", len(operations))
+		// By default Open vSwitch waits up to eight seconds before it connects again, and new pods wait with it. It
+		// abandons an attempt after the same time, and a busy controller needs that time for a TLS handshake.
+		backoff := 1000
+		if strings.HasPrefix(target, "ssl:") {
+			backoff = 8000
+		}
 		operations = append(operations,
-			// By default Open vSwitch waits up to eight seconds before it connects again, and new pods wait with it.
 			ovsdb.Insert("Manager", name, ovsdb.Columns{
-				"target": target, "max_backoff": 1000, "external_ids": ovsdb.Map(map[string]string{podport.Mark: "manager"}),
+				"target": target, "max_backoff": backoff, "external_ids": ovsdb.Map(map[string]string{podport.Mark: "manager"}),
 			}),
 			ovsdb.Add(rootTable, ovsdb.All, "manager_options", ovsdb.Inserted(name)))
 	}

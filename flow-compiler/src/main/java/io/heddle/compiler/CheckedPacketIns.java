@@ -1,5 +1,6 @@
 package io.heddle.compiler;
 
+import io.heddle.flow.Punt;
 import io.heddle.punt.Injection;
 import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInReceiver;
@@ -17,6 +18,21 @@ public record CheckedPacketIns(CompileLoop compiler, PacketInReceiver handlers)
     if (compiler.accepts(chassis, packet)) {
       handlers.punted(chassis, packet, back);
     }
+  }
+
+  @Override
+  public boolean deputizes(Punt reason) {
+    return handlers.deputizes(reason);
+  }
+
+  @Override
+  public boolean sendsHeartbeats() {
+    return handlers.sendsHeartbeats();
+  }
+
+  @Override
+  public void deputized(UUID chassis, Injector back) {
+    handlers.deputized(chassis, back);
   }
 
   @Override

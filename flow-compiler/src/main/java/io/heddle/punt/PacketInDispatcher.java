@@ -1,5 +1,6 @@
 package io.heddle.punt;
 
+import com.google.common.collect.Sets;
 import io.heddle.flow.Punt;
 import io.heddle.model.MemberMessenger;
 import io.heddle.model.Ownership;
@@ -13,7 +14,9 @@ import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -28,6 +31,12 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
   private static final Logger LOG = LoggerFactory.getLogger(PacketInDispatcher.class);
 
   private final ConnectedSwitches switches = new ConnectedSwitches();
+
+  /** The switches that this member owns, and those for which it is a deputy. */
+  private final ConnectedSwitches served = new ConnectedSwitches();
+
+  private final Set<Injector> deputized = ConcurrentHashMap.newKeySet();
+  private final Set<PacketInHandler> deputies = Sets.newIdentityHashSet();
   private final TunnelTrials trials = new TunnelTrials();
   private final Map<Punt, PacketInHandler> byReason = new EnumMap<>(Punt.class);
 
@@ -46,11 +55,14 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
       LossyTunnels tunnels,
       MemberMessenger memberMessenger,
       Function<Snapshot, Ownership> ownership) {
-    var services =
-        new PacketInServices(
-            store, problems, tunnels, memberMessenger, ownership, switches, trials);
     try {
-      registered.forEach(packets -> start(packets, services));
+      for (var packets : registered) {
+        var reached = packets.deputy() ? served : switches;
+        start(
+            packets,
+            new PacketInServices(
+                store, problems, tunnels, memberMessenger, ownership, reached, trials));
+      }
     } catch (RuntimeException fault) {
       close();
       throw fault;
@@ -78,6 +90,9 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
   private void start(PacketIns packets, PacketInServices services) {
     var handler = packets.start().apply(services);
     handlers.push(handler);
+    if (packets.deputy()) {
+      deputies.add(handler);
+    }
     for (var reason : packets.reasons()) {
       if (byReason.putIfAbsent(reason, handler) != null) {
         throw new IllegalArgumentException("two handlers are registered for " + reason);
@@ -94,17 +109,45 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
   }
 
   @Override
+  public boolean deputizes(Punt reason) {
+    return deputies.contains(byReason.get(reason));
+  }
+
+  @Override
+  public boolean sendsHeartbeats() {
+    return deputies.stream().anyMatch(PacketInHandler::sendsHeartbeats);
+  }
+
+  @Override
+  public void deputized(UUID chassis, Injector back) {
+    served.add(chassis, back);
+    deputized.add(back);
+    each(
+        deputies,
+        "failed to serve a switch as a deputy",
+        handler -> handler.connected(chassis, back));
+  }
+
+  @Override
   public void connected(UUID chassis, Injector back) {
     switches.add(chassis, back);
+    served.add(chassis, back);
     each(
-        "failed to handle the connection of a switch", handler -> handler.connected(chassis, back));
+        handlers,
+        "failed to handle the connection of a switch",
+        handler -> handler.connected(chassis, back));
   }
 
   @Override
   public void disconnected(UUID chassis, Injector back) {
+    served.remove(chassis, back);
     switches.remove(chassis, back);
-    trials.disconnected(chassis);
+    boolean owned = !deputized.remove(back);
+    if (owned) {
+      trials.disconnected(chassis);
+    }
     each(
+        owned ? handlers : deputies,
         "failed to handle the disconnection of a switch",
         handler -> handler.disconnected(chassis, back));
   }
@@ -112,18 +155,20 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
   @Override
   public List<Injection> afterFlows() {
     var packets = new ArrayList<Injection>();
-    each("failed to provide its packets", handler -> packets.addAll(handler.afterFlows()));
+    each(
+        handlers, "failed to provide its packets", handler -> packets.addAll(handler.afterFlows()));
     return packets;
   }
 
   /** Stops the handlers. */
   @Override
   public void close() {
-    each("failed to stop", PacketInHandler::close);
+    each(handlers, "failed to stop", PacketInHandler::close);
   }
 
   /** Calls every handler, even if another one fails. */
-  private void each(String failure, Consumer<PacketInHandler> action) {
+  private static void each(
+      Iterable<PacketInHandler> handlers, String failure, Consumer<PacketInHandler> action) {
     for (var handler : handlers) {
       try {
         action.accept(handler);

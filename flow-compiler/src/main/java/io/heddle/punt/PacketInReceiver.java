@@ -1,5 +1,6 @@
 package io.heddle.punt;
 
+import io.heddle.flow.Punt;
 import java.util.List;
 import java.util.UUID;
 
@@ -23,6 +24,22 @@ public interface PacketInReceiver {
    * @param back as in {@link #punted}
    */
   default void connected(UUID chassis, Injector back) {}
+
+  /**
+   * Whether a member may handle packets with this reason for a switch that it does not own. It does
+   * so as a deputy, when the owner does not.
+   */
+  default boolean deputizes(Punt reason) {
+    return false;
+  }
+
+  /** Whether switches need regular packets from a controller, also while they send none. */
+  default boolean sendsHeartbeats() {
+    return false;
+  }
+
+  /** Like {@link #connected}, for a deputy; {@link #disconnected} ends it. */
+  default void deputized(UUID chassis, Injector back) {}
 
   /**
    * Returns the packets that a switch needs after a change of its flows, before the change counts

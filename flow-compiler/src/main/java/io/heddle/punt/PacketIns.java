@@ -11,27 +11,36 @@ import java.util.function.Function;
  *
  * @param reasons the reasons of the packets that the handler gets; each reason has only one handler
  * @param replies whether the handler is one of {@link Replies}, which packet tests use as well
+ * @param deputy whether the handler also serves the switches for which this member is a deputy
  * @param start creates the handler when the controller starts
  */
 public record PacketIns(
-    Set<Punt> reasons, boolean replies, Function<PacketInServices, PacketInHandler> start) {
+    Set<Punt> reasons,
+    boolean replies,
+    boolean deputy,
+    Function<PacketInServices, PacketInHandler> start) {
   public PacketIns {
     reasons = Sets.immutableEnumSet(reasons);
   }
 
   /** For packets whose replies follow from the packet and the rows. */
   public static PacketIns replied(Set<Punt> reasons, Function<Store, Replies> start) {
-    return new PacketIns(reasons, true, services -> start.apply(services.store()));
+    return new PacketIns(reasons, true, true, services -> start.apply(services.store()));
   }
 
   /** For packets whose handler also writes rows, waits, or remembers packets. */
   public static PacketIns handled(
       Set<Punt> reasons, Function<PacketInServices, PacketInHandler> start) {
-    return new PacketIns(reasons, false, start);
+    return new PacketIns(reasons, false, false, start);
   }
 
   /** For a handler that gets no packets but sends some. */
   public static PacketIns sent(Function<PacketInServices, PacketInHandler> start) {
     return handled(Set.of(), start);
+  }
+
+  /** For a handler that needs no majority, and does no harm if two members run it for a moment. */
+  public PacketIns alsoAsDeputy() {
+    return new PacketIns(reasons, replies, true, start);
   }
 }

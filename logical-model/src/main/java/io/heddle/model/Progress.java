@@ -48,6 +48,7 @@ public final class Progress {
 
   private record Waiter(BooleanSupplier reached, CompletableFuture<Void> future) {}
 
+  private final ConnectedHosts hosts = new ConnectedHosts();
   private final SwitchRevisions switches = new SwitchRevisions();
 
   private final Set<UUID> missed = new HashSet<>();
@@ -100,6 +101,11 @@ public final class Progress {
   /** Returns how much the compiler has worked. */
   public Compiling compiling() {
     return compiling;
+  }
+
+  /** Returns the hosts that are connected with this member. */
+  public ConnectedHosts hosts() {
+    return hosts;
   }
 
   /** Sets the source of the plan hashes, which must not block. */

@@ -18,7 +18,7 @@ import javax.net.ssl.SSLEngine;
  * the previous contents stay in use until the files are fixed.
  */
 public final class Tls implements AutoCloseable {
-  /** Time limit of a handshake; the connection is closed after it. */
+  /** Time for a peer to do its part of a handshake; the connection is closed after it. */
   public static final Duration HANDSHAKE = Duration.ofSeconds(10);
 
   /** Interval between checks for replaced files. */
@@ -31,6 +31,11 @@ public final class Tls implements AutoCloseable {
 
   private final TlsFiles files;
   private final InstantSource clock;
+
+  /** Half of the processors at most, so that a flood of connections leaves time for other work. */
+  private final Handshakes handshakes =
+      new Handshakes(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), HANDSHAKE);
+
   private volatile TlsIdentity identity;
   private Texts used;
   private Optional<String> seen = Optional.empty();
@@ -151,6 +156,11 @@ public final class Tls implements AutoCloseable {
     engine.setNeedClientAuth(true);
     engine.setEnabledProtocols(PROTOCOLS);
     return engine;
+  }
+
+  /** Returns the queue that all listeners for hosts share. */
+  public Handshakes handshakes() {
+    return handshakes;
   }
 
   /** Returns the engine for one outgoing connection. */

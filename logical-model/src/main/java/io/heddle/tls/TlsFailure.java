@@ -3,6 +3,7 @@ package io.heddle.tls;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateExpiredException;
+import javax.net.ssl.SSLException;
 
 /** Explains failed TLS handshakes in log messages. */
 public final class TlsFailure {
@@ -20,6 +21,21 @@ public final class TlsFailure {
     return cause.getClass().getSimpleName().equals("NotSslRecordException");
   }
 
+  /**
+   * Returns whether a failure is due to the setup of TLS at either end, and not to a connection
+   * that was slow or broke.
+   */
+  public static boolean isRefusal(Throwable failure) {
+    var cause = failure;
+    for (int depth = 0; cause != null && depth < DEPTH; depth++, cause = cause.getCause()) {
+      if (cause instanceof SSLException
+          && !cause.getClass().getSimpleName().equals("SslHandshakeTimeoutException")) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns the reason of a failure, which may be wrapped in other exceptions. */
   public static String words(Throwable failure) {
     var cause = failure;
@@ -28,7 +44,7 @@ public final class TlsFailure {
         return "it does not use TLS, which this listener requires";
       }
       if (cause instanceof ClosedChannelException) {
-        return "it closed the connection during the TLS handshake; check whether it trusts this end's certificate";
+        return "it closed the connection during the TLS handshake, because this end was too slow or it does not trust this end's certificate";
       }
       if (cause instanceof CertificateExpiredException) {
         return "its certificate has expired";

@@ -35,14 +35,21 @@ final class GenerationIds {
    * caller asks the switch again later.
    *
    * @param latest generation ID that the switch remembers
+   * @param answered called unless the store is unavailable. A member without a majority must not
+   *     blame the switch's master, which probably is a member with a majority
    */
-  void surpass(Snapshot network, Ownership ownership, UUID chassis, long latest) {
+  void surpass(
+      Snapshot network, Ownership ownership, UUID chassis, long latest, Runnable answered) {
     if (!RoleGenerations.canSurpass(network) || !ownership.owns(name(network, chassis))) {
+      answered.run();
       return;
     }
     BackgroundTasks.whenComplete(
         store.commit(RoleGenerations.surpass(network, ownership, chassis, latest)),
         (outcome, failure) -> {
+          if (failure == null) {
+            answered.run();
+          }
           if (failure != null || outcome instanceof Outcome.Refused) {
             LOG.info(
                 "Chassis {}: could not get a generation later than {}: {}",
@@ -61,7 +68,7 @@ final class GenerationIds {
   static String obstacle(Snapshot network) {
     return "another controller with a later generation is its master"
         + (RoleGenerations.canSurpass(network)
-            ? "; remove it from the bridge (ovs-vsctl get-controller)"
+            ? "; this ends by itself, unless another cluster manages the host too: compare ovs-vsctl get-controller with heddlectl cluster"
             : "; this cluster can take over once all of its members run this version of Heddle");
   }
 

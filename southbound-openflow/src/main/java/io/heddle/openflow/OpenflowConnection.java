@@ -1,6 +1,7 @@
 package io.heddle.openflow;
 
 import io.heddle.model.counter.RowCount;
+import io.heddle.model.net.Durations;
 import io.heddle.openflow.SwitchState.Role;
 import io.heddle.openflow.message.PacketIn;
 import io.heddle.openflow.message.Protocol;
@@ -51,12 +52,11 @@ final class OpenflowConnection implements ChannelReceiver {
   /** Last transaction ID used by earlier sessions and standbys. */
   private int xid;
 
-  private volatile Optional<SwitchPackets> packetIns = Optional.empty();
+  private volatile Optional<PacketDuty> packets = Optional.empty();
   private Optional<String> datapathId = Optional.empty();
   private long since = System.nanoTime();
-  private long heard = since;
-  private boolean echoAsked;
-  private long askedAt;
+  private volatile long heard = since;
+  private long askedAt = since;
   private boolean reported;
   private boolean ended;
   private volatile SwitchState state;
@@ -76,8 +76,8 @@ final class OpenflowConnection implements ChannelReceiver {
   }
 
   void start() {
-    channel.divert(this::takesPacket);
-    outbox.send(Requests.hello());
+    channel.divert(this::takesUrgent);
+    channel.sendNow(Requests.hello());
   }
 
   OpenflowChannel channel() {
@@ -86,8 +86,9 @@ final class OpenflowConnection implements ChannelReceiver {
 
   SwitchState state() {
     var last = state;
-    return packetIns
-        .map(packets -> last.withPunts(packets.counts().withLimited(last.punts().limited())))
+    return packets
+        .flatMap(PacketDuty::counts)
+        .map(counts -> last.withPunts(counts.withLimited(last.punts().limited())))
         .orElse(last);
   }
 
@@ -113,6 +114,7 @@ final class OpenflowConnection implements ChannelReceiver {
   /** Assigns the connection to a chassis. Must run on the connection's executor. */
   void assign(UUID to) {
     chassis = Optional.of(to);
+    packets = Optional.of(new PacketDuty(channel, to, board.packets(), this::resigned));
     divided();
   }
 
@@ -145,7 +147,7 @@ final class OpenflowConnection implements ChannelReceiver {
     if (standby.isEmpty()) {
       session.ifPresent(this::giveUp);
       session = Optional.empty();
-      standby = Optional.of(new SlaveSession(outbox, settings, xid));
+      standby = Optional.of(new SlaveSession(outbox, packets(), settings, xid));
     }
     standby.get().ask(generation);
   }
@@ -162,53 +164,51 @@ final class OpenflowConnection implements ChannelReceiver {
   }
 
   private void giveUp(SwitchSession driving) {
-    leavePackets();
+    packets().demoted();
     xid = driving.end();
     board.losesControl(driving, channel);
   }
 
-  /** Starts to accept packet-ins, because this member is the switch's master. */
-  void takePackets(UUID from) {
-    if (packetIns.isEmpty()) {
-      packetIns = Optional.of(board.packetIns(channel, from));
-    }
+  /** Present once the chassis is known. */
+  PacketDuty packets() {
+    return packets.orElseThrow();
   }
 
-  /** Stops accepting packet-ins. */
-  void leavePackets() {
-    packetIns.ifPresent(SwitchPackets::end);
-    packetIns = Optional.empty();
+  private void resigned() {
+    channel.later(
+        Duration.ZERO,
+        () -> {
+          standby.ifPresent(SlaveSession::wasDeputy);
+          standby.ifPresent(slave -> divided());
+        });
   }
 
   /**
-   * Takes packet-ins; they are discarded while the chassis is unknown. Runs on the network thread.
+   * Takes the messages that must not wait for bulk work. Packet-ins are discarded while the chassis
+   * is unknown. Runs on the network thread.
    */
-  private boolean takesPacket(OpenflowMessage message) {
-    boolean packet = PacketIn.is(message);
-    if (packet) {
-      packetIns.ifPresent(h -> h.take(message));
+  private boolean takesUrgent(OpenflowMessage message) {
+    heard = System.nanoTime();
+    if (message.type() == Protocol.ECHO_REQUEST) {
+      channel.sendNow(Requests.echoReply(message));
+      return true;
     }
-    return packet;
+    return message.type() == Protocol.ECHO_REPLY
+        || packets.map(duty -> duty.takes(message)).orElseGet(() -> PacketIn.is(message));
   }
 
   @Override
   public void received(OpenflowMessage message) {
+    // Reading pauses while many messages wait, so the switch cannot be heard then.
     heard = System.nanoTime();
-    echoAsked = false;
-    switch (message.type()) {
-      case Protocol.ECHO_REQUEST -> outbox.sendNow(Requests.echoReply(message));
-      case Protocol.ECHO_REPLY -> {}
-      default -> {
-        if (session.isPresent()) {
-          session.get().received(message);
-        } else if (standby.isPresent()) {
-          standby.get().received(message);
-        } else {
-          greet(message);
-        }
-        publish(true);
-      }
+    if (session.isPresent()) {
+      session.get().received(message);
+    } else if (standby.isPresent()) {
+      standby.get().received(message);
+    } else {
+      greet(message);
     }
+    publish(true);
   }
 
   private void greet(OpenflowMessage message) {
@@ -229,6 +229,7 @@ final class OpenflowConnection implements ChannelReceiver {
   private void hello(OpenflowMessage message) {
     if (supportsOpenflow13(message)) {
       greeting = Greeting.FEATURES;
+      since = System.nanoTime();
       outbox.send(Requests.features(1));
       return;
     }
@@ -265,6 +266,7 @@ final class OpenflowConnection implements ChannelReceiver {
    */
   void tick() {
     long now = System.nanoTime();
+    packets.ifPresent(duty -> duty.tick(now));
     boolean due = !quiet || now - ticked >= settings.quietTick().toNanos();
     if (due && ticking.compareAndSet(false, true)) {
       ticked = now;
@@ -280,7 +282,11 @@ final class OpenflowConnection implements ChannelReceiver {
   }
 
   private void tick(long now) {
-    keepAlive(now);
+    if (greeting == Greeting.HELLO) {
+      since = channel.greetedAt();
+    } else {
+      keepAlive(now);
+    }
     if (session.isPresent()) {
       session.get().tick(now);
       publish(true);
@@ -295,8 +301,10 @@ final class OpenflowConnection implements ChannelReceiver {
     var waited = Duration.ofNanos(now - since);
     switch (greeting) {
       case HELLO, FEATURES -> {
-        if (waited.compareTo(settings.handshakeLimit()) > 0) {
-          channel.fail("it did not complete the handshake within " + settings.handshakeLimit());
+        if (waited.compareTo(settings.handshakeLimit()) > 0 && !channel.hasUnread()) {
+          channel.fail(
+              "it did not complete the handshake within "
+                  + Durations.text(settings.handshakeLimit()));
         }
       }
       case HELD -> {
@@ -310,14 +318,23 @@ final class OpenflowConnection implements ChannelReceiver {
 
   /** The switch has its time to answer even if a busy member asks late. */
   private void keepAlive(long now) {
-    if (echoAsked) {
+    if (askedAt - heard > 0) {
       if (now - askedAt > settings.silenceLimit().minus(settings.keepalive()).toNanos()) {
-        channel.fail("it sent nothing for " + settings.silenceLimit());
+        giveUpSilent();
       }
     } else if (now - heard > settings.keepalive().toNanos()) {
-      echoAsked = true;
       askedAt = now;
-      outbox.sendNow(Requests.echo(0));
+      channel.sendNow(Requests.echo(0));
+    }
+  }
+
+  /** The owner of a chassis reports its absence, so the end of its connection is no problem. */
+  private void giveUpSilent() {
+    var why = "it sent nothing for " + Durations.text(settings.silenceLimit());
+    if (chassis.isPresent()) {
+      channel.close(why);
+    } else {
+      channel.fail(why);
     }
   }
 
@@ -335,7 +352,7 @@ final class OpenflowConnection implements ChannelReceiver {
     ended = true;
     session.ifPresent(SwitchSession::end);
     publish(false);
-    leavePackets();
+    packets.ifPresent(PacketDuty::end);
     board.ended(this, ending);
   }
 
@@ -350,7 +367,7 @@ final class OpenflowConnection implements ChannelReceiver {
             0,
             0,
             0,
-            packetIns.map(SwitchPackets::counts).orElse(PuntCounts.NONE),
+            packets.flatMap(PacketDuty::counts).orElse(PuntCounts.NONE),
             Optional.empty(),
             Optional.empty());
     quiet = session.map(SwitchSession::isQuiet).orElse(role() == Role.SLAVE);

@@ -1,6 +1,7 @@
 package io.heddle.openflow;
 
 import io.heddle.model.BackgroundTasks;
+import io.heddle.model.ConnectedHosts;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
 import io.heddle.model.Store;
@@ -109,6 +110,7 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
       var clock = BackgroundTasks.thread("heddle-openflow-clock");
       long period = TimeUnit.SECONDS.toNanos(1) / TICKS_PER_SECOND;
       BackgroundTasks.repeat(clock, board::tick, period, period, TimeUnit.NANOSECONDS);
+      progress.hosts().listening(ConnectedHosts.Protocol.OPENFLOW, board.connected());
       service = Optional.of(new Service(pool, puntPool, clock, board, listening, subscription));
     } catch (ListenException | RuntimeException fault) {
       subscription.close();
@@ -157,6 +159,7 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
   /** Disconnects all switches, which keep their flows. Can be started again. */
   @Override
   public synchronized void close() {
+    progress.hosts().closed(ConnectedHosts.Protocol.OPENFLOW);
     service.ifPresent(OpenflowSouthbound::end);
     service = Optional.empty();
   }

@@ -35,11 +35,6 @@ final class Outbox {
     send(List.of(ByteSlice.of(message)).iterator());
   }
 
-  /** Sends a message ahead of the queue, for keepalives. */
-  void sendNow(byte[] message) {
-    channel.send(List.of(ByteSlice.of(message)), () -> progressed = true);
-  }
-
   /** Whether anything was written since the last call. */
   boolean progressed() {
     boolean was = progressed;

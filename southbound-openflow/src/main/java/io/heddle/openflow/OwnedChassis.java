@@ -1,5 +1,6 @@
 package io.heddle.openflow;
 
+import io.heddle.model.ConnectedHosts;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
 import io.heddle.model.RemoteChassis;
@@ -187,6 +188,8 @@ final class OwnedChassis {
         ABSENT,
         gone.stream()
             .filter(chassis -> !connected.contains(chassis))
+            // A host that is away altogether has one problem, that of its database.
+            .filter(chassis -> !progress.hosts().lacks(ConnectedHosts.Protocol.OVSDB, chassis))
             .flatMap(chassis -> network.row(Chassis.class, chassis).stream())
             .map(row -> problem(row, where))
             .toList());

@@ -6,6 +6,8 @@ enum SessionStage {
   ROLE,
   /** Waiting for the mapping of tunnel options. */
   OPTIONS,
+  /** Waiting until fewer switches are being read. */
+  QUEUED,
   /** Reading the switch's meters. */
   METERS,
   /** Reading the switch's flows. */

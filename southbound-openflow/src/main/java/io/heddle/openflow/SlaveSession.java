@@ -10,6 +10,7 @@ import io.heddle.openflow.wire.OpenflowMessage;
  */
 final class SlaveSession {
   private final Outbox outbox;
+  private final PacketDuty packets;
   private final OpenflowSettings settings;
   private int xid;
   private int awaited;
@@ -21,8 +22,9 @@ final class SlaveSession {
   /**
    * @param xid last transaction ID used on the connection
    */
-  SlaveSession(Outbox outbox, OpenflowSettings settings, int xid) {
+  SlaveSession(Outbox outbox, PacketDuty packets, OpenflowSettings settings, int xid) {
     this.outbox = outbox;
+    this.packets = packets;
     this.settings = settings;
     this.xid = xid;
   }
@@ -36,6 +38,11 @@ final class SlaveSession {
     return slave;
   }
 
+  /** Records that this member has had the role of a deputy. */
+  void wasDeputy() {
+    slave = false;
+  }
+
   /**
    * Requests the role of slave unless it is granted already. A slave need not renew it for a later
    * generation ID.
@@ -44,7 +51,7 @@ final class SlaveSession {
     if (!slave) {
       awaited = ++xid;
       deadline = System.nanoTime() + settings.retry().toNanos();
-      outbox.send(Requests.role(xid, Protocol.ROLE_SLAVE, generation));
+      packets.unlessDeputy(() -> outbox.send(Requests.role(xid, Protocol.ROLE_SLAVE, generation)));
     }
   }
 
@@ -57,9 +64,11 @@ final class SlaveSession {
   }
 
   void received(OpenflowMessage message) {
-    if (message.type() == Protocol.ROLE_REPLY && message.xid() == awaited) {
-      slave = true;
+    boolean granted = message.type() == Protocol.ROLE_REPLY;
+    if (message.xid() == awaited && (granted || message.type() == Protocol.ERROR)) {
+      slave = granted;
       outbox.send(Requests.configuration(++xid));
+      packets.watch();
     }
   }
 }

@@ -3,18 +3,14 @@ package io.heddle.openflow;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Punt;
-import io.heddle.openflow.message.PacketIn;
 import io.heddle.openflow.message.Requests;
-import io.heddle.openflow.wire.ByteSlice;
 import io.heddle.openflow.wire.OpenflowChannel;
-import io.heddle.openflow.wire.OpenflowMessage;
 import io.heddle.punt.FairQueue;
 import io.heddle.punt.Injection;
 import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInReceiver;
 import io.heddle.punt.PuntedPacket;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -22,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +40,7 @@ final class SwitchPackets implements Injector {
   private final UUID chassis;
   private final PacketInReceiver packetInReceiver;
   private final Executor pool;
+  private final Consumer<PuntedPacket> handled;
 
   /** Packet-ins by datapath; guarded by itself. */
   private final FairQueue<Bits, PuntedPacket> waiting = new FairQueue<>(MOST_WAITING);
@@ -55,8 +53,16 @@ final class SwitchPackets implements Injector {
   private final LongAdder lost = new LongAdder();
   private final PortPackets ports = new PortPackets();
 
+  /**
+   * @param handled receives each packet that was handled or dropped
+   */
   SwitchPackets(
-      OpenflowChannel channel, UUID chassis, PacketInReceiver packetInReceiver, Executor pool) {
+      OpenflowChannel channel,
+      UUID chassis,
+      PacketInReceiver packetInReceiver,
+      Executor pool,
+      Consumer<PuntedPacket> handled) {
+    this.handled = handled;
     this.channel = channel;
     this.chassis = chassis;
     this.packetInReceiver = packetInReceiver;
@@ -67,12 +73,12 @@ final class SwitchPackets implements Injector {
     }
   }
 
-  /** Takes a packet-in message (see {@link PacketIn#is}). Runs on the network thread. */
-  void take(OpenflowMessage message) {
-    PacketIn.read(message).ifPresentOrElse(this::add, strange::increment);
+  /** Counts a packet-in that no flow of Heddle has sent. */
+  void unreadable() {
+    strange.increment();
   }
 
-  private void add(PuntedPacket packet) {
+  void add(PuntedPacket packet) {
     taken.get(packet.why().reason()).increment();
     ports.taken(packet);
     Optional<PuntedPacket> left;
@@ -87,6 +93,7 @@ final class SwitchPackets implements Injector {
     taken.get(packet.why().reason()).decrement();
     refused.get(packet.why().reason()).increment();
     ports.dropped(packet);
+    handled.accept(packet);
   }
 
   private boolean idle() {
@@ -109,11 +116,13 @@ final class SwitchPackets implements Injector {
   }
 
   private void next() {
+    var packet = poll();
     try {
-      poll().ifPresent(p -> packetInReceiver.punted(chassis, p, this));
+      packet.ifPresent(p -> packetInReceiver.punted(chassis, p, this));
     } catch (RuntimeException fault) {
       LOG.error("could not handle a packet-in from chassis {}", chassis, fault);
     } finally {
+      packet.ifPresent(handled);
       busy.set(false);
       proceed();
     }
@@ -125,7 +134,7 @@ final class SwitchPackets implements Injector {
       unsent.decrementAndGet();
       lost.increment();
     } else {
-      channel.send(List.of(ByteSlice.of(Requests.packetOut(injection))), unsent::decrementAndGet);
+      channel.sendNow(Requests.packetOut(injection), unsent::decrementAndGet);
     }
   }
 

@@ -1,7 +1,10 @@
 package io.heddle.openflow;
 
+import io.heddle.model.JoinQueue;
 import io.heddle.model.counter.RowCount;
+import io.heddle.model.net.Durations;
 import io.heddle.openflow.message.Protocol;
+import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.message.SwitchError;
 import io.heddle.openflow.message.TunnelOption;
 import io.heddle.openflow.wire.OpenflowChannel;
@@ -9,6 +12,7 @@ import io.heddle.openflow.wire.OpenflowMessage;
 import io.heddle.plan.Plans;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +42,12 @@ final class SwitchSession {
   private final MeterDrops meterDrops;
   private final SwitchProblems switchProblems;
   private Plans.Following following = () -> {};
+
+  /** The place among the switches whose flows are read, until the first revision is installed. */
+  private Optional<JoinQueue.Turn> turn = Optional.empty();
+
+  /** Whether the switch has refused the role more than once, and not granted it since. */
+  private boolean outranked;
 
   /**
    * @param generation generation ID of this member's role request
@@ -95,6 +105,8 @@ final class SwitchSession {
    */
   int end() {
     following.close();
+    endTurn();
+    outranked = false;
     counters.end();
     flows.end();
     return dialogue.lastXid();
@@ -152,7 +164,7 @@ final class SwitchSession {
       case OPTIONS, METERS, FLOWS, ZONES, BUNDLE, ENDED -> unanswered();
       case RESTING -> flows.readBack();
       case HELD -> channel.close("to try again");
-      case ROLE, PLAN, CURRENT -> {}
+      case ROLE, QUEUED, PLAN, CURRENT -> {}
     }
   }
 
@@ -180,18 +192,33 @@ final class SwitchSession {
   /** Continues as the switch's master. */
   void promoted() {
     board.controls(this, channel);
-    connection.takePackets(chassis);
+    outranked = false;
+    connection.packets().promoted();
     flows.configure();
     tunnelOptions.request();
   }
 
   /** Continues once the switch has the mapping of tunnel options. */
   void mapped() {
-    flows.readBack();
+    dialogue.enter(SessionStage.QUEUED);
+    turn = Optional.of(board.joins().add(given -> channel.later(Duration.ZERO, () -> join(given))));
+  }
+
+  private void join(JoinQueue.Turn given) {
+    if (turn.equals(Optional.of(given)) && dialogue.isIn(SessionStage.QUEUED)) {
+      flows.readBack();
+    }
+    channel.later(JoinQueue.TURN_TIME, given::end);
+  }
+
+  private void endTurn() {
+    turn.ifPresent(JoinQueue.Turn::end);
+    turn = Optional.empty();
   }
 
   /** Reports that the switch has the flows of a revision. */
   void installed(long revision) {
+    endTurn();
     board.installed(this, channel, revision);
   }
 
@@ -240,22 +267,31 @@ final class SwitchSession {
   void outranked(int refusals) {
     if (refusals == 1) {
       LOG.info("{}: the switch has a master with a later generation", directory.name(chassis));
-    } else {
-      switchProblems.blocked(GenerationIds.obstacle(directory.network()));
     }
+    outranked = refusals > 1;
     dialogue.enter(SessionStage.ROLE);
-    connection.leavePackets();
+    connection.packets().demoted();
     board.losesControl(this, channel);
     report();
   }
 
   /** Handles a generation ID of the switch that is later than the cluster's. */
   void surpass(long latest) {
-    board.surpass(this, channel, latest);
+    outbox.send(Requests.configuration(dialogue.nextXid()));
+    connection.packets().watch();
+    board.surpass(this, channel, latest, () -> channel.later(Duration.ZERO, this::blameMaster));
+  }
+
+  private void blameMaster() {
+    if (outranked) {
+      switchProblems.blocked(GenerationIds.obstacle(directory.network()));
+      report();
+    }
   }
 
   /** Abandons the request in progress when the role is requested again. */
   void claiming() {
+    connection.packets().claiming();
     dialogue.enter(SessionStage.ROLE);
   }
 
@@ -265,7 +301,7 @@ final class SwitchSession {
   }
 
   void unanswered() {
-    channel.fail("it did not answer for " + settings.replyLimit());
+    channel.fail("it did not answer for " + Durations.text(settings.replyLimit()));
   }
 
   Duration replyLimit() {

@@ -1,6 +1,7 @@
 package io.heddle.openflow;
 
 import com.google.common.util.concurrent.MoreExecutors;
+import io.heddle.model.JoinQueue;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
 import io.heddle.model.problem.Problem;
@@ -18,8 +19,8 @@ import io.heddle.punt.PacketInReceiver;
 import io.heddle.tls.TlsPeer;
 import io.heddle.v1.Chassis;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,8 +44,8 @@ final class Switchboard {
 
   private final GenerationIds generationIds;
   private final Plans plans;
-  private final PacketInReceiver packetInReceiver;
-  private final Executor puntPool;
+  private final PacketDuty.Shared packets;
+  private final JoinQueue joins = new JoinQueue();
   private final Progress progress;
   private final Problems problems;
   private final OpenflowSettings settings;
@@ -63,9 +64,12 @@ final class Switchboard {
    */
   private final Map<UUID, ZoneUses> zones = new ConcurrentHashMap<>();
 
+  /** Changed only on {@link #executor}. */
+  private final Map<UUID, OpenflowConnection> assigned = new ConcurrentHashMap<>();
+
   // The fields below are used only on {@link #executor}.
   private final WaitingConnections waiting;
-  private final Map<UUID, OpenflowConnection> assigned = new HashMap<>();
+
   private final OwnedChassis own;
   private long appliedEpoch;
   private final ConnectionProblems connectionProblems;
@@ -82,11 +86,13 @@ final class Switchboard {
       Executor puntPool) {
     this.generationIds = generationIds;
     this.plans = plans;
-    this.packetInReceiver = packetInReceiver;
-    this.puntPool = puntPool;
+
     this.progress = progress;
     this.problems = problems;
     this.directory = new ChassisDirectory(ownership);
+    this.packets =
+        new PacketDuty.Shared(
+            directory, new Deputies(directory, packetInReceiver), packetInReceiver, puntPool);
     this.settings = settings;
     this.waiting = new WaitingConnections(settings.waitingConnections());
     this.own = new OwnedChassis(progress, problems, settings.absence());
@@ -98,15 +104,18 @@ final class Switchboard {
     return plans;
   }
 
-  SwitchPackets packetIns(OpenflowChannel channel, UUID chassis) {
-    var made = new SwitchPackets(channel, chassis, packetInReceiver, puntPool);
-    packetInReceiver.connected(chassis, made);
-    return made;
+  PacketDuty.Shared packets() {
+    return packets;
+  }
+
+  /** The switches that wait until their flows may be read. */
+  JoinQueue joins() {
+    return joins;
   }
 
   /** See {@link PacketInReceiver#afterFlows}. */
   List<Injection> afterFlows() {
-    return packetInReceiver.afterFlows();
+    return packets.receiver().afterFlows();
   }
 
   OpenflowSettings settings() {
@@ -120,23 +129,28 @@ final class Switchboard {
     return limited ? encoder : unlimitedEncoder;
   }
 
-  /** The chassis in the newest snapshot. */
   /** Packets that the meters of all switches kept from being sampled. */
   LongAdder unsampled() {
     return unsampled;
   }
 
+  /** The chassis in the newest snapshot. */
   ChassisDirectory directory() {
     return directory;
   }
 
-  /** Raises the generation ID above the one that the session's switch remembers. */
-  void surpass(SwitchSession session, OpenflowChannel channel, long latest) {
+  /**
+   * Raises the generation ID above the one that the session's switch remembers.
+   *
+   * @param answered see {@link GenerationIds#surpass}
+   */
+  void surpass(SwitchSession session, OpenflowChannel channel, long latest, Runnable answered) {
     whileAssigned(
         session,
         channel,
         chassis ->
-            generationIds.surpass(directory.network(), directory.ownership(), chassis, latest));
+            generationIds.surpass(
+                directory.network(), directory.ownership(), chassis, latest, answered));
   }
 
   /** Takes the state before the first commit that {@link #committed} receives. */
@@ -379,6 +393,7 @@ final class Switchboard {
 
   /** Does periodic work. To be called several times a second. */
   void tick() {
+    packets.deputies().update();
     open.forEach(OpenflowConnection::tick);
     encoder.forgetOld();
     unlimitedEncoder.forgetOld();
@@ -407,6 +422,11 @@ final class Switchboard {
                 state.withRevision(
                     Math.max(state.revision(), progress.installed(chassis).orElse(0))))
         .orElse(state);
+  }
+
+  /** The chassis whose switches are connected, as a view. */
+  Set<UUID> connected() {
+    return Collections.unmodifiableSet(assigned.keySet());
   }
 
   /** The open connections of switches that are assigned to a chassis. */

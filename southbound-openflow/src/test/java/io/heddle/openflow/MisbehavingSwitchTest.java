@@ -51,7 +51,7 @@ class MisbehavingSwitchTest {
                 .problems
                 .list()
                 .toString()
-                .contains("did not complete the handshake within PT2S"));
+                .contains("did not complete the handshake within 2 s"));
   }
 
   @Test
@@ -62,8 +62,7 @@ class MisbehavingSwitchTest {
       assertClosed(silent);
     }
     eventually(
-        "it is told",
-        () -> controller.problems.list().toString().contains("sent nothing for PT4S"));
+        "it is told", () -> controller.problems.list().toString().contains("sent nothing for 4 s"));
   }
 
   @Test

@@ -74,10 +74,18 @@ final class OpenflowSide implements AutoCloseable {
 
   /** One of several cluster members that share a store and plans. */
   OpenflowSide(MemoryStore store, TablePlans plans, Function<Snapshot, Ownership> ownership) {
+    this(store, plans, ownership, PacketInReceiver.NOTHING);
+  }
+
+  OpenflowSide(
+      MemoryStore store,
+      TablePlans plans,
+      Function<Snapshot, Ownership> ownership,
+      PacketInReceiver packetInReceiver) {
     this.store = store;
     this.plans = plans;
     this.ownership = ownership;
-    this.packetInReceiver = PacketInReceiver.NOTHING;
+    this.packetInReceiver = packetInReceiver;
     this.settings = atFreePort(QUICK);
     southbound = made(settings);
   }

@@ -11,7 +11,7 @@ final class HostProbe {
   private final OvsdbConnection connection;
   private final BooleanSupplier open;
 
-  /** {@link System#nanoTime} of the last periodic probe. Used only by the timer. */
+  /** {@link System#nanoTime} of the first probe since the host was last heard. */
   private long probedAt;
 
   HostProbe(SessionContext context, OvsdbConnection connection, BooleanSupplier open) {
@@ -23,7 +23,7 @@ final class HostProbe {
 
   /** Starts periodic probes, which continue while the connection is open. */
   void beat() {
-    context.later(context.settings().timing().probeInterval(), this::probe);
+    connection.later(context.settings().timing().probeInterval(), this::probe);
   }
 
   private void probe() {
@@ -31,17 +31,17 @@ final class HostProbe {
       return;
     }
     var timing = context.settings().timing();
-    var silence = Duration.ofNanos(System.nanoTime() - connection.heardNanos());
-    // A late timer must not drop a host that has not been asked.
-    if (probedAt - connection.heardNanos() > 0 && silence.compareTo(timing.deadAfter()) > 0) {
-      connection.close(
-          ConnectionEnd.fault(
-              "it sent nothing for %d s; check the host and the network to it"
-                  .formatted(silence.toSeconds())));
+    long now = System.nanoTime();
+    long heard = connection.heardNanos();
+    var silence = Duration.ofNanos(now - heard);
+    boolean probed = probedAt - heard > 0;
+    // The host has its time to answer even if a busy member asks late.
+    if (probed && now - probedAt > timing.deadAfter().minus(timing.probeInterval()).toNanos()) {
+      connection.close(ConnectionEnd.fault("it sent nothing for " + silence.toSeconds() + " s"));
       return;
     }
-    if (silence.compareTo(timing.probeInterval()) >= 0) {
-      probedAt = System.nanoTime();
+    if (!probed && silence.compareTo(timing.probeInterval()) >= 0) {
+      probedAt = now;
       var unused = connection.echo();
     }
     beat();
@@ -51,7 +51,7 @@ final class HostProbe {
   void check() {
     long asked = System.nanoTime();
     var unused = connection.echo();
-    context.later(
+    connection.later(
         context.settings().timing().takeover(),
         () -> {
           if (connection.heardNanos() - asked < 0) {

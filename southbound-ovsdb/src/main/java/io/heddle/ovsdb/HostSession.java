@@ -66,6 +66,8 @@ final class HostSession implements OvsdbConnection.Listener {
 
   private Optional<String> claimed = Optional.empty();
 
+  private Optional<FirstTables> firstTables = Optional.empty();
+
   /** Whether the host has sent its tables. */
   private boolean tablesReceived;
 
@@ -100,21 +102,10 @@ final class HostSession implements OvsdbConnection.Listener {
 
   void start() {
     context.sessions().add(this);
-    var timing = context.settings().timing();
-    connection
-        .monitor(HostRows.COLUMNS, this)
-        .exceptionally(
-            failure -> {
-              connection.close(ConnectionEnd.fault(cause(failure)));
-              return null;
-            });
-    context.later(timing.handshake(), () -> execute(this::requireTables));
+    context.joining().add(peer().getAddress());
+    execute(() -> firstTables = Optional.of(new FirstTables(context, connection)));
+    connection.listen(this);
     hostProbe.beat();
-  }
-
-  private static String cause(Throwable failure) {
-    var cause = failure.getCause() == null ? failure : failure.getCause();
-    return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
   }
 
   OvsdbHost shown() {
@@ -154,6 +145,7 @@ final class HostSession implements OvsdbConnection.Listener {
   public void changed(TableChanges changes) {
     comparison.hostChanged(changes);
     tablesReceived = true;
+    firstTables.ifPresent(FirstTables::end);
     facts.retryRefused();
     configurator.changed(comparison.host());
     changedAfter = Math.min(changedAfter, context.store().snapshot().revision());
@@ -225,7 +217,7 @@ final class HostSession implements OvsdbConnection.Listener {
       return;
     }
     comparison.forget();
-    shown = describe(claimed.orElse(""), objection.get().state(), 0);
+    show(describe(claimed.orElse(""), objection.get().state(), 0));
     if (open) {
       publish(
           new HostProblems()
@@ -267,7 +259,7 @@ final class HostSession implements OvsdbConnection.Listener {
       } else {
         comparison.forget();
         chassis.ifPresent(uuid -> context.pending().agrees(uuid, covered, snapshot.revision()));
-        shown = describe(name, OvsdbHost.State.JOINING, 0);
+        show(describe(name, OvsdbHost.State.JOINING, 0));
       }
       publish(problems);
     }
@@ -283,7 +275,7 @@ final class HostSession implements OvsdbConnection.Listener {
       owner.ifPresent(o -> configurator.apply(Managers.owner(comparison.host(), members, o)));
     }
     changedAfter = Long.MAX_VALUE;
-    shown = describe(name, OvsdbHost.State.STANDBY, 0);
+    show(describe(name, OvsdbHost.State.STANDBY, 0));
     publish(new HostProblems());
   }
 
@@ -320,7 +312,7 @@ final class HostSession implements OvsdbConnection.Listener {
       context.pending().differs(chassis.get().uuid(), since);
     }
     changedAfter = Long.MAX_VALUE;
-    shown = describe(name, OvsdbHost.State.CONNECTED, tunnels);
+    show(describe(name, OvsdbHost.State.CONNECTED, tunnels));
   }
 
   /** Makes commits known to the session, and begins the comparison again with a later snapshot. */
@@ -386,6 +378,15 @@ final class HostSession implements OvsdbConnection.Listener {
     context.problems().replace(source, problems.of(kind, subject));
   }
 
+  private void show(OvsdbHost now) {
+    if (now.state().known() && !shown.state().known()) {
+      context.joining().remove(peer().getAddress());
+    } else if (!now.state().known() && shown.state().known()) {
+      context.joining().add(peer().getAddress());
+    }
+    shown = now;
+  }
+
   private OvsdbHost describe(String name, OvsdbHost.State state, int tunnels) {
     return new OvsdbHost(
         name,
@@ -397,31 +398,6 @@ final class HostSession implements OvsdbConnection.Listener {
         comparison.host().root().map(HostRows.OpenVSwitch::version).orElse(""));
   }
 
-  /**
-   * The host has the time limit for each request. Otherwise a member that many hosts connect to at
-   * once would drop them for its own delay, and they would all begin again.
-   */
-  private void requireTables() {
-    if (tablesReceived || !open) {
-      return;
-    }
-    var left =
-        context
-            .settings()
-            .timing()
-            .handshake()
-            .minusNanos(System.nanoTime() - connection.askedNanos());
-    if (left.compareTo(Duration.ZERO) > 0) {
-      context.later(left, () -> execute(this::requireTables));
-    } else {
-      connection.close(
-          ConnectionEnd.fault(
-              "it did not send its tables within "
-                  + context.settings().timing().handshake().toSeconds()
-                  + " s; check the host and the network to it"));
-    }
-  }
-
   void forgetProblems() {
     context.problems().replace(source, List.of());
   }
@@ -430,9 +406,14 @@ final class HostSession implements OvsdbConnection.Listener {
   public void closed(ConnectionEnd ending) {
     LOG.info("{} {}: {}", connection, HostText.quote(claimed.orElse("")), ending.why());
     open = false;
+    firstTables.ifPresent(FirstTables::end);
+    if (!shown.state().known()) {
+      context.joining().remove(peer().getAddress());
+    }
     context.sessions().remove(this);
     forgetChassis();
-    if (ending.fault()) {
+    // The owner reports a host that all members have lost.
+    if (ending.fault() && shown.state() != OvsdbHost.State.STANDBY) {
       context
           .drops()
           .add(
@@ -442,7 +423,7 @@ final class HostSession implements OvsdbConnection.Listener {
                   + connection
                   + " was dropped: "
                   + ending.why()
-                  + "; check the host, and the network between");
+                  + (ending.why().contains("; ") ? "" : "; check the host and the network to it"));
     }
     forgetProblems();
     claimed.ifPresent(name -> context.assignment().release(name, this));

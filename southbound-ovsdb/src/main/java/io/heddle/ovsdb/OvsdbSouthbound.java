@@ -1,6 +1,7 @@
 package io.heddle.ovsdb;
 
 import io.heddle.model.BackgroundTasks;
+import io.heddle.model.ConnectedHosts;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
 import io.heddle.model.RemoteChassis;
@@ -39,7 +40,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -180,6 +180,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
         context.changes().committed(newest.revision(), Map.of());
         context.pending().unknown(newest.revision(), newest.rows(Chassis.class).keySet());
       }
+      progress.hosts().listening(ConnectedHosts.Protocol.OVSDB, context.byChassis().keySet());
       checkAll();
       dialer.reconcile();
       BackgroundTasks.repeat(
@@ -211,19 +212,13 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
 
     @Override
     public boolean admits(InetSocketAddress peer) {
-      var sessions = context.sessions();
-      var handshakes = transport.handshakes();
-      int open = sessions.size() + handshakes.size();
+      int open = context.sessions().size() + transport.handshakes();
       if (open >= context.settings().maxConnections()) {
         return refuse(
             peer, "all " + open + " connections are in use; close those that are not from hosts");
       }
-      long joining =
-          Stream.concat(
-                  handshakes.stream(),
-                  sessions.stream().filter(s -> !s.shown().state().known()).map(HostSession::peer))
-              .filter(p -> p.getAddress().equals(peer.getAddress()))
-              .count();
+      int joining =
+          transport.handshakes(peer.getAddress()) + context.joining().count(peer.getAddress());
       return joining < JOINING_PER_ADDRESS
           || refuse(
               peer,
@@ -243,9 +238,14 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     }
 
     @Override
-    public void failed(InetSocketAddress peer, String why) {
+    public void failed(InetSocketAddress peer, String why, boolean refusal) {
       LOG.debug("{}: {}", SocketAddresses.text(peer), why);
-      refuse(peer, why + "; correct its certificate, manager or authority (ovs-vsctl get-ssl)");
+      refuse(
+          peer,
+          why
+              + (refusal
+                  ? "; correct its certificate, manager or authority (ovs-vsctl get-ssl)"
+                  : "; if this lasts, see the log of its ovsdb-server and check this controller's load"));
     }
 
     @Override
@@ -332,6 +332,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
 
     private void reportAbsent() {
       var absent = new ArrayList<Problem>();
+      var dropped = new ArrayList<>(context.drops().recent());
       var connected = context.byChassis().keySet();
       var snapshot = context.store().snapshot();
       var ownership = context.ownership().apply(snapshot);
@@ -346,17 +347,25 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
       rows.forEach(
           (uuid, row) -> {
             if (isOver(uuid)) {
-              var why =
-                  dialer
-                      .failure(uuid)
-                      .orElse(
-                          "its ovsdb-server is not connected to Heddle; check the host and its"
-                              + " manager (ovs-vsctl get-manager), or delete the chassis");
+              var drop =
+                  dropped.stream()
+                      .filter(p -> p.kind().equals("Chassis") && p.name().equals(row.name()))
+                      .findFirst();
+              drop.ifPresent(dropped::remove);
+              var why = dialer.failure(uuid).orElseGet(() -> absence(drop));
               absent.add(new Problem(Impact.OUTAGE, "Chassis", row.name(), why));
             }
           });
       context.problems().replace(ABSENT, absent);
-      context.problems().replace(DROPPED, context.drops().recent());
+      context.problems().replace(DROPPED, dropped);
+    }
+
+    /** A dropped connection is the cause of the absence, and no problem of its own. */
+    private static String absence(Optional<Problem> drop) {
+      return "its ovsdb-server is not connected to Heddle"
+          + drop.map(cause -> ": " + cause.message())
+              .orElse(
+                  "; check the host and its manager (ovs-vsctl get-manager), or delete the chassis");
     }
 
     private boolean isOver(UUID chassis) {
@@ -376,6 +385,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     }
 
     private void close(Optional<Store.Subscription> listening) {
+      context.progress().hosts().closed(ConnectedHosts.Protocol.OVSDB);
       listening.ifPresent(Store.Subscription::close);
       dialer.close();
       context.collector().close();

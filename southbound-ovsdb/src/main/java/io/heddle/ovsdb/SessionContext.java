@@ -1,6 +1,9 @@
 package io.heddle.ovsdb;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import io.heddle.model.BackgroundTasks;
+import io.heddle.model.JoinQueue;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
 import io.heddle.model.Store;
@@ -8,6 +11,7 @@ import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.ipfix.Collector;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
@@ -19,7 +23,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Objects that all sessions share. */
+/**
+ * Objects that all sessions share.
+ *
+ * @param joining the addresses of the sessions whose hosts have not joined yet
+ */
 record SessionContext(
     Store store,
     Problems problems,
@@ -32,6 +40,8 @@ record SessionContext(
     PendingHosts pending,
     StoreChanges changes,
     Collector collector,
+    JoinQueue joins,
+    Multiset<InetAddress> joining,
     Set<HostSession> sessions,
     Map<UUID, HostSession> byChassis) {
   static SessionContext of(
@@ -59,6 +69,8 @@ record SessionContext(
             store,
             problems,
             observations),
+        new JoinQueue(),
+        ConcurrentHashMultiset.create(),
         ConcurrentHashMap.newKeySet(),
         new ConcurrentHashMap<>());
   }

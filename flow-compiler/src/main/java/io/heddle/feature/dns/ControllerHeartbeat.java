@@ -73,6 +73,11 @@ final class ControllerHeartbeat implements PacketInHandler {
     return !store.snapshot().rows(Dns.class).isEmpty();
   }
 
+  @Override
+  public boolean sendsHeartbeats() {
+    return needed();
+  }
+
   private void send() {
     if (!needed()) {
       early.set(REPEATED);

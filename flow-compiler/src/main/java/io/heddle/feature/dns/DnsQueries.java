@@ -57,7 +57,7 @@ public final class DnsQueries implements Feature {
   public List<PacketIns> packetIns() {
     return List.of(
         PacketIns.replied(Set.of(Punt.DNS), DnsReplies::new),
-        PacketIns.sent(ControllerHeartbeat::new));
+        PacketIns.sent(ControllerHeartbeat::new).alsoAsDeputy());
   }
 
   /** Switches with Dns rows. */

@@ -74,14 +74,15 @@ public final class MacBindings implements Feature {
   public List<PacketIns> packetIns() {
     return List.of(
         PacketIns.handled(
-            Set.of(
-                Punt.RESOLVE_IPV4,
-                Punt.RESOLVE_IPV6,
-                Punt.NEIGHBOUR_HEARD_ARP,
-                Punt.NEIGHBOUR_HEARD_ND,
-                Punt.NEIGHBOUR_ANNOUNCED_ARP,
-                Punt.NEIGHBOUR_ANNOUNCED_ND),
-            NeighbourDiscovery::new));
+                Set.of(
+                    Punt.RESOLVE_IPV4,
+                    Punt.RESOLVE_IPV6,
+                    Punt.NEIGHBOUR_HEARD_ARP,
+                    Punt.NEIGHBOUR_HEARD_ND,
+                    Punt.NEIGHBOUR_ANNOUNCED_ARP,
+                    Punt.NEIGHBOUR_ANNOUNCED_ND),
+                NeighbourDiscovery::new)
+            .alsoAsDeputy());
   }
 
   private static void emitStatic(Neighbour neighbour, Reads network, Emission.Sink out) {

@@ -73,13 +73,14 @@ public final class RouterAdvertisements implements Feature {
             Set.of(Punt.ROUTER_SOLICITATION),
             store -> new RouterSolicitations(new Advertisers(store))),
         PacketIns.sent(
-            services ->
-                new PeriodicAdvertisements(
-                        services.store().valid()::snapshot,
-                        new Advertisers(services.store()),
-                        services.switches(),
-                        new SplittableRandom())
-                    .start()));
+                services ->
+                    new PeriodicAdvertisements(
+                            services.store().valid()::snapshot,
+                            new Advertisers(services.store()),
+                            services.switches(),
+                            new SplittableRandom())
+                        .start())
+            .alsoAsDeputy());
   }
 
   private static void emit(UUID logicalSwitch, Reads network, Emission.Sink out) {

@@ -211,13 +211,24 @@ final class ActionBytes implements Action.Visitor<MessageBuffer> {
    */
   @Override
   public MessageBuffer punt(Action.Punt punt) {
+    int start = controller(punt.note());
+    out.u16(Protocol.NX_CONTROLLER_METER).u16(8).u32(punt.meterId());
+    return end(start);
+  }
+
+  /** Sends the packet to the controllers as a {@link Receipt}. */
+  void receipt() {
+    end(controller(Receipt.NOTE));
+  }
+
+  /** Begins a controller action, and returns its start. */
+  private int controller(String userdata) {
     int start = out.size();
     nicira(Protocol.NX_CONTROLLER2, 0).zeros(6);
     int note = out.size();
-    var text = punt.note().getBytes(StandardCharsets.US_ASCII);
+    var text = userdata.getBytes(StandardCharsets.US_ASCII);
     out.u16(Protocol.NX_CONTROLLER_USERDATA).u16(4 + text.length).raw(text).padTo8(note);
-    out.u16(Protocol.NX_CONTROLLER_METER).u16(8).u32(punt.meterId());
-    return end(start);
+    return start;
   }
 
   @Override

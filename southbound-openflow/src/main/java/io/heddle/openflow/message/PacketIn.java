@@ -43,6 +43,7 @@ public final class PacketIn {
 
   private Optional<byte[]> packet = Optional.empty();
   private Optional<Action.Punt> why = Optional.empty();
+  private boolean receipt;
   private final EnumMap<Field, Bits> registers = new EnumMap<>(Field.class);
 
   private PacketIn() {}
@@ -69,17 +70,30 @@ public final class PacketIn {
    * @throws java.nio.BufferUnderflowException if it is truncated
    */
   public static Optional<PuntedPacket> read(OpenflowMessage message) {
-    var body = message.body();
-    if (message.type() == Protocol.PACKET_IN) {
-      return Optional.empty();
-    }
+    return of(message).punted();
+  }
+
+  /** Parses a packet-in, with the exceptions of {@link #read}. */
+  public static PacketIn of(OpenflowMessage message) {
     var in = new PacketIn();
-    in.properties(body.position(8));
-    return in.why.flatMap(
+    if (message.type() != Protocol.PACKET_IN) {
+      in.properties(message.body().position(8));
+    }
+    return in;
+  }
+
+  /** See {@link #read}. */
+  public Optional<PuntedPacket> punted() {
+    return why.flatMap(
         punt ->
-            in.packet
+            packet
                 .filter(PacketIn::fits)
-                .map(p -> new PuntedPacket(punt, Packet.of(p), in.registers)));
+                .map(p -> new PuntedPacket(punt, Packet.of(p), registers)));
+  }
+
+  /** Present if a member has sent this packet, and no flow. */
+  public Optional<Receipt> receipt() {
+    return packet.filter(frame -> receipt).flatMap(Receipt::read);
   }
 
   /** The sender controls the frame length, so a bad length must not close the switch connection. */
@@ -104,7 +118,11 @@ public final class PacketIn {
     switch (type) {
       case PACKET -> packet = Optional.of(bytes(value));
       case METADATA -> fields(value);
-      case USERDATA -> why = Action.Punt.read(new String(bytes(value), StandardCharsets.US_ASCII));
+      case USERDATA -> {
+        var note = new String(bytes(value), StandardCharsets.US_ASCII);
+        receipt = note.equals(Receipt.NOTE);
+        why = Action.Punt.read(note);
+      }
       default -> {}
     }
   }

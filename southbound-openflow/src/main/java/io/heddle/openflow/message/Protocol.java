@@ -100,6 +100,7 @@ public final class Protocol {
 
   // ofp_controller_role, section 7.3.9.
   public static final int ROLE_NO_CHANGE = 0;
+  public static final int ROLE_EQUAL = 1;
   public static final int ROLE_MASTER = 2;
   public static final int ROLE_SLAVE = 3;
 

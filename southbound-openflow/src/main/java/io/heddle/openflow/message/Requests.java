@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** Encodes all messages to a switch other than flows. */
 public final class Requests {
@@ -63,15 +64,18 @@ public final class Requests {
 
   /**
    * Several messages with one ID. The switch sends packet-ins that flows ask for and no other
-   * asynchronous messages (port status, removed flows), and only to its master. Flows can match the
-   * ports of first fragments.
+   * asynchronous messages (port status, removed flows). Slaves get them too, so that they notice a
+   * master that does not answer. Flows can match the ports of first fragments.
    */
   public static byte[] configuration(int xid) {
     var out = message(Protocol.EXPERIMENTER, xid, 20);
     out.u32(Protocol.NICIRA)
         .u32(Protocol.NX_SET_PACKET_IN_FORMAT)
         .u32(Protocol.NX_FORMAT_PACKET_IN2);
-    header(out, Protocol.SET_ASYNC, xid, 32).u32(Protocol.PACKETS_OF_ACTIONS).zeros(20);
+    header(out, Protocol.SET_ASYNC, xid, 32)
+        .u32(Protocol.PACKETS_OF_ACTIONS)
+        .u32(Protocol.PACKETS_OF_ACTIONS)
+        .zeros(16);
     header(out, Protocol.SET_CONFIG, xid, 12)
         .u16(Protocol.FRAGMENTS_NX_MATCH)
         .u16(Protocol.MISS_SEND_LENGTH);
@@ -130,12 +134,22 @@ public final class Requests {
 
   /** Packet-out. The switch does not answer it, so it has no transaction ID. */
   public static byte[] packetOut(Injection injection) {
+    return packetOut(
+        ingress(injection), out -> out.write(actions(injection)), injection.packet().bytes());
+  }
+
+  /** Makes the switch send a receipt to all its controllers. */
+  public static byte[] packetOut(Receipt receipt) {
+    return packetOut(Protocol.PORT_CONTROLLER, ActionBytes::receipt, receipt.frame());
+  }
+
+  private static byte[] packetOut(long ingress, Consumer<ActionBytes> writer, byte[] frame) {
     var out = message(Protocol.PACKET_OUT, 0, 0);
-    out.u32(Protocol.NO_BUFFER).u32(ingress(injection)).u16(0).zeros(6);
+    out.u32(Protocol.NO_BUFFER).u32(ingress).u16(0).zeros(6);
     int actions = out.size();
-    new ActionBytes(out, 0).write(actions(injection));
+    writer.accept(new ActionBytes(out, 0));
     out.setU16(actions - 8, out.size() - actions);
-    out.raw(injection.packet().bytes());
+    out.raw(frame);
     out.setU16(2, out.size());
     return out.toArray();
   }

@@ -1,14 +1,19 @@
 package io.heddle.openflow.wire;
 
 import com.google.common.util.concurrent.MoreExecutors;
+import io.heddle.model.BackgroundTasks;
+import io.heddle.tls.Handshakes;
 import io.heddle.tls.TlsPeer;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.nio.BufferUnderflowException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -42,6 +47,7 @@ public final class OpenflowChannel extends ConnectionAdapterImpl {
   private static final int RESUME_READING = 16;
 
   private final InetSocketAddress remote;
+  private final long opened = System.nanoTime();
   private final Executor executor;
   private final AtomicBoolean closing = new AtomicBoolean();
   private final AtomicInteger unread = new AtomicInteger();
@@ -50,6 +56,7 @@ public final class OpenflowChannel extends ConnectionAdapterImpl {
   private volatile ChannelEnd ending = new ChannelEnd("the switch closed it", false);
   private volatile Predicate<OpenflowMessage> diverted = message -> false;
   private volatile Optional<SslHandler> secured = Optional.empty();
+  private volatile Optional<Handshakes.Handshake> handshake = Optional.empty();
   private ChannelReceiver receiver;
 
   OpenflowChannel(
@@ -68,8 +75,19 @@ public final class OpenflowChannel extends ConnectionAdapterImpl {
   }
 
   /** Called when the TLS handshake begins. */
-  void secured(SslHandler handler) {
+  void secured(SslHandler handler, Handshakes.Handshake begun) {
     secured = Optional.of(handler);
+    handshake = Optional.of(begun);
+  }
+
+  /** Since when the switch could have greeted, as {@link System#nanoTime}. */
+  public long greetedAt() {
+    return handshake.map(Handshakes.Handshake::askedAt).orElse(opened);
+  }
+
+  /** Creates the receiver. Runs on the network thread, so that bulk work cannot delay the hello. */
+  void begin() {
+    guarded(() -> receiver = receiverFactory.apply(this)).run();
   }
 
   /**
@@ -96,6 +114,36 @@ public final class OpenflowChannel extends ConnectionAdapterImpl {
    *     ends
    */
   public void send(List<ByteSlice> messages, Runnable written) {
+    write(messages, () -> executor.execute(guarded(written)));
+  }
+
+  /**
+   * Sends a message from any thread, without help from the executor, where bulk work may wait.
+   *
+   * @param written runs on the network thread once the kernel has taken the message
+   */
+  public void sendNow(byte[] message, Runnable written) {
+    write(List.of(ByteSlice.of(message)), written);
+  }
+
+  public void sendNow(byte[] message) {
+    sendNow(message, () -> {});
+  }
+
+  /** Runs a task on the executor after a delay, behind the messages that have arrived by then. */
+  public void later(Duration delay, Runnable task) {
+    try {
+      BackgroundTasks.schedule(
+          channel.eventLoop(),
+          () -> executor.execute(guarded(task)),
+          delay.toNanos(),
+          TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException closed) {
+      LOG.debug("{}: no task during the shutdown", remote);
+    }
+  }
+
+  private void write(List<ByteSlice> messages, Runnable written) {
     if (unwritten.incrementAndGet() > MOST_UNWRITTEN) {
       fail("it does not read its messages");
       return;
@@ -108,7 +156,7 @@ public final class OpenflowChannel extends ConnectionAdapterImpl {
             result -> {
               unwritten.decrementAndGet();
               if (result.isSuccess()) {
-                executor.execute(guarded(written));
+                written.run();
               } else {
                 close(String.valueOf(result.cause().getMessage()));
               }
@@ -123,6 +171,11 @@ public final class OpenflowChannel extends ConnectionAdapterImpl {
    */
   public void divert(Predicate<OpenflowMessage> taken) {
     diverted = taken;
+  }
+
+  /** Whether messages of the switch wait for the executor. */
+  public boolean hasUnread() {
+    return unread.get() > 0;
   }
 
   /** Closes the line at once. The receiver gets the first reason given. */
@@ -207,10 +260,9 @@ public final class OpenflowChannel extends ConnectionAdapterImpl {
     }
   }
 
+  /** Does nothing, because the pipeline is not complete yet; see {@link #begin}. */
   @Override
-  public void fireConnectionReadyNotification() {
-    executor.execute(guarded(() -> receiver = receiverFactory.apply(this)));
-  }
+  public void fireConnectionReadyNotification() {}
 
   /** Does nothing, because the library's listeners are not used. */
   @Override

@@ -1,7 +1,9 @@
 package io.heddle.openflow.wire;
 
+import io.heddle.tls.Handshakes;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsFailure;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -58,7 +60,7 @@ public final class OpenflowListener implements AutoCloseable {
    * @param address port 0 takes any free port
    * @param tls empty for plain TCP
    * @param pool runs the connections' executors
-   * @param receiverFactory creates each connection's receiver, on the connection's executor
+   * @param receiverFactory creates each connection's receiver, on the network thread
    */
   public static OpenflowListener open(
       InetSocketAddress address,
@@ -172,6 +174,7 @@ public final class OpenflowListener implements AutoCloseable {
           .pipeline()
           .addAfter(PipelineHandlers.OF_FRAME_DECODER.name(), "guard", new ProtocolGuard(line));
       tls.ifPresent(t -> encrypt(channel, t, line));
+      line.begin();
     }
 
     /**
@@ -180,18 +183,24 @@ public final class OpenflowListener implements AutoCloseable {
      * limit of the OpenFlow handshake covers it too.
      */
     private static void encrypt(SocketChannel channel, Tls tls, OpenflowChannel line) {
-      var handler = new SslHandler(tls.accepting());
-      handler.setHandshakeTimeoutMillis(Tls.HANDSHAKE.toMillis());
+      var handshake = tls.handshakes().begin(line::fail);
+      var handler = new SslHandler(tls.accepting(), handshake);
+      var counter = new ByteCounter(handshake);
+      handler.setHandshakeTimeoutMillis(0);
+      channel.closeFuture().addListener(closed -> handshake.closed());
       handler
           .handshakeFuture()
           .addListener(
               done -> {
-                if (!done.isSuccess()) {
+                if (done.isSuccess()) {
+                  handshake.completed();
+                  channel.pipeline().remove(counter);
+                } else {
                   line.fail(TlsFailure.words(done.cause()));
                 }
               });
-      line.secured(handler);
-      channel.pipeline().addFirst(handler);
+      line.secured(handler, handshake);
+      channel.pipeline().addFirst(counter, handler);
     }
 
     private static SerializationFactory serialization() {
@@ -219,6 +228,21 @@ public final class OpenflowListener implements AutoCloseable {
       factory.registerMapping(new TypeToClassKey(number, type), RawMessages.class);
       registry.registerDeserializer(
           new MessageCodeKey(number, type, RawMessages.class), RawMessages.deserializer(version));
+    }
+  }
+
+  /** Reports the bytes that arrive during a handshake. */
+  private static final class ByteCounter extends ChannelInboundHandlerAdapter {
+    private final Handshakes.Handshake handshake;
+
+    ByteCounter(Handshakes.Handshake handshake) {
+      this.handshake = handshake;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) {
+      handshake.received(((ByteBuf) bytes).readableBytes());
+      context.fireChannelRead(bytes);
     }
   }
 

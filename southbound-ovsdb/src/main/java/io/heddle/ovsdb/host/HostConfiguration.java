@@ -57,12 +57,6 @@ public record HostConfiguration(
   /** Key in external_ids that marks Heddle's own rows. */
   static final String MARK = "heddle";
 
-  /** Longest pause between a host's attempts to connect to a controller or manager. */
-  static final int MAX_BACKOFF_MILLIS = 1_000;
-
-  /** Silence after which a host probes its connection to a controller or manager. */
-  static final int INACTIVITY_PROBE_MILLIS = 5_000;
-
   /**
    * Limit on packet-ins per second for the whole host. Above it, Open vSwitch queues packets per
    * port, serves the ports in turns and drops packets of the longest queues.
@@ -307,10 +301,7 @@ public record HostConfiguration(
   }
 
   private static RowValues controller(String target, Map<String, String> marks) {
-    return RowValues.of()
-        .with("target", target)
-        .with("max_backoff", (long) MAX_BACKOFF_MILLIS)
-        .with("inactivity_probe", (long) INACTIVITY_PROBE_MILLIS)
+    return Reconnection.columns(target)
         .with("controller_rate_limit", (long) PACKETS_PER_SECOND)
         .with("controller_burst_limit", (long) PACKETS_AT_ONCE)
         .with("external_ids", marks);
@@ -322,10 +313,9 @@ public record HostConfiguration(
     boolean right =
         controller.target().equals(target)
             && controller.externalIds().equals(marks)
-            && controller.maxBackoff().equals(OptionalInt.of(MAX_BACKOFF_MILLIS))
+            && Reconnection.of(target).isIn(controller.maxBackoff(), controller.inactivityProbe())
             && controller.rateLimit().equals(OptionalInt.of(PACKETS_PER_SECOND))
-            && controller.burstLimit().equals(OptionalInt.of(PACKETS_AT_ONCE))
-            && controller.inactivityProbe().equals(OptionalInt.of(INACTIVITY_PROBE_MILLIS));
+            && controller.burstLimit().equals(OptionalInt.of(PACKETS_AT_ONCE));
     return right
         ? Optional.empty()
         : Optional.of(new HostEdit.SetController(controller.uuid(), controller(target, marks)));

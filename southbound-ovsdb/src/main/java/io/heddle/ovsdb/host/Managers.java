@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 
 /**
  * Configures the managers of a host's database: one per cluster member, in addition to those set by
@@ -66,17 +65,10 @@ public final class Managers {
   }
 
   private static RowValues columns(String target, Map<String, String> marks) {
-    return RowValues.of()
-        .with("target", target)
-        .with("max_backoff", (long) HostConfiguration.MAX_BACKOFF_MILLIS)
-        .with("inactivity_probe", (long) HostConfiguration.INACTIVITY_PROBE_MILLIS)
-        .with("external_ids", marks);
+    return Reconnection.columns(target).with("external_ids", marks);
   }
 
   private static boolean right(ManagerRow manager) {
-    return manager.maxBackoff().equals(OptionalInt.of(HostConfiguration.MAX_BACKOFF_MILLIS))
-        && manager
-            .inactivityProbe()
-            .equals(OptionalInt.of(HostConfiguration.INACTIVITY_PROBE_MILLIS));
+    return Reconnection.of(manager.target()).isIn(manager.maxBackoff(), manager.inactivityProbe());
   }
 }

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.opendaylight.ovsdb.lib.jsonrpc.JsonRpcEndpoint;
 import org.opendaylight.ovsdb.lib.message.MonitorRequest;
@@ -111,14 +112,32 @@ public final class OvsdbConnection {
     return askedNanos;
   }
 
+  /** Sets the listener; must be called once, before {@link #monitor}. */
+  public void listen(Listener told) {
+    listener.complete(told);
+  }
+
+  /**
+   * Runs a task on the executor after a delay, behind the messages that have arrived by then. So a
+   * time limit that is checked there does not count the member's own backlog.
+   */
+  public void later(Duration delay, Runnable task) {
+    try {
+      BackgroundTasks.schedule(
+          channel.eventLoop(), () -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException e) {
+      LOG.debug("{}: no task during the shutdown", peer);
+    }
+  }
+
   /**
    * Sends the listener first all rows, then every change.
    *
    * @param columns columns to monitor, by table; those that the host's schema lacks are left out
    * @return completes after the first call of the listener
    */
-  public CompletableFuture<Void> monitor(Map<String, Set<String>> columns, Listener told) {
-    listener.complete(told);
+  public CompletableFuture<Void> monitor(Map<String, Set<String>> columns) {
+    askedNanos = System.nanoTime();
     return call(rpc.get_schema(List.of(DATABASE)))
         .thenCompose(
             json -> {
@@ -126,7 +145,8 @@ public final class OvsdbConnection {
               askedNanos = System.nanoTime();
               return call(rpc.monitor(() -> request(schema.join(), columns)));
             })
-        .thenAccept(rows -> told.changed(OvsdbValues.changes(schema.join(), present(rows))));
+        .thenAccept(
+            rows -> listener.join().changed(OvsdbValues.changes(schema.join(), present(rows))));
   }
 
   private DatabaseSchema schema(JsonNode json) {

@@ -1,14 +1,13 @@
 package io.heddle.ovsdb.wire;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import io.heddle.tls.Tls;
-import io.heddle.tls.TlsFailure;
 import io.heddle.tls.TlsPeer;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.group.ChannelGroup;
@@ -17,22 +16,19 @@ import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.string.StringEncoder;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLEngine;
 
 /** Opens sockets: listens for hosts and connects to hosts. */
 public final class OvsdbTransport implements AutoCloseable {
@@ -43,8 +39,12 @@ public final class OvsdbTransport implements AutoCloseable {
 
     void accepted(OvsdbConnection connection);
 
-    /** Called when a TLS handshake failed. */
-    void failed(InetSocketAddress peer, String why);
+    /**
+     * Called when a TLS handshake failed.
+     *
+     * @param refusal whether the cause is the setup of TLS, and not a slow or broken connection
+     */
+    void failed(InetSocketAddress peer, String why, boolean refusal);
   }
 
   /** Threads that read and write; messages are handled on other threads. */
@@ -56,7 +56,7 @@ public final class OvsdbTransport implements AutoCloseable {
   private final Supplier<Executor> executors;
   private final NioEventLoopGroup loops =
       new NioEventLoopGroup(THREADS, new DefaultThreadFactory("heddle-ovsdb-io", true));
-  private final Set<InetSocketAddress> handshakes = ConcurrentHashMap.newKeySet();
+  private final Multiset<InetAddress> handshakes = ConcurrentHashMultiset.create();
   private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
   /**
@@ -120,7 +120,7 @@ public final class OvsdbTransport implements AutoCloseable {
             initializer(
                 channel -> {
                   if (tls.isPresent()) {
-                    call(channel, tls.get(), host, timeout, connection);
+                    call(channel, tls.get(), host, connection);
                   } else {
                     connection.complete(open(channel, Optional.empty()));
                   }
@@ -154,73 +154,42 @@ public final class OvsdbTransport implements AutoCloseable {
       Channel channel,
       Tls tls,
       InetSocketAddress host,
-      Duration timeout,
       CompletableFuture<OvsdbConnection> connection) {
-    handshake(
+    channels.add(channel);
+    TlsHandshake.begin(
         channel,
+        tls,
         tls.calling(SocketAddresses.address(host), host.getPort()),
-        timeout,
         peer -> connection.complete(open(channel, Optional.of(peer))),
-        why -> connection.completeExceptionally(new IOException(why)));
+        failure -> connection.completeExceptionally(new IOException(failure.why())));
   }
 
   private void receive(Channel channel, Tls tls, ConnectionListener listener) {
     var remote = remote(channel);
-    handshakes.add(remote);
-    channel.closeFuture().addListener(closed -> handshakes.remove(remote));
-    handshake(
+    channels.add(channel);
+    handshakes.add(remote.getAddress());
+    TlsHandshake.begin(
         channel,
+        tls,
         tls.accepting(),
-        Tls.HANDSHAKE,
         peer -> {
-          handshakes.remove(remote);
+          handshakes.remove(remote.getAddress());
           listener.accepted(open(channel, Optional.of(peer)));
         },
-        why -> listener.failed(remote, why));
+        failure -> {
+          handshakes.remove(remote.getAddress());
+          listener.failed(remote, failure.why(), failure.refusal());
+        });
   }
 
-  /**
-   * Does a TLS handshake.
-   *
-   * @param proved receives the identity in the peer's certificate
-   * @param failed receives the reason if there is no connection
-   */
-  private void handshake(
-      Channel channel,
-      SSLEngine engine,
-      Duration timeout,
-      Consumer<TlsPeer> proved,
-      Consumer<String> failed) {
-    channels.add(channel);
-    var handler = new SslHandler(engine);
-    var silence = new Silence();
-    handler.setHandshakeTimeoutMillis(timeout.toMillis());
-    handler
-        .handshakeFuture()
-        .addListener(
-            done -> {
-              if (done.isSuccess()) {
-                channel.pipeline().remove(silence);
-                proved.accept(TlsPeer.of(handler.engine().getSession()).orElse(TlsPeer.ANONYMOUS));
-              } else {
-                failed.accept(TlsFailure.words(done.cause()));
-                var unused = channel.close();
-              }
-            });
-    channel.pipeline().addLast(handler, silence);
+  /** Number of incoming connections whose TLS handshake is not complete. */
+  public int handshakes() {
+    return handshakes.size();
   }
 
-  /** Ignores exceptions of a failed handshake, which was reported already. */
-  private static final class Silence extends ChannelInboundHandlerAdapter {
-    @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      var unused = context.close();
-    }
-  }
-
-  /** Addresses of peers whose TLS handshake is not complete. */
-  public Set<InetSocketAddress> handshakes() {
-    return Set.copyOf(handshakes);
+  /** The same for one address. */
+  public int handshakes(InetAddress peer) {
+    return handshakes.count(peer);
   }
 
   private static InetSocketAddress remote(Channel channel) {

@@ -1,0 +1,76 @@
+package io.heddle.openflow;
+
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.schema.Row;
+import io.heddle.punt.PacketInReceiver;
+import io.heddle.v1.Controller;
+import java.time.Duration;
+import java.util.UUID;
+
+/**
+ * When members answer packet-ins in place of a switch's owner. Each member decides that from what
+ * the switch sends it, so DHCP, DNS and neighbour discovery need neither an election nor a
+ * majority. Readable from any thread.
+ */
+final class Deputies {
+  /** Time limit for the owner's receipt of a packet-in, after which the first deputy answers. */
+  static final Duration PATIENCE = Duration.ofMillis(750);
+
+  /** Each further deputy waits this much longer, so that it sees the receipts of the one before. */
+  static final Duration NEXT = Duration.ofMillis(600);
+
+  /** Time between receipts without packets, while switches need heartbeats. */
+  static final Duration PULSE = Duration.ofSeconds(4);
+
+  /** Time limit for any receipt while switches need heartbeats; shorter than those last. */
+  static final Duration SILENCE = PULSE.multipliedBy(2);
+
+  private final ChassisDirectory directory;
+  private final PacketInReceiver receiver;
+  private volatile boolean exist;
+  private volatile boolean pulses;
+
+  Deputies(ChassisDirectory directory, PacketInReceiver receiver) {
+    this.directory = directory;
+    this.receiver = receiver;
+  }
+
+  /** To be called several times a second. */
+  void update() {
+    var network = directory.network();
+    exist =
+        network.rows(Controller.class).size() > 1
+            && FormatVersion.of(network) >= FormatVersion.DEPUTIES;
+    pulses = exist && receiver.sendsHeartbeats();
+  }
+
+  /** Whether there are other members, and all send receipts. */
+  boolean exist() {
+    return exist;
+  }
+
+  /** Whether receipts are sent also without packets. */
+  boolean pulses() {
+    return pulses;
+  }
+
+  /**
+   * How much longer than the first deputy this member waits. The order differs between chassis,
+   * which spreads the load. An owner that is not the switch's master comes last.
+   */
+  Duration delay(UUID chassis) {
+    var ownership = directory.ownership();
+    var owner = ownership.owner(directory.name(chassis)).orElse("");
+    var members =
+        directory.network().rows(Controller.class).values().stream()
+            .map(Row::name)
+            .filter(name -> !name.equals(owner))
+            .sorted()
+            .toList();
+    int place = members.indexOf(ownership.self());
+    return NEXT.multipliedBy(
+        place < 0
+            ? members.size()
+            : Math.floorMod(place + (long) chassis.hashCode(), members.size()));
+  }
+}

@@ -1,0 +1,50 @@
+package io.heddle.openflow;
+
+import io.heddle.openflow.message.Receipt;
+import io.heddle.openflow.message.Requests;
+import io.heddle.openflow.wire.OpenflowChannel;
+import io.heddle.punt.PuntedPacket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Collects the packets of one switch that this member has handled, and sends their receipts. */
+final class Receipts {
+  /** Keys in one receipt, which then fits into an ordinary frame. */
+  private static final int BATCH = 256;
+
+  private final OpenflowChannel channel;
+  private final long sender = ThreadLocalRandom.current().nextLong();
+  private final List<Integer> keys = new ArrayList<>();
+  private long sentAt = System.nanoTime() - Deputies.PULSE.toNanos();
+
+  Receipts(OpenflowChannel channel) {
+    this.channel = channel;
+  }
+
+  boolean isOwn(Receipt receipt) {
+    return receipt.sender() == sender;
+  }
+
+  synchronized void add(PuntedPacket packet) {
+    keys.add(Receipt.key(packet));
+    if (keys.size() >= BATCH) {
+      send();
+    }
+  }
+
+  /**
+   * @param pulses whether a receipt is also due without packets
+   */
+  synchronized void sendDue(boolean pulses, long now) {
+    if (!keys.isEmpty() || (pulses && now - sentAt >= Deputies.PULSE.toNanos())) {
+      send();
+    }
+  }
+
+  private void send() {
+    channel.sendNow(Requests.packetOut(new Receipt(sender, keys)));
+    keys.clear();
+    sentAt = System.nanoTime();
+  }
+}

@@ -1,0 +1,57 @@
+package io.heddle.openflow;
+
+import io.heddle.openflow.message.Receipt;
+import io.heddle.punt.PuntedPacket;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The packet-ins of one switch for which no other member has sent a receipt. Not thread-safe. Times
+ * are those of {@link System#nanoTime}.
+ */
+final class UnconfirmedPackets {
+  private record Held(PuntedPacket packet, long since) {}
+
+  /** By key, oldest first. */
+  private final Map<Integer, Held> held = new LinkedHashMap<>();
+
+  private long lastReceipt;
+
+  UnconfirmedPackets(long now) {
+    this.lastReceipt = now;
+  }
+
+  /** Keeps the oldest packets in a flood, because they show that the owner is late. */
+  void add(PuntedPacket packet, long now) {
+    if (held.size() < SwitchPackets.MOST_WAITING) {
+      held.putIfAbsent(Receipt.key(packet), new Held(packet, now));
+    }
+  }
+
+  void confirm(Receipt receipt, long now) {
+    receipt.packets().forEach(held::remove);
+    lastReceipt = now;
+  }
+
+  /** Starts the time for the next receipt again. */
+  void excuse(long now) {
+    lastReceipt = now;
+  }
+
+  /** Whether a receipt is overdue by at least this delay. */
+  boolean areOverdue(Duration delay, long now) {
+    long late = now - delay.toNanos();
+    return late - lastReceipt >= Deputies.SILENCE.toNanos()
+        || (!held.isEmpty()
+            && late - held.values().iterator().next().since() >= Deputies.PATIENCE.toNanos());
+  }
+
+  /** Removes and returns the packets. */
+  List<PuntedPacket> take() {
+    var packets = held.values().stream().map(Held::packet).toList();
+    held.clear();
+    return packets;
+  }
+}

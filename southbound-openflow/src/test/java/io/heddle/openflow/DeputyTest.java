@@ -1,0 +1,196 @@
+package io.heddle.openflow;
+
+import static io.heddle.model.Eventually.becomes;
+import static io.heddle.model.Eventually.eventually;
+import static io.heddle.openflow.TablePlans.unit;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.heddle.flow.Action;
+import io.heddle.flow.Flow;
+import io.heddle.flow.Match;
+import io.heddle.flow.Meter;
+import io.heddle.flow.Punt;
+import io.heddle.flow.Stage;
+import io.heddle.flow.Table;
+import io.heddle.model.Edit;
+import io.heddle.model.Generation;
+import io.heddle.model.MemoryStore;
+import io.heddle.model.Ownership;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.openflow.SwitchState.Role;
+import io.heddle.punt.Injection;
+import io.heddle.punt.Injector;
+import io.heddle.punt.PacketInReceiver;
+import io.heddle.punt.PuntedPacket;
+import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.Controller;
+import io.heddle.v1.Division;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A real switch gets its answers from another member while the owner gives none. */
+class DeputyTest {
+  private final MemoryStore store = new MemoryStore();
+  private final TablePlans plans = new TablePlans();
+  private final Map<String, OpenflowSide> members = new TreeMap<>();
+  private final Map<String, CompletableFuture<Void>> stalled = new ConcurrentHashMap<>();
+
+  /** The members that have answered each question, by its number. */
+  private final Map<Integer, List<String>> answers = new ConcurrentHashMap<>();
+
+  private final Set<String> deputies = ConcurrentHashMap.newKeySet();
+  private volatile boolean heartbeats;
+  private OvsSwitch host;
+  private UUID chassis;
+  private int questions;
+
+  /** Sends each packet back into a table that drops and counts it. */
+  private final class Server implements PacketInReceiver {
+    private final String member;
+
+    Server(String member) {
+      this.member = member;
+    }
+
+    @Override
+    public void punted(UUID from, PuntedPacket packet, Injector back) {
+      Optional.ofNullable(stalled.get(member)).ifPresent(CompletableFuture::join);
+      back.inject(new Injection(packet.packet(), Map.of(), Stage.LOOKUP));
+      int number = packet.packet().bytes()[11];
+      answers.computeIfAbsent(number, n -> new CopyOnWriteArrayList<>()).add(member);
+    }
+
+    @Override
+    public boolean deputizes(Punt reason) {
+      return true;
+    }
+
+    @Override
+    public boolean sendsHeartbeats() {
+      return heartbeats;
+    }
+
+    @Override
+    public void deputized(UUID from, Injector back) {
+      deputies.add(member);
+    }
+
+    @Override
+    public void disconnected(UUID from, Injector back) {
+      deputies.remove(member);
+    }
+  }
+
+  @BeforeEach
+  void start() {
+    host = OvsSwitch.start(0x3101);
+    store
+        .commit(
+            Edit.observation(
+                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()),
+                Edit.put(Division.newBuilder().putShares("m1", 100).build())))
+        .join();
+    for (var name : List.of("m1", "m2", "m3")) {
+      Generation.begin(store, Controller.newBuilder().setName(name).build());
+      members.put(
+          name,
+          new OpenflowSide(store, plans, s -> Ownership.of(s, name, false), new Server(name)));
+    }
+    chassis = members.get("m1").chassis("hv1", host);
+    host.dummyPort("p1", 1);
+    host.connect(members.values().stream().mapToInt(OpenflowSide::port).toArray());
+    var punt = new Action.Punt(Punt.DHCP, Meter.share(7, 1));
+    members
+        .get("m1")
+        .install(
+            chassis,
+            unit(
+                "questions",
+                Flow.of(Table.PHYSICAL_IN, 10, Match.ALL).then(Stage.SERVICES),
+                Flow.of(Table.SWITCH_IN_NEIGHBOURS, 1, Match.ALL, punt),
+                Flow.of(Table.SWITCH_IN_LOOKUP, 1, Match.ALL)));
+    becomes(Role.SLAVE, () -> members.get("m2").role(chassis));
+    becomes(Role.SLAVE, () -> members.get("m3").role(chassis));
+  }
+
+  @AfterEach
+  void stop() {
+    stalled.values().forEach(stall -> stall.complete(null));
+    members.values().forEach(OpenflowSide::close);
+    host.close();
+  }
+
+  /** Sends a question, and returns the members that answer it. */
+  private List<String> ask() {
+    int number = ++questions;
+    host.appctl(
+        "netdev-dummy/receive",
+        "p1",
+        "in_port(1),eth(src=0a:00:00:00:00:%02x,dst=ff:ff:ff:ff:ff:ff),eth_type(0x0806)"
+            .formatted(number));
+    eventually("a member answers", () -> answers.containsKey(number));
+    return answers.get(number);
+  }
+
+  /** The answers that the switch has accepted. It refuses those of a slave. */
+  private int accepted() {
+    var counter = ".*table_id=%d, .*n_packets=(\\d+),.*".formatted(Table.SWITCH_IN_LOOKUP.number());
+    return host.appctl("bridge/dump-flows", "br-int")
+        .lines()
+        .filter(flow -> flow.matches(counter))
+        .mapToInt(flow -> Integer.parseInt(flow.replaceFirst(counter, "$1")))
+        .sum();
+  }
+
+  @Test
+  void onlyTheOwnerAnswersWhileItWorks() throws InterruptedException {
+    var answered = ask();
+    Thread.sleep(Deputies.PATIENCE.plus(Deputies.NEXT.multipliedBy(2)).toMillis());
+    assertEquals(List.of("m1"), answered);
+  }
+
+  /** The division stays as it is, as without a majority. */
+  @Test
+  void theLastMemberAnswersWithoutANewDivision() {
+    var flows = host.born().keySet();
+    members.remove("m1").close();
+    var deputy = ask().get(0);
+    eventually("the switch accepts the answer", () -> accepted() > 0);
+    members.remove(deputy).close();
+    int before = accepted();
+    assertEquals(List.copyOf(members.keySet()), ask());
+    eventually("the switch accepts the next answer", () -> accepted() > before);
+    assertEquals(flows, host.born().keySet());
+  }
+
+  @Test
+  void aDeputyIsASlaveAgainWhenTheOwnerRecovers() {
+    stalled.put("m1", new CompletableFuture<>());
+    var answered = ask();
+    assertTrue(!answered.contains("m1"), answered::toString);
+    stalled.remove("m1").complete(null);
+    becomes(Set.of(), () -> deputies);
+    var roles = new TreeMap<Integer, String>();
+    members.forEach((name, m) -> roles.put(m.port(), name.equals("m1") ? "master" : "slave"));
+    becomes(roles, host::roles);
+    assertEquals("m1", ask().get(0));
+  }
+
+  @Test
+  void aDeputySendsTheHeartbeatsOfAnOwnerThatIsGone() {
+    heartbeats = true;
+    members.remove("m1").close();
+    becomes(1, deputies::size);
+  }
+}

@@ -1,0 +1,66 @@
+package io.heddle.ovsdb;
+
+import io.heddle.model.JoinQueue;
+import io.heddle.ovsdb.host.HostRows;
+import io.heddle.ovsdb.wire.ConnectionEnd;
+import io.heddle.ovsdb.wire.OvsdbConnection;
+import java.time.Duration;
+
+/**
+ * Requests the tables of a new connection when it is its turn, and closes it if they do not come.
+ * Methods are called on the host's executor.
+ */
+final class FirstTables {
+  private final OvsdbConnection connection;
+  private final Duration limit;
+  private final JoinQueue.Turn turn;
+  private boolean over;
+
+  FirstTables(SessionContext context, OvsdbConnection connection) {
+    this.connection = connection;
+    this.limit = context.settings().timing().handshake();
+    this.turn = context.joins().add(begun -> connection.later(Duration.ZERO, this::request));
+  }
+
+  private void request() {
+    if (over) {
+      return;
+    }
+    connection
+        .monitor(HostRows.COLUMNS)
+        .exceptionally(
+            failure -> {
+              connection.close(ConnectionEnd.fault(cause(failure)));
+              return null;
+            });
+    connection.later(JoinQueue.TURN_TIME, turn::end);
+    connection.later(limit, this::require);
+  }
+
+  private static String cause(Throwable failure) {
+    var cause = failure.getCause() == null ? failure : failure.getCause();
+    return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
+  }
+
+  /** Called when the tables have come or the connection has ended. */
+  void end() {
+    if (!over) {
+      over = true;
+      turn.end();
+    }
+  }
+
+  /** The host has the time limit for each request, so the member's own delay does not count. */
+  private void require() {
+    if (over) {
+      return;
+    }
+    var left = limit.minusNanos(System.nanoTime() - connection.askedNanos());
+    if (left.compareTo(Duration.ZERO) > 0) {
+      connection.later(left, this::require);
+    } else {
+      connection.close(
+          ConnectionEnd.fault("it did not send its tables within " + limit.toSeconds() + " s"));
+    }
+  }
+}
