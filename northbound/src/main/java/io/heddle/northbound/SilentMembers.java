@@ -55,7 +55,10 @@ public final class SilentMembers implements AutoCloseable {
 
   private void check(long now) {
     var members = new TreeMap<String, Cluster.Member>();
-    cluster.members().stream().filter(m -> !m.live()).forEach(m -> members.put(m.name(), m));
+    // This member reports its own failure with the cause.
+    cluster.members().stream()
+        .filter(m -> !m.live() && !m.name().equals(cluster.self()))
+        .forEach(m -> members.put(m.name(), m));
     silent.keySet().retainAll(members.keySet());
     members.keySet().forEach(name -> silent.putIfAbsent(name, now));
     boolean changed = reported.keySet().removeIf(name -> hasRecovered(name, members));

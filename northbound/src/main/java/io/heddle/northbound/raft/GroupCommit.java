@@ -159,6 +159,9 @@ final class GroupCommit {
         return;
       }
       next = take();
+      if (next.waiting.isEmpty()) {
+        return;
+      }
       unanswered.put(next.batch.number(), next);
       sending = true;
     }
@@ -209,10 +212,13 @@ final class GroupCommit {
         && taken.size() < RaftLimits.BATCH_TRANSACTIONS
         && (taken.isEmpty() || bytes + queue.peek().bytes.length <= RaftLimits.BATCH_BYTES)) {
       var waiting = queue.remove();
-      bytes += waiting.bytes.length;
-      taken.add(waiting);
+      queuedBytes -= waiting.bytes.length;
+      // A caller that has given up has cancelled the outcome.
+      if (!waiting.outcome.isDone()) {
+        bytes += waiting.bytes.length;
+        taken.add(waiting);
+      }
     }
-    queuedBytes -= bytes;
     var batch = new Batch(source, ++lastNumber, taken.stream().map(Waiting::bytes).toList());
     return new UnderWay(batch, taken);
   }

@@ -37,8 +37,7 @@ import org.slf4j.LoggerFactory;
  * The failure detector. It sends a heartbeat request to every other member at each interval. A
  * member that has answered within two election timeouts is live: the answer shows that both
  * directions work and that the member runs. A member that accepts no connections is gone: when a
- * process ends, its connections and its port are closed at once. The library's own list removes a
- * member only after some seconds.
+ * process ends, its connections and its port are closed at once.
  */
 public final class FailureDetector implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FailureDetector.class);
@@ -73,6 +72,7 @@ public final class FailureDetector implements AutoCloseable {
   private volatile long lastHeartbeat;
   private final AtomicLong pausedNanos = new AtomicLong();
   private volatile boolean stopping;
+  private volatile boolean closed;
 
   /**
    * @param own creates this member's report
@@ -174,7 +174,7 @@ public final class FailureDetector implements AutoCloseable {
 
   private void sendHeartbeat(String member, Address address, byte[] bytes, int attempt) {
     BackgroundTasks.whenComplete(
-        messaging.sendAndReceive(address, SUBJECT, bytes, true, patience),
+        messaging.sendAndReceive(address, SUBJECT, bytes, true, patience.multipliedBy(SILENCE)),
         (answer, error) -> {
           boolean unconnected = isUnconnected(error);
           if (unconnected && attempt < ATTEMPTS && !lost.contains(member)) {
@@ -254,7 +254,16 @@ public final class FailureDetector implements AutoCloseable {
 
   /** The address to which a member's heartbeats are sent, "host:port", if known. */
   public Optional<String> address(String member) {
-    return Optional.ofNullable(addresses.get(member)).map(Address::toString);
+    return endpoint(member).map(Address::toString);
+  }
+
+  Optional<Address> endpoint(String member) {
+    return Optional.ofNullable(addresses.get(member));
+  }
+
+  /** Whether this member no longer answers heartbeats; it may still send them. */
+  public boolean isClosed() {
+    return closed;
   }
 
   /** The given members that are live, including this one. */
@@ -267,6 +276,7 @@ public final class FailureDetector implements AutoCloseable {
 
   @Override
   public void close() {
+    closed = true;
     messaging.unregisterHandler(SUBJECT);
   }
 }

@@ -1,14 +1,19 @@
 package io.heddle.northbound.raft.cluster;
 
 import io.atomix.cluster.AtomixCluster;
+import io.atomix.cluster.messaging.ClusterCommunicationService;
+import io.atomix.cluster.messaging.impl.DefaultClusterCommunicationService;
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.MemberMessenger;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.northbound.raft.message.MemberReport;
+import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.northbound.raft.transport.Transport;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -27,29 +32,44 @@ public final class MemberLinks implements AutoCloseable {
 
   private final AtomixCluster cluster;
   private final FormatVersion formatVersion;
-  private final ScheduledExecutorService thread =
-      new ScheduledThreadPoolExecutor(
+  private final ScheduledExecutorService thread = thread("heddle-store-members");
+  private final ScheduledExecutorService heartbeats = thread("heddle-store-heartbeats");
+
+  /** Messages beyond the limit are lost, as any message may be. */
+  private final ExecutorService deliveries =
+      new ThreadPoolExecutor(
           1,
-          BackgroundTasks.daemon("heddle-store-members"),
+          1,
+          0,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(RaftLimits.WAITING_MESSAGES),
+          BackgroundTasks.daemon("heddle-store-messages"),
           new ThreadPoolExecutor.DiscardPolicy());
+
   private final MembershipEvents membershipEvents;
+  private final ClusterCommunicationService communication;
   private final FailureDetector failureDetector;
   private final MemberMessenger memberMessenger;
 
   private MemberLinks(StoreSettings settings, AtomixCluster cluster) {
     this.cluster = cluster;
-    this.membershipEvents = new MembershipEvents(cluster.getMembershipService());
     this.formatVersion = settings.formatVersion();
+    var messaging = cluster.getMessagingService();
     this.failureDetector =
         new FailureDetector(
-            settings,
-            cluster.getMessagingService(),
-            () -> report().build(),
-            thread,
-            System::nanoTime);
+            settings, messaging, () -> report().build(), heartbeats, System::nanoTime);
+    this.membershipEvents =
+        new MembershipEvents(cluster.getMembershipService(), failureDetector::endpoint);
+    this.communication =
+        new DefaultClusterCommunicationService(
+            membershipEvents, messaging, cluster.getUnicastService());
     this.memberMessenger =
-        new MemberMessages(
-            settings.member(), cluster.getMessagingService(), failureDetector, thread);
+        new MemberMessages(settings.member(), messaging, failureDetector, deliveries);
+  }
+
+  private static ScheduledExecutorService thread(String name) {
+    return new ScheduledThreadPoolExecutor(
+        1, BackgroundTasks.daemon(name), new ThreadPoolExecutor.DiscardPolicy());
   }
 
   /** Starts the transport. */
@@ -83,7 +103,17 @@ public final class MemberLinks implements AutoCloseable {
     return failureDetector;
   }
 
-  /** The thread that sends heartbeats and answers those of others. */
+  /** Sends Raft's messages to the members of {@link #membershipEvents}. */
+  public ClusterCommunicationService communication() {
+    return communication;
+  }
+
+  /** The thread that sends heartbeats and answers those of others; it runs no listeners. */
+  public ScheduledExecutorService heartbeats() {
+    return heartbeats;
+  }
+
+  /** The thread that notifies listeners of changed views. */
   public ScheduledExecutorService thread() {
     return thread;
   }
@@ -102,6 +132,8 @@ public final class MemberLinks implements AutoCloseable {
   @Override
   public void close() {
     failureDetector.close();
+    heartbeats.shutdownNow();
+    deliveries.shutdownNow();
     thread.shutdownNow();
     stop(cluster.stop());
   }

@@ -34,6 +34,9 @@ final class MemberMessages implements MemberMessenger {
 
   @Override
   public void send(String subject, byte[] content) {
+    if (failureDetector.isClosed()) {
+      return;
+    }
     var bytes =
         MemberMessage.newBuilder()
             .setMember(self)

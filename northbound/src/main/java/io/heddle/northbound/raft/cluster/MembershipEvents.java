@@ -4,35 +4,45 @@ import io.atomix.cluster.ClusterMembershipEvent;
 import io.atomix.cluster.ClusterMembershipEventListener;
 import io.atomix.cluster.ClusterMembershipService;
 import io.atomix.cluster.Member;
+import io.atomix.cluster.MemberConfig;
 import io.atomix.cluster.MemberId;
+import io.atomix.utils.net.Address;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 
 /**
- * The library's list of members. Its listeners are also notified at once of members that the
- * failure detector finds gone. When Raft hears that of its leader, it starts an election without
- * waiting for the election timeout.
+ * The list of members for Raft, which follows the {@link FailureDetector}. When Raft hears that its
+ * leader is gone, it starts an election without waiting for the election timeout.
+ *
+ * <p>The library's own list drops a member after one late reply on a busy machine, or after a jump
+ * of the clock. Raft would then start an election, and could not send to that member meanwhile.
  */
 public final class MembershipEvents implements ClusterMembershipService {
   private final ClusterMembershipService members;
+  private final Function<String, Optional<Address>> addresses;
   private final List<ClusterMembershipEventListener> listeners = new CopyOnWriteArrayList<>();
 
   /**
-   * @param members the library's own list
+   * @param members the library's own list, for members without a known address
    */
-  MembershipEvents(ClusterMembershipService members) {
+  MembershipEvents(
+      ClusterMembershipService members, Function<String, Optional<Address>> addresses) {
     this.members = members;
+    this.addresses = addresses;
   }
 
   /** Notifies the listeners that a member is gone. */
   public void memberRemoved(String member) {
-    var removed =
-        Member.builder(MemberId.from(member))
-            .withAddress(members.getLocalMember().address())
-            .build();
+    var removed = new Member(config(MemberId.from(member), members.getLocalMember().address()));
     var event = new ClusterMembershipEvent(ClusterMembershipEvent.Type.MEMBER_REMOVED, removed);
     listeners.forEach(listener -> listener.event(event));
+  }
+
+  private static MemberConfig config(MemberId member, Address address) {
+    return new MemberConfig().setId(member).setAddress(address);
   }
 
   @Override
@@ -47,18 +57,19 @@ public final class MembershipEvents implements ClusterMembershipService {
 
   @Override
   public Member getMember(MemberId member) {
-    return members.getMember(member);
+    return addresses
+        .apply(member.id())
+        .map(address -> new Member(config(member, address)))
+        .orElseGet(() -> members.getMember(member));
   }
 
   @Override
   public void addListener(ClusterMembershipEventListener listener) {
     listeners.add(listener);
-    members.addListener(listener);
   }
 
   @Override
   public void removeListener(ClusterMembershipEventListener listener) {
     listeners.remove(listener);
-    members.removeListener(listener);
   }
 }

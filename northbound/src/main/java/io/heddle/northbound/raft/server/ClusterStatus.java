@@ -59,7 +59,9 @@ public final class ClusterStatus implements Cluster {
   public List<Member> members() {
     var view = members.view();
     var reports = failureDetector.reports();
-    reports.put(self(), own.get());
+    if (!failureDetector.isClosed()) {
+      reports.put(self(), own.get());
+    }
     return members.all().stream()
         .map(
             name -> {

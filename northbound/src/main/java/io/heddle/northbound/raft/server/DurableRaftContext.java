@@ -48,6 +48,7 @@ final class DurableRaftContext extends RaftContext implements RaftRequestGuard.L
   private ReadIndex readIndex;
   private CommitIndexSender commitIndexSender;
   private Snapshots snapshots;
+  private ElectionBackoff backoff;
 
   /** The candidate this member voted for since it was started, and the term of that vote. */
   private MemberId vote;
@@ -119,6 +120,13 @@ final class DurableRaftContext extends RaftContext implements RaftRequestGuard.L
     } catch (RuntimeException e) {
       LOG.error("The log cannot be flushed", e);
     }
+  }
+
+  private synchronized ElectionBackoff backoff() {
+    if (backoff == null) {
+      backoff = new ElectionBackoff();
+    }
+    return backoff;
   }
 
   private synchronized ReadIndex readIndex() {
@@ -205,13 +213,14 @@ final class DurableRaftContext extends RaftContext implements RaftRequestGuard.L
   }
 
   /**
-   * Shortens the timeout in two cases. After a split vote there is no leader whose next heartbeat
-   * may only be late, but the library would wait as if there were one. A leader that was kept
-   * because it was busy is checked again as soon, as it may have ended in the meantime.
+   * Lengthens the timeout by {@link ElectionBackoff}, and shortens it in two cases. After a split
+   * vote there is no leader whose next heartbeat may only be late, but the library would wait as if
+   * there were one. A leader that was kept because it was busy is checked again as soon, as it may
+   * have ended in the meantime.
    */
   @Override
   public Duration getElectionTimeout() {
-    var timeout = super.getElectionTimeout();
+    var timeout = backoff().timeout(super.getElectionTimeout(), System.nanoTime());
     boolean soon =
         electionFailed
             || (keepsLeader && !((RaftRequestGuard) getProtocol()).hasHeardSince(keptSince));
@@ -289,7 +298,10 @@ final class DurableRaftContext extends RaftContext implements RaftRequestGuard.L
   @Override
   public void setTerm(long term) {
     boolean deposed = term > getTerm() && getRole() == RaftServer.Role.LEADER;
-    newTerm |= term > getTerm();
+    if (term > getTerm()) {
+      newTerm = true;
+      backoff().termBegins(super.getElectionTimeout(), System.nanoTime());
+    }
     super.setTerm(term);
     if (deposed) {
       transition(RaftServer.Role.FOLLOWER);

@@ -59,31 +59,31 @@ public final class MemberView implements Membership {
     this.membershipEvents = peers.membershipEvents();
     this.thread = peers.thread();
     this.view = currentView();
-    failureDetector.onLoss(this::memberLost);
+    failureDetector.onLoss(member -> thread.execute(() -> memberLost(member)));
     raft.addRoleChangeListener(role -> updateSoon());
     raft.addLeaderElectionListener(leader -> updateSoon());
     if (settings.address().isPresent()) {
       long pause = settings.heartbeat().toMillis();
-      var unused =
-          thread.scheduleAtFixedRate(this::sendHeartbeats, 0, pause, TimeUnit.MILLISECONDS);
+      BackgroundTasks.repeat(
+          peers.heartbeats(), this::sendHeartbeats, 0, pause, TimeUnit.MILLISECONDS);
+      BackgroundTasks.repeat(thread, this::update, 0, pause, TimeUnit.MILLISECONDS);
     }
     updateSoon();
   }
 
   private void sendHeartbeats() {
     try {
+      failureDetector.sendHeartbeat(all());
       if (raft.hasFailed()) {
         // So the others see at once that this member takes no part.
         failureDetector.close();
         raft.getThreadContext().execute(raft::becomeInactive);
       } else {
-        failureDetector.sendHeartbeat(all());
         raft.retryMembers(failureDetector.live(all()));
       }
     } catch (RuntimeException e) {
       LOG.error("Cannot send heartbeats to the other members", e);
     }
-    update();
   }
 
   /**

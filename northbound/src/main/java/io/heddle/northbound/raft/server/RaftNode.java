@@ -69,7 +69,7 @@ public final class RaftNode implements AutoCloseable {
     this.failureDetector = peers.failureDetector();
     this.messages =
         new RaftRequestGuard(
-            peers.cluster().getCommunicationService(),
+            peers.communication(),
             settings.electionTimeout().dividedBy(2),
             failureDetector::isLost,
             failureDetector::isSilent);
@@ -90,7 +90,7 @@ public final class RaftNode implements AutoCloseable {
                 new ClientMessages(
                     MemberId.from(settings.member()),
                     messages,
-                    peers.cluster().getCommunicationService(),
+                    peers.communication(),
                     () -> Optional.ofNullable(context.getLeader()).map(RaftMember::memberId)))
             .withThreadContextFactory(clientThreads)
             .build();

@@ -64,5 +64,8 @@ public final class RaftLimits {
    */
   public static final int MEMBER_CONNECTIONS = 64;
 
+  /** Messages of other members that wait for their listeners. */
+  public static final int WAITING_MESSAGES = 10_000;
+
   private RaftLimits() {}
 }

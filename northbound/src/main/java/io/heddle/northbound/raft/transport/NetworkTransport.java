@@ -202,7 +202,7 @@ final class NetworkTransport extends MemberTransport {
   private void open(
       Channel channel, Optional<SSLEngine> engine, CompletableFuture<MemberConnection> opened) {
     var connection = new MemberConnection(this, silence);
-    var handler = engine.map(e -> new SslHandler(e, handshakes));
+    var handler = engine.map(e -> new SslHandler(e, task -> unlessClosed(channel, task)));
     handler.ifPresent(channel.pipeline()::addLast);
     connection.addTo(channel.pipeline());
     if (handler.isPresent()) {
@@ -210,6 +210,16 @@ final class NetworkTransport extends MemberTransport {
     } else {
       connection.admit();
     }
+  }
+
+  /** A member that was paused finds many connections that the others have given up. */
+  private void unlessClosed(Channel channel, Runnable task) {
+    handshakes.execute(
+        () -> {
+          if (channel.isOpen()) {
+            task.run();
+          }
+        });
   }
 
   private void shakeHands(
