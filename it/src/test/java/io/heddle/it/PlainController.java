@@ -205,7 +205,7 @@ public final class PlainController implements AutoCloseable {
           member
               .map(m -> m.row(ports, tls))
               .orElseGet(() -> Controller.newBuilder().setName(membership.view().self()).build()));
-      part(new ChassisDivider(store, membership, pace()));
+      part(new ChassisDivider(store, membership, progress, store.messenger(), pace()));
       part(new RollingUpgrade(store, membership, store.cluster()));
       part(new HostingChassis(store, membership));
       speaker = part(new Speaker(store, membership, announcements, problems));

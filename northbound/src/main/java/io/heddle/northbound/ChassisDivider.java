@@ -2,8 +2,10 @@ package io.heddle.northbound;
 
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Edit;
+import io.heddle.model.MemberMessenger;
 import io.heddle.model.Membership;
 import io.heddle.model.Ownership;
+import io.heddle.model.Progress;
 import io.heddle.model.Store;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -24,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Divides the chassis among the live members. On the leader, it updates the {@link Division} when
- * members come and go, and deletes the {@link Controller} rows of former members. A leader that
- * cannot commit changes nothing, so all members keep their chassis.
+ * Divides the chassis among the live members that can serve them. On the leader, it updates the
+ * {@link Division} when members come and go, and deletes the {@link Controller} rows of former
+ * members. A leader that cannot commit changes nothing, so all members keep their chassis.
  *
  * <p>Each write requires that the division has not changed since it was read. So if two members
  * consider themselves the leader, one of them is refused.
@@ -56,6 +59,7 @@ public final class ChassisDivider implements AutoCloseable {
 
   private final Store store;
   private final Membership membership;
+  private final Optional<ServingMembers> serving;
   private final ChassisShares shares;
   private final ScheduledExecutorService thread = BackgroundTasks.thread("heddle-division");
   private final Membership.Subscription subscription;
@@ -63,13 +67,27 @@ public final class ChassisDivider implements AutoCloseable {
   /** Used only by the thread. */
   private boolean writing;
 
-  public ChassisDivider(Store store, Membership membership) {
-    this(store, membership, Pace.DEFAULT);
+  /** Why members do not get their next step. Used only by the thread. */
+  private Map<String, String> obstacles = Map.of();
+
+  /** For members without listeners for hosts, which count as serving while they are live. */
+  public ChassisDivider(Store store, Membership membership, Pace pace) {
+    this(store, membership, Optional.empty(), pace);
   }
 
-  public ChassisDivider(Store store, Membership membership, Pace pace) {
+  /**
+   * @param progress tells which hosts this member can serve
+   */
+  public ChassisDivider(
+      Store store, Membership membership, Progress progress, MemberMessenger messenger, Pace pace) {
+    this(store, membership, Optional.of(new ServingMembers(progress, messenger)), pace);
+  }
+
+  private ChassisDivider(
+      Store store, Membership membership, Optional<ServingMembers> serving, Pace pace) {
     this.store = store;
     this.membership = membership;
+    this.serving = serving;
     this.shares = new ChassisShares(pace, System.nanoTime());
     this.subscription = membership.subscribe(view -> inThread(() -> look(view)));
     BackgroundTasks.repeat(
@@ -97,23 +115,30 @@ public final class ChassisDivider implements AutoCloseable {
   }
 
   private void look(Membership.View view) {
-    shares.update(view, System.nanoTime());
+    var snapshot = store.snapshot();
+    serving.ifPresent(members -> members.update(view, snapshot, System.nanoTime()));
+    shares.update(able(view, snapshot), System.nanoTime());
     if (writing || !view.leads() || !view.majority()) {
       return;
     }
-    var snapshot = store.snapshot();
     var edits = new ArrayList<Operation>();
     var current = snapshot.rows(Division.class).values().stream().findFirst();
-    boolean changed = view.members().size() > 1 && divide(view, current, edits);
+    boolean changed = view.members().size() > 1 && divide(view, snapshot, current, edits);
     deleteRemovedControllers(view, snapshot, edits);
     if (!edits.isEmpty()) {
       write(current, edits, changed);
     }
   }
 
-  private boolean divide(Membership.View view, Optional<Row> current, List<Operation> edits) {
+  private boolean divide(
+      Membership.View view, Snapshot snapshot, Optional<Row> current, List<Operation> edits) {
     var before = current.map(r -> r.as(Division.class).getSharesMap()).orElse(Map.of());
-    var next = shares.next(before, view, System.nanoTime());
+    // The first division precedes all hosts. Later ones wait until some member can serve.
+    var able = before.isEmpty() ? view : able(view, snapshot);
+    if (able.live().isEmpty()) {
+      return false;
+    }
+    var next = withoutEarlyGains(before, shares.next(before, able, System.nanoTime()), snapshot);
     if (next.equals(before)) {
       return false;
     }
@@ -121,6 +146,38 @@ public final class ChassisDivider implements AutoCloseable {
     var uuid = current.map(Row::uuid).orElse(Ownership.ROW);
     edits.add(Edit.put(uuid, Division.newBuilder().putAllShares(next).build()));
     return true;
+  }
+
+  private Membership.View able(Membership.View view, Snapshot snapshot) {
+    return serving.map(members -> members.serving(view, snapshot)).orElse(view);
+  }
+
+  /** Takes back the gains of members that cannot serve all the hosts that they would get. */
+  private Map<String, Integer> withoutEarlyGains(
+      Map<String, Integer> before, Map<String, Integer> wanted, Snapshot snapshot) {
+    var kept = new TreeMap<>(before);
+    kept.keySet().retainAll(wanted.keySet());
+    if (kept.isEmpty() || kept.equals(wanted)) {
+      return wanted;
+    }
+    var next = new TreeMap<>(kept);
+    var found = new TreeMap<String, String>();
+    // One gain after the other, because each moves hosts only to the member that gains.
+    for (var member : wanted.keySet()) {
+      var gained = new TreeMap<>(next);
+      gained.put(member, wanted.get(member));
+      if (!gained.equals(next)) {
+        serving
+            .flatMap(members -> members.obstacle(member, next, gained, snapshot))
+            .ifPresentOrElse(why -> found.put(member, why), () -> next.putAll(gained));
+      }
+    }
+    if (!found.equals(obstacles)) {
+      found.forEach(
+          (member, why) -> LOG.info("Member {} gets no more chassis yet: {}", member, why));
+      obstacles = found;
+    }
+    return next;
   }
 
   private static void deleteRemovedControllers(
@@ -163,5 +220,6 @@ public final class ChassisDivider implements AutoCloseable {
   public void close() {
     subscription.close();
     thread.shutdownNow();
+    serving.ifPresent(ServingMembers::close);
   }
 }

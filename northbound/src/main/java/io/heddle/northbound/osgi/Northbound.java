@@ -257,7 +257,9 @@ public final class Northbound {
         new RouteLearner(store, store.membership(), speaker, problems, store.messenger(), activity);
     this.follower = new OvnFollower(store, store.membership(), problems);
     this.chassisSwitches = new ChassisSwitches(guarded, store.membership(), problems);
-    this.divider = new ChassisDivider(store, store.membership());
+    this.divider =
+        new ChassisDivider(
+            store, store.membership(), progress, store.messenger(), ChassisDivider.Pace.DEFAULT);
     this.silent = new SilentMembers(store.cluster(), problems);
     this.overdue = new OverdueCommits(store, store.membership(), problems, Clock.systemUTC());
     this.storeWatch = new StoreWatch(store.membership().view().self(), store::fault, problems);
