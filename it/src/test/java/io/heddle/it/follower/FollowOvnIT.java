@@ -5,24 +5,37 @@ import static io.heddle.model.Eventually.eventually;
 import static io.heddle.model.Eventually.stays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.it.follower.RunningOvn.Version;
 import io.heddle.model.Edit;
 import io.heddle.model.FreePort;
+import io.heddle.model.Store;
 import io.heddle.model.migration.HostController;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.schema.Row;
+import io.heddle.model.state.Outcome;
+import io.heddle.model.state.Snapshot;
+import io.heddle.northbound.migration.MigrationControl;
+import io.heddle.northbound.migration.MigrationException;
+import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.TestCluster;
+import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.MacBinding;
+import io.heddle.v1.Origin;
+import io.heddle.v1.Transaction;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -280,5 +293,58 @@ class FollowOvnIT extends FollowerTestBase {
     assertEquals(
         List.of("hv1"),
         heddle.store.snapshot().rows(Chassis.class).values().stream().map(Row::name).toList());
+  }
+
+  @Test
+  void anInterruptedCancelIsCompletedWithoutOvn() throws Exception {
+    begin(Version.INSTALLED);
+    // It takes three commits: the request, the deletion of OVN's rows, and that of the facts.
+    for (int commits = 1; commits <= 2; commits++) {
+      heddle.start(ovn);
+      closeHeddle();
+      ovn.stop("nb");
+      ovn.stop("sb");
+      try (var store = RaftStore.open(StoreSettings.alone(folder.resolve("store")))) {
+        var control =
+            new MigrationControl(
+                failingAfter(commits, store),
+                heddle.progress::whenInstalled,
+                Origin.getDefaultInstance());
+        assertThrows(IOException.class, control::cancel);
+        assertEquals("cancelling", control.status().getState());
+        assertThrows(MigrationException.class, () -> control.finish(true));
+      }
+      openHeddle();
+      becomes("There is no migration.\n", () -> heddle.succeed("migrate", "status"));
+      assertEquals(1, ovn.rows(heddle.northbound).size(), "only NB_Global is left");
+      assertEquals(Map.of(), heddle.store.snapshot().rows(Chassis.class));
+      ovn.startDatabases();
+    }
+  }
+
+  /** A store that its member loses after some commits. */
+  private static Store failingAfter(int commits, Store store) {
+    var left = new AtomicInteger(commits);
+    return new Store() {
+      @Override
+      public CompletableFuture<Outcome> commit(Transaction transaction) {
+        return left.getAndDecrement() > 0
+            ? store.commit(transaction)
+            : CompletableFuture.failedFuture(UnavailableException.untouched("no majority"));
+      }
+
+      @Override
+      public Snapshot snapshot() {
+        return store.snapshot();
+      }
+
+      @Override
+      public Subscription subscribe(Listener listener) {
+        return store.subscribe(listener);
+      }
+
+      @Override
+      public void close() {}
+    };
   }
 }

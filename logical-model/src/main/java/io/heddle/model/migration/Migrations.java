@@ -20,7 +20,14 @@ public final class Migrations {
   /** The value in {@code hosts} for a chassis that is remote in OVN too, and does not move. */
   public static final String OTHER_ZONE = "remote";
 
+  /** The value of {@code follower} while the imported rows are deleted. No member chooses it. */
+  public static final long CANCELLED = -1;
+
   private Migrations() {}
+
+  public static boolean isCancelled(Migration migration) {
+    return migration.getFollower() == CANCELLED;
+  }
 
   /** Returns the row while a migration is under way. */
   public static Optional<Row> row(Snapshot snapshot) {

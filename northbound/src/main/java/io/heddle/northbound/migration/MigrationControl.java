@@ -7,6 +7,7 @@ import io.heddle.model.migration.HostController;
 import io.heddle.model.migration.Migrations;
 import io.heddle.model.ovn.OvnDatabase;
 import io.heddle.model.ovn.northbound.OvnSchema;
+import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.migration.follower.LastEdits;
@@ -181,15 +182,32 @@ public final class MigrationControl {
     }
   }
 
+  /** Once the request is in the store, the leader completes it even if this member fails. */
   public MigrationStatus cancel() throws MigrationException, IOException, InterruptedException {
-    var moved = LastEdits.moved(migration(fresh()));
-    if (!moved.isEmpty()) {
-      throw new MigrationException(
-          "not all hosts are with OVN: "
-              + named(moved)
-              + "; return them with \"heddlectl migrate host --back\"");
-    }
+    commit(
+        snapshot -> {
+          var row = row(snapshot);
+          var migration = row.as(Migration.class);
+          var moved = LastEdits.moved(migration);
+          if (!moved.isEmpty()) {
+            throw new MigrationException(
+                "not all hosts are with OVN: "
+                    + named(moved)
+                    + "; return them with \"heddlectl migrate host --back\"");
+          }
+          // In this state, members of older versions move no host either.
+          var cancelled =
+              migration.toBuilder()
+                  .setState(Migrations.IMPORTING)
+                  .setFollower(Migrations.CANCELLED);
+          return Migrations.replace(row, cancelled.clearFault().build());
+        });
     require(LastEdits.cancel(target));
+    if (Migrations.row(store.snapshot()).isPresent()) {
+      throw new MigrationException(
+          "the migration goes on, because it was started again or the leader has an older version;"
+              + " repeat the command with the leader as --server");
+    }
     return status(store.snapshot());
   }
 
@@ -206,7 +224,15 @@ public final class MigrationControl {
   }
 
   private static Migration migration(Snapshot snapshot) throws MigrationException {
-    return Migrations.of(snapshot)
+    var migration = row(snapshot).as(Migration.class);
+    if (Migrations.isCancelled(migration)) {
+      throw new MigrationException("the migration is cancelled, and its rows are being deleted");
+    }
+    return migration;
+  }
+
+  private static Row row(Snapshot snapshot) throws MigrationException {
+    return Migrations.row(snapshot)
         .orElseThrow(
             () ->
                 new MigrationException(
@@ -263,7 +289,7 @@ public final class MigrationControl {
     var tables = OvnDatabase.NORTHBOUND.tables(snapshot);
     var status =
         MigrationStatus.newBuilder()
-            .setState(migration.getState())
+            .setState(Migrations.isCancelled(migration) ? "cancelling" : migration.getState())
             .setNorthbound(migration.getNorthbound())
             .setSouthbound(migration.getSouthbound())
             .setFault(migration.getFault())

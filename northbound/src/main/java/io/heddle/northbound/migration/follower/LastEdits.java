@@ -17,12 +17,12 @@ import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.GuardCheck;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.MacBinding;
 import io.heddle.v1.Migration;
 import io.heddle.v1.Operation;
+import io.heddle.v1.OvsdbImport;
 import io.heddle.v1.Transaction;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -34,6 +34,9 @@ import java.util.UUID;
 
 /** Ends a migration. Each method returns the reason if Heddle refuses a commit. */
 public final class LastEdits {
+  /** An attempt fails if another member deletes the same rows first. */
+  private static final int CANCEL_ATTEMPTS = 10;
+
   private LastEdits() {}
 
   /** Returns the hosts that Heddle does not serve for good, sorted. */
@@ -109,10 +112,29 @@ public final class LastEdits {
     return transactions;
   }
 
-  /** Removes the migration and all rows that it has imported. */
+  /**
+   * Removes all rows that a cancelled migration has imported, and then the migration. So any member
+   * can complete this after an interruption, also at the same time as another one.
+   */
   public static Optional<String> cancel(Target target) throws IOException {
-    var snapshot = target.snapshot();
-    var hosts = Migrations.of(snapshot).map(Migration::getHostsMap).orElse(Map.of());
+    var refusal = Optional.<String>empty();
+    for (int attempt = 0; attempt < CANCEL_ATTEMPTS; attempt++) {
+      var before = target.snapshot();
+      var migration = Migrations.of(before).filter(Migrations::isCancelled);
+      if (migration.isEmpty()) {
+        return Optional.empty();
+      }
+      refusal = target.refusal(emptying());
+      var emptied = target.snapshot();
+      if (refusal.isEmpty() && Migrations.row(emptied).equals(Migrations.row(before))) {
+        refusal = removeFacts(target, emptied, migration.get().getHostsMap());
+      }
+    }
+    return refusal;
+  }
+
+  private static Optional<String> removeFacts(
+      Target target, Snapshot snapshot, Map<String, String> hosts) throws IOException {
     var edits = new ArrayList<Operation>();
     snapshot.rows(Chassis.class).values().stream()
         .filter(row -> hosts.containsKey(row.name()))
@@ -121,8 +143,7 @@ public final class LastEdits {
         .rows(MacBinding.class)
         .keySet()
         .forEach(u -> edits.add(Edit.delete(MacBinding.class, u)));
-    var refusal = end(target, snapshot, edits);
-    return refusal.isPresent() ? refusal : target.refusal(emptying());
+    return end(target, snapshot, edits);
   }
 
   private static Transaction emptying() {
@@ -131,10 +152,10 @@ public final class LastEdits {
       operations.add(new Delete(table, List.of()));
     }
     operations.add(new Insert("NB_Global", UUID.randomUUID(), io.vavr.collection.HashMap.empty()));
-    return Transaction.newBuilder()
-        .setOvsdb(OperationMessages.write(operations))
-        .setChecked(GuardCheck.newBuilder().setExempt(true))
-        .build();
+    var ovsdb =
+        OperationMessages.write(operations).toBuilder()
+            .setImported(OvsdbImport.newBuilder().setFollower(Migrations.CANCELLED));
+    return Transaction.newBuilder().setOvsdb(ovsdb).build();
   }
 
   /** The last transaction deletes the migration, so these edits can be repeated. */

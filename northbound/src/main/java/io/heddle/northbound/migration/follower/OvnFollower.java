@@ -93,6 +93,11 @@ public final class OvnFollower implements AutoCloseable {
   /** Returns false after a failure. */
   private boolean follow(Migration migration) throws InterruptedException {
     try {
+      if (Migrations.isCancelled(migration)) {
+        var refusal = LastEdits.cancel(target);
+        refusal.ifPresent(why -> LOG.warn("The cancelled migration cannot be removed: {}", why));
+        return refusal.isEmpty();
+      }
       if (migration.getFollower() != number) {
         change(row -> row.setFollower(number));
         memory = FollowerMemory.of(store.snapshot());
@@ -172,7 +177,7 @@ public final class OvnFollower implements AutoCloseable {
   private void report(String fault) throws IOException {
     var text =
         Ascii.truncate(CharMatcher.javaIsoControl().replaceFrom(fault, ' '), FAULT_LENGTH, "…");
-    var before = led().map(Migration::getFault);
+    var before = led().filter(row -> !Migrations.isCancelled(row)).map(Migration::getFault);
     var message =
         "Heddle does not follow all of OVN: " + text + "; correct it, and Heddle continues";
     boolean faulty = before.isPresent() && !text.isEmpty();
@@ -185,10 +190,12 @@ public final class OvnFollower implements AutoCloseable {
     change(row -> row.getFollower() == number ? row.setFault(text) : row);
   }
 
-  /** Changes the migration while this member leads. */
+  /** Changes the migration while this member leads, unless it is cancelled. */
   private void change(UnaryOperator<Migration.Builder> change) throws IOException {
     while (led().isPresent()) {
-      var row = Migrations.row(store.snapshot());
+      var row =
+          Migrations.row(store.snapshot())
+              .filter(held -> !Migrations.isCancelled(held.as(Migration.class)));
       var next = row.map(held -> change.apply(held.as(Migration.class).toBuilder()).build());
       if (next.isEmpty() || next.get().equals(row.get().value())) {
         return;
