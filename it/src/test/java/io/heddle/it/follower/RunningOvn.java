@@ -57,14 +57,28 @@ final class RunningOvn implements AutoCloseable {
   final Version version;
   private final Path folder;
   private final int port = FreePort.next();
+  private final boolean clustered;
   private final Map<String, Process> processes = new HashMap<>();
 
   RunningOvn(Version version, Path folder) {
+    this(version, folder, false);
+  }
+
+  /**
+   * @param clustered whether each database has three servers, such as "nb0" to "nb2"
+   */
+  RunningOvn(Version version, Path folder, boolean clustered) {
     this.version = version;
     this.folder = folder;
-    run("ovsdb-tool create nb.db " + version.schema("ovn-nb"));
-    run("ovsdb-tool create sb.db " + version.schema("ovn-sb"));
-    startDatabases();
+    this.clustered = clustered;
+    if (clustered) {
+      startCluster("nb", "OVN_Northbound");
+      startCluster("sb", "OVN_Southbound");
+    } else {
+      run("ovsdb-tool create nb.db " + version.schema("ovn-nb"));
+      run("ovsdb-tool create sb.db " + version.schema("ovn-sb"));
+      startDatabases();
+    }
     start(
         "northd",
         version.program("ovn-northd")
@@ -76,11 +90,51 @@ final class RunningOvn implements AutoCloseable {
   }
 
   String northbound() {
-    return "tcp:127.0.0.1:" + port;
+    return clustered ? members("nb") : "tcp:127.0.0.1:" + port;
   }
 
   String southbound() {
-    return "unix:" + file("sb.sock");
+    return clustered ? members("sb") : "unix:" + file("sb.sock");
+  }
+
+  private String members(String database) {
+    return Stream.of(0, 1, 2)
+        .map(i -> "unix:" + file(database + i + ".sock"))
+        .collect(Collectors.joining(","));
+  }
+
+  /** The first member is the leader. */
+  private void startCluster(String name, String database) {
+    var first = "unix:" + file(name + "0.raft");
+    run(
+        "ovsdb-tool create-cluster %s0.db %s %s"
+            .formatted(name, version.schema("ovn-" + name), first));
+    for (int i = 0; i < 3; i++) {
+      var member = name + i;
+      if (i > 0) {
+        run(
+            "ovsdb-tool join-cluster %s.db %s unix:%s %s"
+                .formatted(member, database, file(member + ".raft"), first));
+      }
+      startMember(member);
+      await("unix:" + file(member + ".sock"), database);
+    }
+  }
+
+  void startMember(String member) {
+    start(member, "ovsdb-server %s.db --remote=punix:%s".formatted(member, file(member + ".sock")));
+  }
+
+  /** Returns the running member that leads the cluster "nb" or "sb". */
+  String leader(String name) {
+    var database = name.equals("nb") ? "OVN_Northbound" : "OVN_Southbound";
+    return run(
+        """
+        while :; do for m in %1$s0 %1$s1 %1$s2; do
+          if ovs-appctl -t $PWD/$m.ctl cluster/status %2$s 2>/dev/null | grep -qx 'Role: leader'; then echo $m; exit; fi
+        done; sleep 0.1; done
+        """
+            .formatted(name, database));
   }
 
   String file(String name) {
@@ -144,7 +198,9 @@ final class RunningOvn implements AutoCloseable {
   List<String> rows(String address) {
     var tables =
         "NB_Global Logical_Switch Logical_Switch_Port Logical_Router Logical_Router_Port ACL NAT Port_Group"
-            + " Logical_Router_Static_Route Load_Balancer Gateway_Chassis Meter Meter_Band Address_Set QoS";
+            + " Logical_Router_Static_Route Load_Balancer Gateway_Chassis Meter Meter_Band Address_Set QoS"
+            + " DHCP_Options DNS HA_Chassis HA_Chassis_Group Logical_Router_Policy Load_Balancer_Health_Check"
+            + " Load_Balancer_Group Static_MAC_Binding";
     var text =
         run(
             "nbctl --no-leader-only --db="
