@@ -131,7 +131,7 @@ class GuardedCommitsTest {
     grpc =
         part(new GrpcServer(
                 store,
-                Optional.empty(),
+                Optional.of(follower.cluster()),
                 new Progress(),
                 problems,
                 new MatchCheck(),
@@ -313,6 +313,38 @@ class GuardedCommitsTest {
     } finally {
       channel.shutdownNow();
     }
+  }
+
+  @Test
+  void aRestoreBringsItsGuardsToAllMembers() throws Exception {
+    var guarded = folder.resolve("guarded").toString();
+    heddlectl(0, "backup", guarded);
+    var open = rows(OPEN);
+    heddlectl(0, "delete", "Guard", "db-closed");
+    apply(0, OPEN);
+    var unguarded = folder.resolve("unguarded").toString();
+    heddlectl(0, "backup", unguarded);
+    var checked =
+        open.toBuilder()
+            .setChecked(GuardAdmission.checkedIn(follower.fresh().join(), open))
+            .build();
+
+    heddlectl(0, "restore", guarded);
+    assertEquals(1, acls());
+    assertEquals(
+        Reason.STALE,
+        assertInstanceOf(Outcome.Refused.class, follower.commit(checked).join()).reason());
+    for (var member : members) {
+      assertEquals(
+          Reason.GUARD,
+          assertInstanceOf(Outcome.Refused.class, member.commit(open).join()).reason());
+    }
+    heddlectl(0, "verify");
+
+    // No guard keeps an administrator from restoring a backup.
+    heddlectl(0, "restore", unguarded);
+    assertEquals(2, acls());
+    assertTrue(follower.fresh().join().rows(Guard.class).isEmpty());
   }
 
   @Test
