@@ -45,7 +45,14 @@ final class ConsoleCommits {
     }
     var withOrigin =
         transaction.toBuilder().clearChecked().setOrigin(origin(command, session)).build();
-    var outcome = command.service(Store.class).commit(withOrigin).get(SECONDS, TimeUnit.SECONDS);
+    var commit = command.service(Store.class).commit(withOrigin);
+    Outcome outcome;
+    try {
+      outcome = commit.get(SECONDS, TimeUnit.SECONDS);
+    } finally {
+      // After Ctrl-C, a transaction that still waits must not take effect later.
+      commit.cancel(false);
+    }
     if (outcome instanceof Outcome.Refused refused) {
       var guards = AccessReport.newBuilder().addAllGuards(refused.guards()).build();
       throw refusal(refused.guards().isEmpty() ? refused.violations() : AccessView.lines(guards));

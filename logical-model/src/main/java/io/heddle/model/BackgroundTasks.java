@@ -3,6 +3,7 @@ package io.heddle.model;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
@@ -63,6 +64,28 @@ public final class BackgroundTasks {
     var unused =
         future.whenCompleteAsync(
             (result, failure) -> guarded(() -> action.accept(result, failure)).run(), executor);
+  }
+
+  /**
+   * Cancels the work if the result is cancelled, which a future does not do for its source.
+   *
+   * @return the result
+   */
+  public static <T> CompletableFuture<T> cancelling(CompletableFuture<T> result, Future<?> work) {
+    whenCancelled(result, () -> work.cancel(false));
+    return result;
+  }
+
+  /** Runs the action on the thread that cancels the future, or at once if that has happened. */
+  public static void whenCancelled(CompletableFuture<?> future, Runnable action) {
+    var unused =
+        future.handle(
+            (result, failure) -> {
+              if (future.isCancelled()) {
+                guarded(action).run();
+              }
+              return null;
+            });
   }
 
   private static Runnable guarded(Runnable task) {

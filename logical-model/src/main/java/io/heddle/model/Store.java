@@ -12,7 +12,8 @@ import java.util.concurrent.Executor;
 public interface Store extends AutoCloseable {
   /**
    * Commits a transaction. The future completes when the outcome is durable and visible in {@link
-   * #snapshot}. It fails with {@link UnavailableException} if the outcome is unknown.
+   * #snapshot}. It fails with {@link UnavailableException} if the outcome is unknown. Cancelling it
+   * drops a transaction that is not on its way into the log yet.
    */
   CompletableFuture<Outcome> commit(Transaction transaction);
 
@@ -21,7 +22,9 @@ public interface Store extends AutoCloseable {
    * avoids waking another thread in between.
    */
   default CompletableFuture<Outcome> commit(Transaction transaction, Executor answering) {
-    return commit(transaction).whenCompleteAsync((outcome, failure) -> {}, answering);
+    var commit = commit(transaction);
+    return BackgroundTasks.cancelling(
+        commit.whenCompleteAsync((outcome, failure) -> {}, answering), commit);
   }
 
   /** Returns the newest state that this member has applied. */

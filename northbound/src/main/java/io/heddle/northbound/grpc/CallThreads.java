@@ -28,15 +28,8 @@ final class CallThreads implements ServerCallExecutorSupplier {
     return call.getMethodDescriptor().getFullMethodName().equals(COMMIT) ? Runnable::run : threads;
   }
 
-  /**
-   * Checks a commit of this size on the current thread if it is small, and otherwise on a worker
-   * thread.
-   */
-  void commit(int bytes, Runnable task) {
-    if (bytes <= SMALL_COMMIT_BYTES) {
-      task.run();
-    } else {
-      threads.execute(task);
-    }
+  /** Returns the current thread for the check of a small commit, and otherwise a worker thread. */
+  Executor forCommit(int bytes) {
+    return bytes <= SMALL_COMMIT_BYTES ? Runnable::run : threads;
   }
 }

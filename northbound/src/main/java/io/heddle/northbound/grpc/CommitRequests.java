@@ -1,6 +1,7 @@
 package io.heddle.northbound.grpc;
 
 import com.google.rpc.Code;
+import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.heddle.model.BackgroundTasks;
@@ -15,6 +16,8 @@ import io.heddle.northbound.access.EndpointClient;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.Transaction;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 
@@ -34,23 +37,47 @@ final class CommitRequests {
     this.places = new Semaphore(limits.commits());
   }
 
-  /** Sends the receipt from the store's thread, because that only queues it for the connection. */
-  void commit(Transaction transaction, EndpointClient caller, StreamObserver<Receipt> client) {
-    var refused = refusal(transaction);
-    if (refused.isPresent()) {
-      client.onError(refused.get());
-      return;
-    }
+  /**
+   * Commits for the current call. Its end, by the client or by its deadline, drops a transaction
+   * that still waits. Sends the receipt from the store's thread, because that only queues it for
+   * the connection.
+   *
+   * @param threads check the transaction
+   */
+  void commit(Transaction transaction, CallThreads threads, StreamObserver<Receipt> client) {
     if (!places.tryAcquire()) {
-      client.onError(GrpcErrors.exhausted("commits", limits.commits()));
+      client.onError(GrpcErrors.busy("commits", limits.commits()));
       return;
     }
+    var call = Context.current();
+    var caller = Caller.current();
+    var checking = threads.forCommit(transaction.getSerializedSize());
+    var outcome =
+        CompletableFuture.completedFuture(transaction)
+            .thenComposeAsync(asked -> submit(asked, caller, call), checking);
     BackgroundTasks.whenComplete(
-        store.commit(transaction.toBuilder().setOrigin(caller.origin()).build(), Runnable::run),
-        (outcome, failure) -> {
+        outcome,
+        (result, failure) -> {
           places.release();
-          answer(transaction, outcome, failure, client);
+          if (!call.isCancelled()) {
+            answer(transaction, result, failure, client);
+          }
         });
+  }
+
+  private CompletableFuture<Outcome> submit(
+      Transaction transaction, EndpointClient caller, Context call) {
+    var refused =
+        call.isCancelled() ? Optional.<StatusRuntimeException>empty() : refusal(transaction);
+    if (refused.isPresent()) {
+      return CompletableFuture.failedFuture(refused.get());
+    } else if (call.isCancelled()) {
+      return CompletableFuture.failedFuture(new CancellationException());
+    }
+    var commit =
+        store.commit(transaction.toBuilder().setOrigin(caller.origin()).build(), Runnable::run);
+    call.addListener(ended -> commit.cancel(false), Runnable::run);
+    return commit;
   }
 
   /** The error for a transaction that must not reach the log, if it is one. */
@@ -103,6 +130,9 @@ final class CommitRequests {
 
   private static StatusRuntimeException failed(Throwable failure) {
     var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    if (cause instanceof StatusRuntimeException refused) {
+      return refused;
+    }
     if (cause instanceof Store.UnavailableException unavailable && !unavailable.untouched()) {
       return GrpcErrors.plain(
           Code.UNAVAILABLE,

@@ -122,9 +122,18 @@ final class GrpcErrors {
   }
 
   static StatusRuntimeException exhausted(String limit, Object value) {
+    return exhausted(limit, value, "");
+  }
+
+  /** The error for a commit that other commits leave no room for. */
+  static StatusRuntimeException busy(String limit, Object value) {
+    return exhausted(limit, value, "; nothing was committed: retry later");
+  }
+
+  private static StatusRuntimeException exhausted(String limit, Object value, String advice) {
     return withInfo(
         Code.RESOURCE_EXHAUSTED,
-        "the limit " + limit + " of " + value + " is reached",
+        "the limit " + limit + " of " + value + " is reached" + advice,
         "LIMIT_REACHED",
         Map.of("limit", limit, "value", value.toString()));
   }

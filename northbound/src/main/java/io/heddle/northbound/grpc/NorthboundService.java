@@ -90,12 +90,8 @@ final class NorthboundService extends NorthboundGrpc.NorthboundImplBase {
 
   @Override
   public void commit(Transaction request, StreamObserver<Receipt> client) {
-    // A commit cannot be undone. A client that cancels the call just gets no answer.
     cancellable(client).setOnCancelHandler(() -> {});
-    var caller = Caller.current();
-    threads.commit(
-        request.getSerializedSize(),
-        () -> guarded(client, () -> commits.commit(request, caller, client)));
+    guarded(client, () -> commits.commit(request, threads, client));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.heddle.northbound.grpc;
 
+import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.heddle.model.BackgroundTasks;
@@ -78,11 +79,15 @@ final class RestoreRequest implements StreamObserver<BackupPiece> {
     if (!refused) {
       var restoration = backup.transaction().toBuilder().setOrigin(Caller.current().origin());
       committing = true;
+      var commit = store.commit(restoration.build());
+      Context.current().addListener(ended -> commit.cancel(false), Runnable::run);
       BackgroundTasks.whenComplete(
-          store.commit(restoration.build()),
+          commit,
           (outcome, failure) -> {
             done.run();
-            answer(outcome, failure);
+            if (!commit.isCancelled()) {
+              answer(outcome, failure);
+            }
           });
     }
   }

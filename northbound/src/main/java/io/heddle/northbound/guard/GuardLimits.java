@@ -7,6 +7,15 @@ public final class GuardLimits {
   /** Transactions that wait for their check at one member. */
   public static final int WAITING = 4_096;
 
+  /** Size of these transactions. */
+  public static final int WAITING_BYTES = 64 << 20;
+
+  /**
+   * Time that the oldest of them has waited, from which on no further one is admitted. Its client
+   * would probably give up before the check.
+   */
+  public static final Duration BACKLOG = Duration.ofSeconds(15);
+
   /** Checks of one transaction, if other members commit each time before it does. */
   public static final int ATTEMPTS = 50;
 

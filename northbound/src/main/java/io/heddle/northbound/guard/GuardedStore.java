@@ -21,10 +21,6 @@ import io.heddle.v1.GuardResult;
 import io.heddle.v1.Transaction;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * Checks transactions against the guards before it commits them. The state machine refuses a
  * transaction if the configuration has changed since its check, or if it had none and there are
  * guards ({@link GuardAdmission}). Then it is checked again, so no commit of any member can come
- * between a check and its commit. Without guards, transactions go straight to the store.
+ * between a check and its commit. Without guards, transactions go straight to the store. A commit
+ * that is cancelled before the end of its check never reaches the store.
  */
 public final class GuardedStore implements Store {
   private static final Logger LOG = LoggerFactory.getLogger(GuardedStore.class);
@@ -41,16 +38,7 @@ public final class GuardedStore implements Store {
   private final Store store;
   private final AccessAnalysis analysis;
   private final Turns turns;
-
-  /** One transaction at a time, because each commit makes the checks of all others stale. */
-  private final ThreadPoolExecutor checking =
-      new ThreadPoolExecutor(
-          1,
-          1,
-          0,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(GuardLimits.WAITING),
-          BackgroundTasks.daemon("heddle-guards"));
+  private final CheckQueue checks = new CheckQueue(GuardLimits.BACKLOG);
 
   public GuardedStore(Store store, AccessAnalysis analysis, MemberMessenger messenger) {
     this.store = store;
@@ -80,16 +68,31 @@ public final class GuardedStore implements Store {
         transaction.getOvsdb().getSouthbound()
             || transaction.getSerializedSize() == 0
             || deletesOnlyGuards(transaction);
+    var result = new CompletableFuture<Outcome>();
     if (harmless || store.snapshot().rows(Guard.class).isEmpty()) {
-      return directly
-          .apply(transaction)
-          .thenCompose(
-              outcome ->
-                  isStale(outcome)
-                      ? queue(transaction, answering)
-                      : CompletableFuture.completedFuture(outcome));
+      var unchecked = directly.apply(transaction);
+      BackgroundTasks.whenComplete(
+          unchecked,
+          (outcome, failure) -> {
+            if (isStale(outcome)) {
+              queue(transaction, result, answering);
+            } else {
+              complete(result, outcome, failure);
+            }
+          });
+      return BackgroundTasks.cancelling(result, unchecked);
     }
-    return queue(transaction, answering);
+    queue(transaction, result, answering);
+    return result;
+  }
+
+  private static void complete(
+      CompletableFuture<Outcome> result, Outcome outcome, Throwable failure) {
+    if (failure == null) {
+      result.complete(outcome);
+    } else {
+      result.completeExceptionally(failure);
+    }
   }
 
   private static boolean deletesOnlyGuards(Transaction transaction) {
@@ -104,23 +107,27 @@ public final class GuardedStore implements Store {
     return outcome instanceof Outcome.Refused refused && refused.reason() == Reason.STALE;
   }
 
-  private CompletableFuture<Outcome> queue(Transaction transaction, Executor answering) {
-    try {
-      return CompletableFuture.supplyAsync(() -> checked(transaction), checking)
-          .whenCompleteAsync((outcome, failure) -> {}, answering);
-    } catch (RejectedExecutionException full) {
-      return CompletableFuture.failedFuture(
-          UnavailableException.untouched(
-              "the store is busy: " + GuardLimits.WAITING + " transactions wait for guards"));
-    }
+  private void queue(
+      Transaction transaction, CompletableFuture<Outcome> result, Executor answering) {
+    checks.add(
+        transaction.getSerializedSize(),
+        result,
+        () ->
+            BackgroundTasks.whenComplete(
+                CompletableFuture.supplyAsync(() -> checked(transaction, result), Runnable::run),
+                (outcome, failure) -> complete(result, outcome, failure),
+                answering));
   }
 
-  private Outcome checked(Transaction transaction) {
+  /**
+   * @param result only to notice its cancellation
+   */
+  private Outcome checked(Transaction transaction, CompletableFuture<?> result) {
     int attempts = 0;
     try {
       turns.await();
       while (attempts++ < GuardLimits.ATTEMPTS) {
-        var outcome = attempt(transaction);
+        var outcome = attempt(transaction, result);
         if (!isStale(outcome)) {
           return outcome;
         }
@@ -138,11 +145,12 @@ public final class GuardedStore implements Store {
     }
   }
 
-  private Outcome attempt(Transaction transaction) {
+  private Outcome attempt(Transaction transaction, CompletableFuture<?> result) {
     var before = store.fresh().join();
+    requireWanted(result);
     var applied = StateMachine.preview(before, transaction);
     if (!GuardAdmission.needsCheck(before, transaction, applied)) {
-      return store.commit(transaction, Runnable::run).join();
+      return write(transaction, result);
     }
     var objections = analysis.objections(before, applied.snapshot()).join();
     var refusing = objections.stream().filter(GuardResult::getRefuses).toList();
@@ -159,7 +167,7 @@ public final class GuardedStore implements Store {
     }
     var checked =
         transaction.toBuilder().setChecked(GuardAdmission.checkedIn(before, transaction)).build();
-    var outcome = store.commit(checked, Runnable::run).join();
+    var outcome = write(checked, result);
     var warnings = objections.stream().map(AccessView::sentence).toList();
     if (!(outcome instanceof Outcome.Refused)) {
       warnings.forEach(
@@ -170,6 +178,19 @@ public final class GuardedStore implements Store {
     return outcome instanceof Outcome.Committed committed
         ? new Outcome.Committed(committed.receipt().toBuilder().addAllWarnings(warnings).build())
         : outcome;
+  }
+
+  private Outcome write(Transaction transaction, CompletableFuture<?> result) {
+    requireWanted(result);
+    var commit = store.commit(transaction, Runnable::run);
+    BackgroundTasks.whenCancelled(result, () -> commit.cancel(false));
+    return commit.join();
+  }
+
+  private static void requireWanted(CompletableFuture<?> result) {
+    if (result.isCancelled()) {
+      throw UnavailableException.untouched("the client has cancelled the commit");
+    }
   }
 
   @Override
@@ -200,7 +221,7 @@ public final class GuardedStore implements Store {
   /** Takes no more transactions for checks. The underlying store is closed by its creator. */
   @Override
   public void close() {
-    checking.shutdown();
+    checks.close();
     turns.close();
   }
 }

@@ -15,7 +15,9 @@ import io.heddle.northbound.ovsdb.json.OperationReader;
 import io.heddle.northbound.ovsdb.json.OvsdbErrorException;
 import io.heddle.northbound.ovsdb.json.ResultWriter;
 import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -48,6 +50,9 @@ final class ClientTransactions {
   private final MemoryBudget.Share rows;
   private final TransactionQueue transactionQueue = new TransactionQueue();
   private final Map<JsonElement, Pending> pending = new HashMap<>();
+
+  /** The transactions that are in the store or run a query, in the order in which they began. */
+  private final Deque<Pending> running = new ArrayDeque<>();
 
   /** Waiting transactions whose condition may be met now. They are checked one after the other. */
   private final Set<Pending> retries = new LinkedHashSet<>();
@@ -156,8 +161,14 @@ final class ClientTransactions {
     return (int) pending.values().stream().filter(t -> !t.waiting()).count();
   }
 
-  /** Drops all transactions after the client has disconnected. */
+  /**
+   * Drops all transactions after the client has disconnected. The newest goes first, so that none
+   * takes effect without the ones before it.
+   */
   void forget() {
+    while (!running.isEmpty()) {
+      running.removeLast().work.cancel(false);
+    }
     pending.values().forEach(transaction -> transaction.timer.cancel(false));
     pending.clear();
     retries.clear();
@@ -184,6 +195,7 @@ final class ClientTransactions {
     private int unmet;
     private long timeout = Long.MAX_VALUE;
     private Future<?> timer = CompletableFuture.completedFuture(null);
+    private Future<?> work = CompletableFuture.completedFuture(null);
 
     Pending(JsonElement id, Database database, boolean readOnly) {
       this.id = id;
@@ -228,15 +240,23 @@ final class ClientTransactions {
 
     private void query() {
       var operations = kept.orElseThrow();
-      BackgroundTasks.whenComplete(
-          database.query(operations::operations, queryExecutor.thread()),
-          (answer, e) -> client.execute(() -> done(List.of(), answer, e)));
+      follow(database.query(operations::operations, queryExecutor.thread()), List.of());
     }
 
     private void commit(List<Operation> operations) {
+      follow(database.transact(operations, client.endpointClient().origin(), client), operations);
+    }
+
+    private void follow(CompletableFuture<Answer> work, List<Operation> operations) {
+      this.work = work;
+      running.add(this);
       BackgroundTasks.whenComplete(
-          database.transact(operations, client.endpointClient().origin(), client),
-          (answer, e) -> client.execute(() -> done(operations, answer, e)));
+          work,
+          (answer, failure) -> {
+            running.remove(this);
+            done(operations, answer, failure);
+          },
+          client);
     }
 
     private void done(List<Operation> operations, Answer answer, Throwable failure) {

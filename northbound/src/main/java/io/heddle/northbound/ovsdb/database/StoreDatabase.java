@@ -1,6 +1,7 @@
 package io.heddle.northbound.ovsdb.database;
 
 import com.google.common.base.Throwables;
+import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Membership;
 import io.heddle.model.Store;
 import io.heddle.model.ovn.OvnDatabase;
@@ -156,10 +157,12 @@ public final class StoreDatabase implements Database, AutoCloseable {
         OperationMessages.write(operations).toBuilder()
             .setSouthbound(database == OvnDatabase.SOUTHBOUND);
     var transaction = Transaction.newBuilder().setOvsdb(asked).setOrigin(origin);
-    return store
-        .commit(transaction.build(), answering)
-        .thenApply(outcome -> answer(outcome, operations))
-        .exceptionally(failure -> busy(failure, operations));
+    var commit = store.commit(transaction.build(), answering);
+    var answer =
+        commit
+            .thenApply(outcome -> answer(outcome, operations))
+            .exceptionally(failure -> busy(failure, operations));
+    return BackgroundTasks.cancelling(answer, commit);
   }
 
   @Override

@@ -1,0 +1,114 @@
+package io.heddle.northbound.guard;
+
+import io.heddle.model.BackgroundTasks;
+import io.heddle.model.Store.UnavailableException;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/**
+ * Runs the checks of transactions one at a time, because each commit makes the checks of all others
+ * stale. It admits only what it can begin soon, and forgets the checks of cancelled commits.
+ */
+final class CheckQueue implements AutoCloseable {
+  private static final class Entry {
+    private final long since = System.nanoTime();
+    private final int bytes;
+    private final Runnable check;
+
+    Entry(int bytes, Runnable check) {
+      this.bytes = bytes;
+      this.check = check;
+    }
+  }
+
+  private final Duration backlog;
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(BackgroundTasks.daemon("heddle-guards"));
+
+  // Guarded by this.
+  private final Set<Entry> waiting = new LinkedHashSet<>();
+  private long bytes;
+  private boolean running;
+
+  /**
+   * @param backlog see {@link GuardLimits#BACKLOG}
+   */
+  CheckQueue(Duration backlog) {
+    this.backlog = backlog;
+  }
+
+  /**
+   * @param size of the transaction
+   * @param commit fails at once if the queue is full
+   * @param check throws no exception
+   */
+  void add(int size, CompletableFuture<?> commit, Runnable check) {
+    var entry = new Entry(size, check);
+    admit(entry)
+        .ifPresentOrElse(
+            why -> commit.completeExceptionally(UnavailableException.untouched(why)),
+            () -> BackgroundTasks.whenCancelled(commit, () -> remove(entry)));
+  }
+
+  /** Returns the reason if there is no room. */
+  private synchronized Optional<String> admit(Entry entry) {
+    if (thread.isShutdown()) {
+      return Optional.of("the store was closed");
+    }
+    var excess = oldest().flatMap(oldest -> excess(oldest, entry));
+    if (excess.isEmpty()) {
+      waiting.add(entry);
+      bytes += entry.bytes;
+      if (!running) {
+        running = true;
+        thread.execute(this::run);
+      }
+    }
+    return excess.map(what -> "the store is busy: " + what);
+  }
+
+  private Optional<String> excess(Entry oldest, Entry added) {
+    if (waiting.size() >= GuardLimits.WAITING) {
+      return Optional.of(GuardLimits.WAITING + " transactions wait for guards");
+    } else if (bytes + added.bytes > GuardLimits.WAITING_BYTES) {
+      return Optional.of("transactions of " + bytes + " bytes wait for guards");
+    } else if (System.nanoTime() - oldest.since > backlog.toNanos()) {
+      return Optional.of("transactions wait more than " + backlog.toSeconds() + " s for guards");
+    }
+    return Optional.empty();
+  }
+
+  private void run() {
+    for (var next = take(); next.isPresent(); next = take()) {
+      next.get().check.run();
+    }
+  }
+
+  private synchronized Optional<Entry> take() {
+    var next = oldest();
+    next.ifPresent(this::remove);
+    running = next.isPresent();
+    return next;
+  }
+
+  private Optional<Entry> oldest() {
+    return waiting.stream().findFirst();
+  }
+
+  private synchronized void remove(Entry entry) {
+    if (waiting.remove(entry)) {
+      bytes -= entry.bytes;
+    }
+  }
+
+  /** Admits no further checks. Those that wait still run. */
+  @Override
+  public synchronized void close() {
+    thread.shutdown();
+  }
+}
