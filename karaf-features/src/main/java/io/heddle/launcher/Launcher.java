@@ -50,7 +50,7 @@ public final class Launcher {
   }
 
   private static void awaitCheck() {
-    var deadline = new StartDeadline(patience, System.nanoTime());
+    var deadline = StartDeadline.ofProcess(patience, System.nanoTime());
     while (System.getProperty(StartDeadline.CHECKED) == null) {
       if (deadline.passed(CONTAINER.started(), System.nanoTime())) {
         System.err.printf(

@@ -1,10 +1,13 @@
 package io.heddle.readiness;
 
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 
 /**
- * Decides when a start has failed: when no further part has begun to work for some time. A busy or
- * slow machine may need much longer for the whole start. Not thread-safe.
+ * Decides when a start has failed: when for some time no further part has begun to work, and no
+ * further code was loaded. A busy or slow machine may need much longer for the whole start. Not
+ * thread-safe.
  */
 public final class StartDeadline {
   /**
@@ -13,7 +16,12 @@ public final class StartDeadline {
    */
   public static final String CHECKED = "heddle.start.checked";
 
+  /** So many new classes are progress. A process that only waits loads one now and then. */
+  private static final int CLASSES = 100;
+
   private final Duration standstill;
+  private final LongSupplier loadedClasses;
+  private long classes;
   private int most;
   private long last;
 
@@ -22,6 +30,18 @@ public final class StartDeadline {
    * @param start when the start began, by {@link System#nanoTime}
    */
   public StartDeadline(Duration standstill, long start) {
+    this(standstill, start, () -> 0);
+  }
+
+  /** Also counts the code that this process loads, which shows progress on a very slow machine. */
+  public static StartDeadline ofProcess(Duration standstill, long start) {
+    return new StartDeadline(
+        standstill, start, ManagementFactory.getClassLoadingMXBean()::getTotalLoadedClassCount);
+  }
+
+  StartDeadline(Duration standstill, long start, LongSupplier loadedClasses) {
+    this.loadedClasses = loadedClasses;
+    this.classes = loadedClasses.getAsLong();
     this.standstill = standstill;
     this.last = start;
   }
@@ -31,8 +51,10 @@ public final class StartDeadline {
    * that stops and starts again is no progress.
    */
   public boolean passed(int working, long now) {
-    if (working > most) {
-      most = working;
+    long loaded = loadedClasses.getAsLong();
+    if (working > most || loaded - classes >= CLASSES) {
+      most = Math.max(most, working);
+      classes = loaded;
       last = now;
     }
     return now - last > standstill.toNanos();

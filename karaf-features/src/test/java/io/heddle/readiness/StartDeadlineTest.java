@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class StartDeadlineTest {
@@ -23,6 +24,18 @@ class StartDeadlineTest {
       assertFalse(deadline.passed(minute + 1, minute * 60L * SECOND));
     }
     assertTrue(deadline.passed(10, (9 * 60 + 121) * SECOND));
+  }
+
+  @Test
+  void aSlowProcessMayTakeAsLongAsItLoadsCode() {
+    var classes = new AtomicLong();
+    var loading = new StartDeadline(Duration.ofSeconds(120), 0, classes::get);
+    for (int minute = 1; minute <= 10; minute++) {
+      classes.addAndGet(500);
+      assertFalse(loading.passed(0, minute * 60L * SECOND));
+    }
+    classes.addAndGet(3);
+    assertTrue(loading.passed(0, (10 * 60 + 121) * SECOND));
   }
 
   @Test

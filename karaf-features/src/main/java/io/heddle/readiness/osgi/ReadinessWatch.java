@@ -127,7 +127,7 @@ public final class ReadinessWatch {
     // process.
     long running = ManagementFactory.getRuntimeMXBean().getUptime();
     this.deadline =
-        new StartDeadline(
+        StartDeadline.ofProcess(
             Duration.ofSeconds(config.start_timeout()),
             System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(running));
     System.setProperty(StartDeadline.CHECKED, "true");
