@@ -302,7 +302,7 @@ final class OpenflowConnection implements ChannelReceiver {
     switch (greeting) {
       case HELLO, FEATURES -> {
         if (waited.compareTo(settings.handshakeLimit()) > 0 && !channel.hasUnread()) {
-          channel.fail(
+          channel.failForNow(
               "it did not complete the handshake within "
                   + Durations.text(settings.handshakeLimit()));
         }
@@ -320,21 +320,11 @@ final class OpenflowConnection implements ChannelReceiver {
   private void keepAlive(long now) {
     if (askedAt - heard > 0) {
       if (now - askedAt > settings.silenceLimit().minus(settings.keepalive()).toNanos()) {
-        giveUpSilent();
+        channel.failForNow("it sent nothing for " + Durations.text(settings.silenceLimit()));
       }
     } else if (now - heard > settings.keepalive().toNanos()) {
       askedAt = now;
       channel.sendNow(Requests.echo(0));
-    }
-  }
-
-  /** The owner of a chassis reports its absence, so the end of its connection is no problem. */
-  private void giveUpSilent() {
-    var why = "it sent nothing for " + Durations.text(settings.silenceLimit());
-    if (chassis.isPresent()) {
-      channel.close(why);
-    } else {
-      channel.fail(why);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.heddle.openflow;
 
 import com.google.common.util.concurrent.MoreExecutors;
+import io.heddle.model.ConnectedHosts;
 import io.heddle.model.JoinQueue;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
@@ -252,6 +253,7 @@ final class Switchboard {
     var chassis = candidates.get(0);
     waiting.remove(connection);
     connectionProblems.forget(connection.remote());
+    connectionProblems.succeeded(connection.address());
     var before = assigned.put(chassis, connection);
     if (before != null) {
       LOG.info("{}: {} replaces {}", directory.name(chassis), connection.remote(), before.remote());
@@ -296,11 +298,7 @@ final class Switchboard {
         () -> {
           waiting.remove(connection);
           if (ending.fault()) {
-            boolean proved =
-                connection.channel().peer().map(p -> !p.equals(TlsPeer.ANONYMOUS)).orElse(true);
-            connectionProblems.add(
-                proved ? connection.remote() : connection.address(),
-                ending.reason() + "; check the switch or program that connects from there");
+            connectionProblems.ended(connection, ending, isReportedElsewhere(state));
           }
           List.copyOf(assigned.entrySet()).stream()
               .filter(e -> e.getValue() == connection)
@@ -310,6 +308,17 @@ final class Switchboard {
       open.remove(connection);
       open.notifyAll();
     }
+  }
+
+  /** Whether the absence of the switch's host is a problem of its owner or of its database. */
+  private boolean isReportedElsewhere(SwitchState state) {
+    return state
+        .chassis()
+        .filter(
+            chassis ->
+                !directory.ownership().owns(directory.name(chassis))
+                    || progress.hosts().lacks(ConnectedHosts.Protocol.OVSDB, chassis))
+        .isPresent();
   }
 
   private void released(UUID chassis, OpenflowConnection connection, ChannelEnd ending) {

@@ -18,7 +18,7 @@ final class DroppedConnections {
 
   private record Subject(String kind, String name) {}
 
-  private record Drop(String message, long nanos) {}
+  private record Drop(String message, long nanos, boolean passing) {}
 
   private final Map<Subject, Drop> drops =
       new LinkedHashMap<>() {
@@ -29,7 +29,18 @@ final class DroppedConnections {
       };
 
   synchronized void add(String kind, String name, String message) {
-    drops.put(new Subject(kind, name), new Drop(message, System.nanoTime()));
+    drops.put(new Subject(kind, name), new Drop(message, System.nanoTime(), false));
+  }
+
+  /** Adds a failed connection that a busy host or member can cause. */
+  synchronized void addPassing(String address, String message) {
+    drops.put(new Subject("connection", address), new Drop(message, System.nanoTime(), true));
+  }
+
+  /** Ends such a problem, because a host has joined from the address. */
+  synchronized void succeeded(String address) {
+    drops.computeIfPresent(
+        new Subject("connection", address), (subject, drop) -> drop.passing() ? null : drop);
   }
 
   synchronized List<Problem> recent() {

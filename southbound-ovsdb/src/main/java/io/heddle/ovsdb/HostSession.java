@@ -380,6 +380,7 @@ final class HostSession implements OvsdbConnection.Listener {
 
   private void show(OvsdbHost now) {
     if (now.state().known() && !shown.state().known()) {
+      context.drops().succeeded(SocketAddresses.address(peer()));
       context.joining().remove(peer().getAddress());
     } else if (!now.state().known() && shown.state().known()) {
       context.joining().add(peer().getAddress());

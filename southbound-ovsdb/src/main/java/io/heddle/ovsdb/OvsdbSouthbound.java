@@ -240,12 +240,17 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     @Override
     public void failed(InetSocketAddress peer, String why, boolean refusal) {
       LOG.debug("{}: {}", SocketAddresses.text(peer), why);
-      refuse(
-          peer,
-          why
-              + (refusal
-                  ? "; correct its certificate, manager or authority (ovs-vsctl get-ssl)"
-                  : "; if this lasts, see the log of its ovsdb-server and check this controller's load"));
+      if (refusal) {
+        refuse(peer, why + "; correct its certificate, manager or authority (ovs-vsctl get-ssl)");
+      } else {
+        context
+            .drops()
+            .addPassing(
+                SocketAddresses.address(peer),
+                "a connection failed: "
+                    + why
+                    + "; if this lasts, see the log of its ovsdb-server and this controller's load");
+      }
     }
 
     @Override

@@ -188,6 +188,11 @@ public final class OpenflowChannel extends ConnectionAdapterImpl {
     close(new ChannelEnd(reason, true));
   }
 
+  /** Closes the line because the switch was too slow, or its handshake broke off. */
+  public void failForNow(String reason) {
+    close(new ChannelEnd(reason, true, true));
+  }
+
   private void close(ChannelEnd how) {
     if (closing.compareAndSet(false, true)) {
       ending = how;

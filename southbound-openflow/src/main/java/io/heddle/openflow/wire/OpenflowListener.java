@@ -183,7 +183,7 @@ public final class OpenflowListener implements AutoCloseable {
      * limit of the OpenFlow handshake covers it too.
      */
     private static void encrypt(SocketChannel channel, Tls tls, OpenflowChannel line) {
-      var handshake = tls.handshakes().begin(line::fail);
+      var handshake = tls.handshakes().begin(line::failForNow);
       var handler = new SslHandler(tls.accepting(), handshake);
       var counter = new ByteCounter(handshake);
       handler.setHandshakeTimeoutMillis(0);
@@ -195,8 +195,10 @@ public final class OpenflowListener implements AutoCloseable {
                 if (done.isSuccess()) {
                   handshake.completed();
                   channel.pipeline().remove(counter);
-                } else {
+                } else if (TlsFailure.isRefusal(done.cause())) {
                   line.fail(TlsFailure.words(done.cause()));
+                } else {
+                  line.failForNow(TlsFailure.words(done.cause()));
                 }
               });
       line.secured(handler, handshake);
