@@ -37,7 +37,7 @@ public final class ControllerProcess implements AutoCloseable {
    *
    * @param access the file that grants roles
    */
-  static ControllerProcess in(Path folder, TlsFiles files, Path access) {
+  public static ControllerProcess in(Path folder, TlsFiles files, Path access) {
     return new ControllerProcess(folder, Ports.free(), List.of(), tls(files, access), List.of());
   }
 
@@ -166,6 +166,10 @@ public final class ControllerProcess implements AutoCloseable {
   /** Resumes the process. */
   public void thaw() {
     process.signal("CONT");
+  }
+
+  public long pid() {
+    return process.pid();
   }
 
   public boolean runs() {

@@ -138,6 +138,10 @@ public final class JavaProcess {
     Command.run(List.of("kill", "-" + name, Long.toString(process.pid())), Map.of(), LIMIT);
   }
 
+  long pid() {
+    return process.pid();
+  }
+
   boolean runs() {
     return process.isAlive();
   }

@@ -15,8 +15,9 @@ import java.util.stream.IntStream;
  *
  * @param number from 1
  * @param ports the logical ports of its interfaces, which have the OpenFlow ports from 1 in order
+ * @param tunnels whether it has a tunnel address
  */
-record HostPlan(int number, List<String> ports) {
+record HostPlan(int number, List<String> ports, boolean tunnels) {
   private static final int PORTS_AT_ONCE = 200;
 
   /** Returns all hosts of a network, with the interfaces for so many new ports too. */
@@ -24,7 +25,7 @@ record HostPlan(int number, List<String> ports) {
     var ports = shape.ports();
     ports.putAll(shape.newPorts(newPorts));
     return IntStream.rangeClosed(1, hosts)
-        .mapToObj(n -> new HostPlan(n, List.copyOf(ports.get(n))))
+        .mapToObj(n -> new HostPlan(n, List.copyOf(ports.get(n)), true))
         .toList();
   }
 
@@ -49,11 +50,16 @@ record HostPlan(int number, List<String> ports) {
   /** The external_ids of its row in table Open_vSwitch. */
   Map<String, String> settings() {
     return Map.of(
-        "system-id", name(),
-        "hostname", name(),
-        "ovn-encap-type", "geneve",
-        "ovn-encap-ip", address(),
-        "ovn-bridge-mappings", isGateway() ? "phys:br-ex" : "");
+        "system-id",
+        name(),
+        "hostname",
+        name(),
+        "ovn-encap-type",
+        "geneve",
+        "ovn-encap-ip",
+        tunnels ? address() : "",
+        "ovn-bridge-mappings",
+        isGateway() ? "phys:br-ex" : "");
   }
 
   /** Gives a real switch the settings, bridges and interfaces. */

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 
 /**
  * A light replacement for the Open vSwitch of one host. It serves its database to the managers,
@@ -63,15 +65,16 @@ final class StandIn {
   /**
    * @param manager the target to which it connects first
    */
-  StandIn(HostPlan plan, EventLoop thread, String manager) {
+  StandIn(HostPlan plan, EventLoop thread, String manager, Optional<SSLContext> tls) {
     this.thread = thread;
     this.bridge = new StandInSwitch(Long.parseLong(plan.datapathId(), 16), thread);
     this.managers =
         new Links(
             thread,
             plan.address(),
+            tls,
             () -> List.of(new JsonObjectDecoder(LONGEST_MESSAGE), new Session()));
-    this.controllers = new Links(thread, plan.address(), bridge::handlers);
+    this.controllers = new Links(thread, plan.address(), tls, bridge::handlers);
     var ports = new ArrayList<UUID>();
     plan.ports()
         .forEach(
@@ -137,7 +140,7 @@ final class StandIn {
 
   /** Closes all connections for good. */
   void stop() {
-    thread.execute(() -> List.of(managers, controllers).forEach(links -> links.keep(Set.of())));
+    thread.execute(() -> List.of(managers, controllers).forEach(links -> links.keep(Map.of())));
   }
 
   private UUID port(String name, Map<String, Object> columns) {
@@ -181,10 +184,17 @@ final class StandIn {
     return one.get("name").toString().endsWith("-to-br-int") ? 1L : ++lastPort;
   }
 
-  private Set<String> targets(String table) {
-    return tables.rows(table).stream()
-        .map(one -> (String) one.get("target"))
-        .collect(Collectors.toSet());
+  private Map<String, Long> targets(String table) {
+    var targets = new HashMap<String, Long>();
+    for (var one : tables.rows(table)) {
+      var backoff = one.set("max_backoff").stream().findFirst();
+      targets.put(
+          (String) one.get("target"),
+          backoff
+              .map(millis -> ((Number) millis).longValue())
+              .orElse(Links.DEFAULT_BACKOFF_MILLIS));
+    }
+    return targets;
   }
 
   private void notifyMonitors() {

@@ -187,7 +187,7 @@ final class StandInSwitch {
     private void role(ByteBuf request) {
       int role = request.getInt(8);
       long asked = request.getLong(16);
-      if (role != Protocol.ROLE_NO_CHANGE) {
+      if (role != Protocol.ROLE_NO_CHANGE && role != Protocol.ROLE_EQUAL) {
         if (generation != Long.MIN_VALUE && asked - generation < 0) {
           refuse(request, Protocol.ERROR_ROLE_REQUEST_FAILED, Protocol.ROLE_STALE);
           return;

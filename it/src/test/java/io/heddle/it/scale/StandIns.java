@@ -7,8 +7,10 @@ import io.netty.channel.nio.NioEventLoopGroup;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
+import javax.net.ssl.SSLContext;
 
 /** Many {@link StandIn}s, which share a few threads. */
 final class StandIns implements AutoCloseable {
@@ -17,7 +19,11 @@ final class StandIns implements AutoCloseable {
   private final List<StandIn> all = new ArrayList<>();
 
   void start(List<HostPlan> plans, String manager) {
-    plans.forEach(plan -> all.add(new StandIn(plan, threads.next(), manager)));
+    plans.forEach(plan -> all.add(new StandIn(plan, threads.next(), manager, Optional.empty())));
+  }
+
+  void start(HostPlan plan, String manager, SSLContext tls) {
+    all.add(new StandIn(plan, threads.next(), manager, Optional.of(tls)));
   }
 
   /** In the order of their start. */

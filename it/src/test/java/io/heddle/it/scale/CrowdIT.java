@@ -1,0 +1,129 @@
+package io.heddle.it.scale;
+
+import static io.heddle.it.Northbound.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.heddle.it.ControllerProcess;
+import io.heddle.northbound.authority.CertificateAuthority;
+import io.heddle.northbound.authority.CertificateAuthority.Use;
+import io.heddle.tls.TlsFiles;
+import java.io.ByteArrayInputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyFactory;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Hosts with TLS that connect at once all get through, also to a slow controller. Each gives up a
+ * handshake as early as Open vSwitch does.
+ */
+class CrowdIT {
+  /** It only detects a controller that never recovers. */
+  private static final Duration PATIENCE = Duration.ofMinutes(25);
+
+  private static final Duration LIFE = Duration.ofDays(1);
+  private static final char[] NO_PASSWORD = {};
+
+  @TempDir Path folder;
+
+  @Test
+  void twoHundredHostsGetThrough() throws Exception {
+    connectAtOnce(200, 25);
+  }
+
+  @Test
+  @Tag("long")
+  void aThousandHostsGetThrough() throws Exception {
+    connectAtOnce(1_000, Integer.getInteger("crowd.percent", 5));
+  }
+
+  /**
+   * @param percent the part of the time in which the controller runs
+   */
+  private void connectAtOnce(int hosts, int percent) throws Exception {
+    var authority = CertificateAuthority.in(folder);
+    authority.issue("heddle", List.of(), Use.CONTROLLER, LIFE);
+    var plans = new LinkedHashMap<HostPlan, SSLContext>();
+    for (int number = 1; number <= hosts; number++) {
+      var plan = new HostPlan(number, List.of(), false);
+      authority.issue(plan.name(), List.of(), Use.CALLER, LIFE);
+      plans.put(plan, context(plan.name()));
+    }
+    var files = TlsFiles.of(file("heddle"), file("heddle-key"), file("ca"));
+    var access = Files.writeString(folder.resolve("access"), "read certificate reader\n");
+    try (var controller = ControllerProcess.in(folder, files, access);
+        var standIns = new StandIns()) {
+      controller.start();
+      var brake = brake(controller.pid(), percent);
+      try {
+        var manager = "ssl:127.0.0.1:" + controller.ports().ovsdb();
+        plans.forEach((plan, tls) -> standIns.start(plan, manager, tls));
+        for (var host : standIns.all()) {
+          await("the flows of all hosts", PATIENCE, () -> host.ask(StandInSwitch::bundles) > 0);
+        }
+      } finally {
+        brake.destroyForcibly().waitFor();
+      }
+      assertEquals(hosts, standIns.sum(StandInSwitch::readBacks), "no host had to begin again");
+    }
+  }
+
+  /** Stops and continues the process twice a second. */
+  private static Process brake(long pid, int percent) throws Exception {
+
+    return new ProcessBuilder(
+            "bash",
+            "-c",
+            String.format(
+                Locale.ROOT,
+                "while kill -STOP %1$d; do sleep %2$.3f; kill -CONT %1$d; sleep %3$.3f; done",
+                pid,
+                (100 - percent) / 200.0,
+                percent / 200.0))
+        .start();
+  }
+
+  private Path file(String name) {
+    return folder.resolve(name + ".pem");
+  }
+
+  private Certificate certificate(String name) throws Exception {
+    return CertificateFactory.getInstance("X.509")
+        .generateCertificate(new ByteArrayInputStream(Files.readAllBytes(file(name))));
+  }
+
+  /** A store of the type JKS is far cheaper to fill than one of the type PKCS12. */
+  private SSLContext context(String name) throws Exception {
+    var text = Files.readString(file(name + "-key")).replaceAll("-----.*-----", "");
+    var encoded = new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(text));
+    var store = KeyStore.getInstance("JKS");
+    store.load(null, null);
+    store.setCertificateEntry("authority", certificate("ca"));
+    var trust = TrustManagerFactory.getInstance("SunX509");
+    trust.init(store);
+    store.setKeyEntry(
+        "own",
+        KeyFactory.getInstance("EC").generatePrivate(encoded),
+        NO_PASSWORD,
+        new Certificate[] {certificate(name)});
+    var keys = KeyManagerFactory.getInstance("SunX509");
+    keys.init(store, NO_PASSWORD);
+    var context = SSLContext.getInstance("TLS");
+    context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+    return context;
+  }
+}
