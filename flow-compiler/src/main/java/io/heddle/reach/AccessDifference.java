@@ -1,39 +1,48 @@
 package io.heddle.reach;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.heddle.engine.Reads;
 import io.heddle.model.state.Snapshot;
 import io.heddle.reach.network.AccessModel;
 import io.heddle.reach.network.AnalysisLimits;
+import io.heddle.reach.network.ArpExchange;
+import io.heddle.reach.network.Condition;
 import io.heddle.reach.network.Crossing;
 import io.heddle.reach.network.Direction;
 import io.heddle.reach.network.Mode;
 import io.heddle.reach.network.Packets;
+import io.heddle.reach.network.Part;
 import io.heddle.reach.network.Party;
 import io.heddle.reach.network.PortClass;
 import io.heddle.reach.network.SenderWalk;
 import io.heddle.reach.network.SenderWalk.Departures;
 import io.heddle.reach.network.SwitchModel;
+import io.heddle.reach.network.SwitchRules;
 import io.heddle.reach.network.SwitchWalk.WaysOf;
 import io.heddle.reach.network.Walk;
 import io.heddle.reach.sets.Estimate;
+import io.heddle.reach.sets.HeaderField;
 import io.heddle.reach.sets.PacketSet;
 import io.heddle.reach.sets.PacketSpace;
 import io.heddle.v1.AccessChange;
 import io.heddle.v1.AccessReport;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the access that a change opens and closes. It compares only the pairs of parties between
@@ -43,6 +52,9 @@ import java.util.function.BiConsumer;
 final class AccessDifference {
   private static final Mode MODE = Mode.USUAL_WAY;
 
+  /** The first ephemeral port of Linux; those of other systems are higher. */
+  private static final int FIRST_CLIENT_PORT = 32_768;
+
   /** Two parties. */
   record Ends(Party from, Party to) {}
 
@@ -50,10 +62,12 @@ final class AccessDifference {
    * The sets on both sides of the senders' ACLs.
    *
    * @param sent for each sender, the packets that it passes to each way
+   * @param asking for each sender, the packets that its ARP messages allow
    * @param ways for each target and switch, the packets that get there from each way
    */
-  private record Halves(
+  record Halves(
       Map<Party, Map<Object, PacketSet>> sent,
+      Map<Party, Set<Estimate>> asking,
       Map<Party, Map<UUID, Map<Object, PacketSet>>> ways) {}
 
   private final AccessModel model;
@@ -82,51 +96,104 @@ final class AccessDifference {
     var later = model.read(after, network -> halves(is, senders, targets, network));
     var earlier = model.read(before, network -> halves(was, senders, targets, network));
     var pairs = limited(pairs(scope, earlier, later, space), AnalysisLimits.COMPARISONS);
-    var old =
-        model.read(before, network -> Maps.toMap(pairs, ends -> access(ends, scope, network)));
-    var now = model.read(after, network -> Maps.toMap(pairs, ends -> access(ends, scope, network)));
-    var changed = new EnumMap<AccessChange.Type, Map<Ends, PacketSet>>(AccessChange.Type.class);
-    for (var ends : pairs) {
-      var one = old.get(ends);
-      var other = now.get(ends);
-      var gained = other.sure().minus(one.possible());
-      var lost = one.sure().minus(other.possible());
-      var unclear =
-          one.sure()
-              .xor(other.sure())
-              .or(one.possible().xor(other.possible()))
-              .minus(gained)
-              .minus(lost);
-      Map.of(
-              AccessChange.Type.GAINED,
-              gained,
-              AccessChange.Type.LOST,
-              lost,
-              AccessChange.Type.NOT_DECIDED,
-              unclear)
-          .forEach(
-              (type, packets) -> {
-                if (!packets.isEmpty()) {
-                  changed.computeIfAbsent(type, none -> new LinkedHashMap<>()).put(ends, packets);
-                }
-              });
-    }
+    var answered =
+        limited(ReplyPairs.of(pairs, scope, earlier, later, space), AnalysisLimits.COMPARISONS);
+    var all = Sets.union(ImmutableSet.copyOf(pairs), ImmutableSet.copyOf(answered));
+    var old = access(before, all, MODE, scope);
+    var now = access(after, all, MODE, scope);
     var changes = new ArrayList<AccessChange>();
-    for (var type :
-        List.of(AccessChange.Type.GAINED, AccessChange.Type.LOST, AccessChange.Type.NOT_DECIDED)) {
-      if (changed.containsKey(type)) {
-        var sentences =
-            model.read(
-                type == AccessChange.Type.LOST ? before : after,
-                network -> Sentences.of(type, changed.get(type), network));
-        changes.addAll(sentences.getChangesList());
-        truncated |= sentences.getTruncated();
-      }
-    }
+    describe(Maps.toMap(pairs, ends -> changes(old.get(ends), now.get(ends))), MODE, changes);
+
+    // Replies are compared for the packets that arrive both times.
+    var kept = Maps.toMap(answered, ends -> old.get(ends).sure().and(now.get(ends).sure()));
+    var talking =
+        limited(
+            Maps.filterValues(kept, packets -> !packets.isEmpty()).keySet(),
+            AnalysisLimits.REPLY_COMPARISONS);
+    var oldReplies = access(before, talking, Mode.CONVERSATION, scope);
+    var newReplies = access(after, talking, Mode.CONVERSATION, scope);
+    var replies =
+        Maps.toMap(
+            talking,
+            ends ->
+                changes(
+                    oldReplies.get(ends).and(kept.get(ends)),
+                    newReplies.get(ends).and(kept.get(ends))));
+    // The first stateful ACL of a switch lets all replies return. That would hide what it opens.
+    boolean gains = changes.isEmpty() || !scope.translated.isEmpty();
+    describe(
+        Maps.transformEntries(
+            replies, (ends, some) -> gains ? some : some.within(oldReplies.get(ends).sure())),
+        Mode.CONVERSATION,
+        changes);
     return AccessReport.newBuilder()
         .addAllChanges(limited(changes, AnalysisLimits.CHANGES))
         .setTruncated(truncated)
         .build();
+  }
+
+  private Map<Ends, Estimate> access(
+      Snapshot at, Collection<Ends> pairs, Mode mode, ChangeScope scope) {
+    return pairs.isEmpty()
+        ? Map.of()
+        : model.read(at, network -> Maps.toMap(pairs, ends -> access(ends, mode, scope, network)));
+  }
+
+  /**
+   * @param unclear the other packets whose fate may change
+   * @param doubted those of them whose fate is not certain after the change
+   */
+  private record Changed(PacketSet gained, PacketSet lost, PacketSet unclear, PacketSet doubted) {
+    Changed within(PacketSet packets) {
+      return new Changed(
+          gained.and(packets), lost.and(packets), unclear.and(packets), doubted.and(packets));
+    }
+  }
+
+  private static Changed changes(Estimate one, Estimate other) {
+    var gained = other.sure().minus(one.possible());
+    var lost = one.sure().minus(other.possible());
+    var unclear =
+        one.sure()
+            .xor(other.sure())
+            .or(one.possible().xor(other.possible()))
+            .minus(gained)
+            .minus(lost);
+    return new Changed(gained, lost, unclear, unclear.and(other.possible().minus(other.sure())));
+  }
+
+  /** Each sentence is made in the snapshot that has the access, or the doubt. */
+  private void describe(Map<Ends, Changed> all, Mode mode, List<AccessChange> changes) {
+    describe(
+        AccessChange.Type.GAINED, mode, after, Maps.transformValues(all, Changed::gained), changes);
+    describe(
+        AccessChange.Type.LOST, mode, before, Maps.transformValues(all, Changed::lost), changes);
+    var type = AccessChange.Type.NOT_DECIDED;
+    if (mode == MODE) {
+      describe(type, mode, after, Maps.transformValues(all, Changed::unclear), changes);
+    } else {
+      describe(type, mode, after, Maps.transformValues(all, Changed::doubted), changes);
+      describe(
+          type,
+          mode,
+          before,
+          Maps.transformValues(all, one -> one.unclear().minus(one.doubted())),
+          changes);
+    }
+  }
+
+  private void describe(
+      AccessChange.Type type,
+      Mode mode,
+      Snapshot at,
+      Map<Ends, PacketSet> all,
+      List<AccessChange> changes) {
+    var changed = new LinkedHashMap<>(Maps.filterValues(all, packets -> !packets.isEmpty()));
+    if (!changed.isEmpty()) {
+      var sentences = model.read(at, network -> Sentences.of(type, mode, changed, network));
+      changes.addAll(sentences.getChangesList());
+      truncated |= sentences.getTruncated();
+    }
   }
 
   private <T> List<T> limited(Collection<T> all, int most) {
@@ -138,6 +205,7 @@ final class AccessDifference {
       Profile profile, List<Party> senders, List<Party> targets, Reads network) {
     return new Halves(
         Maps.toMap(senders, party -> sent(party, network)),
+        Maps.toMap(senders, party -> ReplyPairs.asking(party, network)),
         Maps.toMap(
             targets,
             target ->
@@ -162,8 +230,15 @@ final class AccessDifference {
         var late = crossing.balanced(from).passing();
         // Later ACLs see the back end, so a change of them matters to a service with that back end.
         var onward = model.balances() ? late : passing.and(late);
-        add.accept(List.of(SenderWalk.seen(from, MODE, network), model.unknown()), passing);
+        add.accept(
+            List.of(SenderWalk.seen(from, MODE, network), model.patches(), model.shared()),
+            passing);
         add.accept(in, onward);
+        ReplyPairs.answers(from, network)
+            .forEach(
+                (owner, conditions) ->
+                    conditions.forEach(
+                        one -> add.accept(List.of(owner, "ARP"), passing.minus(one.passing()))));
         model
             .links()
             .forEach(
@@ -218,17 +293,25 @@ final class AccessDifference {
     return pairs;
   }
 
-  private static Estimate access(Ends ends, ChangeScope scope, Reads network) {
-    var walk = Walk.ofAll(ends.to(), MODE, network);
+  private static Estimate access(Ends ends, Mode mode, ChangeScope scope, Reads network) {
+    var walk = Walk.ofAll(ends.to(), mode, network);
     var parts = new ArrayList<Estimate>();
     for (var in : ends.from().switches(network)) {
-      for (var departure : network.ask(new Departures(ends.from(), in, MODE, false))) {
+      for (var departure : network.ask(new Departures(ends.from(), in, mode, false))) {
         parts.add(SenderWalk.of(departure, walk).estimate());
       }
     }
     var all = Estimate.union(parts, walk.space);
+    var packets = Packets.of(network);
     return all.possible().isEmpty()
         ? all
-        : all.and(Packets.of(network).ordinary).and(scope.compared(ends.from(), ends.to()));
+        : all.and(mode == MODE ? packets.ordinary : ofClients(packets))
+            .and(scope.compared(ends.from(), ends.to()));
+  }
+
+  /** Otherwise each rule for a service would also concern the replies to clients with its port. */
+  private static PacketSet ofClients(Packets packets) {
+    return packets.conversations.and(
+        packets.from(FIRST_CLIENT_PORT, Packets.LAST_PORT).or(packets.pings));
   }
 }

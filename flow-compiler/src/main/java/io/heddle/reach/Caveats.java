@@ -60,7 +60,7 @@ record Caveats(Claim claim) implements Query<Optional<Cause>> {
   }
 
   private static boolean hasOutside(Party party) {
-    return party instanceof Party.Outside
+    return party.equals(new Party.Outside())
         || (party instanceof Party.Others others && !hasOutside(others.excluded()));
   }
 

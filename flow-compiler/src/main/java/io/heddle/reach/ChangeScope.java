@@ -56,6 +56,14 @@ final class ChangeScope {
   /** The parties to which the way may be different, the most likely ones first. */
   final Set<Party> targets = new LinkedHashSet<>();
 
+  /** The parties for which the physical network may gain or lose its way back. */
+  final Set<Party> translated = new LinkedHashSet<>();
+
+  /** The switches in which replies may fare differently although requests do not. */
+  private final Set<UUID> answering = new HashSet<>();
+
+  private boolean rerouted;
+
   ChangeScope(Profile before, Profile after, PacketSpace space) {
     this.before = before;
     this.after = after;
@@ -75,6 +83,12 @@ final class ChangeScope {
       if (both.size() == 1 || !both.get(0).equals(both.get(1))) {
         destinations.add(difference(both));
         both.forEach(router -> near.addAll(router.switches()));
+        rerouted = true;
+        if (both.size() == 2) {
+          var sources = difference(both.get(0).waysBack(), both.get(1).waysBack(), space);
+          translated.addAll(
+              having(linkedWith(both), HeaderField.SOURCE, sources.only(HeaderField.SOURCE)));
+        }
       }
     }
     var far = receivers(space.union(destinations));
@@ -85,6 +99,49 @@ final class ChangeScope {
                     .anyMatch(one -> near.contains(one.of().logicalSwitch())))
         .forEach(targets::add);
     targets.addAll(far);
+  }
+
+  /** The ports behind a router; all ports if other routers may lead to it. */
+  private Collection<Member> linkedWith(List<OfRouter> both) {
+    return both.stream().anyMatch(OfRouter::transit)
+        ? byParty.values()
+        : both.stream()
+            .flatMap(router -> router.switches().stream())
+            .distinct()
+            .flatMap(in -> bySwitch.get(in).stream())
+            .toList();
+  }
+
+  /** The party outside, unless its ports change. */
+  List<Party> outside() {
+    return byParty.keySet().stream().filter(this::isOutside).toList();
+  }
+
+  /** Whether the switch may treat the replies to all its packets differently. */
+  boolean answersDifferently(UUID logicalSwitch) {
+    return answering.contains(logicalSwitch);
+  }
+
+  boolean answersDifferently(Party party) {
+    return !answering.isEmpty()
+        && byParty.get(party).stream()
+            .anyMatch(one -> answering.contains(one.of().logicalSwitch()));
+  }
+
+  /** Whether the replies at a party's ports pass whatever the change does to ACLs. */
+  boolean keepsReplies(Party party) {
+    return !rerouted
+        && answering.isEmpty()
+        && byParty.get(party).stream()
+            .allMatch(
+                one ->
+                    one.of().type() == PortClass.Type.VM
+                        && !one.port().silent()
+                        && Stream.of(before, after)
+                            .flatMap(
+                                in ->
+                                    Stream.ofNullable(in.switches().get(one.of().logicalSwitch())))
+                            .allMatch(OfSwitch::tracks));
   }
 
   private static Party usual(PortClass of) {
@@ -176,10 +233,12 @@ final class ChangeScope {
     }
     for (var one : byParty.values()) {
       for (var group : one.of().identity().groups()) {
-        if (sending.contains(group)) {
+        // ARP passes the ACLs of both directions.
+        if (sending.contains(group) || receiving.contains(group)) {
           senders.add(one.party());
         }
-        if (receiving.contains(group)) {
+        if (receiving.contains(group)
+            || (sending.contains(group) && (one.port().silent() || one.of().type().isOutside()))) {
           targets.add(one.party());
         }
       }
@@ -192,7 +251,12 @@ final class ChangeScope {
     var was = both.get(0);
     var is = both.get(both.size() - 1);
     boolean services = !was.services().equals(is.services());
+    boolean replies = was.tracks() != is.tracks() || !was.replies().equals(is.replies());
+    if (replies) {
+      answering.add(uuid);
+    }
     if (both.size() == 1
+        || replies
         || !was.setting().equals(is.setting())
         || !was.shared().equals(is.shared())
         || is.shared().stream().anyMatch(owned -> differ(owned, rules -> rules))
@@ -264,7 +328,7 @@ final class ChangeScope {
           && (port.ips().isEmpty()
               || port.open()
               || !port.shared().isEmpty()
-              || port.ips().stream().anyMatch(ip -> addresses.has(field, ip)))) {
+              || port.isAmong(addresses, field))) {
         parties.add(one.party());
       }
     }

@@ -58,6 +58,22 @@ record Claim(
 
   /** A packet that certainly contradicts the claim or, if there is none, one that may. */
   Optional<Finding> find(Reads network) {
+    var best = Optional.<Finding>empty();
+    for (var part : always ? network.ask(new Obligations(this)) : List.of(this)) {
+      var found = part.findWhole(network);
+      if (found.filter(Finding::certain).isPresent()) {
+        return found;
+      }
+      best = best.isPresent() ? best : found;
+    }
+    return best;
+  }
+
+  Claim between(Party senders, Party receivers, List<IpAddress> destinations) {
+    return new Claim(senders, receivers, always, forges, match, destinations);
+  }
+
+  private Optional<Finding> findWhole(Reads network) {
     // The engine keeps only what is read, and the check after a refusal needs all switches again.
     from.switches(network).forEach(in -> network.ask(new Suspects(this, in)));
     var found = search(network);
@@ -154,14 +170,27 @@ record Claim(
 
   private Optional<Finding> find(Part part, PortEnd port, Walk walk) {
     var network = walk.network;
-    var itself = walk.space.addresses(HeaderField.DESTINATION, port.ips());
+    // Another port with the sender's address is out of its reach.
+    boolean twins = !to.has(port.uuid(), network);
+    var itself = walk.space.addresses(HeaderField.DESTINATION, twins ? List.of() : port.ips());
     var own = network.ask(new PartAddresses.Sent(part, mode(), forges)).own().minus(itself);
     var found =
         contradicting(own, SenderWalk.of(port.uuid(), forges, walk.space.all(), walk), network);
     boolean certain = !found.sure().isEmpty();
     return Optional.of(certain ? found.sure() : found.possible())
         .filter(packets -> !packets.isEmpty())
+        .map(packets -> always ? packets : packets.preferring(neighbours(part, network)))
         .map(packets -> new Finding(this, certain, port.uuid(), Examples.choose(packets, network)));
+  }
+
+  /** The packets for the addresses of the receivers in a sender's switch. */
+  private PacketSet neighbours(Part sender, Reads network) {
+    return Packets.space(network)
+        .union(
+            to.parts(sender.of().logicalSwitch(), network).stream()
+                .filter(part -> !part.of().type().isOutside())
+                .map(part -> network.ask(new PartAddresses.Received(part, mode(), false)).own())
+                .toList());
   }
 
   /**

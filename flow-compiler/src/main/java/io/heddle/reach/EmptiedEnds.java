@@ -49,7 +49,11 @@ final class EmptiedEnds {
 
   private static Stream<String> ends(Guard guard) {
     return Stream.of(guard.getFrom(), guard.getTo())
-        .filter(end -> !guard.getRule().equals("always-reaches") && end.contains(":"));
+        .filter(
+            end ->
+                !guard.getRule().equals("always-reaches")
+                    && end.contains(":")
+                    && !end.startsWith("outside:"));
   }
 
   /** The ends of an unchanged guard that keep none of their ports, with those that still exist. */

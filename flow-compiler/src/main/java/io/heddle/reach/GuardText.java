@@ -18,6 +18,7 @@ import io.heddle.v1.PortGroup;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
@@ -148,13 +149,23 @@ final class GuardText {
       case "switch:" ->
           new Party.InSwitch(named(LogicalSwitch.class, name, selector, network), false);
       case "router:" -> new Party.BehindRouter(named(LogicalRouter.class, name, selector, network));
+      case "outside:" -> physical(name, network);
       case "port:" ->
           port(named(LogicalSwitchPort.class, name, selector, network), selector, network);
       default ->
           throw new UnusableException(
               field
-                  + " is not group:NAME, switch:NAME, router:NAME, port:NAME, outside or any; set one of them");
+                  + " is not group:NAME, switch:NAME, router:NAME, port:NAME, outside, outside:NETWORK or any; set one of them");
     };
+  }
+
+  private static Party physical(String name, Reads network) throws UnusableException {
+    var party = new Party.Outside(Optional.of(name));
+    if (party.switches(network).isEmpty()) {
+      throw new UnusableException(
+          "no port has the network_name " + name + "; name another physical network");
+    }
+    return party;
   }
 
   private static Party port(UUID port, String selector, Reads network) throws UnusableException {

@@ -74,7 +74,16 @@ record Judgement(GuardResult result, Optional<Finding> finding, List<Cause> trai
       }
       return found
           .map(finding -> explained(result, finding, network))
-          .orElseGet(() -> without(result.setVerdict(Verdict.HOLDS)));
+          .orElseGet(
+              () ->
+                  without(
+                      result
+                          .setVerdict(Verdict.HOLDS)
+                          .addAllAssumptions(
+                              claims.stream()
+                                  .flatMap(claim -> network.ask(new Assumptions(claim)).stream())
+                                  .distinct()
+                                  .toList())));
     }
   }
 
@@ -95,8 +104,7 @@ record Judgement(GuardResult result, Optional<Finding> finding, List<Cause> trai
         finding.certain()
             ? (always ? "does not reach" : "reaches")
             : always ? "may not reach" : "may reach";
-    var receiver =
-        example.getReceiver().isEmpty() ? packet.destination().text() : example.getReceiver();
+    var receiver = receiver(finding, passage, network);
     var sender = Part.all(PortClass.of(finding.sender(), network)).one(finding.sender());
     boolean forged =
         !network
@@ -125,6 +133,28 @@ record Judgement(GuardResult result, Optional<Finding> finding, List<Cause> trai
                     .map(Cause::row)
                     .orElseGet(() -> Cause.row(LogicalSwitchPort.class, finding.sender()))));
     return new Judgement(result.build(), Optional.of(finding), passage.trail());
+  }
+
+  /** The port that a packet is for, with the packet's address if that is not in its row. */
+  private static String receiver(Finding finding, Passage passage, Reads network) {
+    var ip = finding.packet().destination();
+    var claim = finding.claim();
+    return Examples.receiver(passage, network)
+        .or(
+            () ->
+                claim.to().parts(network).stream()
+                    .flatMap(part -> part.ports(network).stream())
+                    .filter(
+                        port ->
+                            claim.always()
+                                && port.ips().contains(ip)
+                                && !port.uuid().equals(finding.sender()))
+                    .findFirst())
+        .map(
+            port ->
+                port.name()
+                    + (port.ips().isEmpty() || port.ips().contains(ip) ? "" : " at " + ip.text()))
+        .orElse(ip.text());
   }
 
   /** The last ACL that accepts a packet that arrives or, without one, the receiver's switch. */

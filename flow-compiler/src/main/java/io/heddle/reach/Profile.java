@@ -1,5 +1,6 @@
 package io.heddle.reach;
 
+import io.heddle.reach.network.PhysicalSegment.KnownOutside;
 import com.google.common.collect.Maps;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
@@ -10,12 +11,14 @@ import io.heddle.reach.network.AclRules;
 import io.heddle.reach.network.AclRules.Owned;
 import io.heddle.reach.network.AclRules.Rule;
 import io.heddle.reach.network.Direction;
+import io.heddle.reach.network.HostRoutes;
 import io.heddle.reach.network.Mode;
 import io.heddle.reach.network.NatRewrites;
 import io.heddle.reach.network.Neighbours;
 import io.heddle.reach.network.Packets;
 import io.heddle.reach.network.Part;
 import io.heddle.reach.network.PartAddresses;
+import io.heddle.reach.network.Party;
 import io.heddle.reach.network.PortClass;
 import io.heddle.reach.network.PortEnd;
 import io.heddle.reach.network.Rewrites;
@@ -61,6 +64,8 @@ record Profile(
    * @param setting what concerns all its ports
    * @param senders its classes as later ACLs see them
    * @param leadsOn whether packets cross it from one router to another
+   * @param tracks whether its ports pass the replies of all their connections
+   * @param replies what else only replies depend on
    */
   record OfSwitch(
       Map<PortClass, List<PortEnd>> members,
@@ -68,17 +73,23 @@ record Profile(
       List<Owned> shared,
       Set<PortClass> senders,
       Rewrites services,
-      boolean leadsOn) {}
+      boolean leadsOn,
+      boolean tracks,
+      List<Object> replies) {}
 
   /**
    * @param sets the packets of each of its decisions
    * @param wiring how it is connected with other routers
+   * @param waysBack the sources that it translates, and those that the outside knows
+   * @param transit whether it is connected with another router inside
    */
   record OfRouter(
       Map<Object, PacketSet> sets,
       List<Object> wiring,
       List<Rewrites> destinations,
-      Set<UUID> switches) {}
+      Set<UUID> switches,
+      Map<Object, PacketSet> waysBack,
+      boolean transit) {}
 
   /** The rules of one owner, each with the members of the sets that it names. */
   record OfRules(List<Object> sending, List<Object> receiving) {}
@@ -128,11 +139,17 @@ record Profile(
       var unclear = network.ask(new Neighbours.Of(uuid, HeaderField.DESTINATION)).unclear();
       return new OfSwitch(
           members,
-          List.of(model, rules.drops(), unclear),
+          List.of(
+              model,
+              rules.drops(),
+              unclear,
+              network.ask(new HostRoutes.Of(uuid, Direction.REQUEST, false)).ways()),
           shared,
           senders,
           network.ask(model.services()),
-          network.ask(new SwitchModel.LeadsOn(uuid)));
+          network.ask(new SwitchModel.LeadsOn(uuid)),
+          (rules.stateful() || model.balances()) && !rules.stateless(),
+          List.of(rules.stateful(), rules.stateless()));
     }
   }
 
@@ -144,9 +161,17 @@ record Profile(
       var sets = new HashMap<Object, PacketSet>();
       var wiring = new ArrayList<Object>(List.of(model.idle(), model.central()));
       var tables = new LinkedHashSet<RouterExits.Of>();
+      var waysBack = new HashMap<Object, PacketSet>();
+      boolean transit = false;
       for (var port : network.ask(new RouterModel.PortsOf(uuid))) {
         tables.add(RouterExits.Of.at(port, Direction.REQUEST, network));
         if (wires.onward().contains(port.uuid())) {
+          var exit = exit(port.uuid(), network);
+          exit.ifPresent(
+              link ->
+                  waysBack.put(
+                      link.port(), network.ask(new KnownOutside(link, HeaderField.SOURCE))));
+          transit |= exit.isEmpty();
           wiring.add(
               List.of(
                   port,
@@ -186,10 +211,27 @@ record Profile(
           network
               .ask(new NatRewrites.Sources(uuid, gate, origin))
               .may()
-              .forEach((rewrite, packets) -> sets.put(List.of(gate, origin, rewrite), packets));
+              .forEach(
+                  (rewrite, packets) -> {
+                    sets.put(List.of(gate, origin, rewrite), packets);
+                    waysBack.put(List.of(gate, origin, rewrite), packets);
+                  });
         }
       }
-      return new OfRouter(sets, wiring, destinations, Set.copyOf(wires.bySwitch().keySet()));
+      return new OfRouter(
+          sets, wiring, destinations, Set.copyOf(wires.bySwitch().keySet()), waysBack, transit);
+    }
+
+    /** The link of a port that leads into a physical network. */
+    private static Optional<SwitchModel.Link> exit(UUID port, Reads network) {
+      return network
+          .ask(new RouterModel.LinkOf(port))
+          .filter(link -> !new Party.Outside().parts(link.logicalSwitch(), network).isEmpty())
+          .flatMap(
+              link ->
+                  SwitchModel.of(link, network).links().stream()
+                      .filter(one -> one.port().equals(link))
+                      .findFirst());
     }
 
     private static void put(Object key, Estimate packets, Map<Object, PacketSet> sets) {

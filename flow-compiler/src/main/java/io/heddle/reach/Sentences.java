@@ -18,6 +18,7 @@ import io.heddle.reach.network.Walk;
 import io.heddle.reach.sets.Header;
 import io.heddle.reach.sets.HeaderField;
 import io.heddle.reach.sets.PacketSet;
+import io.heddle.reach.sets.PacketSpace.Subnet;
 import io.heddle.v1.AccessChange;
 import io.heddle.v1.AccessReport;
 import java.util.ArrayList;
@@ -49,19 +50,25 @@ final class Sentences {
   private record Line(String services, PortNames.Name from) {}
 
   private final AccessChange.Type type;
+  private final Mode mode;
   private final Reads network;
   private final Packets packets;
   private final List<Access> all = new ArrayList<>();
   private boolean truncated;
 
-  private Sentences(AccessChange.Type type, Reads network) {
+  private Sentences(AccessChange.Type type, Mode mode, Reads network) {
     this.type = type;
+    this.mode = mode;
     this.network = network;
     this.packets = Packets.of(network);
   }
 
-  static AccessReport of(AccessChange.Type type, Map<Ends, PacketSet> changes, Reads network) {
-    var sentences = new Sentences(type, network);
+  /**
+   * @param mode {@link Mode#CONVERSATION} for changes that concern only replies
+   */
+  static AccessReport of(
+      AccessChange.Type type, Mode mode, Map<Ends, PacketSet> changes, Reads network) {
+    var sentences = new Sentences(type, mode, network);
     changes.forEach(sentences::add);
     return sentences.report();
   }
@@ -73,12 +80,26 @@ final class Sentences {
   private void add(Ends ends, PacketSet changed) {
     var receivers = ports(ends.to());
     var own =
-        packets.space.addresses(
+        packets.space.subnets(
             HeaderField.DESTINATION,
-            receivers.stream().flatMap(port -> port.ips().stream()).toList());
+            receivers.stream().flatMap(port -> port.addresses().stream()).toList());
     var open = receivers.stream().filter(port -> port.ips().isEmpty()).toList();
     var direct =
         open.isEmpty() && type != AccessChange.Type.NOT_DECIDED ? changed.and(own) : changed;
+    // Further addresses are named like translated ones, if they are single.
+    var further =
+        packets.space.subnets(
+            HeaderField.DESTINATION,
+            receivers.stream()
+                .flatMap(port -> port.further().stream())
+                .filter(one -> one.equals(Subnet.of(one.ip())))
+                .toList());
+    if (type != AccessChange.Type.NOT_DECIDED
+        && open.isEmpty()
+        && direct.within(further)
+        && receivers.size() == 1) {
+      direct = packets.space.none();
+    }
     if (!direct.isEmpty()) {
       var to = having(receivers, HeaderField.DESTINATION, direct);
       add(
@@ -124,10 +145,7 @@ final class Sentences {
   private static Set<UUID> having(List<PortEnd> ports, HeaderField field, PacketSet set) {
     var addresses = set.only(field);
     return ports.stream()
-        .filter(
-            port ->
-                port.ips().isEmpty()
-                    || port.ips().stream().anyMatch(ip -> addresses.has(field, ip)))
+        .filter(port -> port.ips().isEmpty() || port.isAmong(addresses, field))
         .map(PortEnd::uuid)
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
@@ -173,10 +191,13 @@ final class Sentences {
   }
 
   private String sentence(AccessChange.Builder change) {
+    boolean replies = mode == Mode.CONVERSATION;
     var verb =
-        type == AccessChange.Type.GAINED
-            ? "can now reach"
-            : type == AccessChange.Type.LOST ? "can no longer reach" : "may gain or lose access to";
+        switch (type) {
+          case GAINED -> replies ? "now gets replies from" : "can now reach";
+          case LOST -> replies ? "no longer gets replies from" : "can no longer reach";
+          default -> replies ? "may gain or lose the replies of" : "may gain or lose access to";
+        };
     return String.join(" ", change.getFrom(), verb, change.getTo(), "on", change.getServices());
   }
 
@@ -225,8 +246,7 @@ final class Sentences {
             .sorted(Comparator.comparing(PortEnd::name));
     for (var sender : ends.toList()) {
       var passage =
-          SenderWalk.of(
-              sender.uuid(), false, space.all(), Walk.ofAll(target, Mode.USUAL_WAY, network));
+          SenderWalk.of(sender.uuid(), false, space.all(), Walk.ofAll(target, mode, network));
       var arriving =
           changed
               .and(type == AccessChange.Type.NOT_DECIDED ? passage.possible() : passage.sure())
@@ -235,10 +255,7 @@ final class Sentences {
         var packet = Examples.choose(arriving, network);
         var explained =
             SenderWalk.of(
-                sender.uuid(),
-                false,
-                space.of(packet),
-                Walk.ofOne(target, Mode.USUAL_WAY, network));
+                sender.uuid(), false, space.of(packet), Walk.ofOne(target, mode, network));
         return Optional.of(new Example(sender.uuid(), packet, explained));
       }
     }

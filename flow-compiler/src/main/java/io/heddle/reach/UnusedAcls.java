@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.IntStream;
 
 /**
  * Finds the ACLs that decide about no frame at any port where they apply. It is about all frames,
@@ -51,7 +52,9 @@ final class UnusedAcls {
 
   static List<UnusedAcl> find(Reads network) {
     var search = new UnusedAcls(network);
-    filters(network).forEach(search::examine);
+    var filters = filters(network);
+    filters.forEach(search::examine);
+    search.used.addAll(defaults(filters, network));
     return Sets.difference(search.applied, search.used).stream()
         .filter(acl -> network.ask(new AclRules.IsExact(acl)))
         .map(search::describe)
@@ -73,12 +76,49 @@ final class UnusedAcls {
       for (var ports : classes) {
         for (var set : RuleSet.values()) {
           for (var sender : set == RuleSet.LEAVING ? senders : Set.of(Identity.ANY)) {
-            filters.add(AclFilter.at(ports, set, sender, Direction.REQUEST, network));
+            filters.add(AclFilter.at(ports, set, sender, Direction.ANY, network));
           }
         }
       }
     }
     return filters;
+  }
+
+  /**
+   * The ACLs of groups that drop all IP packets unless other groups accept them, as that of
+   * neutron_pg_drop does. They protect each port that leaves these other groups.
+   */
+  private static Set<UUID> defaults(Set<AclFilter> filters, Reads network) {
+    var alone = new LinkedHashSet<AclFilter>();
+    for (var filter : filters) {
+      for (var group : filter.own().groups()) {
+        var owners =
+            filter.owners().stream()
+                .filter(by -> !by.confined() || by.owner().equals(group))
+                .toList();
+        var member = new Identity("", List.of(group));
+        alone.add(
+            new AclFilter(
+                owners, filter.set(), member, filter.sender(), Direction.ANY, filter.drops()));
+      }
+    }
+    var ip = Packets.space(network).ip();
+    var defaults = new HashSet<UUID>();
+    for (var filter : alone) {
+      var drops =
+          IntStream.range(0, AclFilter.TIERS)
+              .boxed()
+              .flatMap(tier -> filter.entries(tier, network).stream())
+              .filter(entry -> entry.outcome() == Verdict.DROP && ip.within(entry.frames().sure()))
+              .map(entry -> entry.row().uuid())
+              .toList();
+      if (!drops.isEmpty()) {
+        var search = new UnusedAcls(network);
+        search.examine(filter);
+        drops.stream().filter(search.used::contains).forEach(defaults::add);
+      }
+    }
+    return defaults;
   }
 
   private void examine(AclFilter filter) {

@@ -295,7 +295,11 @@ final class AccessTrial {
     for (var change : report.getChangesList()) {
       var example = change.getExample();
       if (change.getType() != AccessChange.Type.NOT_DECIDED && !needsNeighbour(example)) {
-        Predicate<TracedAccess> arrives = flows -> flows.delivers(example);
+        Predicate<TracedAccess> arrives =
+            flows ->
+                change.getSentence().contains(" replies ")
+                    ? flows.answers(example)
+                    : flows.delivers(example);
         assertEquals(
             change.getType() == AccessChange.Type.GAINED, arrives.test(traced), about(change));
         assertEquals(

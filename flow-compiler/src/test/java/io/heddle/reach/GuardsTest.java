@@ -263,6 +263,17 @@ class GuardsTest extends GuardedNetwork {
   }
 
   @Test
+  void aGroupsDefaultIsUsedAlthoughOtherGroupsAcceptEverything() {
+    scene.perform("set LogicalSwitchPort db1 port_groups=db port_groups=web");
+    scene.perform(
+        "row Acl port_groups=web direction=to-lport priority=1002 match=outport==@web&&ip action=allow");
+    assertEquals(List.of(), analyzer.verify(store.snapshot()).join().getUnusedAclsList());
+    scene.perform(
+        "row Acl port_groups=db direction=to-lport priority=1002 match=outport==@db&&ip action=allow");
+    assertEquals("closed", analyzer.verify(store.snapshot()).join().getUnusedAcls(0).getAcl());
+  }
+
+  @Test
   void aChangeElsewhereRepeatsLittleWork() {
     holds("rule=never-reaches from=outside to=group:db");
     long all = analyzer.queriesRun();

@@ -114,7 +114,7 @@ class PacketFileAccessTest {
           .getVerdict();
     }
 
-    /** Whether this is the packet that was sent, with an address that the port can have. */
+    /** Whether this is the packet that was sent, with a unicast address. */
     private boolean isFor(String receiver, Packet arrived, Packet sent, TestScene scene) {
       var headers = HEADERS.matcher(arrived.toString().replaceFirst(" vlan \\d+", ""));
       var ports = scene.snapshot().index(LogicalSwitchPort.class, "name", receiver);
@@ -143,14 +143,7 @@ class PacketFileAccessTest {
             .ask(new PartAddresses.Outside(HeaderField.DESTINATION))
             .has(HeaderField.DESTINATION, ip);
       }
-      boolean unowned =
-          network
-              .index(LogicalSwitchPort.class, "logical_switch", of.logicalSwitch().toString())
-              .stream()
-              .noneMatch(other -> network.ask(new PortEnd.Of(other)).ips().contains(ip));
-      return port.ips().contains(ip)
-          || port.shared().contains(ip)
-          || (port.open() && unowned && !tagged);
+      return (!tagged || port.has(ip)) && Packets.of(network).covered.has(HeaderField.DESTINATION, ip);
     }
 
     private static Guard guard(String sender, String receiver, Matcher packet) {

@@ -20,8 +20,10 @@ import io.heddle.v1.Nat;
 import io.heddle.v1.PortBinding;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -41,11 +43,17 @@ final class TracedAccess {
   private static final int CROSSINGS = 5;
 
   /** A packet at a port. */
-  record Arrival(String port, Packet packet) {}
+  record Arrival(String port, Packet packet) {
+    /** Whether the packet has an address of the port. */
+    boolean addressed() {
+      return vm(port).stream().allMatch(vm -> isOwn(vm, packet));
+    }
+  }
 
   private final TracedNetwork fabric;
   private final Snapshot snapshot;
   private final Set<Long> inside = new HashSet<>();
+  private final Map<Vm, Boolean> resolving = new HashMap<>();
   private LearnedState learned = LearnedState.NOTHING;
 
   TracedAccess(TestScene scene) {
@@ -83,14 +91,41 @@ final class TracedAccess {
     return carry(port, packet);
   }
 
+  /** Whether a VM gets an answer when it asks for its router, if it uses ARP for this packet. */
+  boolean resolves(String port, Packet packet) {
+    return packet.toString().contains(" ip6 ")
+        || vm(port).stream().allMatch(vm -> resolving.computeIfAbsent(vm, this::resolves));
+  }
+
+  private boolean resolves(Vm vm) {
+    var request =
+        "eth %1$s > broadcast arp request who-has 10.0.%2$d.%4$d tell 10.0.%2$d.%3$d"
+            .formatted(vm.mac(), vm.network(), vm.host(), vm.network() == 9 ? 10 : 1);
+    var before = learned;
+    var arrivals = carry(vm.name(), Packet.parse(request));
+    learned = before;
+    return arrivals.stream().anyMatch(at -> at.port().equals(vm.name()));
+  }
+
   /** Whether the receiver gets an example. A flooded frame for a VM has not reached the outside. */
   boolean delivers(ExamplePacket example) {
-    return send(example.getPort(), Packet.parse(example.getPacket())).stream()
-        .filter(at -> at.port().equals(example.getReceiver()))
+    var packet = Packet.parse(example.getPacket());
+    return resolves(example.getPort(), packet)
+        && send(example.getPort(), packet).stream()
+            .filter(at -> at.port().equals(example.getReceiver()))
+            .anyMatch(
+                at ->
+                    !at.port().equals(OUTSIDE)
+                        || AccessPlan.VMS.stream().noneMatch(vm -> isOwn(vm, at.packet())));
+  }
+
+  /** Whether the receiver gets an example, and its reply returns. */
+  boolean answers(ExamplePacket example) {
+    var packet = Packet.parse(example.getPacket());
+    return send(example.getPort(), packet).stream()
         .anyMatch(
             at ->
-                !at.port().equals(OUTSIDE)
-                    || AccessPlan.VMS.stream().noneMatch(vm -> isOwn(vm, at.packet())));
+                at.port().equals(example.getReceiver()) && answers(at, example.getPort(), packet));
   }
 
   /** Sends the reply to a packet of the last {@link #send}; returns whether it gets back. */
@@ -108,7 +143,7 @@ final class TracedAccess {
                             .replaceFirst(" (ttl|hops) \\d+", "")
                             .equals(expected));
     learned = before;
-    return back;
+    return back && resolves(sender, sent) && resolves(request.port(), sent);
   }
 
   /** A router without a gateway sends with its host's MAC address, but is answered at its own. */
@@ -160,7 +195,7 @@ final class TracedAccess {
           if (crossings < CROSSINGS) {
             inject(OUTSIDE, Optional.of(at.host().chassis()), at.packet(), crossings + 1, arrivals);
           }
-        } else if (to.equals(OUTSIDE) || isOwn(vm(to).orElseThrow(), at.packet())) {
+        } else {
           arrivals.add(new Arrival(to, at.packet()));
         }
       }

@@ -115,7 +115,14 @@ record Tried(
           continue;
         }
         tried.anyWay().add(at.port());
-        if (tried.honest() && (i < routers ? !near : !translated)) {
+        // A VM sends a packet for its neighbour to that neighbour, not to a router.
+        boolean direct = neighbours.stream().anyMatch(vm -> plan.address(vm).equals(destination));
+        if (tried.honest()
+            && at.addressed()
+            && traced.resolves(sender, packet)
+            && (i < routers
+                ? !near && (!direct || sender.equals(TracedAccess.OUTSIDE))
+                : !translated)) {
           tried.usual().add(at.port());
           if (traced.answers(at, sender, packet)) {
             tried.answered().add(at.port());

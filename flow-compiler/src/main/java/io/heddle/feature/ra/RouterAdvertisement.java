@@ -97,6 +97,15 @@ public record RouterAdvertisement(
     routes = List.copyOf(routes);
   }
 
+  /** The prefixes in which hosts make their own addresses (RFC 4862). */
+  public List<Prefix> autonomous() {
+    return prefixes.stream().filter(this::isAutonomous).toList();
+  }
+
+  private boolean isAutonomous(Prefix prefix) {
+    return mode != Mode.DHCPV6_STATEFUL && prefix.length() == PREFIX_FOR_ADDRESSES;
+  }
+
   /** The same with other name servers, search list and routes. */
   RouterAdvertisement with(List<IPAddress> servers, List<String> domains, List<Route> others) {
     return new RouterAdvertisement(
@@ -171,9 +180,8 @@ public record RouterAdvertisement(
   }
 
   private void prefix(ByteBuffer out, Prefix prefix) {
-    boolean autonomous = mode != Mode.DHCPV6_STATEFUL && prefix.length() == PREFIX_FOR_ADDRESSES;
     option(out, PREFIX, 4).put((byte) prefix.length());
-    out.put((byte) (autonomous ? ON_LINK | AUTONOMOUS : ON_LINK));
+    out.put((byte) (isAutonomous(prefix) ? ON_LINK | AUTONOMOUS : ON_LINK));
     out.putInt(FOR_EVER).putInt(FOR_EVER).putInt(0).put(prefix.network().getBytes());
   }
 

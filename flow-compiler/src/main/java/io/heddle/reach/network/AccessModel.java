@@ -61,7 +61,7 @@ public final class AccessModel {
             new StaticRoutes().exports(),
             AclRules.RELATIONS,
             PortClass.RELATIONS,
-            List.of(PortEnd.SHARED));
+            List.of(PortEnd.SHARED, PhysicalSegment.PORTS));
     return RelationOrder.of(List.of(all));
   }
 

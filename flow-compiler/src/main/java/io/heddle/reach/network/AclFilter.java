@@ -122,7 +122,7 @@ public record AclFilter(
   }
 
   private Cause cause(Role role, PacketSet packet, UUID logicalSwitch, Reads network) {
-    var it = direction == Direction.REQUEST ? "it" : "the reply";
+    var it = direction.words;
     var deciding = new ArrayList<Entry<Verdict>>();
     for (int tier = 0; tier < TIERS; tier++) {
       deciding.addAll(FirstMatch.deciding(entries(tier, network), packet));

@@ -28,6 +28,9 @@ public final class AnalysisLimits {
   /** Pairs of a switch and a destination, and pairs of groups, that a plan compares. */
   public static final int COMPARISONS = 30_000;
 
+  /** Pairs of groups whose replies a plan compares. */
+  public static final int REPLY_COMPARISONS = 2_000;
+
   /** ACLs that one verification lists. */
   public static final int UNUSED_ACLS = 1_000;
 

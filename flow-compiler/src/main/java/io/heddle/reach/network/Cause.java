@@ -58,6 +58,10 @@ public record Cause(Role role, RowIdentity row, String text) {
     return packet.overlaps(passing.possible()) ? Role.DOUBTS : Role.DROPS;
   }
 
+  Cause as(Role other) {
+    return new Cause(other, row, text);
+  }
+
   public static RowId id(RowIdentity row) {
     return RowId.newBuilder().setKind(row.kind().name()).setUuid(row.uuid().toString()).build();
   }
@@ -83,6 +87,7 @@ public record Cause(Role role, RowIdentity row, String text) {
           case "LoadBalancer" -> "load balancer";
           case "PortGroup" -> "group";
           case "AddressSet" -> "address set";
+          case "DhcpOptions" -> "DHCP row";
           default -> row.kind().name();
         };
     return kind + " " + row.name();

@@ -40,4 +40,14 @@ public record Condition(Estimate passing, Function<PacketSet, Cause> cause) {
           return (same ? cause : otherwise.cause).apply(packet);
         });
   }
+
+  /** The same for some packets; all others pass. */
+  Condition onlyFor(PacketSet packets) {
+    return new Condition(
+        passing.or(Estimate.exactly(packets.not())),
+        packet ->
+            packet.overlaps(packets)
+                ? cause.apply(packet)
+                : cause.apply(packet).as(Cause.Role.CARRIES));
+  }
 }

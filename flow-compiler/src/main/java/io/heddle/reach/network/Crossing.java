@@ -2,6 +2,7 @@ package io.heddle.reach.network;
 
 import com.google.common.collect.Lists;
 import io.heddle.engine.Reads;
+import io.heddle.feature.acl.Filters;
 import io.heddle.model.schema.RowIdentity;
 import io.heddle.reach.network.AclRules.Identity;
 import io.heddle.reach.network.Cause.Role;
@@ -17,7 +18,6 @@ import java.util.UUID;
 
 /** What the ACLs of a switch do with packets from one port to another, and with their replies. */
 public final class Crossing {
-  private static final int DNS = 53;
 
   private final UUID logicalSwitch;
   private final SwitchModel model;
@@ -36,11 +36,7 @@ public final class Crossing {
     var conditions =
         new ArrayList<>(List.of(filter(port, RuleSet.ENTERING, Identity.ANY, Direction.REQUEST)));
     var all = Estimate.exactly(space.all());
-    if (model.resolves()) {
-      var packets = Packets.of(network);
-      var others = all.doubting(packets.protocols(Packets.UDP).and(packets.to(DNS, DNS)));
-      conditions.add(Condition.of(others, row(), "", "may answer the DNS query itself", network));
-    }
+
     model
         .faultyLimit()
         .ifPresent(
@@ -65,8 +61,7 @@ public final class Crossing {
    * another host enter it there again.
    */
   public Condition leaving(PortClass from, PortClass to) {
-    var direct = filter(to, RuleSet.LEAVING, from.identity(), Direction.REQUEST);
-    var result = direct;
+    var result = valid(filter(to, RuleSet.LEAVING, from.identity(), Direction.REQUEST), to);
     for (var uplink : between(from, to)) {
       var again =
           rules(uplink, Direction.REQUEST)
@@ -89,6 +84,21 @@ public final class Crossing {
                   network));
     }
     return result;
+  }
+
+  /** A port that tracks connections drops the ICMP messages that belong to none. */
+  private Condition valid(Condition rules, PortClass to) {
+    var common = network.ask(new SwitchRules.Of(logicalSwitch));
+    if (to.type() != PortClass.Type.VM
+        || !common.stateful()
+        || common.stateless()
+        || model.tracksAll()
+        || !network.ask(new Filters.DropsInvalid())) {
+      return rules;
+    }
+    var valid = rules.passing().and(Packets.of(network).icmpAnswers.not());
+    return rules.replaced(
+        valid, Condition.of(valid, row(), "knows no connection for it", "", network));
   }
 
   private List<PortClass> between(PortClass from, PortClass to) {
@@ -192,7 +202,7 @@ public final class Crossing {
   }
 
   /** The frames that both sets of ACLs for entering frames accept. */
-  private Estimate rules(PortClass port, Direction direction) {
+  Estimate rules(PortClass port, Direction direction) {
     return passing(port, RuleSet.ENTERING, Identity.ANY, direction)
         .and(passing(port, RuleSet.BALANCED, Identity.ANY, direction));
   }
@@ -201,7 +211,7 @@ public final class Crossing {
     return filter(port, set, sender, direction).passing();
   }
 
-  private Condition filter(PortClass port, RuleSet set, Identity sender, Direction direction) {
+  Condition filter(PortClass port, RuleSet set, Identity sender, Direction direction) {
     return AclFilter.at(port, set, sender, direction, network).condition(logicalSwitch, network);
   }
 

@@ -35,6 +35,9 @@ public final class MatchSets {
   /** Takes the values of fields that are no variables, so that they can be tested. */
   private static final HeaderField SCRATCH = HeaderField.DESTINATION_PORT;
 
+  private static final int ARP = 0x0806;
+  private static final Masked RESET = new Masked(Bits.of(4), Bits.of(4));
+
   private final Reads network;
   private final PacketSpace space;
   private final Direction direction;
@@ -52,7 +55,7 @@ public final class MatchSets {
 
   /** For expressions about packets at any port. */
   public static MatchSets anywhere(Reads network) {
-    return new MatchSets(network, Direction.REQUEST, compare -> Optional.empty());
+    return new MatchSets(network, Direction.ANY, compare -> Optional.empty());
   }
 
   /** Why a match is not valid, or names a set or group that is missing or incomplete. */
@@ -149,6 +152,9 @@ public final class MatchSets {
 
   /** The frames for which a comparison is true, if they have its field. */
   private Estimate field(Compare compare, Field field) {
+    if (direction.isArp()) {
+      return ofArp(compare, field);
+    }
     return switch (field) {
       case IPV4_SRC, IPV6_SRC -> values(compare, direction.source(), field.width());
       case IPV4_DST, IPV6_DST -> values(compare, direction.destination(), field.width());
@@ -159,6 +165,7 @@ public final class MatchSets {
       case ICMPV4_TYPE -> icmpType(compare, 0);
       case ICMPV6_TYPE -> icmpType(compare, Packets.ECHO_IPV6 + 1);
       case ICMPV4_CODE, ICMPV6_CODE -> values(compare, HeaderField.SOURCE_PORT, Short.SIZE);
+      case TCP_FLAGS -> direction == Direction.REQUEST ? openingFlags(compare) : unknown();
       case ETH_TYPE -> types(compare);
       case ETH_DST -> macs(compare);
       default -> unknown();
@@ -168,7 +175,41 @@ public final class MatchSets {
   /** The only replies are those to pings. */
   private Estimate icmpType(Compare compare, int reply) {
     var types = values(compare, HeaderField.DESTINATION_PORT, Short.SIZE);
-    return direction == Direction.REQUEST ? types : at(types, reply);
+    return direction == Direction.REPLY ? at(types, reply) : types;
+  }
+
+  private Estimate openingFlags(Compare compare) {
+    var flags = values(compare, SCRATCH, SCRATCH.width());
+    var resets = space.anyOf(SCRATCH, SCRATCH.width(), List.of(RESET));
+    return new Estimate(
+        flags.sure().or(resets).withEach(SCRATCH),
+        flags.possible().minus(resets).withSome(SCRATCH));
+  }
+
+  private Estimate ofArp(Compare compare, Field field) {
+    boolean request = direction == Direction.ARP_REQUEST;
+    return switch (field) {
+      case ETH_TYPE -> at(values(compare, SCRATCH, SCRATCH.width()), ARP);
+      case ARP_OP -> at(values(compare, SCRATCH, SCRATCH.width()), request ? 1 : 2);
+      case ETH_DST -> arpReceivers(compare, request);
+      default -> unknown();
+    };
+  }
+
+  /** A request is a broadcast, and a reply is for one MAC address. */
+  private Estimate arpReceivers(Compare compare, boolean request) {
+    var field = HeaderField.DESTINATION;
+    int width = Field.ETH_DST.width();
+    var macs =
+        request ? new Masked(Bits.ones(width), Bits.ones(width)) : new Masked(Bits.ZERO, GROUP);
+    return among(values(compare, field, width), space.anyOf(field, width, List.of(macs)));
+  }
+
+  /** Whether a condition is true for an unknown one of some frames. */
+  private Estimate among(Estimate condition, PacketSet frames) {
+    return new Estimate(
+        constant(frames.within(condition.sure())).sure(),
+        constant(frames.overlaps(condition.possible())).sure());
   }
 
   /** The value of a condition on {@link #SCRATCH} for one number. */

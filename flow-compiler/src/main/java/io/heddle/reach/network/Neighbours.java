@@ -13,7 +13,6 @@ import io.heddle.reach.sets.PacketSet;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Address;
 import io.heddle.topology.Addressing.Mac;
-import io.heddle.topology.Uplinks;
 import io.heddle.v1.ForwardingGroup;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.StaticMacBinding;
@@ -126,13 +125,14 @@ public record Neighbours(Map<PortClass, Estimate> byLink, Estimate routers, Pack
                           .isEmpty()));
       var possible =
           space.addresses(field, own).or(space.addresses(field, router.held(any -> true)));
-      boolean proxy =
-          network.get(LogicalSwitchPort.class, uuid).orElseThrow().containsOptions("arp_proxy")
-              && !network.related(Uplinks.NETWORK_PORTS, in).isEmpty();
+      var proxied = space.subnets(field, link.proxied(network));
+      if (!proxied.isEmpty()) {
+        possible = possible.or(proxied.and(network.ask(new PartAddresses.Unowned(in, field))));
+      }
       // With another port's MAC address, it may get that port's packets too.
       return new Estimate(
           link.clear() ? space.addresses(field, sure) : space.none(),
-          proxy || !link.clear() ? space.all() : possible);
+          link.clear() ? possible : space.all());
     }
   }
 

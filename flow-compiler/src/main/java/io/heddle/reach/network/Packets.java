@@ -55,6 +55,10 @@ public final class Packets {
 
   public final PacketSet icmp;
   public final PacketSet pings;
+
+  /** ICMP errors and replies to pings, which connection tracking accepts only for a connection. */
+  final PacketSet icmpAnswers;
+
   public final PacketSet withPorts;
   public final PacketSet martian;
 
@@ -65,6 +69,8 @@ public final class Packets {
     var icmp6 = space.of(Family.IPV6).and(protocols(ICMPV6));
     icmp = icmp4.or(icmp6);
     pings = icmp4.and(to(ECHO, ECHO)).or(icmp6.and(to(ECHO_IPV6, ECHO_IPV6))).and(from(0, 0));
+    icmpAnswers =
+        icmp4.and(to(0, 0).or(to(3, 5)).or(to(11, 12))).or(icmp6.and(to(1, 4).or(to(129, 129))));
     withPorts = protocols(TCP, UDP, SCTP);
     martian = martians(HeaderField.SOURCE).or(martians(HeaderField.DESTINATION));
     covered =

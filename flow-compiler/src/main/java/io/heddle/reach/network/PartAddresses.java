@@ -15,7 +15,9 @@ import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -33,7 +35,7 @@ public record PartAddresses(PacketSet own, Estimate passing) {
     public PartAddresses answer(Reads network) {
       var packets = Packets.of(network);
       var field = HeaderField.SOURCE;
-      var all = new Collected(field, mode, packets.space);
+      var all = new Collected(part, field, mode, network);
       for (var port : part.ports(network)) {
         all.addListed(port);
         if (forges) {
@@ -44,8 +46,9 @@ public record PartAddresses(PacketSet own, Estimate passing) {
                   field, mode == Mode.ANY_WAY ? List.of(Packets.LINK_LOCAL) : List.of());
           all.addOthers(port, Estimate.exactly(network.ask(new Outside(field)).or(linkLocal)));
         } else if (port.ips().isEmpty()) {
-          all.addOthers(
-              port, Estimate.exactly(network.ask(new Unowned(part.of().logicalSwitch(), field))));
+          all.addOthers(port, Estimate.exactly(all.unowned()));
+        } else if (mode == Mode.ANY_WAY) {
+          all.addRandom(port);
         }
       }
       return all.addresses();
@@ -58,44 +61,71 @@ public record PartAddresses(PacketSet own, Estimate passing) {
   public record Received(Part part, Mode mode, boolean routed) implements Query<PartAddresses> {
     @Override
     public PartAddresses answer(Reads network) {
-      var field = HeaderField.DESTINATION;
-      var all = new Collected(field, mode, Packets.space(network));
+      var all = new Collected(part, HeaderField.DESTINATION, mode, network);
       boolean outside = part.of().type().isOutside();
       for (var port : part.ports(network)) {
         all.addListed(port);
-        if (port.open() && (outside || mode == Mode.ANY_WAY || port.ips().isEmpty())) {
-          var others = Estimate.exactly(network.ask(new Unowned(part.of().logicalSwitch(), field)));
-          if (routed || mode != Mode.ANY_WAY) {
-            var neighbours = network.ask(new Neighbours.Of(part.of().logicalSwitch(), field));
-            others = others.minus(neighbours.routers()).doubting(neighbours.unclear());
+        if (mode == Mode.ANY_WAY && !outside) {
+          if (!routed && (port.open() || !port.held().isEmpty())) {
+            // The sender chooses the MAC address, whatever the destination is.
+            all.add(port, port.permitted()); all.possible.addAll(port.broadcasts()); } else if (routed) {
+            all.addClaimable(port);
           }
-          // A sender may give such packets to its router instead.
-          boolean unsure =
-              routed
-                  || (mode == Mode.CONVERSATION
-                      && !SwitchModel.of(part.of(), network).links().isEmpty());
-          all.addOthers(port, unsure && !outside ? others.doubted() : others);
+        } else if (port.open() && (outside || port.ips().isEmpty())) {
+          all.addOthers(port, others(all.unowned(), network));
         }
       }
       return all.addresses();
+    }
+
+    /** The packets that a port gets because no other port has their address. */
+    private Estimate others(PacketSet unowned, Reads network) {
+      var field = HeaderField.DESTINATION;
+      var others = Estimate.exactly(unowned);
+      if (!routed && mode == Mode.ANY_WAY) {
+        return others;
+      }
+      var neighbours = network.ask(new Neighbours.Of(part.of().logicalSwitch(), field));
+      others = others.minus(neighbours.routers()).doubting(neighbours.unclear());
+      if (part.of().type().isOutside()) {
+        return others.minus(PhysicalSegment.taken(part.of(), field, network).addresses());
+      }
+      // A sender may give such packets to its router instead.
+      return routed
+              || (mode == Mode.CONVERSATION
+                  && !SwitchModel.of(part.of(), network).links().isEmpty())
+          ? others.doubted()
+          : others;
     }
   }
 
   /** Collects addresses, because one set of many is far cheaper than a union of many sets. */
   private static final class Collected {
+    private final UUID logicalSwitch;
     private final HeaderField field;
     private final Mode mode;
+    private final Reads network;
     private final PacketSpace space;
+    private final List<Subnet> further = new ArrayList<>();
+    private final List<Subnet> sureFurther = new ArrayList<>();
+    private final Set<Subnet> possibleFurther = new LinkedHashSet<>();
+    private final Set<Subnet> claimable = new LinkedHashSet<>();
     private final List<Subnet> own = new ArrayList<>();
     private final List<Subnet> sure = new ArrayList<>();
     private final List<Subnet> possible = new ArrayList<>();
     private final List<PacketSet> otherOwn = new ArrayList<>();
     private final List<Estimate> others = new ArrayList<>();
 
-    Collected(HeaderField field, Mode mode, PacketSpace space) {
+    Collected(Part part, HeaderField field, Mode mode, Reads network) {
+      this.logicalSwitch = part.of().logicalSwitch();
       this.field = field;
       this.mode = mode;
-      this.space = space;
+      this.network = network;
+      this.space = Packets.space(network);
+    }
+
+    PacketSet unowned() {
+      return network.ask(new Unowned(logicalSwitch, field));
     }
 
     void addListed(PortEnd port) {
@@ -106,6 +136,41 @@ public record PartAddresses(PacketSet own, Estimate passing) {
       ips.forEach(ip -> own.add(Subnet.of(ip)));
       add(port, ips.stream().filter(port::permits).map(Subnet::of).toList());
       port.shared().stream().filter(port::permits).map(Subnet::of).forEach(possible::add);
+      if (!port.permitted().isEmpty()) {
+        possibleFurther.addAll(port.further());
+      }
+      // A port is not certain to use these addresses, so no conversation relies on them.
+      if (mode != Mode.CONVERSATION) {
+        further.addAll(port.further());
+        if (port.doubt().isEmpty() && !port.permitted().isEmpty()) {
+          sureFurther.addAll(port.further());
+        }
+      }
+    }
+
+    /** Adds the addresses that a VM may choose at random in advertised prefixes (RFC 8981). */
+    void addRandom(PortEnd port) {
+      for (var prefix : network.ask(new SwitchModel.Autonomous(logicalSwitch))) {
+        if (port.permitted().stream()
+            .anyMatch(some -> some.length() <= prefix.length() && some.contains(prefix.ip()))) {
+          possibleFurther.add(prefix);
+        }
+      }
+    }
+
+    /** Adds the addresses for which a VM may answer when a router asks. */
+    void addClaimable(PortEnd port) {
+      if (port.contested()) {
+        possible.addAll(port.permitted());
+      } else {
+        port.permitted().stream()
+            .filter(
+                some ->
+                    !some.equals(Subnet.of(some.ip()))
+                        || !port.has(some.ip())
+                        || !port.further().isEmpty())
+            .forEach(claimable::add);
+      }
     }
 
     void add(PortEnd port, List<Subnet> subnets) {
@@ -123,12 +188,31 @@ public record PartAddresses(PacketSet own, Estimate passing) {
     }
 
     PartAddresses addresses() {
+      if (!further.isEmpty() || !possibleFurther.isEmpty()) {
+        otherOwn.add(space.subnets(field, further).and(unowned()));
+        others.add(
+            new Estimate(space.subnets(field, sureFurther), space.subnets(field, possibleFurther))
+                .and(unowned()));
+      }
+      if (!claimable.isEmpty()) {
+        var neighbours = network.ask(new Neighbours.Of(logicalSwitch, field));
+        var free = unowned().minus(neighbours.routers().sure()).or(neighbours.unclear());
+        others.add(Estimate.atMost(space.subnets(field, claimable).and(free)));
+      }
       var certain = space.subnets(field, sure);
       others.add(
           new Estimate(
               certain, possible.size() == sure.size() ? certain : space.subnets(field, possible)));
       otherOwn.add(own.equals(sure) ? certain : space.subnets(field, own));
       return new PartAddresses(space.union(otherOwn), Estimate.union(others, space));
+    }
+  }
+
+  /** Whether one of some ports accepts frames, but has no IP address in its row. */
+  record Unlisted(Part part) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      return part.ports(network).stream().anyMatch(port -> port.open() && port.ips().isEmpty());
     }
   }
 
@@ -175,8 +259,20 @@ public record PartAddresses(PacketSet own, Estimate passing) {
         for (var port : network.ask(new RouterModel.PortsOf(router))) {
           if (Routing.switchBehind(port.uuid(), network).filter(switches::contains).isEmpty()) {
             port.networks().forEach(prefix -> inside.add(Packets.subnet(prefix)));
+            Routing.switchBehind(port.uuid(), network)
+                .ifPresent(
+                    in ->
+                        network
+                            .ask(new HostRoutes.Leases(in))
+                            .forEach(lease -> inside.add(lease.subnet())));
           }
         }
+      }
+      for (var in : switches) {
+        network
+            .ask(new SwitchModel.Of(in))
+            .links()
+            .forEach(link -> inside.addAll(link.proxied(network)));
       }
       var outside =
           packets
@@ -206,12 +302,9 @@ public record PartAddresses(PacketSet own, Estimate passing) {
           var port =
               part.ports(network).stream()
                   .max(
-                      Comparator.<PortEnd, Boolean>comparing(
-                              one ->
-                                  one.ips().contains(ip)
-                                      || one.linkLocals().contains(ip)
-                                      || one.shared().contains(ip))
-                          .thenComparing(one -> one.open() && one.permits(ip))
+                      Comparator.<PortEnd, Boolean>comparing(one -> one.has(ip))
+                          .thenComparing(one -> one.permits(ip))
+                          .thenComparing(PortEnd::open)
                           .thenComparing(one -> one.doubt().isEmpty()))
                   .orElseThrow();
           var verb =

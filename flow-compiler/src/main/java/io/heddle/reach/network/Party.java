@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -171,19 +172,34 @@ public sealed interface Party {
     }
   }
 
-  /** The ports that lead to physical networks. */
-  record Outside() implements Party {
+  /**
+   * The ports that lead to physical networks.
+   *
+   * @param name their {@code network_name}; empty for all
+   */
+  record Outside(Optional<String> name) implements Party {
+    public Outside() {
+      this(Optional.empty());
+    }
+
     @Override
     public Collection<UUID> findSwitches(Reads network) {
       return Stream.of(PortClass.Type.UPLINK, PortClass.Type.BRIDGE)
           .flatMap(type -> network.related(PortClass.OF_TYPE, type).stream())
+          .filter(port -> isNamed(port, network))
           .map(PortClass::logicalSwitch)
           .toList();
     }
 
     @Override
     public Stream<Part> findParts(UUID logicalSwitch, Reads network) {
-      return network.related(PortClass.SPECIAL, logicalSwitch).stream().map(Part::all);
+      return network.related(PortClass.SPECIAL, logicalSwitch).stream()
+          .filter(port -> isNamed(port, network))
+          .map(Part::all);
+    }
+
+    private boolean isNamed(PortClass port, Reads network) {
+      return name.isEmpty() || name.get().equals(PhysicalSegment.of(port, network).name());
     }
   }
 

@@ -10,6 +10,8 @@ import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.model.VirtualPort;
 import io.heddle.model.net.Address;
+import io.heddle.reach.sets.HeaderField;
+import io.heddle.reach.sets.PacketSet;
 import io.heddle.reach.sets.PacketSpace.Subnet;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Held;
@@ -26,9 +28,13 @@ import java.util.stream.Stream;
  * A port at which connections begin and end.
  *
  * @param ips the addresses in its row
+ * @param further the other addresses that it is given: by its port security, or by SLAAC
  * @param shared the addresses of virtual ports that it may have at times
  * @param permitted the addresses that it can use; none if it is disabled
+ * @param broadcasts the broadcast addresses for which its port security accepts packets too
  * @param open whether it receives packets for addresses that no port has
+ * @param silent whether it answers ARP requests itself, instead of the switch
+ * @param contested whether another port of the switch has one of its addresses
  * @param doubt why it is not certain that the port sends and receives
  */
 public record PortEnd(
@@ -36,9 +42,11 @@ public record PortEnd(
     String name,
     List<Held> held,
     List<IpAddress> ips,
+    List<Subnet> further,
     List<IpAddress> shared,
-    List<Subnet> permitted,
-    boolean open,
+    List<Subnet> permitted, List<Subnet> broadcasts, boolean open,
+    boolean silent,
+    boolean contested,
     int tag,
     Optional<String> doubt) {
   private static final long LINK_LOCAL = 0xfe80_0000_0000_0000L;
@@ -66,9 +74,34 @@ public record PortEnd(
 
   /** The IPv6 link-local addresses that follow from its MAC addresses (RFC 4291 appendix A). */
   List<IpAddress> linkLocals() {
-    return held.stream()
-        .map(own -> Addressing.ip(Address.eui64(LINK_LOCAL, Address.mac(own.mac()))))
-        .toList();
+    return fromMacs(LINK_LOCAL, held).toList();
+  }
+
+  private static Stream<IpAddress> fromMacs(long prefix, List<Held> held) {
+    return held.stream().map(own -> Addressing.ip(Address.eui64(prefix, Address.mac(own.mac()))));
+  }
+
+  /** The addresses in its row, and the further ones. */
+  public List<Subnet> addresses() {
+    return Stream.concat(ips.stream().map(Subnet::of), further.stream()).toList();
+  }
+
+  /** Whether an address is known to be its own, at least at times. */
+  public boolean has(IpAddress ip) {
+    return addresses().stream().anyMatch(own -> own.contains(ip))
+        || linkLocals().contains(ip)
+        || shared.contains(ip);
+  }
+
+  /** Whether one of {@link #addresses} is in a set that depends only on this field. */
+  public boolean isAmong(PacketSet addresses, HeaderField field) {
+    return ips.stream().anyMatch(ip -> addresses.has(field, ip))
+        || further.stream()
+            .anyMatch(
+                own ->
+                    own.equals(Subnet.of(own.ip()))
+                        ? addresses.has(field, own.ip())
+                        : addresses.overlaps(addresses.space().subnets(field, List.of(own))));
   }
 
   boolean permits(IpAddress ip) {
@@ -92,16 +125,39 @@ public record PortEnd(
       boolean uplink = port.behind() == Topology.Behind.NETWORK;
       var permitted =
           security.filter(rules -> !uplink).map(Of::permitted).orElse(Packets.EVERYTHING);
+      boolean contested = hasRivals(port, held, network);
       return new PortEnd(
           uuid,
           port.name(),
           held,
           ips,
+          port.behind() == Topology.Behind.VM
+              ? further(port, held, ips, permitted, network)
+              : List.of(),
           List.copyOf(network.related(SHARED, port.name())),
           port.enabled() ? permitted : List.of(),
+security.filter(any -> port.enabled()).stream().flatMap(rules -> rules.stations().stream()).flatMap(station -> station.networks().stream())
+.flatMap(own -> own.broadcast().stream()).map(all -> Subnet.of(all.address())).filter(all -> !ips.contains(all.ip())).toList(),
           uplink || port.unknown() || (ips.isEmpty() && !held.isEmpty()),
+          port.silent(),
+          contested,
           port.tag(),
-          doubt(port, held, security, network));
+          doubt(port, held, contested, security, network));
+    }
+
+    private static List<Subnet> further(
+        Port port, List<Held> held, List<IpAddress> ips, List<Subnet> permitted, Reads network) {
+      var made =
+          network.ask(new SwitchModel.Autonomous(port.logicalSwitch())).stream()
+              .flatMap(prefix -> fromMacs(prefix.ip().bits().high(), held))
+              .filter(ip -> permitted.stream().anyMatch(subnet -> subnet.contains(ip)))
+              .map(Subnet::of);
+      var listed =
+          permitted.stream().filter(subnet -> subnet.length() > 0 && !subnet.ip().linkLocal());
+      return Stream.concat(listed, made)
+          .filter(subnet -> !subnet.equals(Subnet.of(subnet.ip())) || !ips.contains(subnet.ip()))
+          .distinct()
+          .toList();
     }
 
     private static List<Subnet> permitted(SecuredPorts.Rules rules) {
@@ -123,7 +179,11 @@ public record PortEnd(
     }
 
     private Optional<String> doubt(
-        Port port, List<Held> held, Optional<SecuredPorts.Rules> security, Reads network) {
+        Port port,
+        List<Held> held,
+        boolean contested,
+        Optional<SecuredPorts.Rules> security,
+        Reads network) {
       var row = network.get(LogicalSwitchPort.class, uuid).orElseThrow();
       if (port.behind() == Topology.Behind.LOCAL) {
         return Optional.of("is reachable only on each host itself");
@@ -138,7 +198,7 @@ public record PortEnd(
         return Optional.of("lacks the address unknown");
       } else if (!row.getOptionsOrDefault("qos_max_rate", "0").matches("[0-9]{1,10}")) {
         return Optional.of("has an invalid qos_max_rate");
-      } else if (hasRivals(port, held, network)) {
+      } else if (contested) {
         return Optional.of("shares an address with another port");
       }
       return security

@@ -111,7 +111,7 @@ public record RouterExits(
 
     /** The route or policy that decides about a packet, which has the given fate. */
     Cause cause(Role role, PacketSet packet, Reads network) {
-      var it = direction == Direction.REQUEST ? "it" : "the reply";
+      var it = direction.words;
       var routes = FirstMatch.deciding(routes(network), packet);
       if (routes.isEmpty()) {
         return Cause.of(

@@ -102,7 +102,7 @@ public record RouterModel(
   }
 
   /** Unlike the gateways themselves, this depends on no facts. */
-  private record IsGateway(UUID port) implements Query<Boolean> {
+  record IsGateway(UUID port) implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {
       return network.ask(new Gateways.PlaceOf(port)).isGateway();

@@ -208,7 +208,8 @@ final class RouterWalk {
             walk.pass(
                 scope,
                 routed,
-                rest -> replied(leave(port, hop.getKey(), rest, origin, path), port, rest)));
+                rest ->
+                    replied(leave(port, hop.getKey(), rest, origin, path), port, origin, rest)));
       }
     }
     if (walk.explains && ways.isEmpty()) {
@@ -262,7 +263,7 @@ final class RouterWalk {
   }
 
   /** A reply must leave by the port that its request came by. Any other way is not followed. */
-  private Passage replied(Passage rest, RouterPort out, PacketSet scope) {
+  private Passage replied(Passage rest, RouterPort out, Origin origin, PacketSet scope) {
     if (entrance.back().isEmpty() || rest.onPath().isEmpty()) {
       return rest;
     }
@@ -272,6 +273,13 @@ final class RouterWalk {
         model.plainReplies()
             && !(entrance.gate().isPresent() && model.gates().contains(out.uuid()));
     var returning = known ? network.ask(new Returning(exits, back)) : walk.space.none();
+    if (origin == Origin.NAT && out.uuid().equals(back.port())) {
+      // A receiver in the sender's subnet replies directly, so that nothing translates the reply.
+      returning =
+          returning.minus(
+              walk.space.subnets(
+                  HeaderField.SOURCE, out.networks().stream().map(Packets::subnet).toList()));
+    }
     var leaving = known ? network.ask(new Leaving(exits)) : walk.space.all();
     var both =
         rest.replied(

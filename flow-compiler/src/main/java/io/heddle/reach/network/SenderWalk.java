@@ -13,6 +13,7 @@ import io.heddle.v1.LogicalSwitch;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiFunction;
@@ -76,10 +77,52 @@ public final class SenderWalk {
     public PartAddresses answer(Reads network) {
       var sent = network.ask(new PartAddresses.Sent(part, mode, forges));
       var passing = sent.passing();
-      for (var condition : new Crossing(part.of().logicalSwitch(), network).entering(part.of())) {
+      for (var condition : entering(part.of(), mode, network)) {
         passing = passing.and(condition.passing());
       }
       return new PartAddresses(sent.own(), passing);
+    }
+  }
+
+  /** The first ACLs, and what a VM needs before it sends by its routes. */
+  private static List<Condition> entering(PortClass port, Mode mode, Reads network) {
+    var in = port.logicalSwitch();
+    var conditions = new ArrayList<>(new Crossing(in, network).entering(port));
+    if (mode == Mode.ANY_WAY || port.type() != PortClass.Type.VM) {
+      return conditions;
+    }
+    conditions.addAll(new ArpExchange(in, network).asking(port));
+    if (mode == Mode.CONVERSATION) {
+      conditions.addAll(
+          network.ask(new HostRoutes.Of(in, Direction.REQUEST, true)).served(port, network));
+    }
+    if (SwitchModel.of(port, network).balances()) {
+      conditions.add(
+          network
+              .ask(new HostRoutes.Of(in, Direction.REQUEST, mode == Mode.CONVERSATION))
+              .condition(network.ask(new Sendable(in, mode)), in, network));
+    }
+    return conditions;
+  }
+
+  /** A service of the switch gets only the packets for which the VM finds a next hop. */
+  private record Sendable(UUID logicalSwitch, Mode mode) implements Query<Estimate> {
+    @Override
+    public Estimate answer(Reads network) {
+      var routes =
+          network.ask(
+              new HostRoutes.Of(logicalSwitch, Direction.REQUEST, mode == Mode.CONVERSATION));
+      var routers =
+          network.ask(new Neighbours.Of(logicalSwitch, HeaderField.DESTINATION)).routers();
+      var direct = routes.to(HostRoutes.Next.DIRECT);
+      var services =
+          network.ask(network.ask(new SwitchModel.Of(logicalSwitch)).services()).selected();
+      return routes
+          .toRouters(Optional.empty())
+          .or(
+              new Estimate(
+                  direct.sure().and(routers.sure()), direct.possible().or(routes.elsewhere())))
+          .or(Estimate.exactly(services.not()));
     }
   }
 
@@ -108,7 +151,7 @@ public final class SenderWalk {
         network
             .ask(new PartAddresses.Sent(part, walk.mode, forges))
             .condition(part, HeaderField.SOURCE, network));
-    conditions.addAll(new Crossing(part.of().logicalSwitch(), network).entering(part.of()));
+    conditions.addAll(entering(part.of(), walk.mode, network));
     return walk.pass(scope, conditions, rest -> balance(walk, part.of(), receivers, rest));
   }
 

@@ -1,29 +1,34 @@
 package io.heddle.reach.network;
 
-import com.google.common.collect.HashMultimap;
+import com.google.common.base.Splitter;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
+import io.heddle.feature.ra.RouterAdvertisement;
+import io.heddle.model.net.Prefix;
+import io.heddle.reach.sets.PacketSpace.Subnet;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Topology;
+import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Qos;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 
 /**
  * A switch without its VMs.
  *
  * @param links its working links to routers, by name
  * @param uplinks its enabled {@code localnet} ports
- * @param unknown the ports behind which frames enter another switch
+ * @param patches its links to other switches
+ * @param shared its ports to physical networks that other switches are in too
  * @param zonedLinks whether it tracks connections at a link
  * @param tracksAll whether it tracks the packets of stateless ACLs too
  * @param resolves whether it answers DNS queries
@@ -32,7 +37,8 @@ import java.util.stream.Collectors;
 public record SwitchModel(
     List<Link> links,
     List<PortClass> uplinks,
-    List<PortClass> unknown,
+    List<PortClass> patches,
+    List<PortClass> shared,
     ServiceRewrites services,
     boolean balances,
     boolean zonedLinks,
@@ -42,7 +48,26 @@ public record SwitchModel(
   /**
    * @param clear whether no other port of the switch has one of its addresses
    */
-  public record Link(PortClass port, RouterPort router, boolean clear) {}
+  public record Link(PortClass port, RouterPort router, boolean clear) {
+    /** The networks for which the router answers ARP and neighbour discovery (arp_proxy). */
+    List<Subnet> proxied(Reads network) {
+      var text =
+          network
+              .get(LogicalSwitchPort.class, port.port(network))
+              .orElseThrow()
+              .getOptionsOrDefault("arp_proxy", "");
+      return Splitter.onPattern("\\s+")
+          .omitEmptyStrings()
+          .splitToStream(text)
+          .flatMap(word -> Prefix.parse(word).stream())
+          .map(Packets::subnet)
+          .toList();
+    }
+
+    List<Subnet> networks() {
+      return router.networks().stream().map(Packets::subnet).toList();
+    }
+  }
 
   public static SwitchModel of(PortClass port, Reads network) {
     return network.ask(new Of(port.logicalSwitch()));
@@ -54,7 +79,8 @@ public record SwitchModel(
       var row = network.row(LogicalSwitch.class, logicalSwitch).orElseThrow();
       var links = new ArrayList<Link>();
       var uplinks = new ArrayList<PortClass>();
-      var unknown = new ArrayList<PortClass>();
+      var patches = new ArrayList<PortClass>();
+      var shared = new ArrayList<PortClass>();
       boolean zoned = false;
       for (var ports :
           network.related(PortClass.SPECIAL, logicalSwitch).stream()
@@ -81,10 +107,10 @@ public record SwitchModel(
         } else if (ports.type() == PortClass.Type.UPLINK) {
           uplinks.add(ports);
         }
-        if (ports.type() == PortClass.Type.PATCH
-            || (ports.type().isOutside()
-                && network.ask(new SharedSegments()).contains(segment(uuid, network)))) {
-          unknown.add(ports);
+        if (ports.type() == PortClass.Type.PATCH) {
+          patches.add(ports);
+        } else if (ports.type().isOutside() && network.ask(new PhysicalSegment.IsShared(ports))) {
+          shared.add(ports);
         }
       }
       var services = ServiceRewrites.of(row);
@@ -93,7 +119,8 @@ public record SwitchModel(
       return new SwitchModel(
           links,
           uplinks,
-          unknown,
+          patches,
+          shared,
           services,
           balances,
           zoned,
@@ -116,23 +143,28 @@ public record SwitchModel(
     }
   }
 
-  /** The physical network and VLAN of a port. */
-  private static String segment(UUID port, Reads network) {
-    var row = network.get(LogicalSwitchPort.class, port).orElseThrow();
-    return row.getTag() + " " + row.getOptionsOrDefault("network_name", "");
+  /** The advertisements of the routers in a switch. */
+  record Advertised(UUID logicalSwitch) implements Query<Map<Link, RouterAdvertisement>> {
+    @Override
+    public Map<Link, RouterAdvertisement> answer(Reads network) {
+      var all = new LinkedHashMap<Link, RouterAdvertisement>();
+      for (var link : network.ask(new Of(logicalSwitch)).links()) {
+        var row = network.get(LogicalRouterPort.class, link.router().uuid()).orElseThrow();
+        RouterAdvertisement.of(row, (field, fault) -> {}).ifPresent(one -> all.put(link, one));
+      }
+      return all;
+    }
   }
 
-  /** The VLANs of physical networks that join several switches. */
-  private record SharedSegments() implements Query<Set<String>> {
+  /** The prefixes in which the VMs of a switch make their own addresses. */
+  record Autonomous(UUID logicalSwitch) implements Query<List<Subnet>> {
     @Override
-    public Set<String> answer(Reads network) {
-      var switches = HashMultimap.<String, UUID>create();
-      for (var part : new Party.Outside().parts(network)) {
-        switches.put(segment(part.of().port(network), network), part.of().logicalSwitch());
-      }
-      return switches.keySet().stream()
-          .filter(segment -> switches.get(segment).size() > 1)
-          .collect(Collectors.toUnmodifiableSet());
+    public List<Subnet> answer(Reads network) {
+      return network.ask(new Advertised(logicalSwitch)).values().stream()
+          .flatMap(one -> one.autonomous().stream())
+          .map(Packets::subnet)
+          .distinct()
+          .toList();
     }
   }
 
@@ -141,7 +173,10 @@ public record SwitchModel(
     @Override
     public Boolean answer(Reads network) {
       var model = network.ask(new Of(logicalSwitch));
-      return model.links().size() > 1 || !model.unknown().isEmpty() || model.balancesAgain();
+      return model.links().size() > 1
+          || !model.patches().isEmpty()
+          || !model.shared().isEmpty()
+          || model.balancesAgain();
     }
   }
 

@@ -1,18 +1,18 @@
 package io.heddle.reach.network;
 
+import io.heddle.reach.network.PhysicalSegment.KnownOutside;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.flow.IpAddress;
 import io.heddle.reach.network.Cause.Role;
+import io.heddle.reach.network.HostRoutes.Next;
 import io.heddle.reach.network.RouterWalk.Path;
 import io.heddle.reach.network.SwitchModel.Link;
 import io.heddle.reach.sets.Estimate;
 import io.heddle.reach.sets.HeaderField;
 import io.heddle.reach.sets.PacketSet;
-import io.heddle.topology.Addressing;
 import io.heddle.topology.Nodes;
 import io.heddle.topology.Routing;
-import io.heddle.topology.Topology;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -20,16 +20,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** Follows packets that have entered a switch by one port. */
 public final class SwitchWalk {
-  private final Walk walk;
+  final Walk walk;
   private final Reads network;
-  private final PortClass from;
-  private final UUID logicalSwitch;
-  private final SwitchModel model;
-  private final Crossing crossing;
+  final PortClass from;
+  final UUID logicalSwitch;
+  final SwitchModel model;
+  final Crossing crossing;
+  final Delivery delivery;
 
   SwitchWalk(Walk walk, PortClass from) {
     this.walk = walk;
@@ -38,6 +40,7 @@ public final class SwitchWalk {
     this.logicalSwitch = from.logicalSwitch();
     this.model = SwitchModel.of(from, network);
     this.crossing = new Crossing(logicalSwitch, network);
+    this.delivery = new Delivery(walk, from);
   }
 
   /**
@@ -61,39 +64,155 @@ public final class SwitchWalk {
   }
 
   Ways ways(Party receivers, PacketSet scope) {
-    var space = walk.space;
-    var local = deliver(receivers, Optional.empty(), false, scope);
-    var own = new ArrayList<PacketSet>();
-    for (var part : walk.target.parts(logicalSwitch, network)) {
-      if (walk.mode != Mode.ANY_WAY && part.of().type() == PortClass.Type.VM) {
-        own.add(network.ask(new PartAddresses.Received(part, walk.mode, true)).own());
-      }
+    if (walk.mode == Mode.ANY_WAY) {
+      var direct = balancedAgain(toAnyMac(parts(receivers), scope), scope);
+      return new Ways(direct, direct);
     }
+    return from.type() == PortClass.Type.VM ? ofVm(receivers, scope) : ofOutside(receivers, scope);
+  }
+
+  private List<Part> parts(Party party) {
+    return party.parts(logicalSwitch, network);
+  }
+
+  private Passage toAnyMac(List<Part> receivers, PacketSet scope) {
     var onward = new ArrayList<>(leave(scope));
+    onward.addAll(new SegmentWalk(this).across(scope, (beyond, rest) -> beyond.toAnyMac(beyond.vms(), rest)));
     for (var link : model.links()) {
-      var rest = toRouter(link, scope, Path.NEW);
-      onward.add(
-          walk.noted(
-              rest,
-              Role.ENTERS,
-              Cause.row(LogicalRouterPort.class, link.router().uuid()),
-              "gets it"));
-      if (walk.mode == Mode.ANY_WAY && walk.target.switches(network).contains(logicalSwitch)) {
+      onward.add(entering(link, scope));
+      if (!receivers.isEmpty()) {
         onward.add(linkLocal(link, receivers, scope));
       }
     }
+    var local = delivery.deliver(receivers, Optional.empty(), false, scope);
+    return walk.any(List.of(local, walk.any(onward, scope)), scope);
+  }
+
+  private Passage entering(Link link, PacketSet scope) {
+    return walk.noted(
+        toRouter(link, scope, Path.NEW),
+        Role.ENTERS,
+        Cause.row(LogicalRouterPort.class, link.router().uuid()),
+        "gets it");
+  }
+
+  /** A machine outside may have routes to any router, but reaches a VM of the switch directly. */
+  private Ways ofOutside(Party receivers, PacketSet scope) {
+    var onward = new ArrayList<>(leave(scope));
+    for (var link : model.links()) {
+      onward.add(
+          walk.mode == Mode.CONVERSATION
+              ? walk.pass(
+                  scope,
+                  new KnownOutside(link, HeaderField.DESTINATION).condition(network),
+                  rest -> entering(link, rest))
+              : entering(link, scope));
+    }
     var routed = walk.any(onward, scope);
-    var near = space.union(own);
+    var near =
+        walk.space.union(
+            vms().stream()
+                .map(part -> network.ask(new PartAddresses.Received(part, walk.mode, true)).own())
+                .toList());
     var far =
         walk.explains && scope.within(near)
             ? walk.nothing()
             : routed.and(Estimate.exactly(near.not()));
-    var direct = balancedAgain(walk.any(List.of(local, far), scope), scope);
-    return new Ways(direct, walk.mode == Mode.ANY_WAY ? direct : balancedAgain(routed, scope));
+    var local = delivery.deliver(parts(receivers), Optional.empty(), false, scope);
+    return new Ways(
+        balancedAgain(walk.any(List.of(local, far), scope), scope), balancedAgain(routed, scope));
+  }
+
+  private Ways ofVm(Party receivers, PacketSet scope) {
+    var field = HeaderField.DESTINATION;
+    var routes =
+        network.ask(
+            new HostRoutes.Of(logicalSwitch, Direction.REQUEST, walk.mode == Mode.CONVERSATION));
+    var neighbours = network.ask(new Neighbours.Of(logicalSwitch, field));
+    var onLink = routes.to(Next.DIRECT);
+    var direct = new ArrayList<>(leave(scope));
+    var balanced = new ArrayList<>(direct);
+    var outside = parts(receivers).stream().filter(part -> part.of().type().isOutside()).toList();
+    var vms = parts(receivers).stream().filter(part -> !outside.contains(part)).toList();
+    take(
+        routes,
+        onLink,
+        scope,
+        direct,
+        rest -> delivery.deliver(vms, Optional.empty(), false, rest));
+    take(
+        routes,
+        onLink.or(routes.to(Next.OUTSIDE)),
+        scope,
+        direct,
+        rest -> delivery.deliver(outside, Optional.empty(), false, rest));
+    take(
+        routes,
+        onLink,
+        scope,
+        direct,
+        rest -> walk.any(new SegmentWalk(this).to(Optional.empty(), rest, Path.NEW), rest));
+    for (var link : model.links()) {
+      var routed = entering(link, scope);
+      var gateway = routes.to(Next.of(link.port()));
+      // Without DHCP, a VM may also use a router that it is not assumed to.
+      var any =
+          network
+              .ask(new HostRoutes.Of(logicalSwitch, Direction.REQUEST, false))
+              .to(Next.of(link.port()));
+      var held = onLink.and(neighbours.byLink().get(link.port()));
+      take(routes, gateway.or(any.doubted()).or(held), scope, direct, rest -> routed);
+      // The VM has chosen its next hop for the address of the service, not for that of the back
+      // end.
+      var used = gateway.sure().withSome(field);
+      var others = routes.toRouters(Optional.of(link.port())).possible().withSome(field);
+      var chosen =
+          new Estimate(
+              walk.mode == Mode.CONVERSATION ? used.minus(others) : used, walk.space.all());
+      take(routes, chosen, scope, balanced, rest -> routed);
+    }
+    if (walk.mode == Mode.CONVERSATION) {
+      take(routes, Estimate.atMost(routes.elsewhere()), scope, direct, Passage::astray);
+      // Without DHCP, a VM may have routes to the addresses behind a port that lists none.
+      var open =
+          vms.stream().filter(part -> network.ask(new PartAddresses.Unlisted(part))).toList();
+      take(
+          routes,
+          Estimate.atMost(routes.leased().not()),
+          scope,
+          direct,
+          rest -> delivery.deliver(open, Optional.empty(), false, rest));
+    }
+    if (walk.explains) {
+      var none = routes.condition(Estimate.exactly(walk.space.none()), logicalSwitch, network);
+      direct.add(0, walk.pass(scope, none, rest -> walk.nothing()));
+    }
+    return new Ways(
+        balancedAgain(walk.any(direct, scope), scope),
+        balancedAgain(walk.any(balanced, scope), scope));
+  }
+
+  /** Adds a way for the packets that VMs send there. */
+  private void take(
+      HostRoutes routes,
+      Estimate packets,
+      PacketSet scope,
+      List<Passage> ways,
+      Function<PacketSet, Passage> next) {
+    if (scope.overlaps(packets.possible())) {
+      ways.add(walk.pass(scope, routes.condition(packets, logicalSwitch, network), next));
+    }
+  }
+
+  /** The VMs of the target in this switch. */
+  List<Part> vms() {
+    return parts(walk.target).stream()
+        .filter(part -> part.of().type() == PortClass.Type.VM)
+        .toList();
   }
 
   /** A router sends packets for link-local addresses back into their switch. */
-  private Passage linkLocal(Link link, Party receivers, PacketSet scope) {
+  private Passage linkLocal(Link link, List<Part> receivers, PacketSet scope) {
     var packets =
         scope.and(walk.space.subnets(HeaderField.DESTINATION, List.of(Packets.LINK_LOCAL)));
     var back = new SwitchWalk(walk, link.port());
@@ -103,7 +222,8 @@ public final class SwitchWalk {
             crossing.leaving(from, link.port()),
             some ->
                 back.entered(
-                    some, passed -> back.deliver(receivers, Optional.empty(), true, passed)));
+                    some,
+                    passed -> back.delivery.deliver(receivers, Optional.empty(), true, passed)));
     return rest.possible().isEmpty()
         ? walk.nothing()
         : walk.noted(
@@ -121,7 +241,7 @@ public final class SwitchWalk {
   Passage fromRouter(Optional<IpAddress> via, PacketSet scope, Path path) {
     var delivered =
         walk.explains
-            ? entered(scope, rest -> deliver(walk.target, via, true, rest))
+            ? entered(scope, rest -> delivery.deliver(parts(walk.target), via, true, rest))
             : network.ask(new Delivered(from, via, walk.target, walk.mode));
     var routerPort = network.ask(new Routing.RouterPortBehind(from.port(network))).orElseThrow();
     boolean gate =
@@ -141,17 +261,19 @@ public final class SwitchWalk {
     public Passage answer(Reads network) {
       var walk = Walk.ofAll(target, mode, network);
       var in = new SwitchWalk(walk, link);
-      return in.entered(walk.space.all(), rest -> in.deliver(target, via, true, rest));
+      return in.entered(
+          walk.space.all(), rest -> in.delivery.deliver(in.parts(target), via, true, rest));
     }
   }
 
-  private Passage entered(PacketSet scope, Function<PacketSet, Passage> next) {
+  Passage entered(PacketSet scope, Function<PacketSet, Passage> next) {
     return walk.pass(
         scope, crossing.entering(from), rest -> walk.pass(rest, crossing.balanced(from), next));
   }
 
-  private Passage onward(Optional<IpAddress> via, PacketSet scope, Path path) {
+  Passage onward(Optional<IpAddress> via, PacketSet scope, Path path) {
     var ways = new ArrayList<>(leave(scope));
+    ways.addAll(new SegmentWalk(this).to(via, scope, path));
     var field = HeaderField.DESTINATION;
     var neighbours = network.ask(new Neighbours.Of(logicalSwitch, field));
     for (var link : model.links()) {
@@ -167,14 +289,10 @@ public final class SwitchWalk {
 
   private Passage toRouter(Link link, PacketSet scope, Path path) {
     var rest =
-        walk.pass(
+        delivery.through(
+            Part.all(link.port()),
             scope,
-            crossing.leaving(from, link.port()),
-            some ->
-                walk.replied(
-                    RouterWalk.enter(walk, link.router(), Optional.of(from), some, path),
-                    some,
-                    () -> crossing.replies(from, link.port())));
+            some -> RouterWalk.enter(walk, link.router(), Optional.of(from), some, path));
     return link.clear()
         ? rest
         : walk.noted(
@@ -184,26 +302,22 @@ public final class SwitchWalk {
             "shares an address with another port");
   }
 
-  /** The packets that may get into other switches. */
+  /** The packets that may get into linked switches. */
   private List<Passage> leave(PacketSet scope) {
     var ways = new ArrayList<Passage>();
-    for (var exit : model.unknown()) {
-      var row = Cause.row(LogicalSwitchPort.class, exit.port(network));
-      Function<PacketSet, Passage> beyond =
-          rest ->
-              exit.type() == PortClass.Type.PATCH
-                  ? walk.unknown(
-                      rest, new Nodes.SwitchNode(logicalSwitch), row, "links two switches")
-                  : walk.noted(
-                      Passage.astray(rest),
-                      Role.DOUBTS,
-                      row,
-                      "shares its physical network with another switch");
-      if (!exit.equals(from)) {
-        ways.add(walk.pass(scope, crossing.leaving(from, exit), beyond));
-      }
+    for (var exit : model.patches()) {
+      ways.add(
+          walk.pass(
+              scope,
+              crossing.leaving(from, exit),
+              rest -> unknown(rest, exit, "links two switches")));
     }
     return ways;
+  }
+
+  Passage unknown(PacketSet scope, PortClass port, String verb) {
+    var row = Cause.row(LogicalSwitchPort.class, port.port(network));
+    return walk.unknown(scope, new Nodes.SwitchNode(logicalSwitch), row, verb);
   }
 
   private Passage balancedAgain(Passage rest, PacketSet scope) {
@@ -219,106 +333,5 @@ public final class SwitchWalk {
             row,
             "may pass it to a service on another host");
     return walk.any(List.of(rest.withSure(rest.sure().minus(services)), again), scope);
-  }
-
-  /**
-   * The packets that arrive at ports of this switch.
-   *
-   * @param via the next hop that a router has chosen
-   */
-  private Passage deliver(
-      Party receivers, Optional<IpAddress> via, boolean routed, PacketSet scope) {
-    var ways = new ArrayList<Passage>();
-    for (var part : receivers.parts(logicalSwitch, network)) {
-      var addresses =
-          via.isEmpty()
-              ? network.ask(new PartAddresses.Received(part, walk.mode, routed))
-              : atHop(part, via.get());
-      if (!scope.overlaps(
-          walk.explains
-              ? addresses.own().or(addresses.passing().possible())
-              : addresses.passing().possible())) {
-        continue;
-      }
-      var conditions =
-          List.of(
-              crossing.leaving(from, part.of()),
-              addresses.condition(part, HeaderField.DESTINATION, network));
-      var arrived = walk.pass(scope, conditions, rest -> Passage.of(walk.space.all()));
-      ways.add(walk.replied(arrived, scope, () -> crossing.replies(from, part.of())));
-    }
-    via.filter(any -> walk.mode == Mode.CONVERSATION)
-        .ifPresent(ip -> ways.add(forwarded(ip, scope)));
-    if (ways.isEmpty() && routed) {
-      ways.add(
-          walk.noted(
-              walk.nothing(),
-              Role.DROPS,
-              Cause.row(LogicalSwitch.class, logicalSwitch),
-              "has no port of the target for it"));
-    }
-    return walk.any(ways, scope);
-  }
-
-  /** A VM that is a next hop may pass packets on. */
-  private Passage forwarded(IpAddress via, PacketSet scope) {
-    var field = HeaderField.DESTINATION;
-    var owner = owner(via);
-    if (owner.filter(port -> !port.router()).isPresent()) {
-      return walk.noted(
-          Passage.astray(scope),
-          Role.DOUBTS,
-          Cause.row(LogicalSwitchPort.class, owner.get().uuid()),
-          "is its next hop, and may pass it on");
-    }
-    return owner.isEmpty()
-            && network.ask(new Neighbours.Of(logicalSwitch, field)).unclear().has(field, via)
-        ? walk.noted(
-            Passage.astray(scope),
-            Role.DOUBTS,
-            Cause.row(LogicalSwitch.class, logicalSwitch),
-            "has its next hop, which may pass it on")
-        : walk.nothing();
-  }
-
-  private Optional<Topology.Port> owner(IpAddress ip) {
-    return Addressing.owner(
-        network, Addressing.PORTS_WITH_IP, new Addressing.Address(logicalSwitch, ip));
-  }
-
-  /** The packets that some ports receive if a router sends them to a next hop. */
-  private PartAddresses atHop(Part part, IpAddress via) {
-    var space = walk.space;
-    var field = HeaderField.DESTINATION;
-    var any = network.ask(new PartAddresses.Received(part, walk.mode, false));
-    var owner = owner(via);
-    var neighbours = network.ask(new Neighbours.Of(logicalSwitch, field));
-    var none = new PartAddresses(space.none(), Estimate.exactly(space.none()));
-    var maybe = new PartAddresses(space.none(), any.passing().doubted());
-    if (owner.isPresent()) {
-      var port = owner.get();
-      if (PortEnd.hasRivals(
-          port, network.ask(new Addressing.AddressesOf(port.uuid())).held(), network)) {
-        return maybe;
-      }
-      boolean among =
-          PortClass.of(port.uuid(), network).equals(part.of())
-              && part.listed().contains(port.uuid()) == part.only();
-      return among
-          ? network.ask(new PartAddresses.Received(part.one(port.uuid()), walk.mode, false))
-          : none;
-    }
-    var ports = part.ports(network);
-    var free =
-        Neighbours.ofHop(
-            neighbours.routers().not().doubting(neighbours.unclear()), field, Optional.of(via));
-    if (part.of().type().isOutside() && ports.get(0).open()) {
-      var passing = free.and(space.subnets(field, ports.get(0).permitted()));
-      return new PartAddresses(
-          space.none(), ports.get(0).doubt().isEmpty() ? passing : passing.doubted());
-    }
-    return neighbours.unclear().has(field, via) || ports.stream().anyMatch(PortEnd::open)
-        ? maybe
-        : none;
   }
 }

@@ -1,5 +1,6 @@
 package io.heddle.reach.network;
 
+import com.google.common.collect.Sets;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.model.schema.RowIdentity;
@@ -9,9 +10,12 @@ import io.heddle.reach.sets.PacketSpace;
 import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.Nodes;
 import io.heddle.topology.Nodes.Node;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -90,16 +94,17 @@ public final class Walk {
             rest -> pass(rest, conditions.subList(1, conditions.size()), next));
   }
 
-  /** Requires that replies pass a place, if this walk is about conversations. */
-  Passage replied(Passage rest, PacketSet scope, Supplier<Condition> returning) {
-    if (mode != Mode.CONVERSATION || rest.onPath().isEmpty()) {
-      return rest;
+  /** Requires that replies pass some conditions. */
+  Passage replied(Passage rest, PacketSet scope, List<Condition> returning) {
+    var result = rest;
+    for (var condition : returning) {
+      var both = result.replied(condition.passing(), space.none());
+      result =
+          explains && scope.overlaps(result.onPath())
+              ? both.then(condition.cause().apply(scope))
+              : both;
     }
-    var condition = returning.get();
-    var both = rest.replied(condition.passing(), space.none());
-    return explains && scope.overlaps(rest.onPath())
-        ? both.then(condition.cause().apply(scope))
-        : both;
+    return result;
   }
 
   /**
@@ -138,15 +143,61 @@ public final class Walk {
     return network.ask(new Connected(party)).contains(part);
   }
 
+  /** The same for a switch, without the ways across physical networks. */
+  public static boolean isLinked(Party party, UUID logicalSwitch, Reads network) {
+    return network.ask(new Linked(party)).contains(part(logicalSwitch, network));
+  }
+
+  public static boolean areLinked(Party one, Party other, Reads network) {
+    return !Collections.disjoint(network.ask(new Linked(one)), network.ask(new Linked(other)));
+  }
+
+  private record Linked(Party party) implements Query<Set<Node>> {
+    @Override
+    public Set<Node> answer(Reads network) {
+      return party.switches(network).stream()
+          .map(in -> part(in, network))
+          .collect(Collectors.toUnmodifiableSet());
+    }
+  }
+
   /** The sets of connected switches and routers in which a party has ports. */
   private record Connected(Party party) implements Query<Set<Node>> {
     @Override
     public Set<Node> answer(Reads network) {
-      return party.switches(network).stream()
+      var parts = new HashSet<>(network.ask(new Linked(party)));
+      var joined = network.ask(new Joined());
+      for (int known = -1; known != parts.size(); ) {
+        known = parts.size();
+        joined.stream()
+            .filter(some -> !Collections.disjoint(some, parts))
+            .toList()
+            .forEach(parts::addAll);
+      }
+      return parts;
+    }
+  }
+
+  /** For each physical network that joins switches, the connected sets of these switches. */
+  private record Joined() implements Query<Set<Set<Node>>> {
+    @Override
+    public Set<Set<Node>> answer(Reads network) {
+      var lists = Sets.<List<PhysicalSegment.Joined>>newIdentityHashSet();
+      new Party.Outside()
+          .parts(network)
+          .forEach(part -> lists.add(PhysicalSegment.joined(part.of(), network)));
+      return lists.stream()
           .map(
-              in ->
-                  network.part(ConnectedDatapaths.CONNECTED, network.ask(new Nodes.SwitchNode(in))))
+              ports ->
+                  ports.stream()
+                      .map(one -> part(one.port().logicalSwitch(), network))
+                      .collect(Collectors.toUnmodifiableSet()))
           .collect(Collectors.toUnmodifiableSet());
     }
+  }
+
+  private static Node part(UUID logicalSwitch, Reads network) {
+    return network.part(
+        ConnectedDatapaths.CONNECTED, network.ask(new Nodes.SwitchNode(logicalSwitch)));
   }
 }

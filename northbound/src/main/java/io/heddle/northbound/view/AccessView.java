@@ -92,6 +92,9 @@ public final class AccessView {
     if (!guard.getReason().isEmpty()) {
       lines.add("  " + guard.getReason());
     }
+    if (guard.getAssumptionsCount() > 0) {
+      lines.add("  assumed: " + String.join("; ", guard.getAssumptionsList()));
+    }
     addExample(guard.getExample(), lines);
   }
 

@@ -1,0 +1,61 @@
+package io.heddle.reach;
+
+import com.google.common.collect.Sets;
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.reach.network.HostRoutes;
+import io.heddle.reach.network.Party;
+import io.heddle.reach.network.SwitchModel;
+import io.heddle.reach.network.Walk;
+import io.heddle.topology.PortVlans;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What a claim that holds takes for granted, because no row shows it. */
+record Assumptions(Claim claim) implements Query<List<String>> {
+  @Override
+  public List<String> answer(Reads network) {
+    return claim.always() ? ofConversations(network) : ofIsolation(network);
+  }
+
+  private List<String> ofIsolation(Reads network) {
+    var all = new ArrayList<String>();
+    if (leadsOut(claim.from(), network) && leadsOut(claim.to(), network)) {
+      all.add("no machine outside forwards the packets");
+    }
+    if (!claim.forges()) {
+      all.add("senders use only their own addresses");
+    }
+    if (claim.to().switches(network).stream()
+        .anyMatch(in -> network.ask(new PortVlans.Passes(in)))) {
+      all.add("frames have at most one VLAN tag");
+    }
+    return all;
+  }
+
+  private static boolean leadsOut(Party end, Reads network) {
+    return !(end instanceof Party.Outside) && Walk.areLinked(end, new Party.Outside(), network);
+  }
+
+  private List<String> ofConversations(Reads network) {
+    var all =
+        new ArrayList<>(
+            List.of(
+                "hosts and gateways work",
+                "the MTU suffices",
+                "VMs use the addresses in their rows"));
+    var switches = Sets.union(claim.from().switches(network), claim.to().switches(network));
+    if (switches.stream().anyMatch(in -> network.ask(new HostRoutes.Guessed(in)))) {
+      all.add(
+          "VMs without DHCP or router advertisements have the subnet and the gateway of their switch's router");
+    }
+    if (switches.stream().anyMatch(in -> network.ask(new SwitchModel.Of(in)).resolves())) {
+      all.add("DNS queries are for names that no switch answers itself");
+    }
+    if (!Obligations.outside(claim.from(), network).isEmpty()
+        || !Obligations.outside(claim.to(), network).isEmpty()) {
+      all.add("the physical network routes its own subnets and those that BGP announces");
+    }
+    return all;
+  }
+}

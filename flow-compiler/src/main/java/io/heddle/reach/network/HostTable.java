@@ -1,0 +1,226 @@
+package io.heddle.reach.network;
+
+import io.heddle.engine.Reads;
+import io.heddle.feature.ra.RouterAdvertisement;
+import io.heddle.flow.Bits;
+import io.heddle.flow.IpAddress;
+import io.heddle.flow.IpAddress.Family;
+import io.heddle.model.schema.RowIdentity;
+import io.heddle.reach.network.FirstMatch.Entry;
+import io.heddle.reach.network.HostRoutes.Next;
+import io.heddle.reach.network.SwitchModel.Link;
+import io.heddle.reach.sets.Estimate;
+import io.heddle.reach.sets.HeaderField;
+import io.heddle.reach.sets.PacketSet;
+import io.heddle.reach.sets.PacketSpace;
+import io.heddle.reach.sets.PacketSpace.Subnet;
+import io.heddle.v1.DhcpOptions;
+import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The routing tables of all VMs in a switch, as one table whose entries also match the source. */
+final class HostTable {
+  /** Above the priorities of all routes. */
+  private static final int TOP = 2 * Family.IPV6.width() + 2;
+
+  final List<Entry<Next>> entries = new ArrayList<>();
+  final PacketSet leased;
+
+  private final HostRoutes.Of key;
+  private final Reads network;
+  private final PacketSpace space;
+  private final SwitchModel model;
+  private final Map<Link, RouterAdvertisement> advertised;
+  private final List<PortClass> outside;
+
+  HostTable(HostRoutes.Of key, Reads network) {
+    this.key = key;
+    this.network = network;
+    this.space = Packets.space(network);
+    this.model = network.ask(new SwitchModel.Of(key.logicalSwitch()));
+    this.advertised = network.ask(new SwitchModel.Advertised(key.logicalSwitch()));
+    this.outside =
+        new Party.Outside().parts(key.logicalSwitch(), network).stream().map(Part::of).toList();
+    this.leased =
+        space.union(
+            network.ask(new HostRoutes.Leases(key.logicalSwitch())).stream()
+                .map(this::addLease)
+                .toList());
+    addAdvertised();
+    for (var family : Family.values()) {
+      addStatic(space.of(family).minus(leased), family);
+    }
+  }
+
+  /** Returns the packets of the VMs that get their routes from this lease. */
+  private PacketSet addLease(HostRoutes.Lease lease) {
+    var row = Cause.row(DhcpOptions.class, lease.row());
+    var subnet = lease.subnet();
+    var from =
+        from(List.of(subnet)).minus(space.addresses(key.direction().source(), lease.others()));
+    if (lease.routes().isEmpty()) {
+      // DHCPv6 names neither a subnet nor a gateway.
+      if (subnet.ip().family() == Family.IPV4 || (advertised.isEmpty() && outside.isEmpty())) {
+        entries.add(new Entry<>(TOP, Estimate.atMost(from), Next.UNKNOWN, row));
+      }
+      return space.none();
+    }
+    int length = lease.routes().get().length();
+    var link = new Subnet(subnet.ip(), Math.min(length, subnet.length()));
+    boolean alone = length == Family.IPV4.width();
+    if (!alone) {
+      add(from, link, length <= subnet.length(), Next.DIRECT, row);
+    }
+    for (var route : lease.routes().get().routes()) {
+      // Some clients refuse a gateway that is not in their subnet.
+      boolean certain = route.certain() && (alone || route.via().stream().allMatch(link::contains));
+      add(
+          from,
+          new Subnet(route.network(), route.length()),
+          certain,
+          route.via().map(this::gateway).orElse(Next.DIRECT),
+          row);
+    }
+    return from;
+  }
+
+  private Next gateway(IpAddress ip) {
+    var field = HeaderField.DESTINATION;
+    var neighbours = network.ask(new Neighbours.Of(key.logicalSwitch(), field));
+    for (var link : neighbours.byLink().entrySet()) {
+      if (link.getValue().sure().has(field, ip)) {
+        return Next.of(link.getKey());
+      }
+    }
+    if (network
+            .ask(new PhysicalSegment.TakenIn(key.logicalSwitch(), field))
+            .possible()
+            .has(field, ip)
+        || neighbours.unclear().has(field, ip)
+        || !model.patches().isEmpty()
+        || outside.stream()
+            .anyMatch(
+                port ->
+                    PhysicalSegment.taken(port, field, network)
+                        .addresses()
+                        .possible()
+                        .has(field, ip))) {
+      return Next.UNKNOWN;
+    } else if (!outside.isEmpty()) {
+      return Next.OUTSIDE;
+    }
+    return vms().anyMatch(port -> port.open() || port.has(ip))
+        ? Next.UNKNOWN
+        : new Next(
+            Next.Type.GONE,
+            Optional.empty(),
+            "names " + ip.text() + ", which no port has, as the gateway");
+  }
+
+  private void addAdvertised() {
+    var all = space.of(Family.IPV6);
+    advertised.forEach(
+        (link, advertisement) -> {
+          advertisement
+              .prefixes()
+              .forEach(prefix -> add(all, Packets.subnet(prefix), true, Next.DIRECT, row(link)));
+          advertisement
+              .routes()
+              .forEach(
+                  route ->
+                      add(
+                          all,
+                          Packets.subnet(route.prefix()),
+                          false,
+                          Next.of(link.port()),
+                          row(link)));
+          if (advertisement.lifetime() > 0) {
+            add(all, everything(Family.IPV6), true, Next.of(link.port()), row(link));
+          }
+        });
+  }
+
+  private void addStatic(PacketSet senders, Family family) {
+    var all = everything(family);
+    var itself = Cause.row(LogicalSwitch.class, key.logicalSwitch());
+    var links =
+        model.links().stream()
+            .filter(link -> link.networks().stream().anyMatch(own -> all.contains(own.ip())))
+            .toList();
+    var rest = senders;
+    var inner = space.none();
+    for (var link : links) {
+      var from = senders.and(from(link.networks()));
+      rest = rest.minus(from);
+      link.networks()
+          .forEach(own -> add(from.and(from(List.of(own))), own, true, Next.DIRECT, row(link)));
+      // In a provider network, the ports of tenants' routers are not the gateways of VMs.
+      boolean tenant =
+          !outside.isEmpty() && network.ask(new RouterModel.IsGateway(link.router().uuid()));
+      if (!tenant || !key.strict()) {
+        boolean withdrawn =
+            family == Family.IPV6
+                && advertised.containsKey(link)
+                && advertised.get(link).lifetime() == 0;
+        add(from, all, !withdrawn, Next.of(link.port()), row(link));
+        inner = inner.or(from);
+      }
+    }
+    if (!outside.isEmpty()) {
+      add(
+          key.strict() ? senders.minus(inner).minus(rest) : senders,
+          all,
+          true,
+          Next.OUTSIDE,
+          itself);
+    }
+    // No row names the subnet of the other VMs, so they may take any way.
+    var others = rest;
+    add(others, all, true, Next.DIRECT, itself);
+    links.forEach(link -> add(others, all, true, Next.of(link.port()), row(link)));
+    if (!links.isEmpty()) {
+      var alike =
+          vms()
+              .flatMap(port -> port.ips().stream())
+              .filter(ip -> others.has(key.direction().source(), ip))
+              .toList();
+      if (!alike.isEmpty()) {
+        var packets = others.and(space.addresses(key.direction().destination(), alike));
+        entries.add(new Entry<>(TOP - 1, Estimate.exactly(packets), Next.DIRECT, itself));
+      }
+    }
+  }
+
+  /** Of equal prefixes, the VM's own subnet comes first. */
+  private void add(PacketSet from, Subnet to, boolean certain, Next next, RowIdentity row) {
+    var packets = from.and(space.subnets(key.direction().destination(), List.of(to)));
+    int priority = 2 * to.length() + (to.length() > 0 && next.equals(Next.DIRECT) ? 1 : 0);
+    if (!packets.isEmpty()) {
+      entries.add(
+          new Entry<>(
+              priority, certain ? Estimate.exactly(packets) : Estimate.atMost(packets), next, row));
+    }
+  }
+
+  private Stream<PortEnd> vms() {
+    return new Party.InSwitch(key.logicalSwitch(), false)
+        .parts(network).stream().flatMap(part -> part.ports(network).stream());
+  }
+
+  private PacketSet from(List<Subnet> subnets) {
+    return space.subnets(key.direction().source(), subnets);
+  }
+
+  private static Subnet everything(Family family) {
+    return new Subnet(new IpAddress(family, Bits.ZERO), 0);
+  }
+
+  private static RowIdentity row(Link link) {
+    return Cause.row(LogicalRouterPort.class, link.router().uuid());
+  }
+}
