@@ -15,6 +15,9 @@ public interface Feature {
   /** The rules of the feature, in any order. */
   List<Rule<?>> rules();
 
+  /** How guards account for the feature. There is no default, so that none is forgotten. */
+  Coverage coverage();
+
   /**
    * Relations that other topics read, directly or as parts of a {@link Relation#union}. They may
    * read those of {@code topology}. Any other relation that one of them reads must precede it in

@@ -1,5 +1,10 @@
 package io.heddle.reach;
 
+import java.util.Comparator;
+import java.util.ArrayList;
+import io.heddle.plan.Coverage;
+import io.heddle.feature.Features;
+
 import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
@@ -37,29 +42,11 @@ record Caveats(Claim claim) implements Query<Optional<Cause>> {
     return indirect(network)
         .or(() -> remote(network))
         .or(() -> claim.always() ? unaddressed(network) : bypassed(network))
-        .or(() -> fabric(claim.from(), claim.to(), network))
-        .or(() -> fabric(claim.to(), claim.from(), network));
+        ;
   }
 
-  /** The machines of an EVPN fabric are outside, but behind no port. */
-  private Optional<Cause> fabric(Party end, Party other, Reads network) {
-    if (claim.always() || !hasOutside(end)) {
-      return Optional.empty();
-    }
-    return network.related(EvpnSwitches.ALL, new Domain.Once()).stream()
-        .filter(in -> Walk.isConnected(other, new Nodes.SwitchNode(in), network))
-        .sorted()
-        .findFirst()
-        .map(
-            in ->
-                Cause.of(
-                    Role.DOUBTS,
-                    Cause.row(LogicalSwitch.class, in),
-                    "extends into a fabric by EVPN",
-                    network));
-  }
-
-  private static boolean hasOutside(Party party) {
+  
+private static boolean hasOutside(Party party) {
     return party.equals(new Party.Outside())
         || (party instanceof Party.Others others && !hasOutside(others.excluded()));
   }
@@ -135,67 +122,43 @@ record Caveats(Claim claim) implements Query<Optional<Cause>> {
         || network.ask(new SwitchRules.Of(of.logicalSwitch())).any();
   }
 
-  /** Ports that send or receive packets past routes and ACLs. */
+  /** The first row of a feature that lets packets pass the model. */
   private Optional<Cause> bypassed(Reads network) {
-    var bypasses = network.ask(new Bypasses());
-    Predicate<UUID> sends = port -> claim.from().has(port, network);
-    Predicate<UUID> receives = port -> claim.to().has(port, network);
-    return doubt(
-            bypasses.sinks().stream().filter(receives), "gets packets for other ports", network)
-        .or(
-            () ->
-                doubt(
-                    bypasses.functions().stream().filter(sends.or(receives)),
-                    "carries the packets of other ports through a network function",
-                    network))
-        .or(
-            () ->
-                doubt(
-                    bypasses.uplinks().stream().filter(sends),
-                    "takes packets straight to VMs (direct_router)",
-                    network));
+    return network.ask(new Declared()).stream()
+        .filter(doubt -> concerns(doubt, network))
+        .min(Comparator.comparing(Coverage.Doubt::row))
+        .map(doubt -> {
+          var row = doubt.bypass() == Coverage.Bypass.EXIT ? Cause.row(LogicalSwitch.class, doubt.row()) : Cause.row(LogicalSwitchPort.class, doubt.row());
+          return Cause.of(Role.DOUBTS, row, doubt.verb(), network);
+        });
   }
 
-  private record Bypassing(Set<UUID> uplinks, Set<UUID> sinks, Set<UUID> functions) {}
+  private boolean concerns(Coverage.Doubt doubt, Reads network) {
+    return switch (doubt.bypass()) {
+      case SENDER -> claim.from().has(doubt.row(), network);
+      case RECEIVER -> claim.to().has(doubt.row(), network);
+      case EXIT -> {
+        var exit = new Nodes.SwitchNode(doubt.row());
+        yield (hasOutside(claim.from()) && Walk.isConnected(claim.to(), exit, network))
+            || (hasOutside(claim.to()) && Walk.isConnected(claim.from(), exit, network));
+      }
+    };
+  }
 
-  private record Bypasses() implements Query<Bypassing> {
+  private record Declared() implements Query<List<Coverage.Doubt>> {
     @Override
-    public Bypassing answer(Reads network) {
-      var found = new Bypassing(new HashSet<>(), new HashSet<>(), new HashSet<>());
-      for (var uplink : network.related(PortClass.OF_TYPE, PortClass.Type.UPLINK)) {
-        var port = uplink.port(network);
-        if (network
-            .get(LogicalSwitchPort.class, port)
-            .orElseThrow()
-            .containsOptions("direct_router")) {
-          found.uplinks().add(port);
+    public List<Coverage.Doubt> answer(Reads network) {
+      var all = new ArrayList<Coverage.Doubt>();
+      for (var feature : Features.ALL) {
+        if (feature.coverage() instanceof Coverage.Doubted doubted) {
+          all.addAll(network.ask(doubted.rows()));
         }
       }
-      for (var uuid : network.all(Mirror.class)) {
-        var mirror = network.get(Mirror.class, uuid).orElseThrow();
-        if (mirror.getType().equals("lport")) {
-          found.sinks().addAll(network.index(LogicalSwitchPort.class, "name", mirror.getSink()));
-        }
-      }
-      for (var uuid : network.all(NetworkFunction.class)) {
-        var function = network.get(NetworkFunction.class, uuid).orElseThrow();
-        for (var port : List.of(function.getInport(), function.getOutport())) {
-          network
-              .row(LogicalSwitchPort.class, UUID.fromString(port))
-              .ifPresent(
-                  row -> {
-                    found.functions().add(row.uuid());
-                    found
-                        .functions()
-                        .addAll(network.index(LogicalSwitchPort.class, "parent_name", row.name()));
-                  });
-        }
-      }
-      return found;
+      return all;
     }
   }
 
-  /** A claim about all packets says nothing about a port that has none. */
+/** A claim about all packets says nothing about a port that has none. */
   private Optional<Cause> unaddressed(Reads network) {
     var space = Packets.space(network);
     var wanted = network.ask(new Claim.Wanted(claim)).possible();

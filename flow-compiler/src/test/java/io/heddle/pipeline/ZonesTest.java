@@ -1,5 +1,7 @@
 package io.heddle.pipeline;
 
+import io.heddle.plan.Coverage;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.compiler.Network;
@@ -24,8 +26,10 @@ import org.junit.jupiter.api.Test;
 /** The connection tracking zones that features can query. */
 class ZonesTest {
   /** Reports each port's zone as a problem, so that the test can read it. */
-  private static final Feature TELLING =
-      () ->
+  private static final Feature TELLING = new Feature() {
+@Override public Coverage coverage() { return Coverage.NO_WAY; }
+
+@Override public List<Rule<?>> rules() { return 
           List.of(
               Feature.Rule.forEach(
                   Domain.rows(LogicalSwitchPort.class),
@@ -37,7 +41,7 @@ class ZonesTest {
                                   out.problem(
                                       "zone",
                                       network.ask(new Topology.PortOf(uuid)).orElseThrow().name(),
-                                      zone.toString()))));
+                                      zone.toString())))); } };
 
   private final Network network = new Network(List.of(TELLING));
   private Snapshot snapshot = Snapshot.empty();

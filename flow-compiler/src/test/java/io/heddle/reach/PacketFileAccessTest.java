@@ -1,5 +1,7 @@
 package io.heddle.reach;
 
+import org.junit.jupiter.api.Test;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -38,11 +40,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 
 /**
  * No guard holds against a packet of the data files, which use all features. Each packet that opens
- * a connection and arrives gets a guard that says that it never does. {@code make test} plays one
- * of twelve files, and {@code make soak} all; {@code -Dpackets.files} selects others.
+ * a connection and arrives gets a guard that says that it never does. {@code -Dpackets.files} selects files.
  */
 class PacketFileAccessTest {
-  private static final int SHARES = 12;
+  
   private static final String FILES = System.getProperty("packets.files", "");
 
   /** The headers of a packet without VLAN tags and fragments, in the words of the data files. */
@@ -50,17 +51,12 @@ class PacketFileAccessTest {
       Pattern.compile(
           "eth \\S+ > (\\p{XDigit}{2}):\\S+ (ip6?) (\\S+) > (\\S+)(?: (?:ttl|hops) \\d+)? (?:(tcp|udp|sctp) (\\d+) > (\\d+)|icmp echo).*");
 
-  @ParameterizedTest
-  @Seeds(1)
-  void noGuardHoldsAgainstAPacketThatArrives(long share) throws IOException {
-    assumeTrue(share <= SHARES);
+  @Test void noGuardHoldsAgainstAPacketThatArrives() throws IOException {
     var faults = new ArrayList<String>();
     int checked = 0;
     for (var file : Script.all(Script.FOLDER)) {
       var name = file.getFileName().toString();
-      if (FILES.isEmpty()
-          ? Math.floorMod(name.hashCode(), SHARES) == share - 1
-          : Stream.of(FILES.split(",", -1)).anyMatch(name::startsWith)) {
+      if (Stream.of(FILES.split(",", -1)).anyMatch(name::startsWith)) {
         var witness = new Contradictions(name, faults);
         var scene = new TestScene(new MemoryStore(), witness);
         var script = Script.read(file);

@@ -17,6 +17,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -60,6 +61,11 @@ public final class AccessRules implements Feature {
         PacketIns.handled(
             Set.of(Punt.LOGGED_ENTERING, Punt.LOGGED_LEAVING),
             services -> new LogWriter(services.store())));
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.heddle.feature.acl;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Relation;
 import io.heddle.model.problem.Impact;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Feature;
 import io.heddle.rule.AddressSets;
 import io.heddle.v1.AddressSet;
@@ -16,6 +17,11 @@ public final class AddressSetMembers implements Feature {
   @Override
   public List<Relation<?, ?>> exports() {
     return AddressSets.RELATIONS;
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
   }
 
   @Override

@@ -20,6 +20,7 @@ import io.heddle.flow.Table;
 import io.heddle.pipeline.DropSamples;
 import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.pipeline.SwitchNeeds.Need;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -66,6 +67,11 @@ public final class FilteredSwitches implements Feature {
   @Override
   public List<Relation<?, ?>> exports() {
     return Filters.RELATIONS;
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

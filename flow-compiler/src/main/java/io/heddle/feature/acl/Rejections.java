@@ -24,6 +24,7 @@ import io.heddle.flow.TransmissionTables.UplinkBands;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.pipeline.SwitchNeeds.Need;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -61,6 +62,11 @@ public final class Rejections implements Feature {
 
   /** Priority above all rules and the flows for connections. */
   private static final int FIRST = 65_100;
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
 
   @Override
   public List<Rule<?>> rules() {

@@ -4,6 +4,7 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.model.gateway.AnnouncedAddresses;
 import io.heddle.model.problem.Impact;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -20,6 +21,11 @@ import java.util.UUID;
  * router ends its announcements.
  */
 public final class AddressAnnouncements implements Feature {
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
+
   @Override
   public List<Rule<?>> rules() {
     return List.of(Rule.forEach(Domain.keys(Topology.ROUTER_ENDS), AddressAnnouncements::report));

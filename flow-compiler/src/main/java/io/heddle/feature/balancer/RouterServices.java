@@ -24,6 +24,7 @@ import io.heddle.flow.RoutingTables.GatewayBands;
 import io.heddle.flow.Table;
 import io.heddle.flow.Translation;
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -65,6 +66,11 @@ public final class RouterServices implements Feature {
             StatelessServices.RELATIONS)
         .<Relation<?, ?>>flatMap(List::stream)
         .toList();
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

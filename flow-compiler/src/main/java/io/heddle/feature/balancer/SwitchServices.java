@@ -24,6 +24,7 @@ import io.heddle.flow.Register;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.Translation;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -78,6 +79,11 @@ public final class SwitchServices implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return UnlistedHairpins.RELATIONS;
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

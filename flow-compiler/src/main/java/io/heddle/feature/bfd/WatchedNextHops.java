@@ -17,6 +17,7 @@ import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.ProtocolLimit;
 import io.heddle.pipeline.ProtocolLimit.Protocol;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.punt.PacketIns;
@@ -47,6 +48,11 @@ public final class WatchedNextHops implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return Monitoring.RELATIONS;
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

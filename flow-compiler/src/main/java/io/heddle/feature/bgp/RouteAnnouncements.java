@@ -10,6 +10,7 @@ import io.heddle.model.bgp.RouteKind;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.net.Address;
 import io.heddle.model.problem.Impact;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -35,6 +36,11 @@ public final class RouteAnnouncements implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return Relation.all(DynamicRouters.RELATIONS, Announcers.RELATIONS, NetworkRoutes.RELATIONS);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

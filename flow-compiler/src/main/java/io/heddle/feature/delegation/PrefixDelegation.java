@@ -12,6 +12,7 @@ import io.heddle.flow.Punt;
 import io.heddle.flow.RouterInTables.RouterOwnBands;
 import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.punt.PacketIns;
@@ -35,6 +36,11 @@ public final class PrefixDelegation implements Feature {
 
   private static final String NO_UPLINK =
       "options:prefix has no effect, because no port of the router has options:prefix_delegation and a gateway; set both on the port that leads to the DHCPv6 server";
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
+  }
 
   @Override
   public List<Rule<?>> rules() {

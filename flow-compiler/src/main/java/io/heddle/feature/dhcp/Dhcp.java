@@ -16,6 +16,7 @@ import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.PortShare;
 import io.heddle.pipeline.ProtocolLimit;
 import io.heddle.pipeline.ProtocolLimit.Protocol;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -52,6 +53,11 @@ public final class Dhcp implements Feature {
   @Override
   public List<PacketIns> packetIns() {
     return List.of(PacketIns.replied(Set.of(Punt.DHCP), DhcpReplies::new));
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

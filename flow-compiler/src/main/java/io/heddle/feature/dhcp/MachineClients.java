@@ -9,6 +9,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Match;
 import io.heddle.model.gateway.ServedMachines;
 import io.heddle.pipeline.PortShare;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -27,6 +28,11 @@ import java.util.UUID;
  * one that serves the machine answers, so that it gets one answer.
  */
 public final class MachineClients implements Feature {
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
+
   @Override
   public List<Rule<?>> rules() {
     return List.of(

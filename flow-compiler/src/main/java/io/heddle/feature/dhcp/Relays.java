@@ -19,6 +19,7 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.ProtocolLimit;
 import io.heddle.pipeline.ProtocolLimit.Protocol;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -44,6 +45,11 @@ public final class Relays implements Feature {
 
   /** The destination of answers on their way to a chassis with the switch. */
   private static final long ANSWER = 0x0afe_0000_0005L;
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
 
   @Override
   public List<Rule<?>> rules() {

@@ -1,5 +1,7 @@
 package io.heddle.feature.direct;
 
+import io.heddle.engine.Query;
+
 import static io.heddle.flow.Action.ctClear;
 import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.set;
@@ -28,6 +30,7 @@ import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.TunnelOutBands;
 import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.MixedHops;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -69,6 +72,11 @@ public final class DirectRouting implements Feature {
 
   /** Values that mean the same: chassis without a common network always use tunnels. */
   private static final Set<String> DIRECT = Set.of("direct", "auto");
+
+  @Override
+  public Coverage coverage() {
+    return new Coverage.Doubted(new Bypasses());
+  }
 
   @Override
   public List<Rule<?>> rules() {
@@ -261,6 +269,17 @@ public final class DirectRouting implements Feature {
               + " router as options:"
               + DirectLinks.ROUTER
               + "; set it there");
+    }
+  }
+
+
+  private record Bypasses() implements Query<List<Coverage.Doubt>> {
+    @Override
+    public List<Coverage.Doubt> answer(Reads network) {
+var verb = "takes packets straight to VMs (direct_router)";
+return network.index(LogicalSwitchPort.class, "type", "localnet").stream()
+.filter(port -> network.get(LogicalSwitchPort.class, port).orElseThrow().containsOptions("direct_router"))
+.map(port -> new Coverage.Doubt(Coverage.Bypass.SENDER, port, verb)).toList();
     }
   }
 }

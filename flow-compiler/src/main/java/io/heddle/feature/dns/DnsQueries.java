@@ -22,6 +22,7 @@ import io.heddle.pipeline.ProtocolLimit;
 import io.heddle.pipeline.ProtocolLimit.Protocol;
 import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.pipeline.SwitchNeeds.Need;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -74,6 +75,11 @@ public final class DnsQueries implements Feature {
   @Override
   public List<Relation<?, ?>> exports() {
     return List.of(NEEDS);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Match;
 import io.heddle.model.gateway.ServedMachines;
 import io.heddle.pipeline.PortShare;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -25,6 +26,11 @@ import java.util.stream.Stream;
  * that serves the machine, and the gateways to name servers elsewhere.
  */
 public final class MachineQueries implements Feature {
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
+  }
+
   @Override
   public List<Rule<?>> rules() {
     return List.of(Rule.forEach(Domain.keys(Machines.MACHINES), MachineQueries::emit));

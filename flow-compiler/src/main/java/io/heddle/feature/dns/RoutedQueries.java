@@ -7,6 +7,7 @@ import io.heddle.engine.Reads;
 import io.heddle.flow.Field;
 import io.heddle.flow.Match;
 import io.heddle.pipeline.PortShare;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.topology.Addressing;
@@ -27,6 +28,11 @@ import java.util.UUID;
  * other networks get answers for the names of the network where their name server is.
  */
 public final class RoutedQueries implements Feature {
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
+  }
+
   @Override
   public List<Rule<?>> rules() {
     return List.of(

@@ -12,6 +12,7 @@ import io.heddle.model.bgp.EvpnCommunities;
 import io.heddle.model.bgp.EvpnNlri;
 import io.heddle.model.bgp.EvpnSwitch;
 import io.heddle.model.net.Address;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -34,6 +35,11 @@ import java.util.UUID;
  * otherwise flood their frames, and each host would route a copy.
  */
 public final class EvpnAnnouncements implements Feature {
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
+
   @Override
   public List<Rule<?>> rules() {
     return List.of(

@@ -1,5 +1,7 @@
 package io.heddle.feature.evpn;
 
+import io.heddle.engine.Query;
+
 import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Domain;
@@ -34,6 +36,7 @@ import io.heddle.model.net.TunnelType;
 import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.MixedHops;
 import io.heddle.pipeline.SwitchNeeds;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -72,6 +75,11 @@ public final class EvpnBridging implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return Relation.all(Vteps.RELATIONS, OwnVteps.RELATIONS);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return new Coverage.Doubted(new Bypasses());
   }
 
   @Override
@@ -263,6 +271,16 @@ public final class EvpnBridging implements Feature {
                   load(Field.OUTPORT, 0),
                   Action.clear(Flag.FROM_TUNNEL))
               .then(SwitchNeeds.afterRouters(uuid, network)));
+    }
+  }
+
+
+  record Bypasses() implements Query<List<Coverage.Doubt>> {
+    @Override
+    public List<Coverage.Doubt> answer(Reads network) {
+var verb = "extends into a fabric by EVPN";
+return network.related(EvpnSwitches.ALL, new Domain.Once()).stream()
+.map(in -> new Coverage.Doubt(Coverage.Bypass.EXIT, in, verb)).toList();
     }
   }
 }

@@ -20,6 +20,7 @@ import io.heddle.model.bgp.EvpnSwitch;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.net.Community;
 import io.heddle.model.net.Subnet;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -47,6 +48,11 @@ import java.util.stream.Stream;
  * there.
  */
 public final class EvpnRouting implements Feature {
+  @Override
+  public Coverage coverage() {
+    return new Coverage.Doubted(new EvpnBridging.Bypasses());
+  }
+
   @Override
   public List<Rule<?>> rules() {
     return List.of(

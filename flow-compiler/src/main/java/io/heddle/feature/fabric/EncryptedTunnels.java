@@ -5,6 +5,7 @@ import io.heddle.engine.Reads;
 import io.heddle.model.Encryption;
 import io.heddle.model.TunnelPlan;
 import io.heddle.model.problem.Impact;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -25,6 +26,11 @@ import java.util.UUID;
 public final class EncryptedTunnels implements Feature {
   private static final String CUT_OFF =
       "it exchanges no packets with other hosts, because NB_Global.ipsec forbids clear text and %s; %s";
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
 
   @Override
   public List<Rule<?>> rules() {

@@ -13,6 +13,7 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -28,6 +29,11 @@ import java.util.UUID;
  * that VMs send to these group addresses are dropped.
  */
 public final class EscapedMacs implements Feature {
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
+
   @Override
   public List<Rule<?>> rules() {
     return List.of(

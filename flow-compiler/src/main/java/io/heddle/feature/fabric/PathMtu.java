@@ -25,6 +25,7 @@ import io.heddle.flow.TransmissionTables.TunnelOutBands;
 import io.heddle.model.Mtu;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.problem.Impact;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -65,6 +66,11 @@ public final class PathMtu implements Feature {
 
   private static final Match TOO_LARGE = Match.ALL.and(Flag.TOO_LARGE, true);
   private static final Bits GROUP_BIT = Bits.of(0x0100_0000_0000L);
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
 
   @Override
   public List<Rule<?>> rules() {

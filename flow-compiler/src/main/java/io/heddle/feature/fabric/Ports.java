@@ -26,6 +26,7 @@ import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.schema.Row;
 import io.heddle.pipeline.SwitchNeeds.Need;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -61,6 +62,11 @@ public final class Ports implements Feature {
 
   /** The bit of VLAN_TCI that is set if there is a tag. */
   private static final int TAGGED = 0x1000;
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
+  }
 
   @Override
   public List<Rule<?>> rules() {

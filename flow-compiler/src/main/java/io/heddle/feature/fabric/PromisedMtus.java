@@ -7,6 +7,7 @@ import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.model.Mtu;
 import io.heddle.model.problem.Impact;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.topology.Routing.Attachment;
@@ -94,6 +95,11 @@ public final class PromisedMtus implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return List.of(SWITCHES_WITH_OPTIONS);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
   }
 
   @Override

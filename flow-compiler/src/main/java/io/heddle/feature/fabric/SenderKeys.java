@@ -11,6 +11,7 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.SwitchNeeds.Need;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -33,6 +34,11 @@ public final class SenderKeys implements Feature {
   private static final String TAKEN =
       "access rules with inport may not apply to its frames on hosts that receive them by VXLAN or"
           + " GRE, because a switch or router requested their VNI %d; set another requested-tnl-key there";
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
 
   @Override
   public List<Rule<?>> rules() {

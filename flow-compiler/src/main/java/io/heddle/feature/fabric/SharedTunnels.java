@@ -17,6 +17,7 @@ import io.heddle.model.TunnelPlan;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.problem.Impact;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -41,6 +42,11 @@ public final class SharedTunnels implements Feature {
   private static final String INVALID =
       "options:%s is neither geneve, vxlan nor gre, or has an invalid UDP port, so all tunnels stay"
           + " as they are; set one of them, for instance geneve:6081";
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
 
   @Override
   public List<Rule<?>> rules() {

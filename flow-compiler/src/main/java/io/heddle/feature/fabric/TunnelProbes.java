@@ -16,6 +16,7 @@ import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.TunnelOutBands;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.packet.Packet;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -56,6 +57,11 @@ public final class TunnelProbes implements Feature {
   static final int SHORT = 60;
 
   private static final int NETWORK = 0;
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
 
   @Override
   public List<Rule<?>> rules() {

@@ -16,6 +16,7 @@ import io.heddle.flow.TransmissionTables.TransmitBands;
 import io.heddle.flow.TransmissionTables.TunnelOutBands;
 import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelType;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -35,6 +36,11 @@ import java.util.UUID;
  * of tunnel share the flows of all its tunnels, and a new chassis changes flows in only one place.
  */
 public final class Tunnels implements Feature {
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
 
   @Override
   public List<Rule<?>> rules() {

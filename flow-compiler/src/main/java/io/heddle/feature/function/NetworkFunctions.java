@@ -1,5 +1,9 @@
 package io.heddle.feature.function;
 
+import io.heddle.v1.NetworkFunction;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.engine.Query;
+
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -17,6 +21,7 @@ import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -47,6 +52,11 @@ public final class NetworkFunctions implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return List.of(Uses.RULES, Uses.FUNCTIONS, Receivers.INPORTS, Receivers.OWNERS);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return new Coverage.Doubted(new Bypasses());
   }
 
   @Override
@@ -154,5 +164,19 @@ public final class NetworkFunctions implements Feature {
         FunctionBands.REDIRECTED.plus(1),
         frames.and(Field.INPORT, link.key()),
         actions);
+  }
+
+
+  private record Bypasses() implements Query<List<Coverage.Doubt>> {
+    @Override
+    public List<Coverage.Doubt> answer(Reads network) {
+var verb = "carries the packets of other ports through a network function";
+return network.all(NetworkFunction.class).stream()
+.flatMap(uuid -> network.get(NetworkFunction.class, uuid).stream())
+.flatMap(function -> Stream.of(function.getInport(), function.getOutport()))
+.flatMap(port -> network.row(LogicalSwitchPort.class, UUID.fromString(port)).stream())
+.flatMap(row -> Stream.concat(Stream.of(row.uuid()), network.index(LogicalSwitchPort.class, "parent_name", row.name()).stream()))
+.flatMap(port -> Stream.of(Coverage.Bypass.SENDER, Coverage.Bypass.RECEIVER).map(bypass -> new Coverage.Doubt(bypass, port, verb))).toList();
+    }
   }
 }

@@ -23,6 +23,7 @@ import io.heddle.flow.RoutingTables.ToGatewayBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.UplinkBands;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -61,6 +62,11 @@ public final class GatewayPorts implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return GatewayPeers.RELATIONS;
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

@@ -20,6 +20,7 @@ import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.net.WatchPort;
 import io.heddle.pipeline.KeptPorts;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -61,6 +62,11 @@ public final class Heartbeats implements Feature {
 
   private static final int SHARED = 19;
   private static final int OUTPORT_BITS = 16;
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
 
   @Override
   public List<Rule<?>> rules() {

@@ -15,6 +15,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.net.WatchPort;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -58,6 +59,11 @@ public final class LinkHeartbeats implements Feature {
 
   /** No host answered by tunnel. */
   private static final Match NOBODY = Action.FirstLive.none(Field.CHASSIS);
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
 
   @Override
   public List<Rule<?>> rules() {

@@ -19,6 +19,7 @@ import io.heddle.flow.Meter;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -120,6 +121,11 @@ public final class PortAnnouncements implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return List.of(FRAMES, SIZES);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
   }
 
   @Override

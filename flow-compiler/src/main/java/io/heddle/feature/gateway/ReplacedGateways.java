@@ -17,6 +17,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -67,6 +68,11 @@ public final class ReplacedGateways implements Feature {
   private static final int WAITS = FirstLive.WIDTH;
 
   private static final int FIRST_BYTE = 40;
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
 
   @Override
   public List<Rule<?>> rules() {

@@ -20,6 +20,7 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.model.net.WatchPort;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -72,6 +73,11 @@ public final class ReturningGateways implements Feature {
     var actions = new ArrayList<>(found);
     actions.add(resubmit(Stage.RETURNED));
     return actions;
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
   }
 
   @Override

@@ -27,6 +27,7 @@ import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.net.WatchPort;
 import io.heddle.pipeline.SwitchNeeds.Need;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -71,6 +72,11 @@ public final class SharedPorts implements Feature {
   /** What {@link FirstLive} does if no port is up. */
   static final Action NOBODY =
       load(Field.CHASSIS, 0, FirstLive.WIDTH, Bits.ones(FirstLive.WIDTH).low());
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
 
   @Override
   public List<Rule<?>> rules() {

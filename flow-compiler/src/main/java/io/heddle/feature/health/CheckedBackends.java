@@ -22,6 +22,7 @@ import io.heddle.flow.Table;
 import io.heddle.packet.HeaderOffsets;
 import io.heddle.pipeline.ProtocolLimit;
 import io.heddle.pipeline.ProtocolLimit.Protocol;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -127,6 +128,11 @@ public final class CheckedBackends implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return List.of(OF_SERVICES, OF_PORTS, SOURCES_OF_SERVICES, SOURCES_OF_PORTS);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

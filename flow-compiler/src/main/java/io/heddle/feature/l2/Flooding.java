@@ -18,6 +18,7 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.ReplicateBands;
 import io.heddle.model.bgp.EvpnLimits;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -41,6 +42,11 @@ import java.util.UUID;
  * from tunnels are not flooded again. VMs with {@code receive_multicast=false} get no such frames.
  */
 public final class Flooding implements Feature {
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
+  }
+
   @Override
   public List<Rule<?>> rules() {
     return List.of(

@@ -23,6 +23,7 @@ import io.heddle.model.net.AddressText;
 import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.MixedHops;
 import io.heddle.pipeline.SwitchNeeds;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -93,6 +94,11 @@ public final class ForwardingGroups implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return List.of(MACS, IPS);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -37,6 +38,11 @@ public final class KnownUnicast implements Feature {
   private static final String SECOND_TAKEN =
       "its router's second MAC address %s is taken: hosts on the kernel's datapath lose its IPv6"
           + " addresses for a moment every few seconds; give the router's port another MAC address";
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
+  }
 
   @Override
   public List<Rule<?>> rules() {

@@ -18,6 +18,7 @@ import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -111,6 +112,11 @@ public final class MacLearning implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return List.of(FUNCTION_ENDS);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

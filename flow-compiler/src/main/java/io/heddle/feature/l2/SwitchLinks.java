@@ -18,6 +18,7 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.pipeline.SwitchNeeds.Need;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -51,6 +52,11 @@ import java.util.UUID;
  * copy of a broadcast. Links that would close a loop carry nothing.
  */
 public final class SwitchLinks implements Feature {
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
+  }
+
   @Override
   public List<Rule<?>> rules() {
     return List.of(Rule.forEach(Domain.keys(Segments.ENDS), SwitchLinks::emit));

@@ -18,6 +18,7 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.LocateBands;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -31,6 +32,11 @@ import java.util.List;
  */
 public final class SwitchPipeline implements Feature {
   private static final Bits GROUP_BIT = Bits.of(0x0100_0000_0000L);
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
+  }
 
   @Override
   public List<Rule<?>> rules() {

@@ -19,6 +19,7 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.VirtualPort;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -79,6 +80,11 @@ public final class UnknownRequests implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return List.of(SWITCHES, ADDRESSES);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.heddle.flow.RouterInTables.RouterLocalBands;
 import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.SwitchNeeds.Need;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -37,6 +38,11 @@ public final class VlanTags implements Feature {
   private static final Bits TAGGED = Bits.of(0x1000);
 
   private static final List<Integer> TAG_TYPES = List.of(0x8100, 0x88a8);
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
+  }
 
   @Override
   public List<Rule<?>> rules() {

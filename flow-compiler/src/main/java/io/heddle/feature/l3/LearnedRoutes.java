@@ -20,6 +20,7 @@ import io.heddle.flow.Table;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Subnet;
 import io.heddle.pipeline.MixedHops;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -83,6 +84,11 @@ public final class LearnedRoutes implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return List.of(HOPS_IPV6, MIXED);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.RouterInTables.RouterLocalBands;
 import io.heddle.flow.Table;
 import io.heddle.model.net.Prefix;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -24,6 +25,11 @@ public final class Martians implements Feature {
   /** IPv4: this network, loopback, groups to broadcast; IPv6: unspecified, loopback, groups. */
   private static final List<String> NETWORKS =
       List.of("0.0.0.0/8", "127.0.0.0/8", "224.0.0.0/3", "::/128", "::1/128", "ff00::/8");
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
+  }
 
   @Override
   public List<Rule<?>> rules() {

@@ -17,6 +17,7 @@ import io.heddle.flow.RoutingTables.ToGatewayBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.MixedHops;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -37,6 +38,11 @@ import java.util.UUID;
  * hop.
  */
 public final class RemoteNextHops implements Feature {
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
 
   @Override
   public List<Rule<?>> rules() {

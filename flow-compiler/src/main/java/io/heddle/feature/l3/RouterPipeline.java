@@ -27,6 +27,7 @@ import io.heddle.flow.RoutingTables.ToGatewayBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.MixedHops;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -52,6 +53,11 @@ public final class RouterPipeline implements Feature {
 
   /** The TTL of the router's own packets (RFC 1700); routing decrements it once. */
   private static final int OWN_TTL = 255;
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
+  }
 
   @Override
   public List<Rule<?>> rules() {

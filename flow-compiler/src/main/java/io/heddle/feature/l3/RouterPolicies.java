@@ -13,6 +13,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Priority;
 import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.DropSamples;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.AddressSource;
 import io.heddle.plan.Conjunctions;
 import io.heddle.plan.Conjunctions.Clause;
@@ -57,6 +58,11 @@ public final class RouterPolicies implements Feature {
             CLAUSES.relations())
         .<Relation<?, ?>>flatMap(List::stream)
         .toList();
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

@@ -28,6 +28,7 @@ import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.flow.TransmissionTables.UplinkBands;
 import io.heddle.model.net.Prefix;
 import io.heddle.pipeline.SwitchNeeds.Need;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -58,6 +59,11 @@ import java.util.UUID;
  * its networks leave by it, with its MAC address as their source.
  */
 public final class RouterPorts implements Feature {
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
+  }
+
   @Override
   public List<Rule<?>> rules() {
     return List.of(

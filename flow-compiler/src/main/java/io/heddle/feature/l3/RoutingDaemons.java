@@ -1,5 +1,7 @@
 package io.heddle.feature.l3;
 
+import io.heddle.engine.Query;
+
 import static io.heddle.flow.Action.load;
 
 import com.google.common.base.Splitter;
@@ -17,6 +19,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -110,6 +113,11 @@ public final class RoutingDaemons implements Feature {
   @Override
   public List<Relation<?, ?>> exports() {
     return List.of(REQUESTING, DAEMONS, IN_DOMAINS);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return new Coverage.Doubted(new Bypasses());
   }
 
   @Override
@@ -235,5 +243,17 @@ public final class RoutingDaemons implements Feature {
         .and(Field.IP_TTL, 255)
         .and(Field.ICMPV6_TYPE, type)
         .and(Field.ICMPV6_CODE, 0);
+  }
+
+
+  private record Bypasses() implements Query<List<Coverage.Doubt>> {
+    @Override
+    public List<Coverage.Doubt> answer(Reads network) {
+var verb = "gets packets for a router (" + PORT + ")";
+return network.all(LogicalRouterPort.class).stream()
+.filter(uuid -> row(uuid, network).containsOptions(PORT))
+.flatMap(uuid -> redirect(uuid, network).stream())
+.map(to -> new Coverage.Doubt(Coverage.Bypass.RECEIVER, to.daemon().uuid(), verb)).toList();
+    }
   }
 }

@@ -13,6 +13,7 @@ import io.heddle.flow.Register;
 import io.heddle.flow.RoutingTables.RouteBands;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.DropSamples;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -42,6 +43,11 @@ public final class StaticRoutes implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return List.of(Routes.MIXED);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

@@ -30,6 +30,7 @@ import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.MixedHops;
 import io.heddle.pipeline.SwitchNeeds;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -167,6 +168,11 @@ public final class SymmetricReplies implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return List.of(RANGES, PORTS);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

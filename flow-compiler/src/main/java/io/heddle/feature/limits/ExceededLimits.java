@@ -12,6 +12,7 @@ import io.heddle.feature.limits.RouterPaths.TooLongAtRouter;
 import io.heddle.feature.limits.RouterPaths.TooLongAtSwitch;
 import io.heddle.feature.limits.RouterPaths.TooManyChecksAt;
 import io.heddle.model.problem.Impact;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.topology.Routing.RouterName;
@@ -40,6 +41,11 @@ public final class ExceededLimits implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return RouterPaths.RELATIONS;
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
   }
 
   @Override

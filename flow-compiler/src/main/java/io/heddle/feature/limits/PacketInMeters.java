@@ -13,6 +13,7 @@ import io.heddle.flow.Meter;
 import io.heddle.flow.Priority;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Table;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -39,6 +40,11 @@ public final class PacketInMeters implements Feature {
   private static final Bits ERRORS_SHARED_BY = Bits.of(0xf);
 
   private static final List<Punt> SEARCHES = List.of(Punt.RESOLVE_IPV4, Punt.RESOLVE_IPV6);
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
 
   @Override
   public List<Rule<?>> rules() {

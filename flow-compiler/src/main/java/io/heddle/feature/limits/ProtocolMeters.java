@@ -17,6 +17,7 @@ import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.MeterRows;
 import io.heddle.pipeline.ProtocolLimit;
 import io.heddle.pipeline.ProtocolLimit.Protocol;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -58,6 +59,11 @@ public final class ProtocolMeters implements Feature {
   @Override
   public List<Relation<?, ?>> exports() {
     return ProtocolLimit.RELATIONS;
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
   }
 
   @Override

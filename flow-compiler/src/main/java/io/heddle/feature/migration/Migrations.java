@@ -14,6 +14,7 @@ import io.heddle.flow.Table;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.Impact;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -54,6 +55,11 @@ public final class Migrations implements Feature {
               Match.of(Field.ETH_TYPE, 0x86dd).and(Field.IP_PROTO, 58).and(Field.ICMPV6_TYPE, 136));
 
   private static final List<String> ALL = List.of("rarp", "garp", "na");
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
+  }
 
   @Override
   public List<Rule<?>> rules() {

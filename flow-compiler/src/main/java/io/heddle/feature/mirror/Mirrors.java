@@ -1,5 +1,7 @@
 package io.heddle.feature.mirror;
 
+import io.heddle.engine.Query;
+
 import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.resubmit;
 
@@ -19,6 +21,7 @@ import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.SwitchNeeds;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -70,6 +73,11 @@ public final class Mirrors implements Feature {
   @Override
   public List<Relation<?, ?>> exports() {
     return Mirroring.RELATIONS;
+  }
+
+  @Override
+  public Coverage coverage() {
+    return new Coverage.Doubted(new Bypasses());
   }
 
   @Override
@@ -233,5 +241,17 @@ public final class Mirrors implements Feature {
           "it has " + most + " mirrors, of which " + MirrorLimits.PER_PORT + " work; remove some");
     }
     faults.forEach(fault -> out.problem(Impact.DEGRADED, "LogicalSwitchPort", port.name(), fault));
+  }
+
+
+  private record Bypasses() implements Query<List<Coverage.Doubt>> {
+    @Override
+    public List<Coverage.Doubt> answer(Reads network) {
+return network.all(Mirror.class).stream()
+.flatMap(uuid -> network.get(Mirror.class, uuid).stream())
+.filter(mirror -> mirror.getType().equals("lport"))
+.flatMap(mirror -> network.index(LogicalSwitchPort.class, "name", mirror.getSink()).stream())
+.map(port -> new Coverage.Doubt(Coverage.Bypass.RECEIVER, port, "gets packets for other ports")).toList();
+    }
   }
 }

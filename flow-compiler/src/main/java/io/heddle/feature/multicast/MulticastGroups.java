@@ -14,6 +14,7 @@ import io.heddle.flow.IpAddress;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -31,6 +32,11 @@ public final class MulticastGroups implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return Audiences.RELATIONS;
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
   }
 
   @Override

@@ -20,6 +20,7 @@ import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.LocateBands;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -48,6 +49,11 @@ public final class MulticastRelay implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return Relays.RELATIONS;
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
   }
 
   @Override

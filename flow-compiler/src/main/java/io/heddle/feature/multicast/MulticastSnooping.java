@@ -23,6 +23,7 @@ import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.PortShare;
 import io.heddle.pipeline.ProtocolLimit;
 import io.heddle.pipeline.ProtocolLimit.Protocol;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -59,6 +60,11 @@ public final class MulticastSnooping implements Feature {
   private static final Priority OTHER_GROUPS = LookupBands.SPECIAL_GROUPS;
 
   private static final Bits GROUP_BIT = Bits.of(0x0100_0000_0000L);
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
 
   @Override
   public List<Rule<?>> rules() {

@@ -19,6 +19,7 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.RemoteOutBands;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -52,6 +53,11 @@ public final class RemoteGroups implements Feature {
   private static final Bits GROUP = Bits.of(PortAddresses.GROUP);
   private static final Match TO_GROUPS = Match.ALL.and(Field.ETH_DST, GROUP, GROUP);
   private static final Match ANY_KEY = TO_GROUPS.and(Field.OUTPORT, Bits.of(FIRST), Bits.of(FIRST));
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
 
   @Override
   public List<Rule<?>> rules() {

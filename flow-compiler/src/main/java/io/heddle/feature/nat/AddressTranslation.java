@@ -32,6 +32,7 @@ import io.heddle.flow.RouterInTables.RouterNatBands;
 import io.heddle.flow.RoutingTables.GatewayBands;
 import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -91,6 +92,11 @@ public final class AddressTranslation implements Feature {
   @Override
   public List<Relation<?, ?>> exports() {
     return Relation.all(Translations.RELATIONS, GatewayConnections.RELATIONS);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

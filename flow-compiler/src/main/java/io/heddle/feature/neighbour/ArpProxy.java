@@ -17,6 +17,7 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -161,6 +162,11 @@ public final class ArpProxy implements Feature {
   @Override
   public List<Relation<?, ?>> exports() {
     return List.of(NETWORKS, MACS, LENGTHS);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

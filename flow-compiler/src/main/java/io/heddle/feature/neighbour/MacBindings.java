@@ -26,6 +26,7 @@ import io.heddle.pipeline.MixedHops;
 import io.heddle.pipeline.ProtocolLimit;
 import io.heddle.pipeline.ProtocolLimit.Protocol;
 import io.heddle.pipeline.SwitchNeeds;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -59,6 +60,11 @@ public final class MacBindings implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return NeighbourMacs.RELATIONS;
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Priority;
 import io.heddle.flow.Table;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -47,6 +48,11 @@ public final class NeighbourAnswers implements Feature {
 
   private static final int ICMPV6 = 58;
   private static final int ADVERTISEMENT = 136;
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
+  }
 
   @Override
   public List<Rule<?>> rules() {

@@ -17,6 +17,7 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.MixedHops;
 import io.heddle.pipeline.SwitchNeeds;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.topology.Addressing;
@@ -50,6 +51,11 @@ import java.util.stream.Stream;
  * of routers, including those of routers in linked switches.
  */
 public final class Neighbours implements Feature {
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
+  }
 
   @Override
   public List<Rule<?>> rules() {

@@ -21,6 +21,7 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -86,6 +87,11 @@ public final class Solicitations implements Feature {
           Stream.concat(
                   advertising(toAsker()).stream(), Stream.of(TO_COMPLETE, resubmit(Stage.CONTROL)))
               .toList());
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
+  }
 
   @Override
   public List<Rule<?>> rules() {

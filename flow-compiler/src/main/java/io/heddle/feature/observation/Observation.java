@@ -14,6 +14,7 @@ import io.heddle.model.observation.Mark;
 import io.heddle.model.observation.ObservationOptions;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.schema.DerivedIndexes;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -83,6 +84,11 @@ public final class Observation implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return List.of(SWITCHES, ROUTERS);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
   }
 
   @Override

@@ -23,6 +23,7 @@ import io.heddle.flow.TransmissionTables.UplinkBands;
 import io.heddle.model.ProviderPort;
 import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.SwitchNeeds.Need;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -58,6 +59,11 @@ public final class ProviderNetworks implements Feature {
 
   private static final String NO_TAG_TYPE =
       "options:ethtype is neither 802.1q nor 802.1ad, so it is 802.1q; set one of them";
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
+  }
 
   @Override
   public List<Rule<?>> rules() {

@@ -23,6 +23,7 @@ import io.heddle.flow.RoutingTables.NeighbourBands;
 import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.SwitchNeeds;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -45,6 +46,11 @@ import java.util.List;
 public final class ProxyReplies implements Feature {
   /** Networks that lie in more networks than this have the same priority for routers. */
   private static final int NESTING = 15;
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
+  }
 
   @Override
   public List<Rule<?>> rules() {

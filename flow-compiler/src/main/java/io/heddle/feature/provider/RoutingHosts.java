@@ -35,6 +35,7 @@ import io.heddle.model.net.ChassisMacs;
 import io.heddle.model.net.ChassisMacs.Block;
 import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.SwitchNeeds.Need;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -78,6 +79,11 @@ public final class RoutingHosts implements Feature {
 
   /** Router advertisement, neighbour solicitation and advertisement (RFC 4861 section 4). */
   private static final List<Integer> DISCOVERY = List.of(134, 135, 136);
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
+  }
 
   @Override
   public List<Rule<?>> rules() {

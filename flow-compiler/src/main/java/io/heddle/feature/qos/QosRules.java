@@ -12,6 +12,7 @@ import io.heddle.feature.qos.QosPackets.PacketsOf;
 import io.heddle.flow.Action;
 import io.heddle.flow.Flow;
 import io.heddle.model.problem.Impact;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.AddressSource;
 import io.heddle.plan.Conjunctions;
 import io.heddle.plan.Conjunctions.Clause;
@@ -52,6 +53,11 @@ public final class QosRules implements Feature {
   @Override
   public List<Relation<?, ?>> exports() {
     return List.of(QosNeeds.OF_SWITCHES);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.model.PortQueue;
 import io.heddle.model.problem.Impact;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -37,6 +38,11 @@ public final class Queues implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return List.of(QUEUED_PORTS);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

@@ -16,6 +16,7 @@ import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.PortShare;
 import io.heddle.pipeline.ProtocolLimit;
 import io.heddle.pipeline.ProtocolLimit.Protocol;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -56,6 +57,11 @@ public final class RouterAdvertisements implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return AdvertisementQueries.RELATIONS;
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

@@ -24,6 +24,7 @@ import io.heddle.flow.Table;
 import io.heddle.model.RemoteChassis;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.pipeline.SwitchNeeds;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -60,6 +61,11 @@ public final class FromRemoteHosts implements Feature {
       List.of(
           new IpAddress(Family.IPV4, Bits.of(0x7f00_0001L)),
           new IpAddress(Family.IPV6, Bits.of(1)));
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
+  }
 
   @Override
   public List<Rule<?>> rules() {

@@ -5,6 +5,7 @@ import io.heddle.engine.Reads;
 import io.heddle.feature.fabric.Tunnels;
 import io.heddle.feature.gateway.TunnelSessions;
 import io.heddle.flow.Flow;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -24,6 +25,11 @@ import java.util.UUID;
  * stand above those that all hosts share.
  */
 public final class KeptTunnels implements Feature {
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
+
   @Override
   public List<Rule<?>> rules() {
     return List.of(Rule.forEach(Domain.rows(KeptNumbers.class), KeptTunnels::emit));

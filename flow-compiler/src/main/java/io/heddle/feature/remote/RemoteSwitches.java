@@ -14,6 +14,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.RoutingTables.LocateNetworkBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -72,6 +73,11 @@ public final class RemoteSwitches implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return List.of(SWITCHES, REMOTE_PORTS);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

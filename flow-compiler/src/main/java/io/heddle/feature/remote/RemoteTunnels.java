@@ -22,6 +22,7 @@ import io.heddle.flow.TransmissionTables.TunnelOutBands;
 import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.problem.Impact;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -52,6 +53,11 @@ public final class RemoteTunnels implements Feature {
   private static final String NO_GENEVE =
       "speaks OVN's dialect but has no Geneve tunnel address, so no host reaches it; add an Encap"
           + " of type geneve";
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
+  }
 
   @Override
   public List<Rule<?>> rules() {

@@ -23,6 +23,7 @@ import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.RemoteOutBands;
 import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.pipeline.SwitchNeeds.Need;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -115,6 +116,11 @@ public final class ToRemoteGateways implements Feature {
   @Override
   public List<Relation<?, ?>> exports() {
     return EXPORTS;
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

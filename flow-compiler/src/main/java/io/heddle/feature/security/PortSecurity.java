@@ -16,6 +16,7 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.pipeline.DropSamples;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
@@ -80,6 +81,11 @@ public final class PortSecurity implements Feature {
   @Override
   public List<Relation<?, ?>> exports() {
     return List.of(SecuredPorts.SECURED_PORTS, SecuredPorts.SECURED_IN);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Table;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -34,6 +35,11 @@ public final class Senders implements Feature {
   private static final Bits ALL_BUT_LAST_BYTE = Bits.of(0xffff_ffff_ff00L);
   private static final Bits GROUP = Bits.of(PortAddresses.GROUP);
   private static final Bits TAGGED = Bits.of(0x1000);
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
 
   @Override
   public List<Rule<?>> rules() {

@@ -16,6 +16,7 @@ import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Table;
 import io.heddle.model.VirtualPort;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
@@ -76,6 +77,11 @@ public final class VirtualAddresses implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return List.of(VIRTUAL_ENDS, SHARED_ADDRESSES);
+  }
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.MODELLED;
   }
 
   @Override
