@@ -3,6 +3,7 @@ package io.heddle.plan;
 import io.heddle.engine.Query;
 import java.util.List;
 import java.util.UUID;
+
 /**
  * How the proofs of guards account for a feature. They rest on a model of the flows in {@code
  * reach.network}, so a way that the model lacks would let a false guard hold.
@@ -17,7 +18,10 @@ public sealed interface Coverage {
    */
   Coverage NO_WAY = Plain.NO_WAY;
 
-  enum Plain implements Coverage { MODELLED, NO_WAY }
+  enum Plain implements Coverage {
+    MODELLED,
+    NO_WAY
+  }
 
   /**
    * The feature opens ways that the model lacks. No guard against access holds where they may lead.

@@ -7,23 +7,18 @@ import io.heddle.engine.Reads;
 import io.heddle.model.state.Snapshot;
 import io.heddle.reach.network.AccessModel;
 import io.heddle.reach.network.AnalysisLimits;
-import io.heddle.reach.network.ArpExchange;
-import io.heddle.reach.network.Condition;
 import io.heddle.reach.network.Crossing;
 import io.heddle.reach.network.Direction;
 import io.heddle.reach.network.Mode;
 import io.heddle.reach.network.Packets;
-import io.heddle.reach.network.Part;
 import io.heddle.reach.network.Party;
 import io.heddle.reach.network.PortClass;
 import io.heddle.reach.network.SenderWalk;
 import io.heddle.reach.network.SenderWalk.Departures;
 import io.heddle.reach.network.SwitchModel;
-import io.heddle.reach.network.SwitchRules;
 import io.heddle.reach.network.SwitchWalk.WaysOf;
 import io.heddle.reach.network.Walk;
 import io.heddle.reach.sets.Estimate;
-import io.heddle.reach.sets.HeaderField;
 import io.heddle.reach.sets.PacketSet;
 import io.heddle.reach.sets.PacketSpace;
 import io.heddle.v1.AccessChange;
@@ -35,14 +30,10 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Finds the access that a change opens and closes. It compares only the pairs of parties between

@@ -15,6 +15,7 @@ import io.heddle.v1.AccessReport;
 import io.heddle.v1.Guard;
 import io.heddle.v1.GuardResult;
 import io.heddle.v1.GuardResult.Verdict;
+import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.UnusedAcl;
 import io.heddle.v1.Verification;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -139,6 +141,30 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
                   unused.filter(all -> all.size() <= AnalysisLimits.UNUSED_ACLS).isEmpty())
               .build();
         });
+  }
+
+  /**
+   * Adds the first switches of a snapshot to the model for plans.
+   *
+   * @return whether there are more
+   */
+  CompletableFuture<Boolean> prepare(Snapshot snapshot, int switches) {
+    var all = new TreeSet<>(snapshot.rows(LogicalSwitch.class).keySet());
+    return readers.later(
+        () ->
+            !all.isEmpty()
+                && readers.answer(
+                    Purpose.PREPARED,
+                    now -> {
+                      all.stream()
+                          .limit(switches)
+                          .forEach(in -> now.ask(snapshot, new Profile.Prepared(in)));
+                      if (switches >= all.size()) {
+                        now.ask(snapshot, new Profile.Of());
+                      }
+                      return switches < all.size();
+                    },
+                    why -> false));
   }
 
   private Optional<Results> known(Snapshot snapshot) {
@@ -270,6 +296,11 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
   /** Number of queries that the present model of the checks has run, a measure of work. */
   long queriesRun() {
     return checks.queriesRun();
+  }
+
+  /** The same for plans. */
+  long queriesOfPlans() {
+    return readers.queriesRun();
   }
 
   /** Questions that were asked already still get their answers. */

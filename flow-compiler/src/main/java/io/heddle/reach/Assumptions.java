@@ -10,6 +10,7 @@ import io.heddle.reach.network.Walk;
 import io.heddle.topology.PortVlans;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** What a claim that holds takes for granted, because no row shows it. */
 record Assumptions(Claim claim) implements Query<List<String>> {
@@ -22,6 +23,13 @@ record Assumptions(Claim claim) implements Query<List<String>> {
     var all = new ArrayList<String>();
     if (leadsOut(claim.from(), network) && leadsOut(claim.to(), network)) {
       all.add("no machine outside forwards the packets");
+    }
+    if (Stream.of(claim.from(), claim.to())
+        .anyMatch(end -> end instanceof Party.Pods && end.switches(network).isEmpty())) {
+      all.add("the namespace and the labels are right, although no pod has them");
+    }
+    if (claim.relay() == Claim.Relay.SENDER) {
+      all.add("nodes keep the source addresses of clients");
     }
     if (!claim.forges()) {
       all.add("senders use only their own addresses");
@@ -52,7 +60,9 @@ record Assumptions(Claim claim) implements Query<List<String>> {
     if (switches.stream().anyMatch(in -> network.ask(new SwitchModel.Of(in)).resolves())) {
       all.add("DNS queries are for names that no switch answers itself");
     }
-    if (!Obligations.outside(claim.from(), network).isEmpty()
+    if (claim.relay() == Claim.Relay.RECEIVER) {
+      all.add("nodes forward the packets of pods");
+    } else if (!Obligations.outside(claim.from(), network).isEmpty()
         || !Obligations.outside(claim.to(), network).isEmpty()) {
       all.add("the physical network routes its own subnets and those that BGP announces");
     }

@@ -1,16 +1,12 @@
 package io.heddle.reach;
 
-import java.util.Comparator;
-import java.util.ArrayList;
-import io.heddle.plan.Coverage;
-import io.heddle.feature.Features;
-
-import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
+import io.heddle.feature.Features;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.model.RemoteChassis;
 import io.heddle.model.VirtualPort;
+import io.heddle.plan.Coverage;
 import io.heddle.reach.network.Cause;
 import io.heddle.reach.network.Cause.Role;
 import io.heddle.reach.network.Packets;
@@ -21,18 +17,14 @@ import io.heddle.reach.network.SwitchModel;
 import io.heddle.reach.network.SwitchRules;
 import io.heddle.reach.network.Walk;
 import io.heddle.reach.sets.HeaderField;
-import io.heddle.topology.EvpnSwitches;
 import io.heddle.topology.Nodes;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
-import io.heddle.v1.Mirror;
-import io.heddle.v1.NetworkFunction;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The ends of a claim that the analysis does not cover, so that it cannot hold. */
@@ -41,12 +33,10 @@ record Caveats(Claim claim) implements Query<Optional<Cause>> {
   public Optional<Cause> answer(Reads network) {
     return indirect(network)
         .or(() -> remote(network))
-        .or(() -> claim.always() ? unaddressed(network) : bypassed(network))
-        ;
+        .or(() -> claim.always() ? unaddressed(network) : bypassed(network));
   }
 
-  
-private static boolean hasOutside(Party party) {
+  private static boolean hasOutside(Party party) {
     return party.equals(new Party.Outside())
         || (party instanceof Party.Others others && !hasOutside(others.excluded()));
   }
@@ -127,10 +117,14 @@ private static boolean hasOutside(Party party) {
     return network.ask(new Declared()).stream()
         .filter(doubt -> concerns(doubt, network))
         .min(Comparator.comparing(Coverage.Doubt::row))
-        .map(doubt -> {
-          var row = doubt.bypass() == Coverage.Bypass.EXIT ? Cause.row(LogicalSwitch.class, doubt.row()) : Cause.row(LogicalSwitchPort.class, doubt.row());
-          return Cause.of(Role.DOUBTS, row, doubt.verb(), network);
-        });
+        .map(
+            doubt -> {
+              var row =
+                  doubt.bypass() == Coverage.Bypass.EXIT
+                      ? Cause.row(LogicalSwitch.class, doubt.row())
+                      : Cause.row(LogicalSwitchPort.class, doubt.row());
+              return Cause.of(Role.DOUBTS, row, doubt.verb(), network);
+            });
   }
 
   private boolean concerns(Coverage.Doubt doubt, Reads network) {
@@ -158,7 +152,7 @@ private static boolean hasOutside(Party party) {
     }
   }
 
-/** A claim about all packets says nothing about a port that has none. */
+  /** A claim about all packets says nothing about a port that has none. */
   private Optional<Cause> unaddressed(Reads network) {
     var space = Packets.space(network);
     var wanted = network.ask(new Claim.Wanted(claim)).possible();
@@ -187,6 +181,7 @@ private static boolean hasOutside(Party party) {
             .filter(
                 port ->
                     claim.via().isEmpty()
+                        && claim.relay() == Claim.Relay.NONE
                         && port.ips().stream()
                             .noneMatch(ip -> reached.has(HeaderField.DESTINATION, ip)));
     return doubt(

@@ -63,11 +63,13 @@ final class ChangeScope {
   private final Set<UUID> answering = new HashSet<>();
 
   private boolean rerouted;
+  private PacketSet published;
 
   ChangeScope(Profile before, Profile after, PacketSpace space) {
     this.before = before;
     this.after = after;
     this.space = space;
+    this.published = space.none();
     findParties();
     var destinations = new ArrayList<PacketSet>();
     var near = new HashSet<UUID>();
@@ -85,6 +87,9 @@ final class ChangeScope {
         both.forEach(router -> near.addAll(router.switches()));
         rerouted = true;
         if (both.size() == 2) {
+          for (var table : both.get(1).destinations()) {
+            published = published.or(table.targets());
+          }
           var sources = difference(both.get(0).waysBack(), both.get(1).waysBack(), space);
           translated.addAll(
               having(linkedWith(both), HeaderField.SOURCE, sources.only(HeaderField.SOURCE)));
@@ -112,7 +117,17 @@ final class ChangeScope {
             .toList();
   }
 
-  /** The party outside, unless its ports change. */
+  /** The parties in the switches of a party to which routers translate destinations. */
+  Set<Party> published(Party party) {
+    var near =
+        byParty.get(party).stream()
+            .map(one -> one.of().logicalSwitch())
+            .distinct()
+            .flatMap(in -> bySwitch.get(in).stream());
+    return having(near.toList(), HeaderField.DESTINATION, published);
+  }
+
+  /** The parties outside. */
   List<Party> outside() {
     return byParty.keySet().stream().filter(this::isOutside).toList();
   }

@@ -35,7 +35,20 @@ import java.util.UUID;
  * @param via their destinations, if they are restricted
  */
 record Claim(
-    Party from, Party to, boolean always, boolean forges, String match, List<IpAddress> via) {
+    Party from,
+    Party to,
+    boolean always,
+    boolean forges,
+    String match,
+    List<IpAddress> via,
+    Relay relay) {
+  /** The end that stands for the outside, because it forwards the packets of addresses there. */
+  enum Relay {
+    NONE,
+    SENDER,
+    RECEIVER
+  }
+
   /**
    * A packet that contradicts a claim.
    *
@@ -70,7 +83,7 @@ record Claim(
   }
 
   Claim between(Party senders, Party receivers, List<IpAddress> destinations) {
-    return new Claim(senders, receivers, always, forges, match, destinations);
+    return new Claim(senders, receivers, always, forges, match, destinations, relay);
   }
 
   private Optional<Finding> findWhole(Reads network) {
@@ -78,7 +91,7 @@ record Claim(
     from.switches(network).forEach(in -> network.ask(new Suspects(this, in)));
     var found = search(network);
     return forges && found.filter(Finding::certain).isPresent()
-        ? new Claim(from, to, always, false, match, via)
+        ? new Claim(from, to, always, false, match, via, relay)
             .search(network)
             .filter(Finding::certain)
             .or(() -> found)
@@ -111,6 +124,10 @@ record Claim(
           MatchSets.anywhere(network)
               .of(expression)
               .and(claim.always() ? packets.conversations : packets.covered);
+      if (claim.relay() != Relay.NONE) {
+        var field = claim.relay() == Relay.SENDER ? HeaderField.SOURCE : HeaderField.DESTINATION;
+        wanted = wanted.and(network.ask(new PartAddresses.Outside(field)));
+      }
       if (!claim.via().isEmpty()) {
         return wanted.and(packets.space.addresses(HeaderField.DESTINATION, claim.via()));
       }
@@ -123,8 +140,13 @@ record Claim(
               claim.to().parts(network).stream()
                   .map(
                       part ->
-                          part.of().type().isOutside()
-                              ? network.ask(new PartAddresses.Outside(HeaderField.DESTINATION))
+                          part.of().type().isOutside() || claim.relay() == Relay.RECEIVER
+                              ? network
+                                  .ask(new PartAddresses.Outside(HeaderField.DESTINATION))
+                                  .minus(
+                                      network
+                                          .ask(new Obligations.Translated())
+                                          .only(HeaderField.DESTINATION))
                               : network
                                   .ask(new PartAddresses.Received(part, Mode.CONVERSATION, true))
                                   .own())

@@ -2,6 +2,7 @@ package io.heddle.reach;
 
 import com.google.protobuf.Message;
 import io.heddle.engine.Reads;
+import io.heddle.model.KubernetesMarks;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.Uuids;
 import io.heddle.reach.network.Cause;
@@ -9,6 +10,7 @@ import io.heddle.reach.network.MatchSets;
 import io.heddle.reach.network.Packets;
 import io.heddle.reach.network.Party;
 import io.heddle.reach.network.PortClass;
+import io.heddle.reach.network.Walk;
 import io.heddle.v1.Guard;
 import io.heddle.v1.GuardResult;
 import io.heddle.v1.LogicalRouter;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** Reads the row of a guard, and states it in words. */
 final class GuardText {
@@ -98,16 +101,59 @@ final class GuardText {
             .map(Prefix::of)
             .map(prefix -> Packets.subnet(prefix).ip())
             .toList();
-    var claim =
-        always
-            ? new Claim(withoutLocal(from), withoutLocal(to), true, false, match, via)
-            : new Claim(from, to, false, forges, match, via);
     if (always) {
-      requirePackets(guard, claim, network);
+      var claim =
+          new Claim(
+              withoutLocal(from), withoutLocal(to), true, false, match, via, Claim.Relay.NONE);
+      var used =
+          throughNodes(claim, network)
+              .filter(one -> one.relay() == Claim.Relay.RECEIVER)
+              .findFirst()
+              .orElse(claim);
+      requirePackets(guard, used, network);
+      return List.of(used);
     }
-    return guard.getRule().equals("isolated")
-        ? List.of(claim, new Claim(to, from, false, forges, match, via))
-        : List.of(claim);
+    var claim = new Claim(from, to, false, forges, match, via, Claim.Relay.NONE);
+    return (guard.getRule().equals("isolated")
+            ? Stream.of(claim, claim.between(to, from, via))
+            : Stream.of(claim))
+        .flatMap(one -> Stream.concat(throughNodes(one, network), Stream.of(one)))
+        .toList();
+  }
+
+  /** The same claim for the nodes of Kubernetes, by which pods and the outside reach each other. */
+  private static Stream<Claim> throughNodes(Claim claim, Reads network) {
+    boolean sends = claim.from().equals(new Party.Outside());
+    if (sends == claim.to().equals(new Party.Outside())) {
+      return Stream.empty();
+    }
+    var inside = sends ? claim.to() : claim.from();
+    return network.index(PortGroup.class, "name", KubernetesMarks.NODES).stream()
+        .map(Party.Group::new)
+        .filter(
+            nodes ->
+                nodes.switches(network).stream()
+                    .limit(1)
+                    .anyMatch(in -> Walk.isLinked(inside, in, network)))
+        .map(
+            nodes ->
+                sends
+                    ? new Claim(
+                        nodes,
+                        inside,
+                        claim.always(),
+                        true,
+                        claim.match(),
+                        claim.via(),
+                        Claim.Relay.SENDER)
+                    : new Claim(
+                        inside,
+                        nodes,
+                        claim.always(),
+                        claim.forges(),
+                        claim.match(),
+                        claim.via(),
+                        Claim.Relay.RECEIVER));
   }
 
   /** A local port is never reached for certain, and each of Neutron's switches has one. */
@@ -149,14 +195,37 @@ final class GuardText {
       case "switch:" ->
           new Party.InSwitch(named(LogicalSwitch.class, name, selector, network), false);
       case "router:" -> new Party.BehindRouter(named(LogicalRouter.class, name, selector, network));
+      case "pods:" -> pods("", name, selector);
+      case "namespace:" -> namespace(name.split(":", 2), selector);
       case "outside:" -> physical(name, network);
       case "port:" ->
           port(named(LogicalSwitchPort.class, name, selector, network), selector, network);
       default ->
           throw new UnusableException(
               field
-                  + " is not group:NAME, switch:NAME, router:NAME, port:NAME, outside, outside:NETWORK or any; set one of them");
+                  + " is not group:NAME, switch:NAME, router:NAME, port:NAME, namespace:NAME, pods:LABELS,"
+                  + " outside, outside:NETWORK or any; set one of them");
     };
+  }
+
+  private static Party namespace(String[] parts, String selector) throws UnusableException {
+    if (!parts[0].matches("[a-z0-9-]+")) {
+      throw new UnusableException(
+          words(selector) + " names no namespace; write namespace:NAME or namespace:NAME:LABELS");
+    }
+    return pods(parts[0], parts.length > 1 ? parts[1] : "", selector);
+  }
+
+  private static Party pods(String namespace, String labels, String selector)
+      throws UnusableException {
+    return new Party.Pods(
+        namespace,
+        LabelSelector.parse(labels)
+            .orElseThrow(
+                () ->
+                    new UnusableException(
+                        words(selector)
+                            + " has no valid selector; write one as for kubectl, such as app=web,tier!=db")));
   }
 
   private static Party physical(String name, Reads network) throws UnusableException {

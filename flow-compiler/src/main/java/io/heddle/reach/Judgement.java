@@ -107,10 +107,11 @@ record Judgement(GuardResult result, Optional<Finding> finding, List<Cause> trai
     var receiver = receiver(finding, passage, network);
     var sender = Part.all(PortClass.of(finding.sender(), network)).one(finding.sender());
     boolean forged =
-        !network
-            .ask(new PartAddresses.Sent(sender, finding.claim().mode(), false))
-            .own()
-            .overlaps(Packets.space(network).of(packet));
+        finding.claim().relay() != Claim.Relay.SENDER
+            && !network
+                .ask(new PartAddresses.Sent(sender, finding.claim().mode(), false))
+                .own()
+                .overlaps(Packets.space(network).of(packet));
     var unexplained =
         finding.certain()
             ? "no switch or router leads it there"

@@ -1,6 +1,5 @@
 package io.heddle.reach;
 
-import io.heddle.reach.network.PhysicalSegment.KnownOutside;
 import com.google.common.collect.HashMultiset;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
@@ -9,6 +8,7 @@ import io.heddle.reach.network.NatRewrites;
 import io.heddle.reach.network.Packets;
 import io.heddle.reach.network.Part;
 import io.heddle.reach.network.Party;
+import io.heddle.reach.network.PhysicalSegment.KnownOutside;
 import io.heddle.reach.network.SwitchModel;
 import io.heddle.reach.network.Walk;
 import io.heddle.reach.sets.HeaderField;
@@ -75,7 +75,7 @@ record Obligations(Claim claim) implements Query<List<Claim>> {
   }
 
   /** The packets for which any switch or router may change the destination. */
-  private record Translated() implements Query<PacketSet> {
+  record Translated() implements Query<PacketSet> {
     @Override
     public PacketSet answer(Reads network) {
       var sets = new LinkedHashSet<PacketSet>();

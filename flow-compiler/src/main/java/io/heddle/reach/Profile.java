@@ -1,6 +1,5 @@
 package io.heddle.reach;
 
-import io.heddle.reach.network.PhysicalSegment.KnownOutside;
 import com.google.common.collect.Maps;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
@@ -10,6 +9,7 @@ import io.heddle.flow.IpAddress;
 import io.heddle.reach.network.AclRules;
 import io.heddle.reach.network.AclRules.Owned;
 import io.heddle.reach.network.AclRules.Rule;
+import io.heddle.reach.network.Crossing;
 import io.heddle.reach.network.Direction;
 import io.heddle.reach.network.HostRoutes;
 import io.heddle.reach.network.Mode;
@@ -19,6 +19,7 @@ import io.heddle.reach.network.Packets;
 import io.heddle.reach.network.Part;
 import io.heddle.reach.network.PartAddresses;
 import io.heddle.reach.network.Party;
+import io.heddle.reach.network.PhysicalSegment.KnownOutside;
 import io.heddle.reach.network.PortClass;
 import io.heddle.reach.network.PortEnd;
 import io.heddle.reach.network.Rewrites;
@@ -116,6 +117,25 @@ record Profile(
           Maps.toMap(owners, owned -> network.ask(new RulesProfile(owned))),
           network.ask(new PartAddresses.Outside(HeaderField.SOURCE)),
           network.ask(new PartAddresses.Outside(HeaderField.DESTINATION)));
+    }
+  }
+
+  /** Asks what plans need to know about a switch, whatever the change is. */
+  record Prepared(UUID uuid) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      if (network.row(LogicalSwitch.class, uuid).isEmpty()) {
+        return false;
+      }
+      var crossing = new Crossing(uuid, network);
+      var links = network.ask(new SwitchModel.Of(uuid)).links();
+      network.ask(
+          new SenderWalk.Departures(new Party.InSwitch(uuid, false), uuid, Mode.USUAL_WAY, false));
+      for (var ports : network.ask(new SwitchProfile(uuid)).members().keySet()) {
+        network.ask(new PartAddresses.Received(Part.all(ports), Mode.USUAL_WAY, true));
+        links.stream().limit(1).forEach(link -> crossing.leaving(link.port(), ports));
+      }
+      return true;
     }
   }
 

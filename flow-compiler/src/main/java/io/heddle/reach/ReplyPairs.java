@@ -1,55 +1,34 @@
 package io.heddle.reach;
 
-import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.heddle.engine.Reads;
-import io.heddle.model.state.Snapshot;
-import io.heddle.reach.network.AccessModel;
-import io.heddle.reach.network.AnalysisLimits;
+import io.heddle.reach.AccessDifference.Ends;
+import io.heddle.reach.AccessDifference.Halves;
 import io.heddle.reach.network.ArpExchange;
 import io.heddle.reach.network.Condition;
-import io.heddle.reach.network.Crossing;
-import io.heddle.reach.network.Direction;
-import io.heddle.reach.network.Mode;
-import io.heddle.reach.network.Packets;
 import io.heddle.reach.network.Part;
 import io.heddle.reach.network.Party;
 import io.heddle.reach.network.PortClass;
-import io.heddle.reach.network.SenderWalk;
-import io.heddle.reach.network.SenderWalk.Departures;
-import io.heddle.reach.network.SwitchModel;
 import io.heddle.reach.network.SwitchRules;
-import io.heddle.reach.network.SwitchWalk.WaysOf;
-import io.heddle.reach.network.Walk;
 import io.heddle.reach.sets.Estimate;
 import io.heddle.reach.sets.HeaderField;
-import io.heddle.reach.sets.PacketSet;
 import io.heddle.reach.sets.PacketSpace;
-import io.heddle.v1.AccessChange;
-import io.heddle.v1.AccessReport;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.UUID;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import io.heddle.reach.AccessDifference.Ends;
-import io.heddle.reach.AccessDifference.Halves;
+
 /** Finds the parties between which a change may affect replies and ARP. */
 final class ReplyPairs {
-private ReplyPairs() {}
+  private ReplyPairs() {}
 
-/**
+  /**
    * The pairs whose replies may fare differently. Most are among those whose first packets do, in
    * one direction or the other.
    */
@@ -57,6 +36,8 @@ private ReplyPairs() {}
       List<Ends> pairs, ChangeScope scope, Halves earlier, Halves later, PacketSpace space) {
     var all = new LinkedHashSet<Ends>();
     for (var party : scope.translated) {
+      // Without SNAT, a neighbour replies past the router that has translated its address.
+      scope.published(party).forEach(neighbour -> all.add(new Ends(party, neighbour)));
       scope.outside().stream()
           .filter(outside -> !outside.equals(party))
           .forEach(
@@ -119,5 +100,4 @@ private ReplyPairs() {}
         Sets.union(network.related(PortClass.ENDS, in), network.related(PortClass.SPECIAL, in)),
         owner -> arp.answered(from, Part.all(owner), HeaderField.DESTINATION));
   }
-
-  }
+}

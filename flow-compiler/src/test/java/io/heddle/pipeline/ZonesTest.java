@@ -1,7 +1,5 @@
 package io.heddle.pipeline;
 
-import io.heddle.plan.Coverage;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.compiler.Network;
@@ -12,6 +10,7 @@ import io.heddle.model.apply.StateMachine;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.pipeline.Zones.ZoneOf;
+import io.heddle.plan.Coverage;
 import io.heddle.plan.Feature;
 import io.heddle.topology.Topology;
 import io.heddle.v1.ClusterVersion;
@@ -26,11 +25,16 @@ import org.junit.jupiter.api.Test;
 /** The connection tracking zones that features can query. */
 class ZonesTest {
   /** Reports each port's zone as a problem, so that the test can read it. */
-  private static final Feature TELLING = new Feature() {
-@Override public Coverage coverage() { return Coverage.NO_WAY; }
+  private static final Feature TELLING =
+      new Feature() {
+        @Override
+        public Coverage coverage() {
+          return Coverage.NO_WAY;
+        }
 
-@Override public List<Rule<?>> rules() { return 
-          List.of(
+        @Override
+        public List<Rule<?>> rules() {
+          return List.of(
               Feature.Rule.forEach(
                   Domain.rows(LogicalSwitchPort.class),
                   (uuid, network, out) ->
@@ -41,7 +45,9 @@ class ZonesTest {
                                   out.problem(
                                       "zone",
                                       network.ask(new Topology.PortOf(uuid)).orElseThrow().name(),
-                                      zone.toString())))); } };
+                                      zone.toString()))));
+        }
+      };
 
   private final Network network = new Network(List.of(TELLING));
   private Snapshot snapshot = Snapshot.empty();

@@ -107,6 +107,21 @@ class ConversationsTest extends GuardedNetwork {
   }
 
   @Test
+  void aNeighbourAtItsFloatingAddressNeedsSnat() {
+    scene.perform("delete GatewayChassis name=g");
+    scene.perform("set LogicalRouter r options.chassis=hv1");
+    scene.perform("row Nat routers=r type=dnat external_ip=198.51.100.11 logical_ip=10.0.1.11");
+    scene.perform(SNAT);
+    holds("rule=always-reaches from=port:app1 to=port:web1 via=198.51.100.11");
+    var report = change("delete Nat type=snat");
+    assertEquals(1, report.getGuardsCount());
+    assertTrue(
+        report.getChangesList().stream()
+            .anyMatch(one -> one.getSentence().contains("replies of group web")),
+        report::toString);
+  }
+
+  @Test
   void aPlanReportsRepliesThatAreLost() {
     says(
         "port app1 no longer gets replies from group db on TCP 22",

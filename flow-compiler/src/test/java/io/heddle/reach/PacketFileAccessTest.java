@@ -1,16 +1,12 @@
 package io.heddle.reach;
 
-import org.junit.jupiter.api.Test;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.heddle.engine.Reads;
 import io.heddle.flow.Field;
 import io.heddle.flow.IpAddress;
 import io.heddle.model.MemoryStore;
-import io.heddle.model.Seeds;
 import io.heddle.model.net.Prefix;
 import io.heddle.packet.Packet;
 import io.heddle.packets.Script;
@@ -36,14 +32,17 @@ import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
 
 /**
  * No guard holds against a packet of the data files, which use all features. Each packet that opens
- * a connection and arrives gets a guard that says that it never does. {@code -Dpackets.files} selects files.
+ * a connection and arrives gets a guard that says that it never does. {@code -Dpackets.files}
+ * selects files.
  */
+@Order(1)
 class PacketFileAccessTest {
-  
+
   private static final String FILES = System.getProperty("packets.files", "");
 
   /** The headers of a packet without VLAN tags and fragments, in the words of the data files. */
@@ -51,7 +50,8 @@ class PacketFileAccessTest {
       Pattern.compile(
           "eth \\S+ > (\\p{XDigit}{2}):\\S+ (ip6?) (\\S+) > (\\S+)(?: (?:ttl|hops) \\d+)? (?:(tcp|udp|sctp) (\\d+) > (\\d+)|icmp echo).*");
 
-  @Test void noGuardHoldsAgainstAPacketThatArrives() throws IOException {
+  @Test
+  void noGuardHoldsAgainstAPacketThatArrives() throws IOException {
     var faults = new ArrayList<String>();
     int checked = 0;
     for (var file : Script.all(Script.FOLDER)) {
@@ -139,7 +139,8 @@ class PacketFileAccessTest {
             .ask(new PartAddresses.Outside(HeaderField.DESTINATION))
             .has(HeaderField.DESTINATION, ip);
       }
-      return (!tagged || port.has(ip)) && Packets.of(network).covered.has(HeaderField.DESTINATION, ip);
+      return (!tagged || port.has(ip))
+          && Packets.of(network).covered.has(HeaderField.DESTINATION, ip);
     }
 
     private static Guard guard(String sender, String receiver, Matcher packet) {

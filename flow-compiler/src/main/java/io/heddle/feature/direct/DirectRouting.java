@@ -1,12 +1,11 @@
 package io.heddle.feature.direct;
 
-import io.heddle.engine.Query;
-
 import static io.heddle.flow.Action.ctClear;
 import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.set;
 
 import io.heddle.engine.Domain;
+import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.feature.direct.DirectLinks.CarriedRouter;
@@ -272,14 +271,19 @@ public final class DirectRouting implements Feature {
     }
   }
 
-
   private record Bypasses() implements Query<List<Coverage.Doubt>> {
     @Override
     public List<Coverage.Doubt> answer(Reads network) {
-var verb = "takes packets straight to VMs (direct_router)";
-return network.index(LogicalSwitchPort.class, "type", "localnet").stream()
-.filter(port -> network.get(LogicalSwitchPort.class, port).orElseThrow().containsOptions("direct_router"))
-.map(port -> new Coverage.Doubt(Coverage.Bypass.SENDER, port, verb)).toList();
+      var verb = "takes packets straight to VMs (direct_router)";
+      return network.index(LogicalSwitchPort.class, "type", "localnet").stream()
+          .filter(
+              port ->
+                  network
+                      .get(LogicalSwitchPort.class, port)
+                      .orElseThrow()
+                      .containsOptions("direct_router"))
+          .map(port -> new Coverage.Doubt(Coverage.Bypass.SENDER, port, verb))
+          .toList();
     }
   }
 }

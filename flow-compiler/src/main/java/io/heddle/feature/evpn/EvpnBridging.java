@@ -1,10 +1,9 @@
 package io.heddle.feature.evpn;
 
-import io.heddle.engine.Query;
-
 import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Domain;
+import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.feature.evpn.Vteps.Route;
@@ -274,13 +273,13 @@ public final class EvpnBridging implements Feature {
     }
   }
 
-
   record Bypasses() implements Query<List<Coverage.Doubt>> {
     @Override
     public List<Coverage.Doubt> answer(Reads network) {
-var verb = "extends into a fabric by EVPN";
-return network.related(EvpnSwitches.ALL, new Domain.Once()).stream()
-.map(in -> new Coverage.Doubt(Coverage.Bypass.EXIT, in, verb)).toList();
+      var verb = "extends into a fabric by EVPN";
+      return network.related(EvpnSwitches.ALL, new Domain.Once()).stream()
+          .map(in -> new Coverage.Doubt(Coverage.Bypass.EXIT, in, verb))
+          .toList();
     }
   }
 }

@@ -1,10 +1,7 @@
 package io.heddle.feature.function;
 
-import io.heddle.v1.NetworkFunction;
-import io.heddle.v1.LogicalSwitchPort;
-import io.heddle.engine.Query;
-
 import io.heddle.engine.Domain;
+import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.feature.function.Uses.Ends;
@@ -32,6 +29,8 @@ import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Uplinks;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.NetworkFunction;
 import io.heddle.v1.NetworkFunctionGroup;
 import java.util.ArrayList;
 import java.util.List;
@@ -166,17 +165,24 @@ public final class NetworkFunctions implements Feature {
         actions);
   }
 
-
   private record Bypasses() implements Query<List<Coverage.Doubt>> {
     @Override
     public List<Coverage.Doubt> answer(Reads network) {
-var verb = "carries the packets of other ports through a network function";
-return network.all(NetworkFunction.class).stream()
-.flatMap(uuid -> network.get(NetworkFunction.class, uuid).stream())
-.flatMap(function -> Stream.of(function.getInport(), function.getOutport()))
-.flatMap(port -> network.row(LogicalSwitchPort.class, UUID.fromString(port)).stream())
-.flatMap(row -> Stream.concat(Stream.of(row.uuid()), network.index(LogicalSwitchPort.class, "parent_name", row.name()).stream()))
-.flatMap(port -> Stream.of(Coverage.Bypass.SENDER, Coverage.Bypass.RECEIVER).map(bypass -> new Coverage.Doubt(bypass, port, verb))).toList();
+      var verb = "carries the packets of other ports through a network function";
+      return network.all(NetworkFunction.class).stream()
+          .flatMap(uuid -> network.get(NetworkFunction.class, uuid).stream())
+          .flatMap(function -> Stream.of(function.getInport(), function.getOutport()))
+          .flatMap(port -> network.row(LogicalSwitchPort.class, UUID.fromString(port)).stream())
+          .flatMap(
+              row ->
+                  Stream.concat(
+                      Stream.of(row.uuid()),
+                      network.index(LogicalSwitchPort.class, "parent_name", row.name()).stream()))
+          .flatMap(
+              port ->
+                  Stream.of(Coverage.Bypass.SENDER, Coverage.Bypass.RECEIVER)
+                      .map(bypass -> new Coverage.Doubt(bypass, port, verb)))
+          .toList();
     }
   }
 }

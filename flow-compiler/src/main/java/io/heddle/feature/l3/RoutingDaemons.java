@@ -1,11 +1,10 @@
 package io.heddle.feature.l3;
 
-import io.heddle.engine.Query;
-
 import static io.heddle.flow.Action.load;
 
 import com.google.common.base.Splitter;
 import io.heddle.engine.Domain;
+import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
@@ -245,15 +244,15 @@ public final class RoutingDaemons implements Feature {
         .and(Field.ICMPV6_CODE, 0);
   }
 
-
   private record Bypasses() implements Query<List<Coverage.Doubt>> {
     @Override
     public List<Coverage.Doubt> answer(Reads network) {
-var verb = "gets packets for a router (" + PORT + ")";
-return network.all(LogicalRouterPort.class).stream()
-.filter(uuid -> row(uuid, network).containsOptions(PORT))
-.flatMap(uuid -> redirect(uuid, network).stream())
-.map(to -> new Coverage.Doubt(Coverage.Bypass.RECEIVER, to.daemon().uuid(), verb)).toList();
+      var verb = "gets packets for a router (" + PORT + ")";
+      return network.all(LogicalRouterPort.class).stream()
+          .filter(uuid -> row(uuid, network).containsOptions(PORT))
+          .flatMap(uuid -> redirect(uuid, network).stream())
+          .map(to -> new Coverage.Doubt(Coverage.Bypass.RECEIVER, to.daemon().uuid(), verb))
+          .toList();
     }
   }
 }

@@ -1,11 +1,10 @@
 package io.heddle.feature.mirror;
 
-import io.heddle.engine.Query;
-
 import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.resubmit;
 
 import io.heddle.engine.Domain;
+import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.feature.mirror.Mirroring.UseOf;
@@ -243,15 +242,19 @@ public final class Mirrors implements Feature {
     faults.forEach(fault -> out.problem(Impact.DEGRADED, "LogicalSwitchPort", port.name(), fault));
   }
 
-
   private record Bypasses() implements Query<List<Coverage.Doubt>> {
     @Override
     public List<Coverage.Doubt> answer(Reads network) {
-return network.all(Mirror.class).stream()
-.flatMap(uuid -> network.get(Mirror.class, uuid).stream())
-.filter(mirror -> mirror.getType().equals("lport"))
-.flatMap(mirror -> network.index(LogicalSwitchPort.class, "name", mirror.getSink()).stream())
-.map(port -> new Coverage.Doubt(Coverage.Bypass.RECEIVER, port, "gets packets for other ports")).toList();
+      return network.all(Mirror.class).stream()
+          .flatMap(uuid -> network.get(Mirror.class, uuid).stream())
+          .filter(mirror -> mirror.getType().equals("lport"))
+          .flatMap(
+              mirror -> network.index(LogicalSwitchPort.class, "name", mirror.getSink()).stream())
+          .map(
+              port ->
+                  new Coverage.Doubt(
+                      Coverage.Bypass.RECEIVER, port, "gets packets for other ports"))
+          .toList();
     }
   }
 }

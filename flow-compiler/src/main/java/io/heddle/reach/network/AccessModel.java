@@ -30,6 +30,8 @@ public final class AccessModel {
   public enum Purpose {
     GUARDS,
     PLAN,
+    /** What most plans need. */
+    PREPARED,
     OTHER
   }
 
@@ -61,7 +63,7 @@ public final class AccessModel {
             new StaticRoutes().exports(),
             AclRules.RELATIONS,
             PortClass.RELATIONS,
-            List.of(PortEnd.SHARED, PhysicalSegment.PORTS));
+            List.of(PortEnd.SHARED, PhysicalSegment.PORTS, Party.Pods.IN_NAMESPACE));
     return RelationOrder.of(List.of(all));
   }
 

@@ -37,5 +37,8 @@ public final class AnalysisLimits {
   /** Time that the model stays in memory after a question, if there are no guards. */
   public static final Duration IDLE = Duration.ofMinutes(10);
 
+  /** Time after a start, and after work of the compiler, before the model for plans is built. */
+  public static final Duration WARM_UP_DELAY = Duration.ofSeconds(10);
+
   private AnalysisLimits() {}
 }

@@ -9,6 +9,7 @@ import io.heddle.model.schema.Schema;
 import io.heddle.reach.sets.Estimate;
 import io.heddle.reach.sets.PacketSet;
 import io.heddle.v1.Acl;
+import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.Nat;
 import io.heddle.v1.RowId;
@@ -75,6 +76,8 @@ public record Cause(Role role, RowIdentity row, String text) {
       return "policy " + policy.getPriority() + " " + quoted(policy.getMatch());
     } else if (value instanceof StaticRoute route) {
       return "route " + route.getIpPrefix() + " via " + route.getNexthop();
+    } else if (value instanceof DhcpOptions options) {
+      return "DHCP for " + options.getCidr();
     } else if (value instanceof Nat nat) {
       return String.join(" ", "NAT", nat.getType(), nat.getExternalIp(), nat.getLogicalIp());
     }
@@ -87,7 +90,7 @@ public record Cause(Role role, RowIdentity row, String text) {
           case "LoadBalancer" -> "load balancer";
           case "PortGroup" -> "group";
           case "AddressSet" -> "address set";
-          case "DhcpOptions" -> "DHCP row";
+
           default -> row.kind().name();
         };
     return kind + " " + row.name();

@@ -113,6 +113,16 @@ public final class Crossing {
         .or(stateless(port, RuleSet.BALANCED, Identity.ANY, direction));
   }
 
+  /** Whether a stateless ACL may keep a reply to a port from being translated back. */
+  boolean maySkipReplies(PortClass port) {
+    var rules = network.ask(new SwitchRules.Of(logicalSwitch));
+    return rules.stateless()
+        && (rules.namesSenders()
+            || !stateless(port, RuleSet.LEAVING, Identity.ANY, Direction.REPLY)
+                .possible()
+                .isEmpty());
+  }
+
   /**
    * The condition for replies from the server's port to the client's. A port that has tracked the
    * request lets its reply pass, and so does the next port if it tracks nothing.

@@ -1,9 +1,9 @@
 package io.heddle.reach.network;
 
-import io.heddle.reach.network.PhysicalSegment.KnownOutside;
 import io.heddle.engine.Reads;
 import io.heddle.flow.IpAddress;
 import io.heddle.reach.network.Cause.Role;
+import io.heddle.reach.network.PhysicalSegment.KnownOutside;
 import io.heddle.reach.sets.Estimate;
 import io.heddle.reach.sets.HeaderField;
 import io.heddle.reach.sets.PacketSet;
@@ -59,7 +59,7 @@ final class Delivery {
     if (server.type() == PortClass.Type.VM) {
       var routes = network.ask(new HostRoutes.Of(logicalSwitch, Direction.REPLY, true));
       conditions.addAll(routes.served(server, network));
-      sent = sentBack(routes, rest, scope);
+      sent = sentBack(routes, PartAddresses.relayed(server, network), rest, scope);
     } else if (server.type().isOutside()) {
       SwitchModel.of(from, network).links().stream()
           .filter(link -> link.port().equals(from))
@@ -71,7 +71,7 @@ final class Delivery {
   }
 
   /** A VM sends a reply by its own routes, wherever the request came from. */
-  private Passage sentBack(HostRoutes routes, Passage rest, PacketSet scope) {
+  private Passage sentBack(HostRoutes routes, PacketSet relayed, Passage rest, PacketSet scope) {
     var field = HeaderField.SOURCE;
     var direct = routes.to(HostRoutes.Next.DIRECT);
     var neighbours = network.ask(new Neighbours.Of(logicalSwitch, field));
@@ -97,6 +97,7 @@ final class Delivery {
               ? direct.sure().or(routes.to(HostRoutes.Next.OUTSIDE).sure())
               : direct.sure();
     }
+    back = back.or(relayed);
     var astray =
         direct.possible().or(routes.toRouters(Optional.empty()).possible()).or(routes.elsewhere());
     var both = rest.replied(Estimate.exactly(back), astray.minus(back));

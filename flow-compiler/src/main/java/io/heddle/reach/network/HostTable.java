@@ -38,6 +38,9 @@ final class HostTable {
   private final Map<Link, RouterAdvertisement> advertised;
   private final List<PortClass> outside;
 
+  /** The packets of the VMs that have DHCPv6, and so only the routes of advertisements. */
+  private final List<PacketSet> solicited = new ArrayList<>();
+
   HostTable(HostRoutes.Of key, Reads network) {
     this.key = key;
     this.network = network;
@@ -67,6 +70,8 @@ final class HostTable {
       // DHCPv6 names neither a subnet nor a gateway.
       if (subnet.ip().family() == Family.IPV4 || (advertised.isEmpty() && outside.isEmpty())) {
         entries.add(new Entry<>(TOP, Estimate.atMost(from), Next.UNKNOWN, row));
+      } else if (!advertised.isEmpty()) {
+        solicited.add(from);
       }
       return space.none();
     }
@@ -180,7 +185,7 @@ final class HostTable {
           itself);
     }
     // No row names the subnet of the other VMs, so they may take any way.
-    var others = rest;
+    var others = rest.minus(space.union(solicited));
     add(others, all, true, Next.DIRECT, itself);
     links.forEach(link -> add(others, all, true, Next.of(link.port()), row(link)));
     if (!links.isEmpty()) {

@@ -177,7 +177,8 @@ public record Neighbours(Map<PortClass, Estimate> byLink, Estimate routers, Pack
     var space = Packets.space(network);
     var field = Direction.REPLY.destination();
     if (port.type() == PortClass.Type.VM) {
-      return via.isEmpty() ? space.all() : space.none();
+      // A host route may name the VM itself as the next hop.
+      return via.map(ip -> space.address(field, ip)).orElse(space.all());
     }
     var neighbours = network.ask(new Of(port.logicalSwitch(), field));
     if (port.type() == PortClass.Type.LINK) {

@@ -27,6 +27,9 @@ public final class Packets {
   static final List<Subnet> EVERYTHING = subnets("0.0.0.0/0", "::/0");
   public static final Subnet LINK_LOCAL = subnets("fe80::/64").get(0);
 
+  /** The link-local addresses of both IP versions. They are not those of the outside. */
+  static final List<Subnet> LINK_LOCALS = subnets("169.254.0.0/16", "fe80::/64");
+
   /** Addresses that no router forwards (RFC 1812 section 5.3.7, RFC 4291 section 2). */
   private static final List<Subnet> MARTIANS =
       subnets("0.0.0.0/8", "127.0.0.0/8", "224.0.0.0/3", "::/127", "ff00::/8");

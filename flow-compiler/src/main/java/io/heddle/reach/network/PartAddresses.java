@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.flow.IpAddress;
+import io.heddle.model.KubernetesMarks;
 import io.heddle.reach.sets.Estimate;
 import io.heddle.reach.sets.HeaderField;
 import io.heddle.reach.sets.PacketSet;
@@ -13,7 +14,9 @@ import io.heddle.topology.Addressing;
 import io.heddle.topology.Routing;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.PortGroup;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,8 +45,7 @@ public record PartAddresses(PacketSet own, Estimate passing) {
           all.add(port, port.permitted());
         } else if (part.of().type().isOutside()) {
           var linkLocal =
-              packets.space.subnets(
-                  field, mode == Mode.ANY_WAY ? List.of(Packets.LINK_LOCAL) : List.of());
+              packets.space.subnets(field, mode == Mode.ANY_WAY ? Packets.LINK_LOCALS : List.of());
           all.addOthers(port, Estimate.exactly(network.ask(new Outside(field)).or(linkLocal)));
         } else if (port.ips().isEmpty()) {
           all.addOthers(port, Estimate.exactly(all.unowned()));
@@ -68,12 +70,17 @@ public record PartAddresses(PacketSet own, Estimate passing) {
         if (mode == Mode.ANY_WAY && !outside) {
           if (!routed && (port.open() || !port.held().isEmpty())) {
             // The sender chooses the MAC address, whatever the destination is.
-            all.add(port, port.permitted()); all.possible.addAll(port.broadcasts()); } else if (routed) {
+            all.add(port, port.permitted());
+            all.possible.addAll(port.broadcasts());
+          } else if (routed) {
             all.addClaimable(port);
           }
         } else if (port.open() && (outside || port.ips().isEmpty())) {
           all.addOthers(port, others(all.unowned(), network));
         }
+      }
+      if (mode == Mode.CONVERSATION && !routed) {
+        all.others.add(Estimate.exactly(relayed(part.of(), network)));
       }
       return all.addresses();
     }
@@ -97,6 +104,15 @@ public record PartAddresses(PacketSet own, Estimate passing) {
           ? others.doubted()
           : others;
     }
+  }
+
+  /** The packets that the nodes of Kubernetes pass on to the outside; none for other ports. */
+  static PacketSet relayed(PortClass ports, Reads network) {
+    return Collections.disjoint(
+            network.index(PortGroup.class, "name", KubernetesMarks.NODES),
+            ports.identity().groups())
+        ? Packets.space(network).none()
+        : network.ask(new Outside(HeaderField.DESTINATION));
   }
 
   /** Collects addresses, because one set of many is far cheaper than a union of many sets. */
@@ -250,7 +266,7 @@ public record PartAddresses(PacketSet own, Estimate passing) {
     public PacketSet answer(Reads network) {
       var packets = Packets.of(network);
       var switches = new Party.Outside().switches(network);
-      var inside = new ArrayList<>(List.of(Packets.LINK_LOCAL));
+      var inside = new ArrayList<>(Packets.LINK_LOCALS);
       for (var router : network.all(LogicalRouter.class)) {
         network
             .ask(new RouterAddresses.Of(router))

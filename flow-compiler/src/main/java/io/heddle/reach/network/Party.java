@@ -3,7 +3,10 @@ package io.heddle.reach.network;
 import com.google.common.collect.ImmutableSet;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.gateway.Gateways;
+import io.heddle.model.KubernetesMarks;
 import io.heddle.model.schema.Row;
 import io.heddle.topology.PortGroups;
 import io.heddle.topology.Routing;
@@ -14,11 +17,14 @@ import io.heddle.v1.LogicalSwitchPort;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -169,6 +175,56 @@ public sealed interface Party {
           .entrySet()
           .stream()
           .map(members -> new Part(members.getKey(), true, members.getValue()));
+    }
+  }
+
+  /**
+   * The ports of pods of Kubernetes.
+   *
+   * @param namespace empty for all
+   * @param labels a value, because parties are keys
+   */
+  record Pods(String namespace, Predicate<Map<String, String>> labels) implements Party {
+    /** The ports of each namespace, and all of them under the empty name. */
+    static final Relation<String, UUID> IN_NAMESPACE =
+        new Relation<>(
+            "PODS_IN_NAMESPACES",
+            LogicalSwitchPort.class,
+            (uuid, network) -> {
+              var row = network.get(LogicalSwitchPort.class, uuid).orElseThrow();
+              int slash = row.getName().indexOf('/');
+              return slash > 0 && row.containsExternalIds(KubernetesMarks.LABELS)
+                  ? List.of(
+                      new Pair<>("", uuid), new Pair<>(row.getName().substring(0, slash), uuid))
+                  : List.of();
+            });
+
+    private record BySwitch(Pods pods) implements Query<Map<UUID, Set<UUID>>> {
+      @Override
+      public Map<UUID, Set<UUID>> answer(Reads network) {
+        var ports = new HashMap<UUID, Set<UUID>>();
+        for (var uuid : network.related(IN_NAMESPACE, pods.namespace)) {
+          var row = network.get(LogicalSwitchPort.class, uuid).orElseThrow();
+          if (pods.labels.test(
+              KubernetesMarks.read(row.getExternalIdsOrThrow(KubernetesMarks.LABELS)))) {
+            ports
+                .computeIfAbsent(UUID.fromString(row.getLogicalSwitch()), none -> new HashSet<>())
+                .add(uuid);
+          }
+        }
+        return ports;
+      }
+    }
+
+    @Override
+    public Collection<UUID> findSwitches(Reads network) {
+      return network.ask(new BySwitch(this)).keySet();
+    }
+
+    @Override
+    public Stream<Part> findParts(UUID logicalSwitch, Reads network) {
+      return new Listed(network.ask(new BySwitch(this)).getOrDefault(logicalSwitch, Set.of()))
+          .findParts(logicalSwitch, network);
     }
   }
 

@@ -1,16 +1,5 @@
 package io.heddle.reach.network;
 
-import io.heddle.model.bgp.RouteKind;
-import io.heddle.model.bgp.RoutingOptions;
-import io.heddle.model.net.Prefix;
-import io.heddle.reach.network.SwitchModel.Link;
-import io.heddle.reach.sets.PacketSpace.Subnet;
-import io.heddle.v1.BgpPeer;
-import io.heddle.v1.BgpRoute;
-import io.heddle.v1.LoadBalancer;
-import io.heddle.v1.LogicalRouter;
-import io.heddle.v1.LogicalRouterPort;
-import java.util.function.Function;
 import com.google.common.collect.Maps;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
@@ -18,17 +7,28 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.model.ProviderPort;
+import io.heddle.model.bgp.RouteKind;
+import io.heddle.model.bgp.RoutingOptions;
+import io.heddle.model.net.Prefix;
+import io.heddle.reach.network.SwitchModel.Link;
 import io.heddle.reach.sets.Estimate;
 import io.heddle.reach.sets.HeaderField;
 import io.heddle.reach.sets.PacketSet;
+import io.heddle.reach.sets.PacketSpace.Subnet;
 import io.heddle.topology.PortVlans;
 import io.heddle.topology.Topology;
+import io.heddle.v1.BgpPeer;
+import io.heddle.v1.BgpRoute;
+import io.heddle.v1.LoadBalancer;
+import io.heddle.v1.LogicalRouter;
+import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 
 /**
  * A VLAN of a physical network, or its frames without a tag. Each switch on it hears the others.
@@ -164,96 +164,96 @@ public record PhysicalSegment(String name, int tag) {
     }
   }
 
-/**
- * The addresses for which machines in a physical network are known to send packets to a router: it
- * answers ARP and neighbour discovery for them, or announces them by BGP. For all others, the
- * physical routers need a route that no row shows.
- */
-public record KnownOutside(Link link, HeaderField field) implements Query<PacketSet> {
-  @Override
-  public PacketSet answer(Reads network) {
-    var space = Packets.space(network);
-    var answered =
-        network
-            .ask(new Neighbours.Of(link.port().logicalSwitch(), field))
-            .byLink()
-            .get(link.port())
-            .sure();
-    return answered
-        .or(space.subnets(field, link.proxied(network)))
-        .or(space.subnets(field, announced(network)));
-  }
+  /**
+   * The addresses for which machines in a physical network are known to send packets to a router:
+   * it answers ARP and neighbour discovery for them, or announces them by BGP. For all others, the
+   * physical routers need a route that no row shows.
+   */
+  public record KnownOutside(Link link, HeaderField field) implements Query<PacketSet> {
+    @Override
+    public PacketSet answer(Reads network) {
+      var space = Packets.space(network);
+      var answered =
+          network
+              .ask(new Neighbours.Of(link.port().logicalSwitch(), field))
+              .byLink()
+              .get(link.port())
+              .sure();
+      return answered
+          .or(space.subnets(field, link.proxied(network)))
+          .or(space.subnets(field, announced(network)));
+    }
 
-  private List<Subnet> announced(Reads network) {
-    var router = link.router().router();
-    var all = new ArrayList<Subnet>();
-    var options =
-        network
-            .get(LogicalRouter.class, router)
-            .flatMap(RoutingOptions::of)
-            .filter(some -> hasPeer(some.vrf(), network));
-    if (options.isEmpty()) {
+    private List<Subnet> announced(Reads network) {
+      var router = link.router().router();
+      var all = new ArrayList<Subnet>();
+      var options =
+          network
+              .get(LogicalRouter.class, router)
+              .flatMap(RoutingOptions::of)
+              .filter(some -> hasPeer(some.vrf(), network));
+      if (options.isEmpty()) {
+        return all;
+      }
+      Function<UUID, RoutingOptions> at =
+          port -> options.get().at(network.get(LogicalRouterPort.class, port).orElseThrow());
+      for (var port : network.ask(new RouterModel.PortsOf(router))) {
+        var here = at.apply(port.uuid());
+        if (!port.equals(link.router())
+            && (here.announces(RouteKind.CONNECTED)
+                || here.announces(RouteKind.CONNECTED_AS_HOST))) {
+          port.networks().forEach(prefix -> all.add(Packets.subnet(prefix)));
+        }
+      }
+      var exit = at.apply(link.router().uuid());
+      for (var nat : network.ask(new NatRewrites.RulesOf(router))) {
+        if (exit.announces(RouteKind.NAT) && RoutingOptions.advertises(nat.row().getOptionsMap())) {
+          all.add(Subnet.of(nat.rule().external()));
+        }
+      }
+      for (var uuid : network.ask(new RouterModel.Of(router)).services().loadBalancers(network)) {
+        if (exit.announces(RouteKind.LB)
+            && RoutingOptions.advertises(
+                network.get(LoadBalancer.class, uuid).orElseThrow().getOptionsMap())) {
+          network
+              .ask(new ServiceRewrites.ServicesOf(uuid))
+              .forEach(service -> all.add(Subnet.of(service.frontend().endpoint().ip())));
+        }
+      }
+      for (var uuid : network.index(BgpRoute.class, "logical_router", router.toString())) {
+        var row = network.get(BgpRoute.class, uuid).orElseThrow();
+        if (row.getNexthopsCount() == 0) {
+          all.add(Packets.subnet(Prefix.of(row.getIpPrefix())));
+        }
+      }
       return all;
     }
-    Function<UUID, RoutingOptions> at =
-        port -> options.get().at(network.get(LogicalRouterPort.class, port).orElseThrow());
-    for (var port : network.ask(new RouterModel.PortsOf(router))) {
-      var here = at.apply(port.uuid());
-      if (!port.equals(link.router())
-          && (here.announces(RouteKind.CONNECTED) || here.announces(RouteKind.CONNECTED_AS_HOST))) {
-        port.networks().forEach(prefix -> all.add(Packets.subnet(prefix)));
-      }
-    }
-    var exit = at.apply(link.router().uuid());
-    for (var nat : network.ask(new NatRewrites.RulesOf(router))) {
-      if (exit.announces(RouteKind.NAT) && RoutingOptions.advertises(nat.row().getOptionsMap())) {
-        all.add(Subnet.of(nat.rule().external()));
-      }
-    }
-    for (var uuid : network.ask(new RouterModel.Of(router)).services().loadBalancers(network)) {
-      if (exit.announces(RouteKind.LB)
-          && RoutingOptions.advertises(
-              network.get(LoadBalancer.class, uuid).orElseThrow().getOptionsMap())) {
-        network
-            .ask(new ServiceRewrites.ServicesOf(uuid))
-            .forEach(service -> all.add(Subnet.of(service.frontend().endpoint().ip())));
-      }
-    }
-    for (var uuid : network.index(BgpRoute.class, "logical_router", router.toString())) {
-      var row = network.get(BgpRoute.class, uuid).orElseThrow();
-      if (row.getNexthopsCount() == 0) {
-        all.add(Packets.subnet(Prefix.of(row.getIpPrefix())));
-      }
-    }
-    return all;
-  }
 
-  private static boolean hasPeer(String vrf, Reads network) {
-    return network.all(BgpPeer.class).stream()
-        .flatMap(uuid -> network.get(BgpPeer.class, uuid).stream())
-        .anyMatch(peer -> (!peer.hasEnabled() || peer.getEnabled()) && peer.getVrf().equals(vrf));
-  }
+    private static boolean hasPeer(String vrf, Reads network) {
+      return network.all(BgpPeer.class).stream()
+          .flatMap(uuid -> network.get(BgpPeer.class, uuid).stream())
+          .anyMatch(peer -> (!peer.hasEnabled() || peer.getEnabled()) && peer.getVrf().equals(vrf));
+    }
 
-  Condition condition(Reads network) {
-    var end = field == HeaderField.SOURCE ? "source" : "destination";
-    return Condition.of(
-        new Estimate(network.ask(this), Packets.space(network).all()),
-        Cause.row(LogicalRouterPort.class, link.router().uuid()),
-        "",
-        "has neither NAT nor BGP for its "
-            + end
-            + ", so the physical network may have no route there",
-        network);
-  }
+    Condition condition(Reads network) {
+      var end = field == HeaderField.SOURCE ? "source" : "destination";
+      return Condition.of(
+          new Estimate(network.ask(this), Packets.space(network).all()),
+          Cause.row(LogicalRouterPort.class, link.router().uuid()),
+          "",
+          "has neither NAT nor BGP for its "
+              + end
+              + ", so the physical network may have no route there",
+          network);
+    }
 
-  /** Whether packets from outside for some destinations may have to enter this switch. */
-  public static boolean leadsInto(UUID logicalSwitch, PacketSet destinations, Reads network) {
-    var field = HeaderField.DESTINATION;
-    return destinations.overlaps(
-            network.ask(new PhysicalSegment.TakenIn(logicalSwitch, field)).possible())
-        || network.ask(new SwitchModel.Of(logicalSwitch)).links().stream()
-            .anyMatch(link -> destinations.overlaps(network.ask(new KnownOutside(link, field))));
+    /** Whether packets from outside for some destinations may have to enter this switch. */
+    public static boolean leadsInto(UUID logicalSwitch, PacketSet destinations, Reads network) {
+      var field = HeaderField.DESTINATION;
+      return destinations.overlaps(
+              network.ask(new PhysicalSegment.TakenIn(logicalSwitch, field)).possible())
+          || network.ask(new SwitchModel.Of(logicalSwitch)).links().stream()
+              .anyMatch(link -> destinations.overlaps(network.ask(new KnownOutside(link, field))));
+    }
   }
-}
-
 }

@@ -44,7 +44,9 @@ public record PortEnd(
     List<IpAddress> ips,
     List<Subnet> further,
     List<IpAddress> shared,
-    List<Subnet> permitted, List<Subnet> broadcasts, boolean open,
+    List<Subnet> permitted,
+    List<Subnet> broadcasts,
+    boolean open,
     boolean silent,
     boolean contested,
     int tag,
@@ -136,8 +138,13 @@ public record PortEnd(
               : List.of(),
           List.copyOf(network.related(SHARED, port.name())),
           port.enabled() ? permitted : List.of(),
-security.filter(any -> port.enabled()).stream().flatMap(rules -> rules.stations().stream()).flatMap(station -> station.networks().stream())
-.flatMap(own -> own.broadcast().stream()).map(all -> Subnet.of(all.address())).filter(all -> !ips.contains(all.ip())).toList(),
+          security.filter(any -> port.enabled()).stream()
+              .flatMap(rules -> rules.stations().stream())
+              .flatMap(station -> station.networks().stream())
+              .flatMap(own -> own.broadcast().stream())
+              .map(all -> Subnet.of(all.address()))
+              .filter(all -> !ips.contains(all.ip()))
+              .toList(),
           uplink || port.unknown() || (ips.isEmpty() && !held.isEmpty()),
           port.silent(),
           contested,

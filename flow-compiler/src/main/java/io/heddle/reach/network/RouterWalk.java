@@ -273,8 +273,11 @@ final class RouterWalk {
         model.plainReplies()
             && !(entrance.gate().isPresent() && model.gates().contains(out.uuid()));
     var returning = known ? network.ask(new Returning(exits, back)) : walk.space.none();
-    if (origin == Origin.NAT && out.uuid().equals(back.port())) {
-      // A receiver in the sender's subnet replies directly, so that nothing translates the reply.
+    if (origin == Origin.NAT
+        && out.uuid().equals(back.port())
+        && back.previous().filter(port -> SwitchModel.of(port, network).balances()).isPresent()) {
+      // Delivery lets such a switch return replies past the router, which then cannot translate
+      // them.
       returning =
           returning.minus(
               walk.space.subnets(

@@ -1,19 +1,12 @@
 package io.heddle.reach.network;
 
-import io.heddle.reach.network.PhysicalSegment.KnownOutside;
-import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.flow.IpAddress;
 import io.heddle.reach.network.Cause.Role;
-import io.heddle.reach.network.HostRoutes.Next;
 import io.heddle.reach.network.RouterWalk.Path;
-import io.heddle.reach.network.SwitchModel.Link;
 import io.heddle.reach.sets.Estimate;
 import io.heddle.reach.sets.HeaderField;
 import io.heddle.reach.sets.PacketSet;
-import io.heddle.topology.Nodes;
-import io.heddle.topology.Routing;
-import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
@@ -21,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiFunction;
-import java.util.function.Function;
+
 /** Follows packets across a physical network, from one switch into the others there. */
 final class SegmentWalk {
   private final SwitchWalk in;
@@ -40,7 +33,7 @@ final class SegmentWalk {
     this.model = in.model;
   }
 
-/** The packets that cross a physical network to the owner of their next hop's address. */
+  /** The packets that cross a physical network to the owner of their next hop's address. */
   List<Passage> to(Optional<IpAddress> via, PacketSet scope, Path path) {
     if (model.shared().isEmpty()) {
       return List.of();
@@ -114,7 +107,8 @@ final class SegmentWalk {
                           .filter(other -> !other.port().logicalSwitch().equals(logicalSwitch))
                           .map(
                               other ->
-                                  new SegmentWalk(new SwitchWalk(walk, other.port())).arrived(other.plain(), rest, next))
+                                  new SegmentWalk(new SwitchWalk(walk, other.port()))
+                                      .arrived(other.plain(), rest, next))
                           .toList(),
                       rest)));
     }
@@ -149,5 +143,4 @@ final class SegmentWalk {
                 network))
         : tagged;
   }
-
-  }
+}

@@ -192,8 +192,7 @@ public final class SenderWalk {
     var untracked = crossing.untracked(from, Direction.REQUEST);
     boolean unclear =
         from.type() == PortClass.Type.UPLINK
-            || (walk.mode == Mode.CONVERSATION
-                && network.ask(new SwitchRules.Of(from.logicalSwitch())).stateless());
+            || (walk.mode == Mode.CONVERSATION && crossing.maySkipReplies(from));
     if (!unclear && untracked.possible().isEmpty()) {
       return balanced;
     }

@@ -1,11 +1,11 @@
 package io.heddle.reach.network;
 
-import io.heddle.reach.network.PhysicalSegment.KnownOutside;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.flow.IpAddress;
 import io.heddle.reach.network.Cause.Role;
 import io.heddle.reach.network.HostRoutes.Next;
+import io.heddle.reach.network.PhysicalSegment.KnownOutside;
 import io.heddle.reach.network.RouterWalk.Path;
 import io.heddle.reach.network.SwitchModel.Link;
 import io.heddle.reach.sets.Estimate;
@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** Follows packets that have entered a switch by one port. */
@@ -77,7 +76,8 @@ public final class SwitchWalk {
 
   private Passage toAnyMac(List<Part> receivers, PacketSet scope) {
     var onward = new ArrayList<>(leave(scope));
-    onward.addAll(new SegmentWalk(this).across(scope, (beyond, rest) -> beyond.toAnyMac(beyond.vms(), rest)));
+    onward.addAll(
+        new SegmentWalk(this).across(scope, (beyond, rest) -> beyond.toAnyMac(beyond.vms(), rest)));
     for (var link : model.links()) {
       onward.add(entering(link, scope));
       if (!receivers.isEmpty()) {

@@ -2,6 +2,7 @@ package io.heddle.it.ovn;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.common.base.Splitter;
 import io.heddle.compiler.Network;
 import io.heddle.model.problem.DifferentMacs;
 import io.heddle.model.problem.RowProblems;
@@ -10,11 +11,13 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.packets.Script;
 import io.heddle.packets.Script.Entry;
 import io.heddle.packets.TestScene;
+import io.heddle.reach.OrdinaryGuards;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -23,6 +26,7 @@ import org.junit.jupiter.api.TestFactory;
  * Healthy networks of OVN's clients have no problems. Each data file has the rows that one client
  * writes according to its source code. Besides the commands of {@link TestScene}, a line that
  * begins with {@code ovn-nbctl} runs in a shell, and {@code healthy} fails if there is a problem.
+ * {@code decided END… ADDRESS=END…} fails if too many {@link OrdinaryGuards} are not decided.
  * {@code -Dpackets.rewrite=true} writes the results of packets.
  */
 class ClientRowsIT {
@@ -43,6 +47,9 @@ class ClientRowsIT {
         if (entry.command().startsWith("ovn-nbctl ")) {
           store.shell(entry.command());
           answered.add(entry);
+        } else if (entry.command().startsWith("decided ")) {
+          decided(entry.command(), store.snapshot());
+          answered.add(entry);
         } else if (entry.command().equals("healthy")) {
           var found = new ArrayList<>(scene.perform("problems"));
           found.addAll(ofRows(store.snapshot()));
@@ -59,6 +66,20 @@ class ClientRowsIT {
     } else {
       assertEquals(script.text(), actual.text(), file.toString());
     }
+  }
+
+  private static void decided(String command, Snapshot snapshot) {
+    var ends = new ArrayList<String>();
+    var published = new TreeMap<String, String>();
+    for (var word : Splitter.on(' ').split(command.substring(command.indexOf(' ') + 1))) {
+      var parts = word.split("=", 2);
+      if (parts.length == 1) {
+        ends.add(word);
+      } else {
+        published.put(parts[0], parts[1]);
+      }
+    }
+    OrdinaryGuards.assertDecided(snapshot, ends, published);
   }
 
   /** Returns the problems that the controller finds without compiling. */

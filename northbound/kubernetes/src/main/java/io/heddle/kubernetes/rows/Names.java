@@ -2,6 +2,7 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.hash.Hashing;
 import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.model.KubernetesMarks;
 import io.heddle.model.net.Address;
 import io.heddle.model.schema.Column;
 import java.nio.ByteBuffer;
@@ -17,7 +18,7 @@ final class Names {
   static final String PODS = "k8s_pods";
 
   /** The port group of all nodes. */
-  static final String NODES = "k8s_nodes";
+  static final String NODES = KubernetesMarks.NODES;
 
   private static final int LONGEST = Column.DEFAULT_MAX_LENGTH;
   private static final int HASH_DIGITS = 64;

@@ -7,6 +7,7 @@ import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Part;
+import io.heddle.model.KubernetesMarks;
 import io.heddle.model.net.Address;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
@@ -98,6 +99,7 @@ final class PodRows {
             .setLogicalSwitch(logicalSwitch.toString())
             .putOptions("requested-chassis", pod.node())
             .putOptions("iface-id-ver", pod.sandboxUid())
+            .putExternalIds(KubernetesMarks.LABELS, KubernetesMarks.write(pod.labels()))
             .addPortGroups(ALL_PODS)
             .addAllPortGroups(selections.groupsOf(id));
     var addresses =

@@ -1,0 +1,114 @@
+package io.heddle.kubernetes;
+
+import static io.heddle.kubernetes.Manifests.namespace;
+import static io.heddle.kubernetes.Manifests.pod;
+import static io.heddle.kubernetes.Manifests.policy;
+import static io.heddle.kubernetes.Manifests.service;
+import static io.heddle.kubernetes.Manifests.slice;
+import static io.heddle.kubernetes.Manifests.twoNodes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.heddle.model.Edit;
+import io.heddle.model.MemoryStore;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.reach.Analyzer;
+import io.heddle.reach.OrdinaryGuards;
+import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.Guard;
+import io.heddle.v1.GuardResult.Verdict;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Guards about namespaces and labels, with the rows that the watcher writes. */
+class PodGuardsTest {
+  private final MemoryStore store = new MemoryStore();
+  private final TestCluster cluster = new TestCluster(store);
+  private final Analyzer analyzer = new Analyzer();
+
+  @BeforeEach
+  void start() {
+    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
+    store.commit(Edit.observation(Edit.put(version))).join();
+    cluster.apply(
+        twoNodes()
+            + namespace("bank", "")
+            + pod("shop/web1", "n1", "app: web")
+            + pod("shop/web2", "n2", "app: web, canary: x")
+            + pod("shop/db", "n1", "app: db")
+            + pod("bank/vault", "n2", "app: db")
+            + policy("bank/closed", "podSelector: {}, policyTypes: [Ingress, Egress]")
+            + policy(
+                "shop/sql",
+                "podSelector: {matchLabels: {app: db}}, ingress: [{from: [{podSelector: {matchLabels: {app: web}}}], ports: [{port: 8080}]}]"));
+    cluster.apply(
+        service("shop/db", "clusterIPs: [10.96.0.5], ports: [{port: 5432}]")
+            + slice(
+                "shop/db",
+                "{addresses: [" + cluster.addresses("shop/db").get(0) + "], nodeName: n1}"));
+  }
+
+  @AfterEach
+  void close() {
+    analyzer.close();
+    cluster.close();
+  }
+
+  private void expect(
+      Verdict verdict, String rule, String from, String to, String match, String... via) {
+    var guard =
+        Guard.newBuilder()
+            .setName("g")
+            .setRule(rule)
+            .setFrom(from)
+            .setTo(to)
+            .setMatch(match)
+            .addAllVia(List.of(via));
+    var result = OrdinaryGuards.judge(analyzer, store.snapshot(), List.of(guard.build())).get(0);
+    assertEquals(verdict, result.getVerdict(), result::toString);
+  }
+
+  @Test
+  void endsAreNamespacesAndLabels() {
+    expect(Verdict.HOLDS, "isolated", "namespace:shop", "namespace:bank", "");
+    expect(
+        Verdict.HOLDS,
+        "always-reaches",
+        "pods:app=web",
+        "namespace:shop:app=db",
+        "tcp.dst == 8080");
+    expect(
+        Verdict.HOLDS,
+        "always-reaches",
+        "pods:app=web",
+        "namespace:shop:app=db",
+        "tcp.dst == 5432",
+        "10.96.0.5");
+    expect(Verdict.BROKEN, "always-reaches", "pods:app=web", "pods:app=db", "tcp.dst == 8080");
+    expect(
+        Verdict.BROKEN, "never-reaches", "pods:app in (web, cache),!canary", "pods:app!=web", "");
+    var canary = "pods:canary";
+    expect(Verdict.BROKEN, "never-reaches", canary, "port:shop/db", "");
+    cluster.apply(pod("shop/web2", "n2", "app: other, canary: x"));
+    expect(Verdict.HOLDS, "never-reaches", canary, "port:shop/db", "");
+    expect(Verdict.NOT_DECIDED, "never-reaches", "pods:app=web,", "port:shop/db", "");
+    expect(Verdict.NOT_DECIDED, "never-reaches", "namespace:", "port:shop/db", "");
+  }
+
+  @Test
+  void theOutsideIsBehindTheNodes() {
+    expect(Verdict.HOLDS, "isolated", "outside", "namespace:bank", "");
+    expect(Verdict.BROKEN, "never-reaches", "namespace:shop", "outside", "");
+    expect(Verdict.BROKEN, "never-reaches", "outside", "pods:app=web", "");
+    expect(Verdict.HOLDS, "always-reaches", "pods:app=web", "outside", "tcp.dst == 443");
+    expect(Verdict.BROKEN, "always-reaches", "namespace:bank", "outside", "tcp.dst == 443");
+  }
+
+  @Test
+  void ordinaryGuardsAreDecided() {
+    var ends = List.of("namespace:shop", "namespace:bank", "pods:app=web", "namespace:shop:app=db");
+    OrdinaryGuards.assertDecided(store.snapshot(), ends, Map.of());
+  }
+}
