@@ -24,6 +24,7 @@ import io.heddle.punt.PacketInDispatcher;
 import io.heddle.punt.PacketInReceiver;
 import io.heddle.reach.Analyzer;
 import io.heddle.reach.GuardWatch;
+import io.heddle.reach.WarmUp;
 import java.util.List;
 import java.util.function.Function;
 import org.osgi.framework.BundleContext;
@@ -41,6 +42,7 @@ public final class Compiling {
   private final CompileLoop loop;
   private final Analyzer analyzer = new Analyzer();
   private final GuardWatch guards;
+  private final WarmUp warmUp;
   private final PortStatus ports;
   private final EncapsulationChange encapsulation;
   private final PacketInDispatcher packetIns;
@@ -65,6 +67,7 @@ public final class Compiling {
     reachability.answerBy(new Reach(loop));
     analysis.answerBy(analyzer);
     this.guards = new GuardWatch(store, analyzer, problems);
+    this.warmUp = new WarmUp(store, progress, analyzer);
     Function<Snapshot, Ownership> ownership = s -> Ownership.of(s, membership.view());
     this.packetIns = Features.packetIns(store, problems, tunnels, memberMessenger, ownership);
     this.ports = new PortStatus(store, progress, ownership, packetIns.trials()::first);
@@ -84,6 +87,7 @@ public final class Compiling {
     packetIns.close();
     encapsulation.close();
     ports.close();
+    warmUp.close();
     guards.close();
     analyzer.close();
     loop.close();

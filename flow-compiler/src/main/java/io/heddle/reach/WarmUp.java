@@ -1,0 +1,97 @@
+package io.heddle.reach;
+
+import io.heddle.model.BackgroundTasks;
+import io.heddle.model.Progress;
+import io.heddle.model.Store;
+import io.heddle.model.state.Snapshot;
+import io.heddle.reach.network.AnalysisLimits;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Builds the model for plans after a start, so that the first plan need not. Hosts come first: it
+ * begins once they have their flows, works in small steps, and rests while the compiler is busy.
+ */
+public final class WarmUp implements AutoCloseable {
+  /** Switches that one step adds to the model. */
+  private static final int STEP = 10;
+
+  /** The compiler counts as busy if it works for more than one part in so many of the time. */
+  private static final int BUSY = 10;
+
+  private final ScheduledExecutorService thread = BackgroundTasks.thread("heddle-warm-up");
+  private final CompletableFuture<Void> finished = new CompletableFuture<>();
+  private final Store store;
+  private final Progress progress;
+  private final Analyzer analyzer;
+  private final Duration quiet;
+
+  // Used only on that thread.
+  private int switches;
+  private long lastLook = System.nanoTime();
+  private long lastCompiling;
+
+  public WarmUp(Store store, Progress progress, Analyzer analyzer) {
+    this(store, progress, analyzer, AnalysisLimits.WARM_UP_DELAY);
+  }
+
+  WarmUp(Store store, Progress progress, Analyzer analyzer, Duration quiet) {
+    this.store = store;
+    this.progress = progress;
+    this.analyzer = analyzer;
+    this.quiet = quiet;
+    after(quiet);
+  }
+
+  private void after(Duration pause) {
+    BackgroundTasks.schedule(thread, this::step, pause.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  private void step() {
+    var snapshot = store.snapshot();
+    if (isBusy() || (switches == 0 && !isServed(snapshot))) {
+      after(quiet);
+      return;
+    }
+    long start = System.nanoTime();
+    switches += STEP;
+    BackgroundTasks.whenComplete(
+        analyzer.prepare(snapshot, switches),
+        (more, failure) -> {
+          if (failure == null && more) {
+            // It takes at most half of one processor.
+            after(Duration.ofNanos(System.nanoTime() - start));
+          } else {
+            finished.complete(null);
+            close();
+          }
+        },
+        thread);
+  }
+
+  private boolean isBusy() {
+    long now = System.nanoTime();
+    long compiling = progress.compiling().nanoseconds();
+    boolean busy = (compiling - lastCompiling) * BUSY > now - lastLook;
+    lastLook = now;
+    lastCompiling = compiling;
+    return busy;
+  }
+
+  /** Whether this member's hosts have the flows of a snapshot. */
+  private boolean isServed(Snapshot snapshot) {
+    return snapshot.revision() > 0
+        && progress.configuredReport().installed() >= snapshot.revision();
+  }
+
+  CompletableFuture<Void> finished() {
+    return finished;
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}
