@@ -23,7 +23,7 @@ final class Deputies {
   static final Duration PULSE = Duration.ofSeconds(4);
 
   /** Time limit for any receipt while switches need heartbeats; shorter than those last. */
-  static final Duration SILENCE = PULSE.multipliedBy(2);
+  static final Duration SILENCE = Duration.ofSeconds(8);
 
   private final ChassisDirectory directory;
   private final PacketInReceiver receiver;
