@@ -45,6 +45,7 @@ public final class MemberView implements Membership {
   private final MembershipEvents membershipEvents;
   private final ScheduledExecutorService thread;
   private final List<Listening> listeners = new CopyOnWriteArrayList<>();
+  private final ClockJumps clockJumps = new ClockJumps(System::currentTimeMillis, System::nanoTime);
   private final Object lock = new Object();
   private volatile View view;
   private volatile Optional<String> lastLeader = Optional.empty();
@@ -80,6 +81,7 @@ public final class MemberView implements Membership {
         raft.getThreadContext().execute(raft::becomeInactive);
       } else {
         raft.retryMembers(failureDetector.live(all()));
+        clockJumps.check(raft);
       }
     } catch (RuntimeException e) {
       LOG.error("Cannot send heartbeats to the other members", e);
