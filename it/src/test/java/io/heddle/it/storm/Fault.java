@@ -48,6 +48,17 @@ record Fault(String what, Duration least, Runnable begin, Runnable end) {
     /** Two members have a fault each, or no member hears another. */
     MAJORITY;
 
+    /** Whether the fault goes to the leader, and not to the owner of a host. */
+    boolean hitsLeader(Random random) {
+      int quarters =
+          switch (this) {
+            case NO_HOSTS -> 0;
+            case CLOCK, NO_PEER -> 3;
+            default -> 2;
+          };
+      return random.nextInt(4) < quarters;
+    }
+
     /** The kinds in a list such as "kill,slow-start"; all if it is empty. */
     static List<Kind> parse(String list) {
       return list.isEmpty()

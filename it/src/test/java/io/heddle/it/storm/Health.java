@@ -32,9 +32,8 @@ record Health(PackagedCluster cluster, Site site) {
   /** All members are ready, and hear each other. */
   Optional<String> members() {
     return PackagedCluster.NAMES.stream()
-        .filter(member -> !cluster.isReady(member))
-        .findFirst()
-        .map(member -> member + " is not ready" + reasons(member));
+        .flatMap(member -> unready(member).map(why -> member + " is not ready: " + why).stream())
+        .findFirst();
   }
 
   /**
@@ -51,11 +50,15 @@ record Health(PackagedCluster cluster, Site site) {
                     .map(count -> "the peer has the floating IP from " + count + " members"));
   }
 
-  private String reasons(String member) {
-    return cluster
-        .status(member)
-        .map(status -> ": " + status.getLackingList() + ", silent " + status.getSilentMembersList())
-        .orElse(": it does not answer");
+  private Optional<String> unready(String member) {
+    try {
+      var status = cluster.ask(member, api -> api.getStatus(GetStatusRequest.getDefaultInstance()));
+      return status.getReady() && status.getSilentMembersCount() == 0
+          ? Optional.empty()
+          : Optional.of(status.getLackingList() + ", silent " + status.getSilentMembersList());
+    } catch (StatusRuntimeException e) {
+      return Optional.of(e.getMessage());
+    }
   }
 
   private Optional<String> seenBy(String member) {

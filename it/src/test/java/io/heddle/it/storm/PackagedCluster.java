@@ -8,6 +8,7 @@ import io.grpc.TlsChannelCredentials;
 import io.heddle.it.lab.Command;
 import io.heddle.it.lab.Lab;
 import io.heddle.it.lab.Machine;
+import io.heddle.v1.Transaction;
 import io.heddle.v1.api.ClusterGrpc;
 import io.heddle.v1.api.GetActivityRequest;
 import io.heddle.v1.api.GetMembersRequest;
@@ -166,6 +167,13 @@ public final class PackagedCluster implements AutoCloseable {
                     .withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS)));
   }
 
+  /** Commits at the first member. The first check of guards takes long on a busy machine. */
+  public void commit(Transaction transaction) {
+    ask(
+        "m1",
+        api -> api.withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS).commit(transaction));
+  }
+
   /** Like {@link #ask}, but empty if the call fails. */
   public <T> Optional<T> tryAsk(String member, Function<NorthboundBlockingStub, T> call) {
     try {
@@ -177,11 +185,6 @@ public final class PackagedCluster implements AutoCloseable {
 
   public Optional<SystemStatus> status(String member) {
     return tryAsk(member, api -> api.getStatus(GetStatusRequest.getDefaultInstance()));
-  }
-
-  /** Whether all parts of the member work, and it hears all other members. */
-  public boolean isReady(String member) {
-    return status(member).filter(s -> s.getReady() && s.getSilentMembersCount() == 0).isPresent();
   }
 
   /** The leader according to the answering member with the highest term. */

@@ -129,8 +129,7 @@ final class Site implements AutoCloseable {
   void build() {
     var ports = VMS.stream().map(Site::port).collect(Collectors.joining());
     var rows = rows(ROWS.formatted(leaf.managementAddress()) + ports);
-    cluster.ask(
-        "m1", api -> api.commit(rows.toBuilder().addAllOperations(Registers.rows()).build()));
+    cluster.commit(rows.toBuilder().addAllOperations(Registers.rows()).build());
     cluster.heddlectl("observe", "--start");
     VMS.forEach(this::startVm);
     Registers.bind(host("hv3"), host("hv1"));

@@ -176,7 +176,7 @@ public final class Storm {
     var host = Site.HOSTS.get(random.nextInt(Site.HOSTS.size()));
     var leader = cluster.leader();
     var owner = cluster.owner(host);
-    var victim = (random.nextBoolean() ? leader : owner).orElse("m1");
+    var victim = (kind.hitsLeader(random) ? leader : owner).orElse("m1");
     var fault = Fault.of(kind, cluster, victim, random);
     var hold = fault.least().plusMillis(random.nextInt(SPREAD_MILLIS));
     story.begin(
@@ -240,7 +240,7 @@ public final class Storm {
   /** Shows without the members' own reports that each host follows changes. */
   private void checkNewVms() throws InterruptedException {
     for (var name : List.of("a4", "a5", "a6")) {
-      cluster.ask("m1", api -> api.commit(Site.rows(Site.port(name))));
+      cluster.commit(Site.rows(Site.port(name)));
       var vm = site.startVm(name);
       Health.await(
               RECOVERY,
