@@ -4,6 +4,9 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 .PHONY: help demo demo-down run build package image check test kernel kubernetes kubernetes-down migration storm oracle compare neutron bench soak fuzz setup
 
+# Records that all packet files have passed; see PlayedFiles.
+list_played = cd flow-compiler/src/test/resources/packets && sha256sum -- *.packets >'$(CURDIR)/it/src/test/resources/$(1).sha256'
+
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-15s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
@@ -49,7 +52,7 @@ image: build ## a container image from Debian's packages, in distribution/target
 check: setup ## all tests but those with hosts or the distribution, the formatter and the linter; needs no root; ARGS are for Maven
 	@it/test --check $(ARGS)
 
-test: setup ## the tests of each change; ALL=1 adds the long ones
+test: setup ## the tests of each change; ALL=1 adds the long ones, ROTATION=N repeats the samples and seeds of another run
 	@it/precompile & it/setup test || echo 'Tests that need the missing packages fail. All others run.'; wait
 	@it/test
 
@@ -60,11 +63,12 @@ kernel: setup ## all packet files and real traffic on the kernel datapaths of De
 	  LAB_DEBIAN=$$release it/test -pl it -am -Dtest=None \
 	    -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='Kernel*IT' -Dkernel.all=true $(ARGS) || exit; \
 	done
+	$(if $(DEBIAN)$(ARGS),,@$(call list_played,played/kernel))
 
 oracle: setup ## all packet files on OVN; `make test` then repeats only changed ones and a sample
 	@it/setup test
 	@it/test -pl it -am -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dit.test=OraclePacketsIT -Doracle.all=true
-	@cd flow-compiler/src/test/resources/packets && sha256sum -- *.packets >'$(CURDIR)/it/src/test/resources/oracle/played.sha256'
+	@$(call list_played,oracle/played)
 
 compare: setup ## random networks in Heddle and in OVN; NETWORKS=500 sets their number, SEED the first one
 	@it/setup test
@@ -83,6 +87,7 @@ bench: build ## the figures of docs/benchmarks.md, beside OVN's; ONLY=FlowPushBe
 
 soak: setup ## long random runs, most of them against real switches; ONLY and ARGS as for bench
 	@it/test -pl it -am $(if $(ONLY),-Dtest=None,-Dunit.groups=random -Dheddle.random.seeds=60) -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='$(or $(ONLY),*Soak)' $(ARGS)
+	$(if $(ONLY)$(ARGS),,@$(call list_played,played/nbctl))
 
 fuzz: setup ## a minute of fuzzing for each thing that peers send
 	@it/fuzz

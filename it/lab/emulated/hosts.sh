@@ -48,6 +48,7 @@ boot() { # HOST MTU
     start_emulator "$name" "$2"
     ! await_boot "$name" || return 0
     printf 'lab: the emulated host %s ended while it started. The end of its log:\n' "$name" >&2
+    printf 'the start of the emulated host %s\t%s\n' "$name" "$(tail -n 1 "$dir/log/console")" >>"${REPEATS:-/dev/null}"
     tail -n 5 "$dir/log/console" "$dir/log/emulator" >&2
   done
   fail "the emulated host $name does not start"

@@ -17,12 +17,10 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Debian package, installed into an empty root directory. */
-@Tag("long")
 class PackageIT {
   /** What {@code it/setup} has unpacked, because installing it would change the machine. */
   private static final Path PACKAGES = Path.of("..", ".run", "packages").toAbsolutePath();

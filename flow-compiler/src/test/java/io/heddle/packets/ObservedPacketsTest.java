@@ -13,6 +13,7 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Table;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Rotation;
 import io.heddle.model.observation.Mark;
 import io.heddle.model.observation.ObservationOptions;
 import io.heddle.model.observation.RowNames;
@@ -46,6 +47,9 @@ class ObservedPacketsTest {
   private static final String FILES =
       System.getProperty(
           "observed.files", "observation,drop-samples,evpn.,explanations-causes,ovn-dialect");
+
+  /** Without the property, one of so many other files is played too. */
+  private static final int SAMPLE = 32;
 
   private static final String OPTION = " options.observe=true";
 
@@ -196,8 +200,16 @@ class ObservedPacketsTest {
 
   @TestFactory
   Stream<DynamicTest> eachDropHasASampleAndPacketsFareAsBefore() throws IOException {
-    return Script.all(Script.FOLDER).stream()
-        .filter(file -> Stream.of(FILES.split(",", -1)).anyMatch(name(file)::startsWith))
+    var all = Script.all(Script.FOLDER);
+    var sample =
+        System.getProperty("observed.files") == null
+            ? Rotation.share("ObservedPacketsTest", all, SAMPLE)
+            : List.<Path>of();
+    return all.stream()
+        .filter(
+            file ->
+                sample.contains(file)
+                    || Stream.of(FILES.split(",", -1)).anyMatch(name(file)::startsWith))
         .map(file -> DynamicTest.dynamicTest(name(file), () -> play(Script.read(file))));
   }
 

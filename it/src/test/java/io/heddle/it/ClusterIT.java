@@ -33,14 +33,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three controllers in three processes. */
 @Timeout(600)
-@Tag("long")
 class ClusterIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -10,6 +10,7 @@ import io.heddle.it.PlainController.Ports;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import io.heddle.model.Edit;
+import io.heddle.model.Rotation;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
 import io.heddle.v1.Chassis;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** After any history of commits, each switch has exactly the compiled flows. */
 @Tag("long")
 class RandomCommitsIT {
-  private static final long SEED = Long.getLong("heddle.random.seed", System.nanoTime());
+  private static final long SEED = Rotation.seed("RandomCommitsIT");
   private static final int HOSTS = 3;
   private static final int INTERFACES = 6;
   private static final int PORTS = 40;

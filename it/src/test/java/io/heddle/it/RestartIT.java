@@ -20,13 +20,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restarts of the controller do not affect the data plane. */
-@Tag("long")
 class RestartIT {
   private static final Pattern FLOW =
       Pattern.compile("cookie=(\\S+), duration=([0-9.]+)s, (table=\\d+)");

@@ -10,6 +10,7 @@ import io.heddle.feature.Features;
 import io.heddle.model.Edit;
 import io.heddle.model.PlanHashes;
 import io.heddle.model.Progress;
+import io.heddle.model.Rotation;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Outcome;
 import io.heddle.northbound.raft.TestCluster;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class SamePlansIT {
   private static final int COMMITS = Integer.getInteger("heddle.random.commits", 200);
-  private static final long SEED = Long.getLong("heddle.random.seed", System.nanoTime());
+  private static final long SEED = Rotation.seed("SamePlansIT");
 
   @TempDir Path data;
   private final Random random = new Random(SEED);

@@ -25,14 +25,12 @@ import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TLS on all listeners, with certificates from ovs-pki. */
 @Timeout(300)
-@Tag("long")
 class TlsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import com.google.common.io.Resources;
 import io.heddle.it.oracle.Oracle;
 import io.heddle.it.packets.SwitchPool;
+import io.heddle.model.Rotation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,7 +26,13 @@ import org.junit.jupiter.api.TestFactory;
  * properties for more networks.
  */
 class CompareIT {
-  private static final long FIRST = Long.getLong("compare.seed", 1035);
+  /**
+   * Without the properties, the test takes one of these networks, whose differences all have
+   * reasons. An untried network may show a new difference that the change under test has not
+   * caused.
+   */
+  private static final List<Long> TRIED = LongStream.rangeClosed(1035, 1038).boxed().toList();
+
   private static final int NETWORKS = Integer.getInteger("compare.networks", 1);
 
   /** Shrinking takes minutes for each difference. */
@@ -47,7 +54,9 @@ class CompareIT {
 
   @TestFactory
   Stream<DynamicTest> networks() {
-    return LongStream.range(FIRST, FIRST + NETWORKS)
+    var given = Long.getLong("compare.seed");
+    long first = given != null ? given : Rotation.share("CompareIT", TRIED, TRIED.size()).get(0);
+    return LongStream.range(first, first + NETWORKS)
         .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> compare(seed)));
   }
 

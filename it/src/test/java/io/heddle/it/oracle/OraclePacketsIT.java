@@ -18,6 +18,12 @@ import org.junit.jupiter.api.TestFactory;
  * {@link GeneralRule} gives a reason.
  */
 class OraclePacketsIT {
+  /**
+   * One of so many unchanged files is played. What OVN does with a file does not depend on Heddle's
+   * flows, but the test itself may have changed.
+   */
+  private static final int SAMPLE = 50;
+
   private static SwitchPool pool;
 
   @BeforeAll
@@ -34,13 +40,17 @@ class OraclePacketsIT {
   Stream<DynamicTest> files() throws IOException {
     var files = PacketFiles.named("");
     boolean all = Boolean.getBoolean("oracle.all") || System.getProperty("packets.files") != null;
-    return PacketFiles.tests(all ? files : PlayedFiles.due(files), OraclePacketsIT::play);
+    return PacketFiles.tests(
+        all ? files : PlayedFiles.ON_OVN.due("OraclePacketsIT", files, SAMPLE),
+        OraclePacketsIT::play);
   }
 
   /** Heddle's results never vary, but OVN's timers run on while a busy machine stalls. */
   private static void play(Script script) throws Exception {
-    if (!faults(script).isEmpty()) {
+    var first = faults(script);
+    if (!first.isEmpty()) {
       assertEquals("", String.join("\n", faults(script)));
+      Repeats.report("OraclePacketsIT " + script.path().getFileName(), first.get(0));
     }
   }
 

@@ -2,44 +2,51 @@ package io.heddle.it.oracle;
 
 import com.google.common.hash.Hashing;
 import com.google.common.io.Resources;
+import io.heddle.model.Rotation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/**
- * The packet files that have passed under OVN as they are now; {@code make oracle} lists them. What
- * OVN does with a file does not depend on Heddle's flows, and other tests hold Heddle to the file.
- */
-public final class PlayedFiles {
-  /** One of so many is played again, because the test itself may have changed. */
-  private static final int SAMPLE = 50;
+/** The packet files that have passed somewhere as they are now, by a list of their checksums. */
+public enum PlayedFiles {
+  /** {@code make oracle} writes the list. */
+  ON_OVN("oracle/played.sha256"),
 
-  private PlayedFiles() {}
+  /** {@code make kernel} writes the list. */
+  ON_KERNELS("played/kernel.sha256"),
 
-  /** Returns the new and the changed files, and a sample of the others. */
-  static List<Path> due(List<Path> files) throws IOException {
-    var changed = changed(files);
-    return files.stream()
-        .filter(file -> changed.contains(file) || name(file).hashCode() % SAMPLE == 0)
-        .toList();
+  /** {@code make soak} writes the list. */
+  WITH_NBCTL("played/nbctl.sha256");
+
+  private final String list;
+
+  PlayedFiles(String list) {
+    this.list = list;
   }
 
-  /** Returns the files that are new or have changed since they were listed. */
-  public static Set<Path> changed(List<Path> files) throws IOException {
-    var list = Resources.getResource("oracle/played.sha256");
-    var played = Set.copyOf(Resources.readLines(list, StandardCharsets.UTF_8));
-    var changed = new HashSet<Path>();
+  /** Returns the files that have not changed since they were listed. */
+  public List<Path> among(List<Path> files) throws IOException {
+    var lines =
+        Set.copyOf(Resources.readLines(Resources.getResource(list), StandardCharsets.UTF_8));
+    var played = new ArrayList<Path>();
     for (var file : files) {
-      if (!played.contains(
+      if (lines.contains(
           Hashing.sha256().hashBytes(Files.readAllBytes(file)) + "  " + name(file))) {
-        changed.add(file);
+        played.add(file);
       }
     }
-    return changed;
+    return played;
+  }
+
+  /** Returns the new and the changed files, and one of so many of the others. */
+  public List<Path> due(String test, List<Path> files, int oneOf) throws IOException {
+    var played = among(files);
+    var sample = Rotation.share(test, played, oneOf);
+    return files.stream().filter(file -> !played.contains(file) || sample.contains(file)).toList();
   }
 
   private static String name(Path file) {

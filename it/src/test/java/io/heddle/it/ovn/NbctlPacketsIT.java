@@ -7,6 +7,7 @@ import com.google.common.collect.Sets;
 import io.heddle.compiler.Network;
 import io.heddle.feature.Features;
 import io.heddle.flow.Flow;
+import io.heddle.it.oracle.PlayedFiles;
 import io.heddle.it.packets.PacketFiles;
 import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
@@ -19,8 +20,10 @@ import io.heddle.packets.Script;
 import io.heddle.packets.TestScene;
 import io.heddle.v1.Chassis;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -101,6 +104,9 @@ class NbctlPacketsIT {
           + "router-symmetric.,router-watched.,senders.,switch-options.,transit-switch.,"
           + "virtual-ports.,vlan-stacks.";
 
+  /** One of so many other files is played too. */
+  private static final int SAMPLE = 32;
+
   /** Rows created by ovn-nbctl have random UUIDs. */
   private static final Pattern UUID =
       Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
@@ -118,16 +124,21 @@ class NbctlPacketsIT {
 
   @TestFactory
   Stream<DynamicTest> files() throws IOException {
-    return tests(USUAL);
+    var candidates = PlayedFiles.WITH_NBCTL.among(possible());
+    return tests(PacketFiles.withSample("NbctlPacketsIT", USUAL, candidates, SAMPLE));
   }
 
-  /**
-   * @param usual as for {@link PacketFiles#named}
-   */
-  static Stream<DynamicTest> tests(String usual) throws IOException {
-    var files =
-        PacketFiles.named(usual).stream()
-            .filter(file -> !OTHERS.contains(file.getFileName().toString()));
+  /** Returns the files that ovn-nbctl can build. */
+  static List<Path> possible() throws IOException {
+    return PacketFiles.named("").stream().filter(NbctlPacketsIT::isPossible).toList();
+  }
+
+  private static boolean isPossible(Path file) {
+    return !OTHERS.contains(file.getFileName().toString());
+  }
+
+  static Stream<DynamicTest> tests(List<Path> chosen) {
+    var files = chosen.stream().filter(NbctlPacketsIT::isPossible);
     return PacketFiles.tests(files.toList(), NbctlPacketsIT::play);
   }
 

@@ -9,6 +9,6 @@ import org.junit.jupiter.api.TestFactory;
 class NbctlPacketsSoak {
   @TestFactory
   Stream<DynamicTest> files() throws IOException {
-    return NbctlPacketsIT.tests("");
+    return NbctlPacketsIT.tests(NbctlPacketsIT.possible());
   }
 }

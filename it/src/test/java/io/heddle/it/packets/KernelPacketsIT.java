@@ -3,6 +3,7 @@ package io.heddle.it.packets;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.it.oracle.PlayedFiles;
 import io.heddle.packets.Script;
 import java.io.IOException;
 import java.util.regex.Pattern;
@@ -21,6 +22,9 @@ class KernelPacketsIT {
   private static final String FEW =
       "port-security-ipv6,neighbour-discovery-kernel,encapsulation-gateways,gateway-mtu,balancer-errors,learning.,qos.";
 
+  /** One of so many other files is played too. */
+  private static final int SAMPLE = 128;
+
   private static final Pattern EMPTY_FRAME =
       Pattern.compile("send .* eth \\S+ > \\S+( (vlan|pcp|type) \\w+)*");
 
@@ -38,7 +42,12 @@ class KernelPacketsIT {
 
   @TestFactory
   Stream<DynamicTest> files() throws IOException {
-    var files = PacketFiles.named(Boolean.getBoolean("kernel.all") ? "" : FEW);
+    var files = PacketFiles.named("");
+    if (!Boolean.getBoolean("kernel.all")) {
+      files =
+          PacketFiles.withSample(
+              "KernelPacketsIT", FEW, PlayedFiles.ON_KERNELS.among(files), SAMPLE);
+    }
     return PacketFiles.tests(files, KernelPacketsIT::play);
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 
 import io.heddle.compiler.TestNetwork;
 import io.heddle.model.Edit;
+import io.heddle.model.Rotation;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(300)
 class LeaseIT {
-  private static final long SEED = Long.getLong("heddle.random.seed", System.nanoTime());
+  private static final long SEED = Rotation.seed("LeaseIT");
   private static final int VMS = 20;
   private static final int STARTS_MS = 1_000;
   private static final long PATIENCE = TimeUnit.SECONDS.toNanos(60);

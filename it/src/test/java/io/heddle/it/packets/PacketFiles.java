@@ -2,6 +2,7 @@ package io.heddle.it.packets;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.heddle.model.Rotation;
 import io.heddle.packets.Script;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,6 +36,21 @@ public final class PacketFiles {
             })
         .distinct()
         .toList();
+  }
+
+  /**
+   * Returns the chosen files, or else the usual ones and a rotating sample of the others.
+   *
+   * @param candidates the files from which the sample takes one of so many
+   */
+  public static List<Path> withSample(String test, String usual, List<Path> candidates, int oneOf)
+      throws IOException {
+    var files = named(usual);
+    if (System.getProperty("packets.files") != null) {
+      return files;
+    }
+    var others = candidates.stream().filter(file -> !files.contains(file)).toList();
+    return Stream.concat(files.stream(), Rotation.share(test, others, oneOf).stream()).toList();
   }
 
   /** Makes a test of each file. */

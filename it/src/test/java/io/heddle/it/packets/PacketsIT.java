@@ -51,9 +51,6 @@ class PacketsIT {
     if (System.getProperty("packets.files") != null) {
       return files;
     }
-    var changed = PlayedFiles.changed(files);
-    return files.stream()
-        .filter(file -> changed.contains(file) || files.indexOf(file) % SAMPLE == 0)
-        .toList();
+    return PlayedFiles.ON_OVN.due("PacketsIT", files, SAMPLE);
   }
 }

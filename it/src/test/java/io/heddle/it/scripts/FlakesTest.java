@@ -30,6 +30,16 @@ class FlakesTest {
   }
 
   @Test
+  void namesWhatTestsHaveRepeatedByThemselves(@TempDir Path folder) throws Exception {
+    var repeats =
+        Files.writeString(
+            folder.resolve("repeats.txt"), "OraclePacketsIT nat.packets\tline 7 differs\n");
+    assertEquals(
+        List.of("FLAKY OraclePacketsIT nat.packets", "line 7 differs"),
+        flakes(repeats).lines().skip(3).limit(2).map(String::strip).toList());
+  }
+
+  @Test
   void printsNothingWithoutSuchTests(@TempDir Path folder) throws Exception {
     var steady = Files.readString(REPORT).replaceAll("(?s)<(flaky\\w+) .*?</\\1>", "");
     assertEquals("", flakes(Files.writeString(folder.resolve("steady.xml"), steady)));

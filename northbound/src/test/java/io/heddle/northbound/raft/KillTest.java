@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Rotation;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.raft.settings.StoreSettings;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class KillTest {
   private static final int KILLS = Integer.getInteger("heddle.kills", 3);
-  private static final long SEED = Long.getLong("heddle.seed", 7);
+  private static final long SEED = Rotation.seed("KillTest");
   private static final int IN_FLIGHT = 16;
 
   @TempDir Path data;

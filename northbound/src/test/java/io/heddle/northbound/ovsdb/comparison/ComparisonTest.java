@@ -2,7 +2,9 @@ package io.heddle.northbound.ovsdb.comparison;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Rotation;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -11,7 +13,9 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class ComparisonTest {
   private static final int TRANSACTIONS = 1000;
-  private static final long SEED = Long.getLong("heddle.random.seed", 1);
+  private static final long SEED =
+      Long.getLong(
+          "heddle.random.seed", Rotation.share("ComparisonTest", List.of(1L, 2L), 2).get(0));
 
   @Test
   void ovnNorthboundBehavesLikeOvsdbServer() throws Exception {
