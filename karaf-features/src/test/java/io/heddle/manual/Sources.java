@@ -1,22 +1,23 @@
 package io.heddle.manual;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The product's Java files in all modules. */
 public final class Sources {
-  private static final List<String> MODULES =
-      List.of(
-          "logical-model",
-          "flow-compiler",
-          "northbound",
-          "northbound/kubernetes",
-          "southbound-openflow",
-          "southbound-ovsdb",
-          "karaf-features");
+  /** The folders of the modules with Java code, which are at most two levels below the top. */
+  static final List<Path> MODULES =
+      folders(new File(".."))
+          .flatMap(folder -> Stream.concat(Stream.of(folder), folders(folder)))
+          .map(File::toPath)
+          .filter(folder -> Files.isDirectory(folder.resolve("src/main/java")))
+          .sorted()
+          .toList();
 
   /** A file, with the qualified name of its class. */
   record Source(Path file, String className) {
@@ -29,7 +30,7 @@ public final class Sources {
   public static List<Class<?>> classes(String regex) throws IOException, ClassNotFoundException {
     var found = new ArrayList<Class<?>>();
     for (var source : all()) {
-      // The optional bundle is not on this module's class path.
+      // The libraries of the optional bundle are not on this module's class path.
       if (source.className().matches(regex) && !source.className().contains(".kubernetes.")) {
         var type = Class.forName(source.className(), false, Sources.class.getClassLoader());
         found.add(type);
@@ -42,7 +43,7 @@ public final class Sources {
   static List<Source> all() throws IOException {
     var found = new ArrayList<Source>();
     for (var module : MODULES) {
-      var root = Path.of("..", module, "src/main/java");
+      var root = module.resolve("src/main/java");
       try (var files = Files.walk(root)) {
         for (var file : files.filter(f -> f.toString().matches(".*/\\w+\\.java")).toList()) {
           var name = root.relativize(file).toString().replace(".java", "").replace('/', '.');
@@ -51,6 +52,10 @@ public final class Sources {
       }
     }
     return found;
+  }
+
+  private static Stream<File> folders(File parent) {
+    return Stream.of(parent.listFiles(file -> file.isDirectory() && !file.isHidden()));
   }
 
   private Sources() {}

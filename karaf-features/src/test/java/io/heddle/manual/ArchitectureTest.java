@@ -1,4 +1,4 @@
-package io.heddle.it;
+package io.heddle.manual;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
@@ -16,42 +16,117 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.heddle.flow.Bits;
 import io.heddle.flow.IpAddress;
+import io.heddle.northbound.migration.follower.OvnConnections;
+import io.heddle.northbound.migration.follower.OvnNetwork;
 import io.heddle.plan.Layer;
+import java.io.File;
+import java.io.IOException;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks the dependencies that ARCHITECTURE.md allows. */
 class ArchitectureTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
-          .withImportOption(new ImportOption.DoNotIncludeTests())
-          .withImportOption(location -> !location.contains("-tests.jar"))
           // Generated classes, which know only each other and Protobuf.
-          .withImportOption(location -> !location.contains("/io/heddle/v1/"))
-          .importPackages("io.heddle");
+          .withImportOption(
+              location ->
+                  !location.contains("/io/heddle/v1/") || location.contains("/LostConnections"))
+          .importPaths(
+              Sources.MODULES.stream().map(module -> module.resolve("target/classes")).toList());
 
   private static final String COMPONENT = "org.osgi.service.component.annotations.Component";
-  private static final String[] SOUTHBOUND = {"io.heddle.openflow..", "io.heddle.ovsdb.."};
-  private static final String[] COMPILER = {
-    "io.heddle.flow..",
-    "io.heddle.expression..",
-    "io.heddle.engine..",
-    "io.heddle.packet..",
-    "io.heddle.plan..",
-    "io.heddle.topology..",
-    "io.heddle.rule..",
-    "io.heddle.pipeline..",
-    "io.heddle.compiler..",
-    "io.heddle.trace..",
-    "io.heddle.punt..",
-    "io.heddle.feature.."
-  };
+  private static final String HEDDLECTL = "io.heddle.northbound.client..";
+  private static final String[] SOUTHBOUND = packages("southbound-openflow", "southbound-ovsdb");
+  private static final String[] COMPILER = packages("flow-compiler");
+  private static final String[] CONTAINER = packages("karaf-features");
+
+  private static String[] packages(String... modules) {
+    return Stream.of(modules)
+        .flatMap(module -> Stream.of(new File("../" + module, "src/main/java/io/heddle").list()))
+        .map(name -> "io.heddle." + name + "..")
+        .toArray(String[]::new);
+  }
+
+  /** Otherwise, rules would hold for a module that is not compiled. */
+  @Test
+  void eachSourceFileIsChecked() throws IOException {
+    var names = Sources.all().stream().map(Sources.Source::className);
+    assertEquals(List.of(), names.filter(name -> !CLASSES.contain(name)).toList());
+  }
+
+  @Test
+  void noModuleKnowsTheContainer() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages(CONTAINER)
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(CONTAINER)
+        .check(CLASSES);
+  }
+
+  @Test
+  void theContainerKnowsNeitherRaftNorTheApi() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(CONTAINER)
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("io.heddle.northbound.raft..", "io.heddle.northbound.grpc..")
+        .check(CLASSES);
+  }
+
+  @Test
+  void thePageKnowsNoFlowsAndNoHosts() {
+    noClasses()
+        .that()
+        .resideInAnyPackage("io.heddle.web..", "io.heddle.http..")
+        .should()
+        .dependOnClassesThat(resideInAnyPackage(COMPILER).or(resideInAnyPackage(SOUTHBOUND)))
+        .check(CLASSES);
+  }
+
+  /** It reads OVN's databases itself, with two classes of the follower. */
+  @Test
+  void heddlectlKnowsNoServer() {
+    var server =
+        resideInAnyPackage(
+                "io.heddle.northbound",
+                "io.heddle.northbound.raft..",
+                "io.heddle.northbound.grpc..",
+                "io.heddle.northbound.guard..",
+                "io.heddle.northbound.bgp..",
+                "io.heddle.northbound.ovsdb",
+                "io.heddle.northbound.migration.follower..",
+                "..osgi..")
+            .and(not(belongToAnyOf(OvnNetwork.class, OvnConnections.class)));
+    noClasses()
+        .that()
+        .resideInAnyPackage(HEDDLECTL, "io.heddle.northbound.view..")
+        .should()
+        .dependOnClassesThat(server)
+        .check(CLASSES);
+  }
+
+  /** No bundle contains it. */
+  @Test
+  void noServerKnowsHeddlectl() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage(HEDDLECTL)
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(HEDDLECTL)
+        .check(CLASSES);
+  }
 
   @Test
   void packagesHaveNoCycles() {
@@ -102,14 +177,19 @@ class ArchitectureTest {
     slices().assignedFrom(byFile).should().beFreeOfCycles().check(CLASSES);
   }
 
-  /** Only the component that starts the compiler, and explanations, name topics. */
+  /** Only the classes that start the compiler, explanations and the analysis name topics. */
   @Test
   void sharedCodeKnowsNoTopic() {
     ArchRule rule =
         noClasses()
             .that(resideInAnyPackage(COMPILER))
             .and()
-            .resideOutsideOfPackages("io.heddle.feature..", "io.heddle.compiler.osgi..")
+            .resideOutsideOfPackages(
+                "io.heddle.feature..",
+                "io.heddle.compiler.osgi..",
+                "io.heddle.check..",
+                "io.heddle.explain..",
+                "io.heddle.reach..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.heddle.feature..");
@@ -126,11 +206,11 @@ class ArchitectureTest {
             .dependOnClassesThat(
                 resideInAnyPackage(COMPILER)
                     .or(resideInAnyPackage(SOUTHBOUND))
-                    .or(resideInAnyPackage("io.heddle.northbound..", "io.heddle.console..")));
+                    .or(resideInAnyPackage("io.heddle.northbound..")));
     rule.check(CLASSES);
   }
 
-  /** All modules may use it, including heddlectl, which has no logging. */
+  /** All modules may use it, including heddlectl, which logs nothing. */
   @Test
   void tlsKnowsNothingButJava() {
     ArchRule rule =
@@ -160,10 +240,7 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
-                "io.heddle.northbound..",
-                "io.heddle.openflow..",
-                "io.heddle.ovsdb..",
-                "io.heddle.console..");
+                "io.heddle.northbound..", "io.heddle.openflow..", "io.heddle.ovsdb..");
     rule.check(CLASSES);
   }
 
@@ -203,10 +280,7 @@ class ArchitectureTest {
             .that()
             .resideInAPackage("io.heddle.northbound..")
             .should()
-            .dependOnClassesThat(
-                resideInAnyPackage(COMPILER)
-                    .or(resideInAnyPackage(SOUTHBOUND))
-                    .or(resideInAPackage("io.heddle.console..")));
+            .dependOnClassesThat(resideInAnyPackage(COMPILER).or(resideInAnyPackage(SOUTHBOUND)));
     rule.check(CLASSES);
   }
 
@@ -225,7 +299,7 @@ class ArchitectureTest {
             .resideInAnyPackage(SOUTHBOUND)
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("io.heddle.northbound..", "io.heddle.console..");
+            .resideInAnyPackage("io.heddle.northbound..");
     rule.check(CLASSES);
   }
 
@@ -255,13 +329,16 @@ class ArchitectureTest {
     rule.check(CLASSES);
   }
 
-  /** It reads rows through the topics, and must also work for snapshots that are not compiled. */
+  /**
+   * They read rows through the topics or flows from plans, and must also work for snapshots that
+   * are not compiled.
+   */
   @Test
-  void theAnalysisKnowsNoCompiler() {
+  void analysesKnowNoCompiler() {
     ArchRule rule =
         noClasses()
             .that()
-            .resideInAPackage("io.heddle.reach..")
+            .resideInAnyPackage("io.heddle.reach..", "io.heddle.explain..", "io.heddle.trace..")
             .should()
             .dependOnClassesThat(
                 resideInAnyPackage(SOUTHBOUND)
@@ -279,8 +356,7 @@ class ArchitectureTest {
                 "io.heddle.northbound.client..",
                 "io.heddle.northbound.ovsdb..",
                 "io.heddle.northbound.bgp",
-                "io.heddle.v1..",
-                "io.heddle.it..")
+                "io.heddle.v1..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.grpc..");
@@ -388,12 +464,14 @@ class ArchitectureTest {
     rule.check(CLASSES);
   }
 
+  /** The launcher starts the framework itself. */
   @Test
   void osgiIsKnownOnlyToItsComponents() {
     ArchRule rule =
         noClasses()
             .that()
-            .resideOutsideOfPackages("io.heddle..osgi..", "io.heddle.console..")
+            .resideOutsideOfPackages(
+                "io.heddle..osgi..", "io.heddle.console..", "io.heddle.launcher..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.osgi..");
