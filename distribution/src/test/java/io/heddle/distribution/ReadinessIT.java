@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -100,20 +101,14 @@ class ReadinessIT {
     }
     assertNotEquals(0, heddle.heddlectl("apply", rows("lost", 500)).status());
     // The commit that hits the full disk may only report a timeout; the next one reports the cause.
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (!heddle.heddlectl("status").output().contains("a write to the log failed")
-        && System.nanoTime() < deadline) {
-      Thread.sleep(500);
-    }
     assertDoesNotServe(heddle, "the store accepts no commits: ", "a write to the log failed");
   }
 
   private static void whenTheConsoleStops(Instance heddle) throws Exception {
     // The command ends its own SSH session, so its exit status means nothing.
     heddle.console("bundle:stop", "org.apache.karaf.shell.ssh");
-    assertEquals(ServingStatus.NOT_SERVING, heddle.awaitHealth(ServingStatus.NOT_SERVING));
-    assertNames(
-        heddle.heddlectl("status").output(),
+    awaitReasons(
+        heddle,
         "bundle org.apache.karaf.shell.ssh is not active",
         "the console (ssh) does not listen on port " + heddle.ports().ssh());
   }
@@ -126,7 +121,7 @@ class ReadinessIT {
   }
 
   private static void assertDoesNotServe(Instance heddle, String... reasons) throws Exception {
-    assertEquals(ServingStatus.NOT_SERVING, heddle.awaitHealth(ServingStatus.NOT_SERVING));
+    awaitReasons(heddle, reasons);
     for (var status :
         List.of(
             heddle.console("heddle:status"),
@@ -135,6 +130,21 @@ class ReadinessIT {
       assertNotEquals(0, status.status(), status.output());
       assertNames(status.output(), reasons);
     }
+  }
+
+  /**
+   * Heddle checks its parts once a second. The first check that fails may see a bundle in the
+   * middle of its stop, with its port still open.
+   */
+  private static void awaitReasons(Instance heddle, String... reasons) throws Exception {
+    assertEquals(ServingStatus.NOT_SERVING, heddle.awaitHealth(ServingStatus.NOT_SERVING));
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    var status = heddle.heddlectl("status").output();
+    while (!Stream.of(reasons).allMatch(status::contains) && System.nanoTime() < deadline) {
+      Thread.sleep(200);
+      status = heddle.heddlectl("status").output();
+    }
+    assertNames(status, reasons);
   }
 
   private static void assertNames(String text, String... reasons) {
