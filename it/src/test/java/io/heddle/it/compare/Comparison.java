@@ -2,6 +2,7 @@ package io.heddle.it.compare;
 
 import io.heddle.it.compare.Difference.Incident;
 import io.heddle.it.oracle.Oracle;
+import io.heddle.it.oracle.Repeats;
 import io.heddle.it.packets.SwitchPool;
 import io.heddle.model.MemoryStore;
 import io.heddle.northbound.CannotListenException;
@@ -98,7 +99,9 @@ final class Comparison {
       return Optional.of(
           new Difference(round, first, true, other, course, Set.of(), List.copyOf(hosts.lines())));
     }
-    if (ovn.hold(first).equals(course)) {
+    int known = oracle.learnedAddresses();
+    var firstOfOvn = ovn.hold(first);
+    if (firstOfOvn.equals(course)) {
       return Optional.empty();
     }
     // OVN's routers may have had to learn a MAC address, for the request and then for the reply.
@@ -113,6 +116,12 @@ final class Comparison {
       recirculated = oracle.recirculationDrops();
       expected = ovn.hold(conversation);
       if (expected.equals(course)) {
+        if (oracle.learnedAddresses() == known) {
+          Repeats.report(
+              "CompareIT " + first, "OVN had no address to learn, and first had " + firstOfOvn);
+        } else {
+          System.out.println("Repeated, because OVN had to learn an address: " + first);
+        }
         return Optional.empty();
       }
     }

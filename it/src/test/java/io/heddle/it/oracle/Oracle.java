@@ -90,6 +90,13 @@ public final class Oracle implements TestScene.Witness, AutoCloseable {
     return late();
   }
 
+  /** The number of MAC addresses that OVN's routers have learned. */
+  public int learnedAddresses() {
+    return central
+        .southbound(json("{op: select, table: MAC_Binding, where: [], columns: [_uuid]}"))
+        .size();
+  }
+
   /** The number of packets that the switches have dropped because they recirculated too often. */
   public long recirculationDrops() {
     return hosts.keySet().stream()
