@@ -5,9 +5,9 @@ import io.heddle.model.Readiness;
 import io.heddle.model.Store;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.readiness.OpenPorts;
-import io.heddle.readiness.ServiceManager;
 import io.heddle.readiness.StartDeadline;
 import io.heddle.readiness.StoreCheck;
+import io.heddle.readiness.SystemdNotifier;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -90,7 +90,7 @@ public final class ReadinessWatch {
   private final Parts parts;
   private final OpenPorts ports;
   private final StoreCheck storeCheck = new StoreCheck(StoreCheck.EVERY, StoreCheck.PATIENCE);
-  private final ServiceManager serviceManager = new ServiceManager(System.getenv());
+  private final SystemdNotifier systemd = new SystemdNotifier(System.getenv());
   private final Config config;
   private final Readiness readiness;
   private final StartDeadline deadline;
@@ -140,7 +140,7 @@ public final class ReadinessWatch {
     clock.shutdownNow();
     clock.awaitTermination(LAST_LOOK.toMillis(), TimeUnit.MILLISECONDS);
     if (isStopping()) {
-      serviceManager.stopping();
+      systemd.stopping();
     }
     readiness.replace(List.of("the readiness check is not running"));
   }
@@ -208,10 +208,10 @@ public final class ReadinessWatch {
     if (!report.ready() && !reportedNotReady) {
       var reasons = String.join("; ", report.lacking());
       log.warn("Heddle does not work: {}", reasons);
-      serviceManager.status("Heddle does not work: " + reasons);
+      systemd.status("Heddle does not work: " + reasons);
     } else if (report.ready() && reportedNotReady) {
       log.info("Heddle works again");
-      serviceManager.status(endpoints());
+      systemd.status(endpoints());
     }
     reportedNotReady = !report.ready();
   }
@@ -229,7 +229,7 @@ public final class ReadinessWatch {
   private void announce() {
     System.out.println(endpoints());
     System.out.flush();
-    serviceManager.ready(endpoints());
+    systemd.ready(endpoints());
   }
 
   private String endpoints() {

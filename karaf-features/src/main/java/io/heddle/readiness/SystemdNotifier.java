@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
  * <p>Java 17 cannot send datagrams to UNIX sockets, so the program {@code systemd-notify} does it.
  * Messages are sent one after the other, and no caller waits for them.
  */
-public final class ServiceManager {
-  private static final Logger log = LoggerFactory.getLogger(ServiceManager.class);
+public final class SystemdNotifier {
+  private static final Logger log = LoggerFactory.getLogger(SystemdNotifier.class);
   private static final String SOCKET = "NOTIFY_SOCKET";
 
   /** Time for one message. systemd-notify itself waits up to 5 s for the service manager. */
@@ -32,7 +32,7 @@ public final class ServiceManager {
   /**
    * @param environment the environment variables of this process
    */
-  public ServiceManager(Map<String, String> environment) {
+  public SystemdNotifier(Map<String, String> environment) {
     this.environment = Map.copyOf(environment);
   }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Messages that arrive at a socket such as that of systemd. */
 @Timeout(60)
-class ServiceManagerTest {
+class SystemdNotifierTest {
   /** Prints each datagram in one line. systemd-notify also sends BARRIER=1, to wait for us. */
   private static final String RECEIVER =
       """
@@ -39,7 +39,7 @@ class ServiceManagerTest {
         new BufferedReader(
             new InputStreamReader(receiver.getInputStream(), StandardCharsets.UTF_8))) {
       assertEquals("bound", lines.readLine());
-      var manager = new ServiceManager(Map.of("NOTIFY_SOCKET", socket));
+      var manager = new SystemdNotifier(Map.of("NOTIFY_SOCKET", socket));
       manager.ready("works on 0.0.0.0:6653");
       manager.status("a reason\nREADY=0");
       manager.stopping();
@@ -61,8 +61,8 @@ class ServiceManagerTest {
   /** Neither blocks nor throws. */
   @Test
   void failuresAreIgnored() {
-    new ServiceManager(Map.of()).ready("works");
+    new SystemdNotifier(Map.of()).ready("works");
     var missing = folder.resolve("missing").toString();
-    new ServiceManager(Map.of("NOTIFY_SOCKET", missing)).ready("works");
+    new SystemdNotifier(Map.of("NOTIFY_SOCKET", missing)).ready("works");
   }
 }
