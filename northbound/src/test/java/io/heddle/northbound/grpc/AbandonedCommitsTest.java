@@ -86,7 +86,7 @@ class AbandonedCommitsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = "GUARDS")
+  @EnumSource
   void onlyCommitsWithAClientTakeEffect(Delay delay) throws Exception {
     var store = new Recording();
     try (var grpc = new TestServer(store);
