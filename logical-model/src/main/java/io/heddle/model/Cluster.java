@@ -23,6 +23,11 @@ public interface Cluster {
   /** Returns all members of the cluster, sorted by name, as this member sees them. */
   List<Member> members();
 
+  /** Returns why TLS with a member fails, if that is why it is not live. */
+  default Optional<String> refusal(String member) {
+    return Optional.empty();
+  }
+
   /**
    * Removes a failed member permanently, so that it no longer counts towards the quorum. If it
    * comes back, it is rejected unless its data directory is empty.

@@ -1,9 +1,11 @@
 package io.heddle.tls;
 
 import io.heddle.tls.TlsIdentity.Texts;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -55,7 +57,7 @@ public final class Tls implements AutoCloseable {
     this.files = files;
     this.clock = clock;
     this.used = Texts.read(files);
-    this.identity = TlsIdentity.of(files, used, clock.instant());
+    this.identity = TlsIdentity.of(files, used, clock);
   }
 
   /**
@@ -86,7 +88,7 @@ public final class Tls implements AutoCloseable {
    */
   private synchronized void check(Consumer<String> renewed, Consumer<Optional<String>> complaint) {
     var now = clock.instant();
-    var found = renew(now, renewed).or(() -> expiring(now));
+    var found = renew(renewed).or(() -> expiring(now));
     if (found.equals(seen) && !found.equals(told)) {
       told = found;
       complaint.accept(found);
@@ -95,11 +97,11 @@ public final class Tls implements AutoCloseable {
   }
 
   /** Loads the files if they changed; returns the problem if they cannot be used. */
-  private Optional<String> renew(Instant now, Consumer<String> renewed) {
+  private Optional<String> renew(Consumer<String> renewed) {
     try {
       var texts = Texts.read(files);
       if (!texts.equals(used)) {
-        identity = TlsIdentity.of(files, texts, now);
+        identity = TlsIdentity.of(files, texts, clock);
         used = texts;
         renewed.accept(description());
       }
@@ -111,13 +113,45 @@ public final class Tls implements AutoCloseable {
     }
   }
 
+  /** Names the certificates that expire soon, also those of authorities. */
   private Optional<String> expiring(Instant now) {
-    var end = identity.certificate().getNotAfter().toInstant();
-    if (now.plus(SOON).isBefore(end)) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        files.certificate() + (now.isAfter(end) ? " expired at " : " expires at ") + end);
+    var ends = new LinkedHashMap<String, Instant>();
+    var chain = identity.chain();
+    ends.put(files.certificate().toString(), expires());
+    chain.stream()
+        .skip(1)
+        .forEach(link -> ends.put(authority(link, files.certificate()), end(link)));
+    identity
+        .authorities()
+        .newest()
+        .forEach(one -> ends.merge(authority(one, files.authorities()), end(one), Tls::earlier));
+    return ends.entrySet().stream()
+        .filter(end -> !now.plus(SOON).isBefore(end.getValue()))
+        .map(
+            end ->
+                end.getKey()
+                    + (now.isAfter(end.getValue()) ? " expired at " : " expires at ")
+                    + end.getValue())
+        .reduce((one, other) -> one + ", and " + other);
+  }
+
+  private static String authority(X509Certificate certificate, TlsFiles.Source file) {
+    return "the authority \"" + TlsPeer.of(certificate) + "\" in " + file;
+  }
+
+  private static Instant end(X509Certificate certificate) {
+    return certificate.getNotAfter().toInstant();
+  }
+
+  private static Instant earlier(Instant one, Instant other) {
+    return one.isBefore(other) ? one : other;
+  }
+
+  /** Returns when new connections begin to fail with all peers, unless the files are replaced. */
+  public Instant usableUntil() {
+    var current = identity;
+    var trusted = current.authorities().newest().stream().map(Tls::end).max(Instant::compareTo);
+    return current.chain().stream().map(Tls::end).reduce(trusted.orElseThrow(), Tls::earlier);
   }
 
   /** Describes the certificate that this end presents: its names and when it expires. */

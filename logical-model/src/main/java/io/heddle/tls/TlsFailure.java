@@ -2,12 +2,17 @@ package io.heddle.tls;
 
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.security.cert.PKIXReason;
 import javax.net.ssl.SSLException;
 
 /** Explains failed TLS handshakes in log messages. */
 public final class TlsFailure {
   private static final int DEPTH = 16;
+
+  private static final String ALERT = "Received fatal alert: ";
 
   private TlsFailure() {}
 
@@ -49,7 +54,13 @@ public final class TlsFailure {
       if (cause instanceof CertificateExpiredException) {
         return "its certificate has expired";
       }
-      if (cause instanceof CertPathBuilderException) {
+      if (cause instanceof CertificateNotYetValidException) {
+        return "its certificate is not valid yet; compare the clocks of both ends";
+      }
+      if (cause instanceof Authorities.InvalidException) {
+        return cause.getMessage();
+      }
+      if (cause instanceof CertPathBuilderException || hasOtherSigner(cause)) {
         return "its certificate is not signed by any of tls.authorities";
       }
       if (cause.getCause() == null) {
@@ -59,10 +70,23 @@ public final class TlsFailure {
     }
     var message =
         cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
+    if (message.endsWith(ALERT + "certificate_expired")) {
+      return "it refuses this end's certificate, because that or its authority has expired";
+    }
+    if (message.matches(".*" + ALERT + "(unknown_ca|certificate_unknown|bad_certificate)")) {
+      return "it refuses this end's certificate; check that it trusts the authority, and that neither has expired";
+    }
     // A Java client presents no certificate if none is signed by an authority that the server
     // accepts.
     return message.startsWith("Empty client certificate")
         ? "it presents no certificate that is signed by any of tls.authorities"
         : "TLS failed: " + message;
+  }
+
+  /** A new authority often has the name of the old one, and differs only in its key. */
+  private static boolean hasOtherSigner(Throwable cause) {
+    return cause instanceof CertPathValidatorException invalid
+        && (invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR
+            || invalid.getReason() == CertPathValidatorException.BasicReason.INVALID_SIGNATURE);
   }
 }

@@ -13,20 +13,19 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
 
 /**
  * Validated certificate, key and authorities of this end, as an {@link SSLContext}.
  *
  * @param context creates the TLS connections
- * @param certificate the certificate that this end presents
+ * @param chain the certificate that this end presents, and those of intermediate authorities
  */
-record TlsIdentity(SSLContext context, X509Certificate certificate) {
+record TlsIdentity(SSLContext context, List<X509Certificate> chain, Authorities authorities) {
   private static final char[] NO_PASSWORD = {};
   private static final byte[] PROBE =
       "Does this key belong to that certificate?".getBytes(StandardCharsets.US_ASCII);
@@ -61,26 +60,28 @@ record TlsIdentity(SSLContext context, X509Certificate certificate) {
     }
   }
 
-  static TlsIdentity of(TlsFiles files, Texts texts, Instant now) throws TlsException {
+  static TlsIdentity of(TlsFiles files, Texts texts, InstantSource clock) throws TlsException {
     var chain = Pem.chain(certificates(files.certificate(), texts.certificate()));
     var certificate = chain.get(0);
-    var invalid = invalid(certificate, now);
+    var invalid = Authorities.invalid(certificate, clock.instant());
     if (invalid.isPresent()) {
       throw new TlsException(files.certificate() + " " + invalid.get());
     }
     var key = key(files, texts.key(), certificate.getPublicKey());
     var authorities =
-        certificates(files.authorities(), texts.authorities()).stream()
-            .filter(authority -> invalid(authority, now).isEmpty())
-            .toList();
-    if (authorities.isEmpty()) {
+        new Authorities(certificates(files.authorities(), texts.authorities()), clock);
+    if (authorities.valid().isEmpty()) {
       throw new TlsException(files.authorities() + " contains only expired certificates");
     }
     try {
-      return new TlsIdentity(context(chain, key, authorities), certificate);
+      return new TlsIdentity(context(chain, key, authorities), chain, authorities);
     } catch (GeneralSecurityException | IOException e) {
       throw new TlsException(files.certificate() + " cannot be used: " + e.getMessage(), e);
     }
+  }
+
+  X509Certificate certificate() {
+    return chain.get(0);
   }
 
   private static List<X509Certificate> certificates(Source source, String text)
@@ -99,15 +100,6 @@ record TlsIdentity(SSLContext context, X509Certificate certificate) {
   /** The exception's message without the names of Java classes. */
   private static String reason(GeneralSecurityException e) {
     return String.valueOf(e.getMessage()).replaceAll("\\b(?:java|sun)\\.[\\w.$]+: ", "");
-  }
-
-  private static Optional<String> invalid(X509Certificate certificate, Instant now) {
-    var from = certificate.getNotBefore().toInstant();
-    var to = certificate.getNotAfter().toInstant();
-    if (now.isBefore(from)) {
-      return Optional.of("is not valid before " + from);
-    }
-    return now.isAfter(to) ? Optional.of("expired at " + to) : Optional.empty();
   }
 
   private static PrivateKey key(TlsFiles files, String text, PublicKey its) throws TlsException {
@@ -150,7 +142,7 @@ record TlsIdentity(SSLContext context, X509Certificate certificate) {
   }
 
   private static SSLContext context(
-      List<X509Certificate> chain, PrivateKey key, List<X509Certificate> authorities)
+      List<X509Certificate> chain, PrivateKey key, Authorities authorities)
       throws GeneralSecurityException, IOException {
     var keys = KeyStore.getInstance("PKCS12");
     keys.load(null, null);
@@ -159,16 +151,8 @@ record TlsIdentity(SSLContext context, X509Certificate certificate) {
     var own = KeyManagerFactory.getInstance("SunX509");
     own.init(keys, NO_PASSWORD);
 
-    var trusted = KeyStore.getInstance("PKCS12");
-    trusted.load(null, null);
-    for (int i = 0; i < authorities.size(); i++) {
-      trusted.setCertificateEntry("authority " + i, authorities.get(i));
-    }
-    var others = TrustManagerFactory.getInstance("PKIX");
-    others.init(trusted);
-
     var context = SSLContext.getInstance("TLS");
-    context.init(own.getKeyManagers(), others.getTrustManagers(), null);
+    context.init(own.getKeyManagers(), new TrustManager[] {authorities}, null);
     return context;
   }
 }

@@ -1,13 +1,19 @@
 package io.heddle.tls;
 
+import io.heddle.model.Eventually;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A certificate authority for tests, in a folder. It uses openssl, so keys and certificates have
@@ -61,6 +67,73 @@ public final class Pki {
     }
     run(line);
     return this;
+  }
+
+  /**
+   * Signs a certificate again, or the authority's own, for a time that began a week ago.
+   *
+   * @param days until its end; negative if it has expired
+   */
+  public Pki redate(String files, int days) {
+    try {
+      var work = Files.createTempDirectory(folder, "ca");
+      var settings =
+          """
+          [ca]
+          default_ca = own
+          [own]
+          database = %s
+          new_certs_dir = %s
+          rand_serial = yes
+          default_md = sha256
+          policy = any
+          x509_extensions = extensions
+          [any]
+          organizationName = optional
+          commonName = optional
+          [extensions]
+          basicConstraints = CA:%s
+          subjectKeyIdentifier = hash
+          authorityKeyIdentifier = keyid
+          """
+              .formatted(Files.createFile(work.resolve("index")), work, files.equals(name));
+      var request = work.resolve("request");
+      run(
+          "openssl x509 -x509toreq -in %s -signkey %s -out %s"
+              .formatted(certificate(files), key(files), request));
+      var dates = DateTimeFormatter.ofPattern("yyyyMMddHHmmss'Z'").withZone(ZoneOffset.UTC);
+      run(
+          "openssl ca -batch -notext -preserveDN -config %s -keyfile %s %s -startdate %s -enddate %s -in %s -out %s"
+              .formatted(
+                  Files.writeString(work.resolve("settings"), settings),
+                  key(name),
+                  files.equals(name) ? "-selfsign" : "-cert " + authority(),
+                  dates.format(Instant.now().minus(Duration.ofDays(7))),
+                  dates.format(Instant.now().plus(Duration.ofDays(days))),
+                  request,
+                  work.resolve("signed")));
+      replace(certificate(files), work.resolve("signed"));
+      return this;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** The TLS of a process that has read these files five days ago, and runs since then. */
+  public static Tls runningForDays(TlsFiles files) throws TlsException {
+    var ago = new AtomicReference<>(Duration.ofDays(5));
+    var tls = new Tls(files, () -> Instant.now().minus(ago.get()));
+    ago.set(Duration.ZERO);
+    return tls;
+  }
+
+  /** Replaces the contents of an end's files, and waits until it uses them. */
+  public static void reload(Tls tls, Runnable replacement) {
+    var before = tls.context();
+    replacement.run();
+    tls.watch(Duration.ofMillis(10), renewed -> {}, complaint -> {});
+    Eventually.eventually("the new files are in use", () -> tls.context() != before);
+    tls.close();
   }
 
   /** The certificate, its key and the authority's certificate. */

@@ -19,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,7 +65,7 @@ class TlsTest {
               .getSocketFactory()
               .createSocket(server.getInetAddress(), server.getLocalPort())) {
         assertEquals(1, socket.getInputStream().read());
-      } catch (SSLException e) {
+      } catch (IOException e) {
         peer.join();
         throw e;
       }
@@ -307,6 +306,48 @@ class TlsTest {
       now.set(Instant.now().plus(Duration.ofDays(40)));
       assertTrue(next(told).orElseThrow().contains(" expired at "));
     }
+  }
+
+  private static void assertFails(String why, Tls accepting, Tls calling) {
+    var failure = assertThrows(Exception.class, () -> connect(accepting, calling));
+    assertTrue(failure.toString().contains(why), failure::toString);
+  }
+
+  @Test
+  void anAuthorityThatExpiresIsAProblemAndVouchesForNoPeer() throws Exception {
+    pki.redate("ca", 3).redate("heddle", 60).redate("hv1", 60);
+    var client =
+        TlsFiles.of(
+            pki.certificate("hv1"),
+            pki.key("hv1"),
+            Files.copy(pki.authority(), folder.resolve("copy")));
+    var now = new java.util.concurrent.atomic.AtomicReference<>(Instant.now());
+    BlockingQueue<Optional<String>> told = new LinkedBlockingQueue<>();
+    try (var tls = new Tls(pki.files("heddle"), now::get)) {
+      tls.watch(OFTEN, renewed -> {}, told::add);
+      var authority = "the authority \"Authority\" in " + pki.files("heddle").authorities();
+      assertTrue(next(told).orElseThrow().startsWith(authority + " expires at "));
+      assertTrue(connect(tls, new Tls(client)).is("hv1"));
+
+      now.set(Instant.now().plus(Duration.ofDays(4)));
+      assertTrue(next(told).orElseThrow().startsWith(authority + " expired at "));
+      assertTrue(tls.usableUntil().isBefore(now.get()));
+      assertFails(
+          "is signed by the authority \"Authority\", which expired at ", tls, new Tls(client));
+
+      pki.redate("ca", 60);
+      assertEquals(Optional.empty(), next(told));
+      assertTrue(connect(tls, new Tls(client)).is("hv1"));
+    }
+  }
+
+  @Test
+  void namesTheCauseForAnExpiredPeerAndForANewAuthorityWithTheOldName() throws Exception {
+    pki.redate("ca", 30).redate("hv1", -1);
+    assertFails("its certificate has expired", tls("heddle"), Pki.runningForDays(pki.files("hv1")));
+    var next = new Pki(Files.createDirectory(folder.resolve("next")), "ca").issue("hv1");
+    var early = new Tls(TlsFiles.of(next.certificate("hv1"), next.key("hv1"), pki.authority()));
+    assertFails("its certificate is not signed by any of tls.authorities", tls("heddle"), early);
   }
 
   private static Optional<String> next(BlockingQueue<Optional<String>> told)

@@ -63,8 +63,10 @@ public final class SilentMembers implements AutoCloseable {
     members.keySet().forEach(name -> silent.putIfAbsent(name, now));
     boolean changed = reported.keySet().removeIf(name -> hasRecovered(name, members));
     for (var member : members.values()) {
-      if (now - silent.get(member.name()) >= grace && !reported.containsKey(member.name())) {
-        reported.put(member.name(), report(member));
+      var problem = problem(member);
+      if (now - silent.get(member.name()) >= grace
+          && !problem.equals(reported.put(member.name(), problem))) {
+        LOG.warn("{}: {}", member.name(), problem.message());
         changed = true;
       }
     }
@@ -81,12 +83,22 @@ public final class SilentMembers implements AutoCloseable {
     return recovered;
   }
 
-  private static Problem report(Cluster.Member member) {
+  private Problem problem(Cluster.Member member) {
+    var at = member.address().map(address -> " at " + address).orElse("");
     var message =
-        "this member of the cluster does not answer"
-            + member.address().map(address -> " at " + address).orElse("")
-            + "; start it, or check the network between";
-    LOG.warn("{}: {}", member.name(), message);
+        cluster
+            .refusal(member.name())
+            .map(
+                why ->
+                    "TLS with this member of the cluster fails"
+                        + at
+                        + ": "
+                        + why
+                        + "; correct the TLS files, which needs no restart")
+            .orElse(
+                "this member of the cluster does not answer"
+                    + at
+                    + "; start it, or check the network between");
     return new Problem(Impact.OUTAGE, "Controller", member.name(), message);
   }
 

@@ -16,6 +16,7 @@ import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,13 +36,15 @@ class HostTlsTest {
 
   @TempDir Path folder;
   private Pki pki;
+  private Tls own;
   private ControllerSide control;
   private OvsHost hv1;
 
   @BeforeEach
   void start() throws Exception {
     pki = new Pki(folder, "ca").issue("heddle").issue("hv1").issue("hv2");
-    var tls = Optional.of(new Tls(pki.files("heddle")));
+    own = new Tls(pki.files("heddle"));
+    var tls = Optional.of(own);
     control =
         new ControllerSide(
             ControllerSide.loopback()
@@ -157,6 +160,47 @@ class HostTlsTest {
     assertTrue(control.chassis("hv1").isEmpty());
     join(pki, "hv1");
     becomes(List.of("geneve 192.0.2.1 {csum=true}"), () -> control.encaps("hv1"));
+  }
+
+  @Test
+  void aHostWithAnExpiredCertificateJoinsAfterItsRenewal() {
+    join(pki.redate("hv1", -1), "hv1");
+    eventually("it is told", () -> control.hasProblem("127.0.0.1", "its certificate has expired"));
+    assertTrue(control.chassis("hv1").isEmpty());
+    pki.redate("hv1", 30);
+    // Open vSwitch 3.1 reads the certificate again only after a change of the key's file.
+    Pki.replace(pki.key("hv1"), pki.key("hv1"));
+    becomes(List.of("geneve 192.0.2.1 {csum=true}"), () -> control.encaps("hv1"));
+    becomes(List.of(), () -> control.problems.list());
+  }
+
+  /** The steps of docs/security.md, without a restart at either end. */
+  @Test
+  void aHostFollowsAChangeOfTheAuthority() throws Exception {
+    join(pki, "hv1");
+    assertConnects("192.0.2.2");
+    var next =
+        new Pki(Files.createDirectory(folder.resolve("next")), "ca").issue("heddle").issue("hv1");
+    var both = Files.readString(pki.authority()) + Files.readString(next.authority());
+    var file = Files.writeString(folder.resolve("both"), both);
+    Pki.reload(own, () -> Pki.replace(pki.authority(), file));
+    Pki.reload(own, () -> renew("heddle", next));
+    assertConnects("192.0.2.3");
+    renew("hv1", next);
+    Pki.reload(own, () -> Pki.replace(pki.authority(), next.authority()));
+    assertConnects("192.0.2.4");
+  }
+
+  private void renew(String files, Pki by) {
+    Pki.replace(pki.certificate(files), by.certificate(files));
+    Pki.replace(pki.key(files), by.key(files));
+  }
+
+  /** The controller can learn the address only through a new connection. */
+  private void assertConnects(String address) {
+    hv1.vsctl("--no-wait", "del-manager");
+    hv1.join("ssl:127.0.0.1:" + control.port(), "geneve", address);
+    becomes(List.of("geneve " + address + " {csum=true}"), () -> control.encaps("hv1"));
   }
 
   /** Makes the host's database listen with that certificate, and returns the target for Heddle. */

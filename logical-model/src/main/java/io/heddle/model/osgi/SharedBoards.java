@@ -107,7 +107,8 @@ public final class SharedBoards {
         fault -> {
           fault.ifPresent(LOG::warn);
           problems.replace(
-              "tls", fault.stream().map(f -> problem(f, tls.expires(), Instant.now())).toList());
+              "tls",
+              fault.stream().map(f -> problem(f, tls.usableUntil(), Instant.now())).toList());
         });
   }
 

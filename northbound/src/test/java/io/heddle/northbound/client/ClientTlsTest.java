@@ -176,6 +176,30 @@ class ClientTlsTest {
   }
 
   @Test
+  void expiredCertificatesAreNamedAndRenewalRepairsThem() throws Exception {
+    pki.redate("ca", 30).redate("operator", -1);
+    var own = askAs(pki, "operator", "heddle");
+    assertTrue(
+        own.contains("--certificate (" + pki.certificate("operator") + ") expired at "), own);
+
+    pki.redate("operator", 30).redate("heddle", -1);
+    close();
+    tls = Pki.runningForDays(pki.files("heddle"));
+    served = new TestServer(Optional.of(tls), AccessControl.of(folder.resolve("access")));
+    var other = askAs(pki, "operator", "heddle");
+    assertTrue(other.contains("its certificate has expired"), other);
+
+    Pki.reload(tls, () -> pki.redate("heddle", 30));
+    var renewed = askAs(pki, "operator", "heddle");
+    assertEquals(0, exitCode, renewed);
+
+    pki.redate("ca", -1);
+    var authority = askAs(pki, "operator", "heddle");
+    assertTrue(
+        authority.contains("--ca (" + pki.authority() + ") contains only expired"), authority);
+  }
+
+  @Test
   void newCertificatesApplyToNewConnections() throws Exception {
     var renewed = new CountDownLatch(1);
     tls.watch(Duration.ofMillis(10), description -> renewed.countDown(), complaint -> {});

@@ -1,20 +1,29 @@
 package io.heddle.northbound.raft;
 
+import static io.heddle.model.Eventually.becomes;
+import static io.heddle.model.Eventually.eventually;
 import static io.heddle.northbound.raft.RaftStoreTest.committed;
 import static io.heddle.northbound.raft.RaftStoreTest.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.heddle.model.problem.Problems;
+import io.heddle.northbound.SilentMembers;
 import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.tls.Pki;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsFiles;
+import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -97,6 +106,71 @@ class ClusterTlsTest {
         stranger.close();
       }
     }
+  }
+
+  @Test
+  void aMemberWithAnExpiredCertificateIsNamedAndReturnsAfterItsRenewal() throws Exception {
+    var problems = new Problems();
+    try (var members = new TestCluster(data, tls)) {
+      members.open("m1", "m2", "m3");
+      members.close("m3");
+      tls.put("m3", Pki.runningForDays(pki.redate("ca", 30).redate("m3", -1).files("m3")));
+      var returning = new FutureTask<>(() -> RaftStore.open(members.settings("m3")));
+      new Thread(returning).start();
+      try (var watch = new SilentMembers(members.store("m1").cluster(), problems)) {
+        eventually(
+            "the cause is named",
+            () -> problems.list().toString().contains(": its certificate has expired;"));
+        Pki.reload(tls.get("m3"), () -> pki.redate("m3", 30));
+        members.stores.put("m3", returning.get());
+        becomes(List.of(), problems::list);
+        committed(members.store("m3").commit(put("renewed")));
+      }
+    }
+  }
+
+  /**
+   * The steps of docs/security.md. A member restarts in the middle, to show that it can connect.
+   */
+  @Test
+  void aRunningClusterChangesItsAuthority() throws Exception {
+    var next = new Pki(Files.createDirectory(folder.resolve("next")), "ca");
+    var both =
+        Files.writeString(
+            folder.resolve("both"),
+            Files.readString(pki.authority()) + Files.readString(next.authority()));
+    var old = new Tls(TlsFiles.of(pki.certificate("m3"), pki.key("m3"), both));
+    try (var members = new TestCluster(data, tls)) {
+      members.open("m1", "m2", "m3");
+      // The members share this file.
+      Pki.replace(pki.authority(), both);
+      ALL.forEach(member -> Pki.reload(tls.get(member), () -> {}));
+      for (var member : List.of("m1", "m2", "m3")) {
+        next.issue(member);
+        Pki.reload(
+            tls.get(member),
+            () -> {
+              Pki.replace(pki.certificate(member), next.certificate(member));
+              Pki.replace(pki.key(member), next.key(member));
+            });
+        if (member.equals("m1")) {
+          restart(members, "m1");
+        }
+      }
+      assertThrows(SocketTimeoutException.class, () -> read(members, old, 500), "still trusted");
+      Pki.replace(pki.authority(), next.authority());
+      ALL.forEach(member -> Pki.reload(tls.get(member), () -> {}));
+      var refused = assertThrows(IOException.class, () -> read(members, old, 20_000));
+      assertFalse(refused instanceof SocketTimeoutException);
+      restart(members, "m2");
+    }
+  }
+
+  private static void restart(TestCluster members, String member) throws Exception {
+    members.close(member);
+    members.open(member);
+    members.await(v -> v.live().equals(ALL) && v.leader().isPresent());
+    committed(members.store(member).commit(put("after " + member)));
   }
 
   private static int read(TestCluster members, Tls as, int patience) throws Exception {

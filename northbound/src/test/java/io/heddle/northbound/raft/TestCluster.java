@@ -54,7 +54,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * @param tls TLS settings for traffic between members, by member name
+   * @param tls TLS settings for traffic between members, by member name; read when a member opens
    */
   TestCluster(Path data, Map<String, Tls> tls) throws IOException {
     this(data, tls, List.of("m1", "m2", "m3"));
@@ -62,7 +62,7 @@ public final class TestCluster implements AutoCloseable {
 
   private TestCluster(Path data, Map<String, Tls> tls, List<String> names) throws IOException {
     this.data = data;
-    this.tls = Map.copyOf(tls);
+    this.tls = tls;
     for (var member : names) {
       addresses.put(member, FreePort.loopback());
     }

@@ -6,12 +6,14 @@ import io.atomix.utils.net.Address;
 import io.heddle.model.BackgroundTasks;
 import io.heddle.northbound.raft.message.MemberReport;
 import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.northbound.raft.transport.RefusedHandshakeException;
 import io.heddle.northbound.raft.transport.Transport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -30,6 +32,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,6 +70,7 @@ public final class FailureDetector implements AutoCloseable {
   private final Map<String, Heard> lastReports = new ConcurrentHashMap<>();
   private final Set<String> awaitingReply = ConcurrentHashMap.newKeySet();
   private final Set<String> lost = ConcurrentHashMap.newKeySet();
+  private final Map<String, String> refusals = new ConcurrentHashMap<>();
   private volatile Supplier<MemberReport> own;
   private volatile Consumer<String> lossListener = member -> {};
   private volatile long lastHeartbeat;
@@ -181,6 +185,9 @@ public final class FailureDetector implements AutoCloseable {
             answering.execute(() -> sendHeartbeat(member, address, bytes, attempt + 1));
             return;
           }
+          if (error == null || unconnected) {
+            noteRefusal(member, error);
+          }
           awaitingReply.remove(member);
           if (error == null) {
             received(member, parse(answer));
@@ -188,6 +195,24 @@ public final class FailureDetector implements AutoCloseable {
             answering.execute(() -> lossListener.accept(member));
           }
         });
+  }
+
+  private void noteRefusal(String member, Throwable error) {
+    var why =
+        Stream.iterate(error, Objects::nonNull, Throwable::getCause)
+            .filter(RefusedHandshakeException.class::isInstance)
+            .map(Throwable::getMessage)
+            .findFirst();
+    if (why.isEmpty()) {
+      refusals.remove(member);
+    } else if (!why.get().equals(refusals.put(member, why.get()))) {
+      LOG.warn("No TLS connection with member {}: {}", member, why.get());
+    }
+  }
+
+  /** Why TLS failed at the last attempt to connect to a member, if it did. */
+  public Optional<String> refusal(String member) {
+    return Optional.ofNullable(refusals.get(member));
   }
 
   private static boolean isUnconnected(Throwable error) {

@@ -77,6 +77,11 @@ public final class ClusterStatus implements Cluster {
         .toList();
   }
 
+  @Override
+  public Optional<String> refusal(String member) {
+    return failureDetector.refusal(member);
+  }
+
   /** The first version of Heddle did not report its version. */
   private static int version(MemberReport report) {
     return Math.max(1, report.getVersion());

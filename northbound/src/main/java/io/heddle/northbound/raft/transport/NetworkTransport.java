@@ -246,7 +246,9 @@ final class NetworkTransport extends MemberTransport {
               if (done.isSuccess()) {
                 LOG.warn("Refused the connection with {}: {}", channel.remoteAddress(), why);
               }
-              opened.completeExceptionally(new ConnectException(why));
+              boolean refused = done.isSuccess() || TlsFailure.isRefusal(done.cause());
+              opened.completeExceptionally(
+                  refused ? new RefusedHandshakeException(why) : new ConnectException(why));
               var unused = channel.close();
             });
   }
