@@ -30,7 +30,7 @@ relay() { # HOST SOCKET PORT
 start_central() {
   local name port=6641 options=(--detach --no-chdir -vconsole:off -vsyslog:off)
   for name in nb sb; do
-    ovsdb-tool create "$folder/$name.db" "$schemas/ovn-$name.ovsschema"
+    [ -e "$folder/$name.db" ] || ovsdb-tool create "$folder/$name.db" "$schemas/ovn-$name.ovsschema"
     "$lab" exec ovn ovsdb-server "$folder/$name.db" "${options[@]}" --remote="punix:$folder/$name.sock" \
       --remote="ptcp:$((port++))" --unixctl="$folder/$name.ctl" --log-file="$folder/$name.log"
   done
