@@ -63,6 +63,7 @@ export interface Trace {
   works: boolean;
   verdict: string;
   steps: Step[];
+  assumptions: string[];
   refusing?: Hit;
 }
 

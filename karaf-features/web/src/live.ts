@@ -7,6 +7,9 @@ import { type Parameters, query } from "./route";
 const PULSE_MS = 300;
 const PULSE_TIMEOUT_MS = 4000;
 const RETRY_MS = 1000;
+/** Characters by which a name could reverse the text around it (Unicode's UAX #9). */
+const TURNS_TEXT = /[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
+
 const TOKEN = "heddle-token";
 
 /** After a request, a view pauses this many times as long. So a browser cannot keep the controller busy. */
@@ -133,7 +136,7 @@ export function useData<Name extends keyof Answers>(
       const response = await get(path, signal, tag);
       if (response.status === 304) return tag;
       if (response.ok) {
-        setState({ path, data: (await response.json()) as Answers[Name] });
+        setState({ path, data: JSON.parse((await response.text()).replace(TURNS_TEXT, "\uFFFD")) as Answers[Name] });
         return response.headers.get("ETag") ?? "";
       }
       const error = await response.text();

@@ -17,13 +17,16 @@ export interface Box {
 
 // Sizes in pixels at a scale of 1.
 const COLUMN = 216;
-const ROW = 140;
+const ROW = 116;
 const WIDTH = 192;
 const HEIGHT = 72;
 const MARGIN = 40;
 
 /** The least scale at which names can be read. */
 const LEGIBLE = 0.5;
+
+/** Below this scale, boxes have only their names, in larger letters. */
+const BRIEF = 0.75;
 
 /** With more boxes in sight, all are drawn as one shape without text. */
 const DETAILED = 400;
@@ -63,13 +66,13 @@ function showing(boxes: Box[], width: number, height: number): Camera {
   return { x: (left + right) / 2, y: (top + bottom) / 2, scale };
 }
 
-function Node({ box, open, onFocus }: { box: Box; open: boolean; onFocus: () => void }) {
+function Node({ box, open, brief, onFocus }: { box: Box; open: boolean; brief: boolean; onFocus: () => void }) {
   const { x, y } = middle(box);
   const ports = count(box.ports, box.type === "namespace" ? "pod" : "port");
   const down = box.ports - box.up;
   return (
     <a
-      class={`node ${box.type}`}
+      class={`node ${box.type}${brief ? " brief" : ""}`}
       href={href("topology", { open: open ? "" : box.id })}
       aria-label={`${box.type} ${box.name}`}
       aria-current={open}
@@ -78,19 +81,27 @@ function Node({ box, open, onFocus }: { box: Box; open: boolean; onFocus: () => 
       <g transform={`translate(${x - WIDTH / 2} ${y - HEIGHT / 2})`}>
         <title>{box.name}</title>
         <rect class="frame" width={WIDTH} height={HEIGHT} rx={box.type === "router" ? HEIGHT / 2 : 12} />
-        <circle cx="32" cy="36" r="18" />
-        <Icon name={box.type} x={21} y={25} />
-        <text class="title" x="60" y={box.type === "router" ? 33 : 24}>
-          {cut(box.name, 15)}
-        </text>
-        <text x="60" y={box.type === "router" ? 50 : 41}>
-          {cut(box.detail || (box.type === "router" ? "Router" : "Switch"), 20)}
-        </text>
-        {box.type !== "router" && (
-          <text x="60" y="57">
-            {ports}
-            {down > 0 && <tspan class="down">, {number(down)} down</tspan>}
+        {brief ? (
+          <text class={down > 0 ? "title down" : "title"} x={WIDTH / 2} y="45">
+            {cut(box.name, 12)}
           </text>
+        ) : (
+          <>
+            <circle cx="32" cy="36" r="18" />
+            <Icon name={box.type} x={21} y={25} />
+            <text class="title" x="60" y={box.type === "router" ? 33 : 24}>
+              {cut(box.name, 15)}
+            </text>
+            <text x="60" y={box.type === "router" ? 50 : 41}>
+              {cut(box.detail || (box.type === "router" ? "Router" : "Switch"), 20)}
+            </text>
+            {box.type !== "router" && (
+              <text x="60" y="57">
+                {ports}
+                {down > 0 && <tspan class="down">, {number(down)} down</tspan>}
+              </text>
+            )}
+          </>
         )}
       </g>
     </a>
@@ -204,7 +215,15 @@ export function TopologyMap({ boxes, links, open }: { boxes: Box[]; links: [numb
           <path class="links" d={curves(drawn)} />
           <path class="links open" d={curves((ends) => ends.includes(open))} />
           {detailed ? (
-            shown.map((box) => <Node key={box.id} box={box} open={box === boxes[open]} onFocus={() => reveal(box)} />)
+            shown.map((box) => (
+              <Node
+                key={box.id}
+                box={box}
+                open={box === boxes[open]}
+                brief={scale < BRIEF}
+                onFocus={() => reveal(box)}
+              />
+            ))
           ) : (
             <path class="outlines" d={outlines} />
           )}

@@ -79,13 +79,14 @@ function Form({ parameters }: ViewProps) {
   );
 }
 
-function Verdict({ trace: { works, verdict, refusing }, title }: { trace: TraceData; title: string }) {
+function Verdict({ trace: { works, verdict, assumptions, refusing }, title }: { trace: TraceData; title: string }) {
   return (
     <section class={`verdict ${works ? "good" : "bad"}`} aria-label="Verdict">
       <Icon name={works ? "good" : "bad"} />
       <div>
         <h2>{title}</h2>
         <p>{verdict.replace(/^(the|router|no) /, sentence)}</p>
+        {assumptions.length > 0 && <p class="muted">Assumed: {assumptions.join("; ")}.</p>}
       </div>
       {refusing && (
         <a class="deciding" href={rowHref(refusing.row)}>
@@ -111,7 +112,9 @@ function Result({ parameters }: ViewProps) {
           ? `This packet from ${from} ${trace.works ? "arrives" : "does not arrive"}`
           : trace.works
             ? "The connection works"
-            : `${from} does not reach ${to}`;
+            : request.length === 0
+              ? "No packet was traced"
+              : `${from} does not reach ${to}`;
         return (
           <>
             <Verdict trace={trace} title={title} />
