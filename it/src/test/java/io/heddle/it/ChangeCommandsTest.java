@@ -24,6 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(120)
 class ChangeCommandsTest {
+  private static final String SSH =
+      "- {kind: Acl, switches: [blue], direction: to-lport, priority: 1000, match: tcp.dst == 22, action: allow}\n";
+
   private static final String BLUE =
       "- {kind: LogicalSwitch, name: blue, other_config: {subnet: 10.0.0.0/24}}\n";
   private static final String VM1 =
@@ -164,6 +167,49 @@ class ChangeCommandsTest {
     assertContains(": rolled back revision " + second + ", 1 row\n", run(0, "rollback", second));
     assertContains("rolls back " + second, run(0, "history"));
     assertEquals("", run(0, "diff", first, "latest"));
+  }
+
+  @Test
+  void latestCommitIsRolledBackOnce() throws IOException {
+    assertContains("the history has no commit", run(1, "rollback", "latest"));
+    apply(file("blue.yaml", BLUE));
+    var acl = apply(file("acl.yaml", SSH));
+    assertContains("+ Acl (1000 to-lport tcp.dst == 22 allow)", run(0, "history"));
+    assertContains(": rolled back revision " + acl, run(0, "rollback", "latest"));
+    assertContains("has rolled it back already", run(1, "rollback", acl));
+  }
+
+  @Test
+  void planNamesRowsThatOthersHaveAddedToAFile() throws IOException {
+    var net = file("net.yaml", BLUE + VM1);
+    apply("--prune", net);
+    assertContains(": no changes.", run(0, "plan", "--prune", net));
+    apply(file("acl.yaml", SSH));
+    var plan = run(0, "plan", "--prune", net);
+    assertContains("tcp.dst == 22 allow\n", plan);
+    assertContains("other clients have added to them.", plan);
+  }
+
+  @Test
+  void exportedRowsRestoreTheNetwork() throws IOException {
+    apply(file("net.yaml", BLUE + VM1 + SSH));
+    var exported = folder.resolve("rows.json");
+    assertContains("Wrote 4 rows", run(0, "export", "--rows", exported.toString()));
+    var text = Files.readString(exported);
+    assertContains(": no changes.", run(0, "plan", exported.toString()));
+    run(0, "delete", "LogicalSwitch", "blue");
+    apply(exported.toString());
+    run(0, "export", "--rows", exported.toString());
+    assertEquals(text, Files.readString(exported));
+  }
+
+  @Test
+  void outputHasNoReversedTextAndNoInternalKinds() throws IOException {
+    apply(file("odd.yaml", "{kind: LogicalSwitch, name: \"a\\u202Eb\"}"));
+    assertContains("a\uFFFDb", run(0, "list", "LogicalSwitch"));
+    assertContains("a\uFFFDb", run(0, "history"));
+    var help = run(0, "delete", "--help");
+    assertTrue(help.contains("Chassis,") && !help.contains("RoleGeneration"), help);
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.heddle.console;
 
+import io.heddle.model.Store;
+import io.heddle.model.change.PastChanges;
 import io.heddle.northbound.view.HistoryView;
 import io.heddle.northbound.view.PlanView;
 import io.heddle.northbound.view.Terminal;
@@ -20,9 +22,9 @@ import org.apache.karaf.shell.api.console.Session;
 public final class RollbackCommand extends HeddleCommand {
   @Argument(
       name = "revision",
-      description = "The commit, as heddle:history lists it",
+      description = "The commit, as heddle:history lists it, or latest",
       required = true)
-  private long revision;
+  private String commit;
 
   @Argument(
       index = 1,
@@ -46,9 +48,7 @@ public final class RollbackCommand extends HeddleCommand {
 
   @Override
   void run(Session session) throws Exception {
-    if (revision < 1) {
-      throw new IllegalArgumentException("there is no revision " + revision);
-    }
+    long revision = revision();
     var transaction = Transaction.newBuilder().setRollback(revision).build();
     var console = session.getConsole();
     if (dryRun) {
@@ -60,5 +60,14 @@ public final class RollbackCommand extends HeddleCommand {
         ConsoleCommits.commit(this, session, ConsoleCommits.confirmWithin(transaction, within));
     console.printf("Rolled back revision %d; revision %d.%n", revision, receipt.getRevision());
     console.print(HistoryView.reminder(receipt, Terminal.CONSOLE));
+  }
+
+  private long revision() {
+    if (commit.equals("latest")) {
+      return HistoryView.latest(new PastChanges(service(Store.class).snapshot()).list(0, 1));
+    } else if (!commit.matches("[1-9][0-9]{0,17}")) {
+      throw new IllegalArgumentException("there is no revision " + commit);
+    }
+    return Long.parseLong(commit);
   }
 }

@@ -61,6 +61,15 @@ final class LaterCommits {
     return isComplete() && (all == null || Configuration.same(all.before(), all.after()));
   }
 
+  /** Names the last commit that has rolled this one back, if there is one. */
+  Optional<Violation> undoing() {
+    return snapshot.history.since(revision).stream()
+        .filter(commit -> commit.undoes() == revision)
+        .map(commit -> commit.revision())
+        .max(Long::compare)
+        .map(later -> reason("revision " + later + " has rolled it back already"));
+  }
+
   /** Returns whether the row may have got its name after the commit. */
   boolean gaveName(Row row) {
     read();

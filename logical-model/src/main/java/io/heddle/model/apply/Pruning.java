@@ -40,9 +40,6 @@ import java.util.stream.Stream;
  * No index has the marks, because every commit would pay for it, so this reads all rows.
  */
 final class Pruning {
-  /** The key of {@code external_ids} with the owner of a row. */
-  static final String MARK = "heddle-owner";
-
   private final Snapshot before;
   private final String owner;
   private final Consumer<Violation> faults;
@@ -127,7 +124,7 @@ final class Pruning {
   }
 
   private void mark(int index, Put put, Kind kind, Message value) {
-    var marked = ExternalIds.with(value, MARK, owner);
+    var marked = ExternalIds.with(value, ExternalIds.OWNER, owner);
     operations.set(
         index, Operation.newBuilder().setPut(put.toBuilder().setRow(Any.pack(marked))).build());
     var ref =
@@ -151,7 +148,7 @@ final class Pruning {
   }
 
   private static String ownerOf(Row row) {
-    return ExternalIds.of(row.value()).getOrDefault(MARK, "");
+    return ExternalIds.of(row.value()).getOrDefault(ExternalIds.OWNER, "");
   }
 
   /** Returns the rows of an owner, oldest first, because all members must choose the same. */
@@ -198,7 +195,7 @@ final class Pruning {
     for (var column : Configuration.columns(kind)) {
       if (column.name().equals("external_ids")) {
         var ids = new HashMap<>(ExternalIds.of(row));
-        ids.remove(MARK);
+        ids.remove(ExternalIds.OWNER);
         content.add(ids);
       } else if (column.references().isPresent()) {
         content.add(targets(column, row));

@@ -84,6 +84,10 @@ final class Rollback {
     undone.forEach(this::undo);
     boolean waited = Confirmations.end(draft, commit.revision());
     if (obstacles.isEmpty() && draft.places().isEmpty() && !waited) {
+      var done = later.undoing();
+      if (done.isPresent()) {
+        return List.of(done.get());
+      }
       changes.forEach(change -> obstacles.add(place(change)));
     }
     var violations = obstacles.isEmpty() ? draft.settle() : List.<Violation>of();

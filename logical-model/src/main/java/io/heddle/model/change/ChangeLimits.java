@@ -11,6 +11,9 @@ public final class ChangeLimits {
   /** Routes of BGP that a plan lists as announced, and as withdrawn. */
   public static final int LISTED_ROUTES = 100;
 
+  /** Rows of other clients that a plan with an owner lists. */
+  public static final int FOREIGN_ROWS = 20;
+
   /** Rows that are named for each commit of the history. */
   public static final int NAMED_ROWS = 3;
 

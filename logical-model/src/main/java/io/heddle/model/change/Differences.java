@@ -20,11 +20,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Describes changes of the configuration for users. */
 final class Differences {
   private static final List<Kind> KINDS = List.copyOf(Schema.rows().kinds());
+
+  /** Characters of a value in the summary of a row. */
+  private static final int SUMMARY = 80;
 
   private record Named(int kind, String name, Change change) {}
 
@@ -69,6 +73,13 @@ final class Differences {
     return difference.build();
   }
 
+  /** Returns the first rows in the order of the changes, without their fields. */
+  Difference first(int limit) {
+    var difference = counted();
+    changes.stream().limit(limit).forEach(change -> difference.addRows(head(named(change))));
+    return difference.build();
+  }
+
   private Difference.Builder counted() {
     int added = (int) changes.stream().filter(change -> change.before().isEmpty()).count();
     int deleted = (int) changes.stream().filter(change -> change.after().isEmpty()).count();
@@ -80,14 +91,16 @@ final class Differences {
 
   private Stream<Named> sorted() {
     return changes.stream()
-        .map(
-            c ->
-                new Named(
-                    KINDS.indexOf(c.kind()), Configuration.name(row(c).value()).orElse(""), c))
+        .map(Differences::named)
         .sorted(
             Comparator.comparingInt(Named::kind)
                 .thenComparing(Named::name)
                 .thenComparing(named -> named.change().uuid()));
+  }
+
+  private static Named named(Change change) {
+    var name = Configuration.name(row(change).value()).orElse("");
+    return new Named(KINDS.indexOf(change.kind()), name, change);
   }
 
   private static Row row(Change change) {
@@ -101,7 +114,17 @@ final class Differences {
         .setType(change.before().isEmpty() ? RowDifference.Type.ADDED : type)
         .setKind(change.kind().name())
         .setUuid(change.uuid().toString())
-        .setName(named.name());
+        .setName(named.name())
+        .setSummary(named.name().isEmpty() ? summary(row(change)) : "");
+  }
+
+  private static String summary(Row row) {
+    return Configuration.columns(row.kind()).stream()
+        .filter(column -> column.options().getRequired() || column.name().equals("priority"))
+        .filter(column -> column.references().isEmpty() && !column.isMap())
+        .flatMap(column -> values(column, row.value()).stream())
+        .map(value -> value.length() > SUMMARY ? value.substring(0, SUMMARY) + "…" : value)
+        .collect(Collectors.joining(" "));
   }
 
   private List<FieldDifference> fields(Change change) {

@@ -91,6 +91,12 @@ public record Planner(Reachability compiler, AccessAnalysis analysis) {
             .addAllHosts(forecast.hosts())
             .setRoutes(forecast.routes());
     addProblems(forecast, plan);
+    if (!transaction.getOwner().isEmpty()) {
+      var foreign = ForeignRows.of(result.snapshot(), transaction.getOwner());
+      if (foreign.getAdded() > 0) {
+        plan.setForeignRows(foreign);
+      }
+    }
     return new Planned(plan.setAccess(access.join()).build(), transaction, receipt);
   }
 

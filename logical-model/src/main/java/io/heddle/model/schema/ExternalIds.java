@@ -13,6 +13,9 @@ import java.util.stream.Stream;
  * protobuf keep a second copy of the entries with each row that is read.
  */
 public final class ExternalIds {
+  /** The key with the owner of a row, which {@code apply --prune} writes. */
+  public static final String OWNER = "heddle-owner";
+
   private static final ClassValue<Function<Message, Map<String, String>>> GETTERS =
       new ClassValue<>() {
         @Override

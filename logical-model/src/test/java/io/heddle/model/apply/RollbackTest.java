@@ -100,8 +100,7 @@ class RollbackTest {
     rows.commit(Rollbacks.of(second));
     long undone = rows.commit(Rollbacks.of(first)).getRevision();
     assertEquals("0a:00:00:00:00:02 10.0.0.2", rows.given("vm1"));
-    assertEquals(
-        "the later revision " + undone + " changed LogicalSwitchPort vm1", conflicts(first).get(0));
+    assertEquals(List.of("revision " + undone + " has rolled it back already"), conflicts(first));
   }
 
   @Test

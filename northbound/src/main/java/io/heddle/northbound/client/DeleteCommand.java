@@ -34,7 +34,7 @@ final class DeleteCommand implements Callable<Integer> {
       index = "0",
       paramLabel = "KIND",
       converter = KindParameter.class,
-      completionCandidates = KindParameter.class,
+      completionCandidates = KindParameter.Writable.class,
       description = "one of ${COMPLETION-CANDIDATES}")
   private Kind kind;
 

@@ -1,14 +1,23 @@
 package io.heddle.northbound.client;
 
+import com.google.gson.JsonArray;
+import io.heddle.model.schema.Row;
+import io.heddle.model.schema.Schema;
+import io.heddle.model.schema.Secrets;
 import io.heddle.northbound.client.Heddlectl.FailedException;
+import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.MigrationText;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.migration.follower.OvnNetwork;
 import io.heddle.northbound.rowfile.UnusableFile;
+import io.heddle.northbound.view.RowJson;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -20,12 +29,13 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
-/** Writes the rows as a database of OVN. */
+/** Writes the rows as a database of OVN, or as a file for {@code apply}. */
 @Command(
     name = "export",
     description = {
       "Writes the rows to a file that OVN accepts as its northbound database.",
-      "Rows keep their UUIDs. The command names what that version of OVN has no place for."
+      "Rows keep their UUIDs. The command names what that version of OVN has no place for.",
+      "With --rows, writes a file for apply instead."
     },
     mixinStandardHelpOptions = true)
 final class ExportCommand implements Callable<Integer> {
@@ -45,6 +55,9 @@ final class ExportCommand implements Callable<Integer> {
               + " its northbound database (default: ${DEFAULT-VALUE})")
   private String schema;
 
+  @Option(names = "--rows", description = "write the configuration as a JSON file for apply")
+  private boolean rows;
+
   @Mixin private OvnOptions ovn = new OvnOptions();
 
   @Option(names = "--json", description = "print what was left out as JSON, one problem per line")
@@ -53,6 +66,12 @@ final class ExportCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     var output = new OutputFile(file);
+    if (rows) {
+      try (var client = heddlectl.connect(spec.commandLine())) {
+        writeRows(client, output, spec.commandLine().getOut());
+      }
+      return 0;
+    }
     var text = schema();
     var out = spec.commandLine().getOut();
     try (var client = heddlectl.connect(spec.commandLine())) {
@@ -70,6 +89,23 @@ final class ExportCommand implements Callable<Integer> {
       }
     }
     return 0;
+  }
+
+  private void writeRows(HeddleClient client, OutputFile output, PrintWriter out) {
+    var all = new JsonArray();
+    Schema.rows().kinds().stream()
+        .filter(kind -> !kind.observed() && !kind.options().getSouthbound())
+        .flatMap(
+            kind ->
+                ListedRows.list(client, kind.type()).stream()
+                    .sorted(Comparator.comparing(Row::name).thenComparing(Row::uuid)))
+        .forEach(row -> all.add(RowJson.configuration(row)));
+    var text = all.isEmpty() ? "{\"operations\": []}" : RowJson.pretty(all);
+    output.write((text + "\n").getBytes(StandardCharsets.UTF_8));
+    out.printf("Wrote %s to %s.%n", CommitOptions.rows(all.size()), file);
+    if (text.contains(Secrets.HIDDEN)) {
+      out.printf("Replace each %s by its password before you apply the file.%n", Secrets.HIDDEN);
+    }
   }
 
   private String schema() {

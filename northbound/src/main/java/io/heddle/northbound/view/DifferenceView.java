@@ -60,6 +60,13 @@ public record DifferenceView(Difference difference) {
     return sign + row.getKind() + " " + (row.getName().isEmpty() ? row.getUuid() : row.getName());
   }
 
+  /** Names a row whose fields are not shown. */
+  static String brief(RowDifference row) {
+    return row.getSummary().isEmpty()
+        ? heading(row)
+        : heading(row.toBuilder().setName("(" + row.getSummary() + ")").build());
+  }
+
   /** A line break in a value must not be able to forge a line of a plan. */
   static String join(List<String> lines, Terminal terminal) {
     return lines.stream().map(line -> terminal.oneLine(line) + "\n").collect(Collectors.joining());

@@ -32,7 +32,7 @@ public record HistoryView(List<HistoryEntry> commits) {
   private static String rows(HistoryEntry commit) {
     var rows = commit.getDifference().getRowsList();
     int more = new DifferenceView(commit.getDifference()).count() - rows.size();
-    return rows.stream().map(DifferenceView::heading).collect(Collectors.joining(", "))
+    return rows.stream().map(DifferenceView::brief).collect(Collectors.joining(", "))
         + (more > 0 ? " and " + more + " more" : "");
   }
 
@@ -72,6 +72,19 @@ public record HistoryView(List<HistoryEntry> commits) {
               : "several commits wait for a confirmation; name one of the revisions " + revisions);
     }
     return revisions.get(0);
+  }
+
+  /**
+   * The commit that "latest" means.
+   *
+   * @param history newest first
+   * @throws IllegalArgumentException if it is empty
+   */
+  public static long latest(List<HistoryEntry> history) {
+    if (history.isEmpty()) {
+      throw new IllegalArgumentException("the history has no commit");
+    }
+    return history.get(0).getRevision();
   }
 
   private static String time(Timestamp time) {

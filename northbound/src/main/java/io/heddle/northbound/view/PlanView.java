@@ -31,6 +31,7 @@ public record PlanView(ChangePlan plan) {
       section(
           "Access", access.isEmpty() ? List.of("No port gains or loses access.") : access, lines);
     }
+    section("Rows of other clients that refer to these rows, and stay", foreign(), lines);
     lines.add(summary());
     return DifferenceView.join(lines, terminal);
   }
@@ -52,6 +53,19 @@ public record PlanView(ChangePlan plan) {
                     .formatted(p.getKind(), p.getName(), p.getMessage(), p.getImpact())));
     if (plan.getProblemsTruncated() && problems.size() == ChangeLimits.LISTED_PROBLEMS) {
       lines.add("The list ends at its limit.");
+    }
+    return lines;
+  }
+
+  private List<String> foreign() {
+    var rows = plan.getForeignRows();
+    var lines = new ArrayList<String>();
+    for (var row : rows.getRowsList()) {
+      var name = row.getName().isEmpty() ? row.getUuid() + " " + row.getSummary() : row.getName();
+      lines.add((row.getKind() + " " + name).strip());
+    }
+    if (rows.getAdded() > lines.size()) {
+      lines.add("In all, %d rows.".formatted(rows.getAdded()));
     }
     return lines;
   }
@@ -81,7 +95,10 @@ public record PlanView(ChangePlan plan) {
             + plan.getRevision()
             + ": ";
     if (!changesRows()) {
-      return start + "no changes.";
+      return start
+          + (plan.hasForeignRows()
+              ? "its own rows stay as they are, but other clients have added to them."
+              : "no changes.");
     }
     var rows = plan.getDifference();
     int hosts = plan.getHostsCount();

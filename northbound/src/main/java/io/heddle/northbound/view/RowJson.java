@@ -12,7 +12,9 @@ import com.google.protobuf.util.JsonFormat;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
+import io.heddle.model.state.Configuration;
 import io.heddle.v1.Transaction;
+import java.util.HashSet;
 import java.util.List;
 
 /** Writes rows as JSON that {@link io.heddle.northbound.rowfile.RowFile} can read. */
@@ -33,6 +35,17 @@ public final class RowJson {
     parse(PRINTER, row.value()).asMap().forEach(object::add);
     object.addProperty("created", row.created());
     object.addProperty("version", row.version());
+    return object;
+  }
+
+  /** Only what clients decide about a row, with its UUID, by which other rows refer to it. */
+  public static JsonObject configuration(Row row) {
+    var object = of(row);
+    var kept = new HashSet<>(List.of("kind", "uuid"));
+    Configuration.columns(row.kind()).stream()
+        .filter(column -> column.allocated().isEmpty() && !column.allotted())
+        .forEach(column -> kept.add(column.name()));
+    object.keySet().retainAll(kept);
     return object;
   }
 

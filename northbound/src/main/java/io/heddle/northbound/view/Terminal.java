@@ -9,7 +9,7 @@ public enum Terminal {
 
   /**
    * Replaces control characters other than line breaks. Names come from hosts and tenants, and must
-   * not send escape sequences to the terminal.
+   * not send escape sequences to the terminal, or reverse the text after them.
    */
   public String safe(String text) {
     return text.codePoints()
@@ -37,6 +37,15 @@ public enum Terminal {
     if (this == CONSOLE) {
       return Character.isISOControl(c) || Character.getType(c) == Character.FORMAT ? '?' : c;
     }
-    return Character.isISOControl(c) ? '\uFFFD' : c;
+    return Character.isISOControl(c) || turnsText(c) ? '\uFFFD' : c;
+  }
+
+  /** The marks, embeddings, overrides and isolates of bidirectional text (Unicode's UAX #9). */
+  private static boolean turnsText(int c) {
+    return c == 0x061c
+        || c == 0x200e
+        || c == 0x200f
+        || (c >= 0x202a && c <= 0x202e)
+        || (c >= 0x2066 && c <= 0x2069);
   }
 }

@@ -30,6 +30,17 @@ public final class KindParameter implements ITypeConverter<Kind>, Iterable<Strin
     return Schema.rows().kinds().stream().map(Kind::name).iterator();
   }
 
+  /** The kinds that clients write, without those that only Heddle itself does. */
+  public static final class Writable implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return Schema.rows().kinds().stream()
+          .filter(kind -> !kind.observed())
+          .map(Kind::name)
+          .iterator();
+    }
+  }
+
   /** Refers to a row by its name or its UUID. */
   public static RowRef row(Kind kind, String name) {
     var row = RowRef.newBuilder().setKind(kind.name());

@@ -1,0 +1,55 @@
+package io.heddle.model.change;
+
+import io.heddle.model.schema.ExternalIds;
+import io.heddle.model.schema.Row;
+import io.heddle.model.schema.Schema;
+import io.heddle.model.state.Change;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.Difference;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the rows of other clients that refer to the rows of an owner. Pruning leaves them, but they
+ * change what the owner's rows do.
+ */
+final class ForeignRows {
+  private ForeignRows() {}
+
+  /** Ports come last, because a platform may add thousands of them. */
+  static Difference of(Snapshot snapshot, String owner) {
+    var owned =
+        rows(snapshot)
+            .filter(row -> belongsTo(row, owner))
+            .map(row -> row.uuid().toString())
+            .collect(Collectors.toSet());
+    var foreign =
+        rows(snapshot)
+            .filter(row -> !belongsTo(row, owner))
+            .filter(
+                row ->
+                    row.kind().references().stream()
+                        .flatMap(column -> column.texts(row.value()).stream())
+                        .anyMatch(owned::contains))
+            .sorted(
+                Comparator.comparing((Row row) -> row.value() instanceof LogicalSwitchPort)
+                    .thenComparing(Comparator.comparingLong(Row::created).reversed())
+                    .thenComparing(Row::uuid))
+            .map(row -> new Change(row.kind(), row.uuid(), Optional.empty(), Optional.of(row)));
+    return new Differences(snapshot, foreign.toList()).first(ChangeLimits.FOREIGN_ROWS);
+  }
+
+  private static Stream<Row> rows(Snapshot snapshot) {
+    return Schema.rows().kinds().stream()
+        .filter(kind -> !kind.observed())
+        .flatMap(kind -> snapshot.rows(kind).values().stream());
+  }
+
+  private static boolean belongsTo(Row row, String owner) {
+    return ExternalIds.existIn(row.kind())
+        && owner.equals(ExternalIds.of(row.value()).get(ExternalIds.OWNER));
+  }
+}
