@@ -3,8 +3,6 @@ package io.heddle.explain;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.IpAddress;
-import io.heddle.flow.Stage;
-import io.heddle.flow.Table;
 import io.heddle.model.Encryption;
 import io.heddle.model.ProviderPort;
 import io.heddle.model.Reachability.StepKind;
@@ -25,7 +23,6 @@ import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -86,38 +83,29 @@ final class Loss {
 
   private String dropped(Drop drop, Packet packet) {
     var registers = registers(drop);
-    if (drop.table().isEmpty()) {
-      return drop.why().endsWith("routers")
-          ? circle()
-          : refusals.on("dropped", drop.host()) + ": " + drop.why();
-    }
-    var table = drop.table().get();
-    if (table == Table.ROUTER_IN_ROUTING) {
-      return routers.unrouted(drop.by(), registers, Probe.destination(packet));
-    }
-    if (table.stage() == Stage.PORT_SECURITY) {
-      return security(drop, registers, Field.INPORT, "sends from");
-    }
-    if (List.of(Table.PHYSICAL_OUT, Table.SWITCH_OUT_SECURITY, Table.PORT_OUT).contains(table)) {
-      return security(drop, registers, Field.OUTPORT, "receives for");
-    }
-    if (table == Table.TUNNEL_OUT) {
-      return noTunnel(drop, registers);
-    }
-    if (table == Table.DELIVER || table == Table.SWITCH_IN_UNKNOWN) {
-      return unconnected(drop.host(), registers).orElseGet(() -> refused(drop, registers));
-    }
-    Map<Table, Supplier<Optional<String>>> causes =
-        Map.of(
-            Table.ROUTER_IN_LOCAL, () -> routers.unserved(drop, Probe.destination(packet)),
-            Table.ROUTER_IN_POLICY, () -> routers.refused(drop, registers),
-            Table.ROUTER_OUT, () -> routers.closed(drop, registers),
-            Table.TO_GATEWAY, () -> routers.withoutGateway(drop, registers),
-            Table.LOCATE_NETWORK, () -> routers.nowhere(drop, registers),
-            Table.LOCATE, () -> absent(registers));
-    return causes.containsKey(table)
-        ? causes.get(table).get().orElseGet(() -> plainly(drop, registers))
-        : refused(drop, registers);
+    var destination = Probe.destination(packet);
+    Optional<String> known =
+        switch (drop.cause()) {
+          case LOOP -> Optional.of(circle());
+          case NO_ROUTE -> Optional.of(routers.unrouted(drop.by(), registers, destination));
+          case SECURITY_OF_SENDER -> security(drop, registers, Field.INPORT, "sends from");
+          case SECURITY_OF_RECEIVER, NOT_RECEIVED ->
+              security(drop, registers, Field.OUTPORT, "receives for");
+          case NO_TUNNEL -> Optional.of(noTunnel(drop, registers));
+          case UNKNOWN_MAC, NOT_ON_THIS_HOST -> unconnected(drop.host(), registers);
+          case NOT_ROUTABLE -> routers.unserved(drop, destination);
+          case POLICY -> routers.refused(drop, registers);
+          case EXIT_DOWN -> routers.closed(drop, registers);
+          case NO_GATEWAY -> routers.withoutGateway(drop, registers);
+          case NO_HOST_IN_SWITCH -> routers.nowhere(drop, registers);
+          case PORT_DOWN -> absent(registers);
+          default -> Optional.empty();
+        };
+    return known.orElseGet(
+        () ->
+            drop.table().isEmpty()
+                ? refusals.on("dropped", drop.host()) + ": " + drop.why()
+                : refused(drop, registers));
   }
 
   private String refused(Drop drop, Map<Field, Bits> registers) {
@@ -168,7 +156,7 @@ final class Loss {
             places.datapath(registers).map(place -> ", in the " + place).orElse(""));
   }
 
-  private String security(Drop drop, Map<Field, Bits> registers, Field key, String verb) {
+  private Optional<String> security(Drop drop, Map<Field, Bits> registers, Field key, String verb) {
     return places
         .port(registers, key)
         .filter(port -> port.getPortSecurityCount() > 0)
@@ -177,8 +165,7 @@ final class Loss {
                 refusals.on("dropped", drop.host())
                     + " by port security: %s only %s %s"
                         .formatted(
-                            port.getName(), verb, String.join(", ", port.getPortSecurityList())))
-        .orElseGet(() -> plainly(drop, registers));
+                            port.getName(), verb, String.join(", ", port.getPortSecurityList())));
   }
 
   /** Why no host has the port to which the packet goes. */

@@ -1,6 +1,8 @@
 package io.heddle.explain;
 
+import io.heddle.flow.DropCause;
 import io.heddle.model.state.Snapshot;
+import io.heddle.plan.Decision;
 import io.heddle.trace.Trace;
 import io.heddle.trace.Trace.Decided;
 import io.heddle.trace.Trace.Drop;
@@ -9,15 +11,13 @@ import io.heddle.v1.Acl;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Describes the decisions of access rules and services that refuse packets. */
 final class Refusals {
   private static final Set<String> REFUSING = Set.of("drop", "reject");
 
-  /** As in "dropped, because …" or "dropped (default_acl_drop), because …". */
-  private static final Pattern DROPPED = Pattern.compile("dropped( \\(.*\\))?, because (.*)");
+  private static final Set<DropCause> WITHOUT_BACKEND =
+      Set.of(DropCause.NO_BACKEND, DropCause.SERVICE_REFUSES);
 
   private final Snapshot snapshot;
   private final TracedNetwork network;
@@ -64,22 +64,22 @@ final class Refusals {
         .or(
             () ->
                 last(drop.host(), trace)
-                    .map(DROPPED::matcher)
-                    .filter(Matcher::matches)
+                    .flatMap(Decision::refusal)
                     .map(
-                        reason ->
-                            reason.group(2)
-                                + (reason.group(1) == null ? "" : reason.group(1))
-                                + stateless(request))
-                    .map(reason -> on("dropped", drop.host()) + ": " + reason));
+                        reason -> on("dropped", drop.host()) + ": " + reason + stateless(request)));
   }
 
-  /** What is missing if the last decision on a host was about a service without back ends. */
+  /** What is missing if the packet has met a service without back ends on a host. */
   Optional<String> noBackend(TracedNetwork.Host host, Trace trace) {
-    return last(host, trace)
-        .filter(reason -> reason.endsWith("no back end"))
+    return trace.hops().stream()
+        .filter(hop -> hop.host().equals(host))
+        .flatMap(Trace.Hop::allSteps)
+        .filter(Trace.Looked.class::isInstance)
+        .flatMap(step -> ((Trace.Looked) step).hit().flatMap(Trace.Hit::cause).stream())
+        .filter(WITHOUT_BACKEND::contains)
+        .findFirst()
         .map(
-            reason ->
+            cause ->
                 (isConfigured(trace)
                         ? "no back end of the service %s (%s) works; see heddlectl problems"
                         : "the service %s (%s) has no back end")
@@ -93,12 +93,12 @@ final class Refusals {
         .isPresent();
   }
 
-  /** The reason of the last decision on a host. */
-  private static Optional<String> last(TracedNetwork.Host host, Trace trace) {
+  /** The last decision on a host. */
+  private static Optional<Decision> last(TracedNetwork.Host host, Trace trace) {
     return trace.decisions().stream()
         .filter(decided -> decided.host().equals(host))
         .reduce((earlier, later) -> later)
-        .map(last -> last.decision().reason());
+        .map(Decided::decision);
   }
 
   /** A stateless rule that accepted the request, so that the reply belongs to no connection. */

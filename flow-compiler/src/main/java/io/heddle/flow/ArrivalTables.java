@@ -41,7 +41,8 @@ public sealed interface ArrivalTables permits Table {
               IP_PROTO,
               ICMPV6_TYPE,
               CONJUNCTION)
-          .banded(PhysicalInBands.class);
+          .banded(PhysicalInBands.class)
+          .droppingUnmatched(DropCause.NO_PORT);
 
   /** The priorities of {@link Table#PHYSICAL_IN}, from the highest. */
   interface PhysicalInBands {
@@ -81,17 +82,23 @@ public sealed interface ArrivalTables permits Table {
 
   /** Finds the switch of frames from a VTEP of EVPN. */
   Table VTEP_IN =
-      Table.at(Stage.ARRIVAL, 1).matching(Field.TUNNEL_ID, TUNNEL_SRC_IPV4, TUNNEL_SRC_IPV6);
+      Table.at(Stage.ARRIVAL, 1)
+          .matching(Field.TUNNEL_ID, TUNNEL_SRC_IPV4, TUNNEL_SRC_IPV6)
+          .dropping(DropCause.UNKNOWN_VTEP);
 
   /** Finds the network of packets that another chassis has routed and sent without a tunnel. */
-  Table DIRECT_IN = Table.at(Stage.ARRIVAL, 2).matching(DATAPATH, ETH_TYPE, IPV4_DST, IPV6_DST);
+  Table DIRECT_IN =
+      Table.at(Stage.ARRIVAL, 2)
+          .matching(DATAPATH, ETH_TYPE, IPV4_DST, IPV6_DST)
+          .dropping(DropCause.NONE);
 
   /** Restores the MAC address of the router in frames that another host or a VTEP has routed. */
   Table ROUTED_IN =
       Table.at(Stage.ARRIVAL, 3)
           .matching(DATAPATH, ETH_SRC, ETH_DST)
           .otherwise(Stage.SWITCH_ADMISSION)
-          .banded(RoutedInBands.class);
+          .banded(RoutedInBands.class)
+          .dropping(DropCause.NONE);
 
   /** The priorities of {@link Table#ROUTED_IN}, from the highest. */
   interface RoutedInBands {
@@ -105,14 +112,16 @@ public sealed interface ArrivalTables permits Table {
   /**
    * Finds the network of frames from VXLAN or GRE that have the number of the port they are from.
    */
-  Table TUNNEL_SENDER = Table.at(Stage.ARRIVAL, 4).matching(DATAPATH).otherwiseNext();
+  Table TUNNEL_SENDER =
+      Table.at(Stage.ARRIVAL, 4).matching(DATAPATH).otherwiseNext().dropping(DropCause.NONE);
 
   /** Finds packets from tunnels that access rules must let pass. */
   Table TUNNEL_EXEMPT =
       Table.at(Stage.ARRIVAL, 6)
           .matching(ETH_SRC, VLAN_TCI)
           .otherwiseNext()
-          .banded(TunnelExemptBands.class);
+          .banded(TunnelExemptBands.class)
+          .dropping(DropCause.NONE);
 
   /** The priorities of {@link Table#TUNNEL_EXEMPT}, from the highest. */
   interface TunnelExemptBands {
@@ -125,14 +134,18 @@ public sealed interface ArrivalTables permits Table {
 
   /** Stores connections whose replies have to return to the gateway that they came by. */
   Table TUNNEL_REQUESTS =
-      Table.at(Stage.ARRIVAL, 7).matching(DATAPATH, ETH_TYPE, IPV4_DST, IPV6_DST).otherwiseNext();
+      Table.at(Stage.ARRIVAL, 7)
+          .matching(DATAPATH, ETH_TYPE, IPV4_DST, IPV6_DST)
+          .otherwiseNext()
+          .dropping(DropCause.NONE);
 
   /** Separates MAC addresses that stand for next hops from real ones of the same form. */
   Table TUNNEL_UNESCAPE =
       Table.at(Stage.ARRIVAL, 8)
           .matching(FLAGS, ETH_DST, CHASSIS)
           .otherwise(Stage.TUNNEL_ARRIVAL)
-          .banded(UnescapeBands.class);
+          .banded(UnescapeBands.class)
+          .dropping(DropCause.NONE);
 
   /** The priorities of {@link Table#TUNNEL_UNESCAPE}, from the highest. */
   interface UnescapeBands {
@@ -158,7 +171,8 @@ public sealed interface ArrivalTables permits Table {
               IPV6_DST,
               ICMPV6_TYPE,
               ICMPV6_CODE)
-          .banded(RemoteInBands.class);
+          .banded(RemoteInBands.class)
+          .dropping(DropCause.NONE);
 
   /** The priorities of {@link Table#REMOTE_IN}, from the highest. */
   interface RemoteInBands {
@@ -194,7 +208,8 @@ public sealed interface ArrivalTables permits Table {
       Table.at(Stage.TUNNEL_ARRIVAL, 0)
           .matching(DATAPATH, INPORT, OUTPORT, CHASSIS, FLAGS, ETH_SRC, ETH_DST, ETH_TYPE)
           .otherwise(Stage.DELIVERY)
-          .banded(TunnelInBands.class);
+          .banded(TunnelInBands.class)
+          .dropping(DropCause.NONE);
 
   /** The priorities of {@link Table#TUNNEL_IN}, from the highest. */
   interface TunnelInBands {
@@ -256,9 +271,12 @@ public sealed interface ArrivalTables permits Table {
   }
 
   /** Finds the VLAN of frames from a port that has only some of its switch's VLANs. */
-  Table VLAN_IN = Table.at(Stage.VLAN_ARRIVAL, 0).matching(DATAPATH, INPORT, VLAN_TCI);
+  Table VLAN_IN =
+      Table.at(Stage.VLAN_ARRIVAL, 0).matching(DATAPATH, INPORT, VLAN_TCI).dropping(DropCause.VLAN);
 
   /** Sends heartbeats and frames of other gateways into the physical network. */
   Table LINK_HEARTBEAT =
-      Table.at(Stage.HEARTBEATS, 0).matching(DATAPATH, ETH_SRC, ETH_DST, CHASSIS);
+      Table.at(Stage.HEARTBEATS, 0)
+          .matching(DATAPATH, ETH_SRC, ETH_DST, CHASSIS)
+          .dropping(DropCause.NONE);
 }

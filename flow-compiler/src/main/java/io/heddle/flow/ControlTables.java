@@ -15,7 +15,10 @@ import static io.heddle.flow.Field.VLAN_TCI;
 public sealed interface ControlTables permits Table {
   /** Chooses the source address of a router's ICMP error. */
   Table ROUTER_ERROR =
-      Table.at(Stage.ROUTER_ERRORS, 0).matching(FieldSets.ENDS, PUNT).banded(ErrorBands.class);
+      Table.at(Stage.ROUTER_ERRORS, 0)
+          .matching(FieldSets.ENDS, PUNT)
+          .banded(ErrorBands.class)
+          .dropping(DropCause.NOT_ANSWERED);
 
   /** The priorities of {@link Table#ROUTER_ERROR}, from the highest. */
   interface ErrorBands {
@@ -42,7 +45,8 @@ public sealed interface ControlTables permits Table {
   Table CONTROL =
       Table.at(Stage.CONTROL, 0)
           .matching(DATAPATH, INPORT, FLAGS, PUNT, ETH_SRC, ETH_DST, VLAN_TCI)
-          .banded(ControlBands.class);
+          .banded(ControlBands.class)
+          .dropping(DropCause.NONE);
 
   /** The priorities of {@link Table#CONTROL}, from the highest. */
   interface ControlBands {
@@ -76,21 +80,27 @@ public sealed interface ControlTables permits Table {
 
   /** Samples copies of new connections and of dropped packets, for heddlectl observe. */
   Table OBSERVE =
-      Table.at(Stage.OBSERVATION, 0).matching(Field.HEADERS, DATAPATH, INPORT, Field.CT_STATE);
+      Table.at(Stage.OBSERVATION, 0)
+          .matching(Field.HEADERS, DATAPATH, INPORT, Field.CT_STATE)
+          .dropping(DropCause.NONE);
 
   /** Finds the mirrors of the port that sends a packet. */
-  Table MIRROR_SENT = Table.at(Stage.SENT_COPIES, 0).matching(FieldSets.COPIED, INPORT);
+  Table MIRROR_SENT =
+      Table.at(Stage.SENT_COPIES, 0).matching(FieldSets.COPIED, INPORT).dropping(DropCause.NONE);
 
   /** Finds the mirrors of the port that receives a packet. */
   Table MIRROR_RECEIVED =
-      Table.at(Stage.RECEIVED_COPIES, 0).matching(FieldSets.COPIED, INPORT, OUTPORT, IN_PORT);
+      Table.at(Stage.RECEIVED_COPIES, 0)
+          .matching(FieldSets.COPIED, INPORT, OUTPORT, IN_PORT)
+          .dropping(DropCause.NONE);
 
   /** Drops copies that the rules of their mirror exclude, and those of other copies. */
   Table MIRROR_FILTER =
       Table.at(Stage.MIRRORS, 0)
           .matching(Field.HEADERS, DATAPATH, INPORT, OUTPORT, MIRROR)
-          .otherwiseNext();
+          .otherwiseNext()
+          .dropping(DropCause.NONE);
 
   /** Sends copies to the interface, tunnel or port of their mirror. */
-  Table MIRROR_OUT = Table.at(Stage.MIRRORS, 2).matching(MIRROR);
+  Table MIRROR_OUT = Table.at(Stage.MIRRORS, 2).matching(MIRROR).dropping(DropCause.NONE);
 }

@@ -28,7 +28,8 @@ public sealed interface EgressTables permits Table {
       Table.at(Stage.DELIVERY, 0)
           .matching(DATAPATH, OUTPORT, ETH_TYPE, IPV4_DST, IPV6_DST)
           .otherwise(Stage.EGRESS)
-          .banded(DeliverBands.class);
+          .banded(DeliverBands.class)
+          .dropping(DropCause.NOT_ON_THIS_HOST);
 
   /** The priorities of {@link Table#DELIVER}, from the highest. */
   interface DeliverBands {
@@ -46,7 +47,8 @@ public sealed interface EgressTables permits Table {
   }
 
   /** Makes one batch of the copies of a large flood; the upper half of the port is its number. */
-  Table DELIVER_BATCH = Table.at(Stage.DELIVERY, 1).matching(DATAPATH, OUTPORT);
+  Table DELIVER_BATCH =
+      Table.at(Stage.DELIVERY, 1).matching(DATAPATH, OUTPORT).dropping(DropCause.NONE);
 
   /**
    * Sends packets out of the OpenFlow port of their logical port. Packets to filtered ports go on
@@ -56,7 +58,8 @@ public sealed interface EgressTables permits Table {
   Table PHYSICAL_OUT =
       Table.at(Stage.EGRESS, 0)
           .matching(FieldSets.LEAVING, IN_PORT, INPORT, FLAGS, ETH_DST)
-          .banded(ExitBands.class);
+          .banded(ExitBands.class)
+          .dropping(DropCause.NOT_RECEIVED);
 
   /** The priorities of {@link Table#PHYSICAL_OUT} and {@link Table#PORT_OUT}, from the highest. */
   interface ExitBands {
@@ -106,7 +109,8 @@ public sealed interface EgressTables permits Table {
       Table.at(Stage.EGRESS, 4)
           .matching(DATAPATH, INPORT, TUNNEL_ID, ETH_SRC)
           .otherwiseNext()
-          .banded(SenderBands.class);
+          .banded(SenderBands.class)
+          .dropping(DropCause.NONE);
 
   /** The priorities of {@link Table#SWITCH_OUT_SENDER}, from the highest. */
   interface SenderBands {
@@ -125,7 +129,8 @@ public sealed interface EgressTables permits Table {
       Table.at(Stage.EGRESS, 7)
           .matching(FieldSets.FILTERED, INPORT, OUTPORT, FLAGS)
           .otherwiseNext()
-          .banded(StatelessBands.class);
+          .banded(StatelessBands.class)
+          .dropping(DropCause.NONE);
 
   /**
    * The priorities of {@link Table#SWITCH_IN_STATELESS} and {@link Table#SWITCH_OUT_STATELESS},
@@ -164,11 +169,14 @@ public sealed interface EgressTables permits Table {
       Table.at(Stage.EGRESS, 10)
           .matching(DATAPATH, FLAGS, ETH_DST, ETH_TYPE, IP_PROTO, ICMPV6_TYPE)
           .otherwiseNext()
-          .recirculating();
+          .recirculating()
+          .dropping(DropCause.NONE);
 
   /** Finds the rule that accepted the connection of a reply. */
   Table SWITCH_OUT_REPLIES =
-      Table.at(Stage.EGRESS, 12).matching(DATAPATH, CLASS, ETH_TYPE, IP_FRAG, CT_STATE, CT_LABEL);
+      Table.at(Stage.EGRESS, 12)
+          .matching(DATAPATH, CLASS, ETH_TYPE, IP_FRAG, CT_STATE, CT_LABEL)
+          .dropping(DropCause.NONE);
 
   /** Finds it for connections whose last datagram had fragments, as SWITCH_IN_FRAGMENTED does. */
   Table SWITCH_OUT_FRAGMENTED =
@@ -178,21 +186,29 @@ public sealed interface EgressTables permits Table {
   Table SWITCH_OUT_FILTER =
       Table.at(Stage.EGRESS, 15)
           .matching(FieldSets.FILTERED, INPORT, OUTPORT, FLAGS, RULE_OUT)
-          .otherwiseNext();
+          .otherwiseNext()
+          .dropping(DropCause.NO_CONNECTION);
 
   /** Applies the rules of tier 1. */
   Table SWITCH_OUT_FILTER_1 =
       Table.at(Stage.EGRESS, 16)
           .matching(FieldSets.FILTERED, INPORT, OUTPORT, FLAGS, RULE_OUT)
-          .otherwiseNext();
+          .otherwiseNext()
+          .dropping(DropCause.NO_CONNECTION);
 
   /** Applies the rules of tier 2. */
   Table SWITCH_OUT_FILTER_2 =
-      Table.at(Stage.EGRESS, 17).matching(FieldSets.FILTERED, INPORT, OUTPORT).otherwiseNext();
+      Table.at(Stage.EGRESS, 17)
+          .matching(FieldSets.FILTERED, INPORT, OUTPORT)
+          .otherwiseNext()
+          .dropping(DropCause.NO_CONNECTION);
 
   /** Applies the rules of tier 3. */
   Table SWITCH_OUT_FILTER_3 =
-      Table.at(Stage.EGRESS, 18).matching(FieldSets.FILTERED, INPORT, OUTPORT).otherwiseNext();
+      Table.at(Stage.EGRESS, 18)
+          .matching(FieldSets.FILTERED, INPORT, OUTPORT)
+          .otherwiseNext()
+          .dropping(DropCause.NO_CONNECTION);
 
   /**
    * Drops refused packets, and stores the connections of others with the rule that accepted them.
@@ -201,7 +217,8 @@ public sealed interface EgressTables permits Table {
       Table.at(Stage.EGRESS, 20)
           .matching(FieldSets.STORED, RULE_OUT, INPORT)
           .otherwiseNext()
-          .banded(SessionBands.class);
+          .banded(SessionBands.class)
+          .dropping(DropCause.NONE);
 
   /**
    * The priorities of {@link Table#SWITCH_IN_SESSION} and {@link Table#SWITCH_OUT_SESSION}, from
@@ -249,7 +266,8 @@ public sealed interface EgressTables permits Table {
       Table.at(Stage.EGRESS, 22)
           .matching(DATAPATH, INPORT, OUTPORT, FLAGS, Field.FUNCTION, ETH_DST)
           .otherwiseNext()
-          .banded(FunctionBands.class);
+          .banded(FunctionBands.class)
+          .dropping(DropCause.FUNCTION_DOWN);
 
   /** The priorities of {@link Table#SWITCH_OUT_FUNCTION}, from the highest. */
   interface FunctionBands {
@@ -273,32 +291,41 @@ public sealed interface EgressTables permits Table {
       Table.at(Stage.EGRESS, 24)
           .matching(FieldSets.FILTERED, INPORT, OUTPORT)
           .otherwiseNext()
-          .banded(FilterTables.QosBands.class);
+          .banded(FilterTables.QosBands.class)
+          .dropping(DropCause.NONE);
 
   /** Drops packets for IP addresses that a port with port security does not have. */
   Table SWITCH_OUT_SECURITY =
       Table.at(Stage.EGRESS, 26)
           .matching(DATAPATH, OUTPORT, ETH_DST, ETH_TYPE, IPV4_DST, IPV6_DST)
-          .otherwiseNext();
+          .otherwiseNext()
+          .dropping(DropCause.SECURITY_OF_RECEIVER);
 
   /** Sends packets that the tables before accepted out of their port. */
   Table PORT_OUT =
       Table.at(Stage.EGRESS, 28)
           .matching(FieldSets.LEAVING, INPORT, ETH_DST)
-          .banded(ExitBands.class);
+          .banded(ExitBands.class)
+          .dropping(DropCause.NOT_RECEIVED);
 
   /** Sends frames to the VTEP of their destination, or to all VTEPs of their switch. */
-  Table VTEP_OUT = Table.at(Stage.EGRESS, 29).matching(DATAPATH, ETH_DST);
+  Table VTEP_OUT =
+      Table.at(Stage.EGRESS, 29).matching(DATAPATH, ETH_DST).dropping(DropCause.NO_FOREIGN_TUNNEL);
 
   /** Finds another gateway for frames whose own link to the physical network may be broken. */
-  Table OTHER_LINK = Table.at(Stage.OTHER_LINKS, 0).matching(DATAPATH, ETH_SRC);
+  Table OTHER_LINK =
+      Table.at(Stage.OTHER_LINKS, 0).matching(DATAPATH, ETH_SRC).dropping(DropCause.NONE);
 
   /** Finds the next gateway if none answers over the physical network. */
-  Table NO_LINK = Table.at(Stage.OTHER_LINKS, 2).matching(DATAPATH, ETH_SRC, LINK);
+  Table NO_LINK =
+      Table.at(Stage.OTHER_LINKS, 2).matching(DATAPATH, ETH_SRC, LINK).dropping(DropCause.NONE);
 
   /** Sends a copy there. */
-  Table TO_OTHER_LINK = Table.at(Stage.OTHER_LINKS, 4).matching(LINK);
+  Table TO_OTHER_LINK = Table.at(Stage.OTHER_LINKS, 4).matching(LINK).dropping(DropCause.NONE);
 
   /** Sends frames out of a port that has only some VLANs. */
-  Table VLAN_OUT = Table.at(Stage.VLAN_DEPARTURE, 0).matching(DATAPATH, OUTPORT, VLAN_TCI);
+  Table VLAN_OUT =
+      Table.at(Stage.VLAN_DEPARTURE, 0)
+          .matching(DATAPATH, OUTPORT, VLAN_TCI)
+          .dropping(DropCause.VLAN);
 }

@@ -25,7 +25,8 @@ public sealed interface FilterTables permits Table {
       Table.at(Stage.FILTER, 0)
           .matching(DATAPATH, INPORT, ETH_SRC)
           .otherwise(Stage.SERVICES)
-          .banded(ClassifyBands.class);
+          .banded(ClassifyBands.class)
+          .dropping(DropCause.NONE);
 
   /** The priorities of {@link Table#SWITCH_IN_CLASSIFY}, from the highest. */
   interface ClassifyBands {
@@ -44,18 +45,22 @@ public sealed interface FilterTables permits Table {
       Table.at(Stage.FILTER, 3)
           .matching(FieldSets.FILTERED, INPORT, FLAGS)
           .otherwiseNext()
-          .banded(EgressTables.StatelessBands.class);
+          .banded(EgressTables.StatelessBands.class)
+          .dropping(DropCause.NONE);
 
   /** Finds the connections of packets that stateful rules are about. */
   Table SWITCH_IN_TRACK =
       Table.at(Stage.FILTER, 6)
           .matching(DATAPATH, FLAGS, ETH_DST, ETH_TYPE, IP_PROTO, ICMPV6_TYPE)
           .otherwiseNext()
-          .recirculating();
+          .recirculating()
+          .dropping(DropCause.NONE);
 
   /** Finds the rule that accepted the connection of a reply. */
   Table SWITCH_IN_REPLIES =
-      Table.at(Stage.FILTER, 8).matching(DATAPATH, CLASS, ETH_TYPE, IP_FRAG, CT_STATE, CT_LABEL);
+      Table.at(Stage.FILTER, 8)
+          .matching(DATAPATH, CLASS, ETH_TYPE, IP_FRAG, CT_STATE, CT_LABEL)
+          .dropping(DropCause.NONE);
 
   /**
    * Finds it for connections whose last datagram had fragments. Each switch learns these flows by
@@ -66,26 +71,39 @@ public sealed interface FilterTables permits Table {
 
   /** Applies the rules of tier 0 to frames that enter the switch. */
   Table SWITCH_IN_FILTER =
-      Table.at(Stage.FILTER, 12).matching(FieldSets.FILTERED, INPORT, FLAGS, RULE).otherwiseNext();
+      Table.at(Stage.FILTER, 12)
+          .matching(FieldSets.FILTERED, INPORT, FLAGS, RULE)
+          .otherwiseNext()
+          .dropping(DropCause.NO_CONNECTION);
 
   /** Applies the rules of tier 1. */
   Table SWITCH_IN_FILTER_1 =
-      Table.at(Stage.FILTER, 13).matching(FieldSets.FILTERED, INPORT, FLAGS, RULE).otherwiseNext();
+      Table.at(Stage.FILTER, 13)
+          .matching(FieldSets.FILTERED, INPORT, FLAGS, RULE)
+          .otherwiseNext()
+          .dropping(DropCause.NO_CONNECTION);
 
   /** Applies the rules of tier 2. */
   Table SWITCH_IN_FILTER_2 =
-      Table.at(Stage.FILTER, 14).matching(FieldSets.FILTERED, INPORT).otherwiseNext();
+      Table.at(Stage.FILTER, 14)
+          .matching(FieldSets.FILTERED, INPORT)
+          .otherwiseNext()
+          .dropping(DropCause.NO_CONNECTION);
 
   /** Applies the rules of tier 3. */
   Table SWITCH_IN_FILTER_3 =
-      Table.at(Stage.FILTER, 15).matching(FieldSets.FILTERED, INPORT).otherwise(Stage.QOS);
+      Table.at(Stage.FILTER, 15)
+          .matching(FieldSets.FILTERED, INPORT)
+          .otherwise(Stage.QOS)
+          .dropping(DropCause.NO_CONNECTION);
 
   /** Marks and limits packets that enter the switch. */
   Table SWITCH_IN_QOS =
       Table.at(Stage.QOS, 0)
           .matching(FieldSets.FILTERED, INPORT, FLAGS)
           .otherwise(Stage.BALANCING)
-          .banded(QosBands.class);
+          .banded(QosBands.class)
+          .dropping(DropCause.NONE);
 
   /**
    * The priorities of {@link Table#SWITCH_IN_QOS} and {@link Table#SWITCH_OUT_QOS}, from the
@@ -109,7 +127,8 @@ public sealed interface FilterTables permits Table {
       Table.at(Stage.BALANCING, 0)
           .matching(DATAPATH, INPORT, FLAGS, ETH_DST, ETH_TYPE, CT_STATE)
           .otherwise(Stage.FILTER_AFTER_LB)
-          .banded(SwitchServicesBands.class);
+          .banded(SwitchServicesBands.class)
+          .dropping(DropCause.NONE);
 
   /** The priorities of {@link Table#SWITCH_IN_SERVICES}, from the highest. */
   interface SwitchServicesBands {
@@ -134,32 +153,42 @@ public sealed interface FilterTables permits Table {
       Table.at(Stage.BALANCING, 2)
           .matching(FieldSets.ENDS, SERVICE, CT_STATE)
           .otherwise(Stage.FILTER_AFTER_LB)
-          .recirculating();
+          .recirculating()
+          .dropping(DropCause.NONE);
 
   /** Returns such replies to the port that they came by. */
   Table SWITCH_IN_OWN_REPLY =
-      Table.at(Stage.BALANCING, 3).matching(ETH_TYPE, CT_STATE).recirculating();
+      Table.at(Stage.BALANCING, 3)
+          .matching(ETH_TYPE, CT_STATE)
+          .recirculating()
+          .dropping(DropCause.NONE);
 
   /** Chooses a back end for new connections. */
   Table SWITCH_IN_CHOOSE =
       Table.at(Stage.BALANCING, 6)
           .matching(FieldSets.ENDS, SERVICE, CT_STATE, IP_FRAG)
-          .otherwise(Stage.FILTER_AFTER_LB);
+          .otherwise(Stage.FILTER_AFTER_LB)
+          .dropping(DropCause.NO_CONNECTION);
 
   /** Names the back end that was chosen for a client that is bound to none yet. */
   Table SWITCH_IN_MEMBER =
-      Table.at(Stage.BALANCING, 8).matching(FieldSets.ENDS, SERVICE, BACKEND).otherwiseNext();
+      Table.at(Stage.BALANCING, 8)
+          .matching(FieldSets.ENDS, SERVICE, BACKEND)
+          .otherwiseNext()
+          .dropping(DropCause.NONE);
 
   /** Sends new connections to the chosen back end. */
   Table SWITCH_IN_BACKEND =
       Table.at(Stage.BALANCING, 10)
           .matching(FieldSets.ENDS, SERVICE, BACKEND, IP_FRAG)
-          .recirculating();
+          .recirculating()
+          .dropping(DropCause.NONE);
 
   /** Finds out whether a packet is for a service of a set of load balancers. */
   Table SERVICE_OF =
       Table.at(Stage.SERVICE_LOOKUP, 0)
-          .matching(FieldSets.ENDS, SERVICE, SERVICE_SOURCE, IP_FRAG, CT_STATE);
+          .matching(FieldSets.ENDS, SERVICE, SERVICE_SOURCE, IP_FRAG, CT_STATE)
+          .dropping(DropCause.NONE);
 
   /**
    * Finds the back end to which a client stays bound, for switches and routers. Each host learns
@@ -171,29 +200,36 @@ public sealed interface FilterTables permits Table {
   Table SWITCH_IN_TO_ITSELF =
       Table.at(Stage.FILTER_AFTER_LB, 1)
           .matching(FieldSets.ENDS, FLAGS, HAIRPIN_ADDRESS)
-          .otherwiseNext();
+          .otherwiseNext()
+          .dropping(DropCause.NONE);
 
   /** Applies the rules that are evaluated after load balancers, of tier 0. */
   Table SWITCH_IN_AFTER_LB =
       Table.at(Stage.FILTER_AFTER_LB, 3)
           .matching(FieldSets.FILTERED, INPORT, FLAGS)
-          .otherwiseNext();
+          .otherwiseNext()
+          .dropping(DropCause.NO_CONNECTION);
 
   /** Applies those of tier 1. */
   Table SWITCH_IN_AFTER_LB_1 =
       Table.at(Stage.FILTER_AFTER_LB, 4)
           .matching(FieldSets.FILTERED, INPORT, FLAGS)
-          .otherwiseNext();
+          .otherwiseNext()
+          .dropping(DropCause.NO_CONNECTION);
 
   /** Applies those of tier 2. */
   Table SWITCH_IN_AFTER_LB_2 =
-      Table.at(Stage.FILTER_AFTER_LB, 5).matching(FieldSets.FILTERED, INPORT).otherwiseNext();
+      Table.at(Stage.FILTER_AFTER_LB, 5)
+          .matching(FieldSets.FILTERED, INPORT)
+          .otherwiseNext()
+          .dropping(DropCause.NO_CONNECTION);
 
   /** Applies those of tier 3. */
   Table SWITCH_IN_AFTER_LB_3 =
       Table.at(Stage.FILTER_AFTER_LB, 6)
           .matching(FieldSets.FILTERED, INPORT)
-          .otherwise(Stage.SESSIONS);
+          .otherwise(Stage.SESSIONS)
+          .dropping(DropCause.NO_CONNECTION);
 
   /**
    * Drops refused packets, and stores the connections of others with the rule that accepted them.
@@ -202,14 +238,16 @@ public sealed interface FilterTables permits Table {
       Table.at(Stage.SESSIONS, 0)
           .matching(FieldSets.STORED, RULE)
           .otherwise(Stage.HAIRPINS)
-          .banded(EgressTables.SessionBands.class);
+          .banded(EgressTables.SessionBands.class)
+          .dropping(DropCause.NONE);
 
   /** Returns packets of a back end to its own service, and sends others to network functions. */
   Table SWITCH_IN_HAIRPIN =
       Table.at(Stage.HAIRPINS, 0)
           .matching(FieldSets.ENDS, SERVICE, FLAGS, Field.FUNCTION, ETH_DST, HAIRPIN_ADDRESS)
           .otherwise(Stage.SERVICES)
-          .banded(HairpinBands.class);
+          .banded(HairpinBands.class)
+          .dropping(DropCause.FUNCTION_DOWN);
 
   /** The priorities of {@link Table#SWITCH_IN_HAIRPIN}, from the highest. */
   interface HairpinBands {

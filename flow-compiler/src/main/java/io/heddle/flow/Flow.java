@@ -15,13 +15,19 @@ public final class Flow {
   /** Initial size of the hashed data, in bytes. */
   private static final int TYPICAL_LENGTH = 256;
 
+  private static final List<DropCause> CAUSES = List.of(DropCause.values());
+  private static final byte UNDECLARED = -1;
+
   private final Table table;
 
-  /** 16 bits, so that the next field takes no memory of its own. */
+  /** 16 bits, so that the next two fields take no memory of their own. */
   private final char priority;
 
   /** Whether the priority came from a band of the table, or is that of the miss flow. */
   private final boolean placed;
+
+  /** The position of its own {@link DropCause}, or {@link #UNDECLARED}. */
+  private final byte cause;
 
   private final Match match;
   private final List<Action> actions;
@@ -33,7 +39,14 @@ public final class Flow {
   private volatile long cookie;
 
   private Flow(
-      Table table, int priority, boolean placed, Match match, List<Action> actions, Table next) {
+      Table table,
+      int priority,
+      boolean placed,
+      Match match,
+      List<Action> actions,
+      Table next,
+      byte cause) {
+    this.cause = cause;
     checkArgument(priority >= 0 && priority <= 0xffff, "%s has no priority %s", table, priority);
     this.table = table;
     this.priority = (char) priority;
@@ -45,7 +58,7 @@ public final class Flow {
 
   private static Flow checked(
       Table table, int priority, boolean placed, Match match, List<Action> actions) {
-    var flow = new Flow(table, priority, placed, match, actions, null);
+    var flow = new Flow(table, priority, placed, match, actions, null, UNDECLARED);
     FlowCheck.check(flow);
     return flow;
   }
@@ -78,27 +91,57 @@ public final class Flow {
 
   /** A flow that drops all other packets, as a table without {@link Table#miss} does anyway. */
   public static Flow dropOnMiss(Table table) {
-    return checked(table, 0, true, Match.ALL, List.of());
+    var flow = checked(table, 0, true, Match.ALL, List.of());
+    return table.drops().map(flow::because).orElse(flow);
   }
 
-  /** Returns a flow with the same priority and next table. */
+  /** Returns a flow with the same priority, next table and cause. */
   public Flow with(Match otherMatch, List<Action> otherActions) {
-    var flow = checked(table, priority, placed, otherMatch, List.copyOf(otherActions));
+    var flow =
+        new Flow(table, priority, placed, otherMatch, List.copyOf(otherActions), null, cause);
+    FlowCheck.check(flow);
     return next == null ? flow : flow.then(next);
   }
 
   /**
    * Checks that the flow may stand beside those of other features.
    *
-   * @throws IllegalArgumentException if its table has bands and it names none
+   * @throws IllegalArgumentException if its table has bands and it names none, or if it drops
+   *     packets without a cause
    */
   public void checkShared() {
     FlowCheck.checkPlaced(this, placed);
+    FlowCheck.checkCause(this);
+  }
+
+  /** Returns the same flow, which drops or rejects its packets for this cause. */
+  public Flow because(DropCause why) {
+    return new Flow(table, priority, placed, match, actions, next, (byte) why.ordinal());
+  }
+
+  /** The cause that the flow itself declares. */
+  public Optional<DropCause> ownCause() {
+    return cause == UNDECLARED ? Optional.empty() : Optional.of(CAUSES.get(cause));
+  }
+
+  /** Why it drops or rejects its packets; empty if it does neither. */
+  public Optional<DropCause> cause() {
+    return cause == UNDECLARED && drops() ? table.dropsByFlow() : ownCause();
+  }
+
+  /** Whether packets end here, and are at most sampled. */
+  boolean drops() {
+    for (int i = 0; i < actions.size(); i++) {
+      if (!(actions.get(i) instanceof Action.Sample)) {
+        return false;
+      }
+    }
+    return next == null;
   }
 
   /** Returns the same flow, continued in a later table of the same stage. */
   public Flow then(Table later) {
-    var flow = new Flow(table, priority, placed, match, actions, later);
+    var flow = new Flow(table, priority, placed, match, actions, later, cause);
     FlowCheck.checkNext(flow, later);
     return flow;
   }

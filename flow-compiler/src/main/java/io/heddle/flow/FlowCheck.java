@@ -38,6 +38,11 @@ final class FlowCheck {
     require(placed || !flow.table().hasBands(), flow, "names none of its table's bands");
   }
 
+  static void checkCause(Flow flow) {
+    boolean declared = !flow.drops() || flow.cause().isPresent();
+    require(declared, flow, "drops packets, but neither it nor its table declares a cause");
+  }
+
   /** Open vSwitch accepts only notes beside conjunction actions. */
   private static void checkConjunctions(Flow flow) {
     int conjunctions = 0;

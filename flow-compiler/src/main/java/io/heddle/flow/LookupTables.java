@@ -52,7 +52,8 @@ public sealed interface LookupTables permits Table {
               ICMPV6_CODE,
               ND_TARGET)
           .otherwise(Stage.QUESTIONS)
-          .banded(ReplyBands.class);
+          .banded(ReplyBands.class)
+          .dropping(DropCause.NONE);
 
   /** The priorities of {@link Table#SWITCH_IN_NEIGHBOURS}, from the highest. */
   interface ReplyBands {
@@ -134,7 +135,8 @@ public sealed interface LookupTables permits Table {
               IPV6_DST,
               ICMPV6_TYPE,
               ICMPV6_CODE,
-              ND_SLL);
+              ND_SLL)
+          .dropping(DropCause.NONE);
 
   /** Finds questions that the controller answers, such as those for an address. */
   Table SWITCH_IN_QUESTIONS =
@@ -153,7 +155,8 @@ public sealed interface LookupTables permits Table {
               ICMPV6_TYPE,
               ICMPV6_CODE)
           .otherwise(Stage.LOOKUP)
-          .banded(QuestionBands.class);
+          .banded(QuestionBands.class)
+          .dropping(DropCause.NONE);
 
   /** The priorities of {@link Table#SWITCH_IN_QUESTIONS}, from the highest. */
   interface QuestionBands {
@@ -184,7 +187,8 @@ public sealed interface LookupTables permits Table {
       Table.at(Stage.QUESTIONS, 5)
           .matching(DATAPATH, INPORT, ETH_SRC, PUNT)
           .otherwise(Stage.LOOKUP)
-          .banded(AskBands.class);
+          .banded(AskBands.class)
+          .dropping(DropCause.NONE);
 
   /** The priorities of {@link Table#SWITCH_IN_ASK}, from the highest. */
   interface AskBands {
@@ -193,7 +197,7 @@ public sealed interface LookupTables permits Table {
   }
 
   /** Learns that the controller is there. */
-  Table PRESENCE = Table.at(Stage.PRESENCE, 0).matching(HEARTBEAT);
+  Table PRESENCE = Table.at(Stage.PRESENCE, 0).matching(HEARTBEAT).dropping(DropCause.NONE);
 
   /**
    * Finds the output port or group, by destination MAC address. Neighbour advertisements from the
@@ -220,7 +224,8 @@ public sealed interface LookupTables permits Table {
               ND_TARGET,
               ICMPV6_TYPE,
               ICMPV6_CODE)
-          .banded(LookupBands.class);
+          .banded(LookupBands.class)
+          .dropping(DropCause.PORT_DOWN);
 
   /** The priorities of {@link Table#SWITCH_IN_LOOKUP}, from the highest. */
   interface LookupBands {
@@ -275,10 +280,16 @@ public sealed interface LookupTables permits Table {
   /**
    * Delivers to one of the ports that share the frames for an address: the one with this number.
    */
-  Table FORWARDING = Table.at(Stage.LOOKUP, 2).matching(DATAPATH, ETH_DST, FORWARDING_MEMBER);
+  Table FORWARDING =
+      Table.at(Stage.LOOKUP, 2)
+          .matching(DATAPATH, ETH_DST, FORWARDING_MEMBER)
+          .dropping(DropCause.NONE);
 
   /** Delivers to the next of these ports if the host of the chosen one does not answer. */
-  Table FORWARDING_LIVE = Table.at(Stage.LOOKUP, 3).matching(DATAPATH, ETH_DST, FORWARDING_MEMBER);
+  Table FORWARDING_LIVE =
+      Table.at(Stage.LOOKUP, 3)
+          .matching(DATAPATH, ETH_DST, FORWARDING_MEMBER)
+          .dropping(DropCause.NONE);
 
   /** Flows that each switch learns by itself; the controller writes none here. */
   Table LEARNED = Table.at(Stage.LOOKUP, 4).matching(DATAPATH, ETH_DST, VLAN_TCI).filledBySwitch();
@@ -288,7 +299,8 @@ public sealed interface LookupTables permits Table {
       Table.at(Stage.LOOKUP, 6)
           .matching(DATAPATH, INPORT, OUTPORT, FLAGS, ETH_DST)
           .otherwise(Stage.AFTER_LOOKUP)
-          .banded(UnknownBands.class);
+          .banded(UnknownBands.class)
+          .dropping(DropCause.UNKNOWN_MAC);
 
   /** The priorities of {@link Table#SWITCH_IN_UNKNOWN}, from the highest. */
   interface UnknownBands {
@@ -316,7 +328,10 @@ public sealed interface LookupTables permits Table {
 
   /** Copies multicast for the routers that forward it. */
   Table MULTICAST =
-      Table.at(Stage.MULTICAST, 1).matching(DATAPATH, FLAGS, ETH_SRC).otherwise(Stage.AFTER_LOOKUP);
+      Table.at(Stage.MULTICAST, 1)
+          .matching(DATAPATH, FLAGS, ETH_SRC)
+          .otherwise(Stage.AFTER_LOOKUP)
+          .dropping(DropCause.NONE);
 
   /** Finds the ports of a router that lead to members of a multicast group. */
   Table MULTICAST_RELAY =
@@ -330,10 +345,12 @@ public sealed interface LookupTables permits Table {
               IPV6_DST,
               IP_PROTO,
               IP_TTL,
-              ICMPV6_TYPE);
+              ICMPV6_TYPE)
+          .dropping(DropCause.NONE);
 
   /** Sends multicast out of a port of a router, to the members in the switch there. */
   Table MULTICAST_RELAY_OUT =
       Table.at(Stage.MULTICAST_RELAY, 2)
-          .matching(DATAPATH, INPORT, OUTPORT, ETH_TYPE, IP_PROTO, ICMPV6_TYPE);
+          .matching(DATAPATH, INPORT, OUTPORT, ETH_TYPE, IP_PROTO, ICMPV6_TYPE)
+          .dropping(DropCause.NONE);
 }

@@ -31,7 +31,8 @@ public sealed interface RouterInTables permits Table {
       Table.at(Stage.ROUTER_LENGTH, 0)
           .matching(Field.HEADERS, DATAPATH, INPORT)
           .otherwise(Stage.ROUTER_ADMISSION)
-          .banded(RouterPortBands.class);
+          .banded(RouterPortBands.class)
+          .dropping(DropCause.NONE);
 
   /**
    * The priorities of {@link Table#ROUTER_IN_LENGTH}, {@link Table#ROUTER_IN_FIT}, {@link
@@ -58,33 +59,41 @@ public sealed interface RouterInTables permits Table {
       Table.at(Stage.ROUTER_LENGTH, 2)
           .matching(FLAGS, ETH_TYPE)
           .otherwise(Stage.ROUTER_ADMISSION)
-          .banded(RouterPortBands.class);
+          .banded(RouterPortBands.class)
+          .dropping(DropCause.NONE);
 
   /** Finds the service that a packet is for, in the load balancers of the router. */
   Table ROUTER_IN_SERVICES =
-      Table.at(Stage.ROUTER_ADMISSION, 0).matching(DATAPATH, INPORT, ETH_TYPE);
+      Table.at(Stage.ROUTER_ADMISSION, 0)
+          .matching(DATAPATH, INPORT, ETH_TYPE)
+          .dropping(DropCause.ENTRANCE_DOWN);
 
   /** Finds the connections of packets to services, and of ICMP errors. */
   Table ROUTER_IN_SERVICE_TRACK =
       Table.at(Stage.ROUTER_ADMISSION, 2)
           .matching(FieldSets.ENDS, SERVICE, ICMPV4_TYPE, ICMPV6_TYPE)
-          .recirculating();
+          .recirculating()
+          .dropping(DropCause.NONE);
 
   /** Chooses a back end for new connections. */
   Table ROUTER_IN_CHOOSE =
-      Table.at(Stage.ROUTER_ADMISSION, 4).matching(FieldSets.ENDS, SERVICE, CT_STATE, IP_FRAG);
+      Table.at(Stage.ROUTER_ADMISSION, 4)
+          .matching(FieldSets.ENDS, SERVICE, CT_STATE, IP_FRAG)
+          .dropping(DropCause.NO_CONNECTION);
 
   /** Names the back end that was chosen for a client that is bound to none yet. */
   Table ROUTER_IN_MEMBER =
       Table.at(Stage.ROUTER_ADMISSION, 6)
           .matching(FieldSets.ENDS, SERVICE, BACKEND)
-          .otherwiseNext();
+          .otherwiseNext()
+          .dropping(DropCause.NONE);
 
   /** Sends new connections to the chosen back end. */
   Table ROUTER_IN_BACKEND =
       Table.at(Stage.ROUTER_ADMISSION, 8)
           .matching(FieldSets.ENDS, SERVICE, BACKEND, IP_FRAG)
-          .recirculating();
+          .recirculating()
+          .dropping(DropCause.NONE);
 
   /** Translates the destination of packets that enter a router by a gateway port. */
   Table ROUTER_IN_NAT =
@@ -92,7 +101,8 @@ public sealed interface RouterInTables permits Table {
           .matching(Field.HEADERS, DATAPATH, INPORT, CT_STATE, CT_ZONE)
           .otherwiseNext()
           .recirculating()
-          .banded(RouterNatBands.class);
+          .banded(RouterNatBands.class)
+          .dropping(DropCause.NOT_TRANSLATED);
 
   /** The priorities of {@link Table#ROUTER_IN_NAT}, from the highest. */
   interface RouterNatBands {
@@ -152,7 +162,8 @@ public sealed interface RouterInTables permits Table {
               CT_ZONE)
           .otherwiseNext()
           .recirculating()
-          .banded(RouterTranslatedBands.class);
+          .banded(RouterTranslatedBands.class)
+          .dropping(DropCause.NONE);
 
   /** The priorities of {@link Table#ROUTER_IN_TRANSLATED}, from the highest. */
   interface RouterTranslatedBands {
@@ -201,7 +212,8 @@ public sealed interface RouterInTables permits Table {
               ARP_SPA,
               ND_TARGET)
           .otherwiseNext()
-          .banded(RouterLocalBands.class);
+          .banded(RouterLocalBands.class)
+          .dropping(DropCause.NOT_ROUTABLE);
 
   /** The priorities of {@link Table#ROUTER_IN_LOCAL}, from the highest. */
   interface RouterLocalBands {
@@ -264,7 +276,8 @@ public sealed interface RouterInTables permits Table {
       Table.at(Stage.ROUTER_ADMISSION, 16)
           .matching(DATAPATH, INPORT, ETH_TYPE, IP_TTL, IPV4_SRC, IPV4_DST, IPV6_SRC, IPV6_DST)
           .otherwise(Stage.ROUTING)
-          .recirculating();
+          .recirculating()
+          .dropping(DropCause.NOT_ANSWERED);
 
   /** Answers packets to the router itself, such as pings. */
   Table ROUTER_IN_OWN =
@@ -281,7 +294,8 @@ public sealed interface RouterInTables permits Table {
               ICMPV4_TYPE,
               ICMPV6_TYPE,
               UDP_DST)
-          .banded(RouterOwnBands.class);
+          .banded(RouterOwnBands.class)
+          .dropping(DropCause.NOT_ANSWERED);
 
   /** The priorities of {@link Table#ROUTER_IN_OWN}, from the highest. */
   interface RouterOwnBands {

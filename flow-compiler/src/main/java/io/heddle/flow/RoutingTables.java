@@ -27,7 +27,8 @@ public sealed interface RoutingTables permits Table {
   Table ROUTER_IN_ROUTING =
       Table.at(Stage.ROUTING, 0)
           .matching(FieldSets.ENDS, ROUTE_TABLE, CT_MARK, CT_LABEL)
-          .banded(RouteBands.class);
+          .banded(RouteBands.class)
+          .dropping(DropCause.NO_ROUTE);
 
   /** The priorities of {@link Table#ROUTER_IN_ROUTING}, from the highest. */
   interface RouteBands {
@@ -73,62 +74,84 @@ public sealed interface RoutingTables permits Table {
   /** Chooses one of several routes by their selection_fields. */
   Table ROUTER_IN_HASH =
       Table.at(Stage.ROUTING, 1)
-          .matching(DATAPATH, ETH_TYPE, ECMP_GROUP, Field.IP_PROTO, Field.IP_FRAG);
+          .matching(DATAPATH, ETH_TYPE, ECMP_GROUP, Field.IP_PROTO, Field.IP_FRAG)
+          .dropping(DropCause.NONE);
 
   /** Takes one of several routes that share a prefix's traffic. */
   Table ROUTER_IN_ECMP =
-      Table.at(Stage.ROUTING, 2).matching(DATAPATH, ETH_TYPE, ECMP_GROUP, ECMP_MEMBER);
+      Table.at(Stage.ROUTING, 2)
+          .matching(DATAPATH, ETH_TYPE, ECMP_GROUP, ECMP_MEMBER)
+          .dropping(DropCause.NO_USABLE_PATH);
 
   /** Keeps the next hop of connections whose replies have to return the way they came. */
   Table ROUTER_IN_KEEP =
       Table.at(Stage.ROUTING, 4)
           .matching(DATAPATH, OUTPORT, ETH_TYPE, NEXTHOP_IPV4, NEXTHOP_IPV6)
-          .otherwise(Stage.AFTER_ROUTING);
+          .otherwise(Stage.AFTER_ROUTING)
+          .dropping(DropCause.NONE);
 
   /** Applies policies to packets that have a route. */
   Table ROUTER_IN_POLICY =
       Table.at(Stage.AFTER_ROUTING, 0)
           .matching(Field.HEADERS, DATAPATH, INPORT, OUTPORT, CONJUNCTION, PACKET_MARK)
-          .otherwise(Stage.ROUTER_EGRESS);
+          .otherwise(Stage.ROUTER_EGRESS)
+          .dropping(DropCause.POLICY);
 
   /** Applies the policies of chains that packets reach by one jump. */
   Table ROUTER_IN_CHAIN =
-      Table.at(Stage.AFTER_ROUTING, 3).matching(FieldSets.CHAINED).otherwise(Stage.ROUTER_EGRESS);
+      Table.at(Stage.AFTER_ROUTING, 3)
+          .matching(FieldSets.CHAINED)
+          .otherwise(Stage.ROUTER_EGRESS)
+          .dropping(DropCause.POLICY);
 
   /** Applies those of chains that packets reach by two jumps. */
   Table ROUTER_IN_CHAIN_2 =
-      Table.at(Stage.AFTER_ROUTING, 4).matching(FieldSets.CHAINED).otherwise(Stage.ROUTER_EGRESS);
+      Table.at(Stage.AFTER_ROUTING, 4)
+          .matching(FieldSets.CHAINED)
+          .otherwise(Stage.ROUTER_EGRESS)
+          .dropping(DropCause.POLICY);
 
   /** Applies those of chains that packets reach by three jumps. */
   Table ROUTER_IN_CHAIN_3 =
-      Table.at(Stage.AFTER_ROUTING, 5).matching(FieldSets.CHAINED).otherwise(Stage.ROUTER_EGRESS);
+      Table.at(Stage.AFTER_ROUTING, 5)
+          .matching(FieldSets.CHAINED)
+          .otherwise(Stage.ROUTER_EGRESS)
+          .dropping(DropCause.POLICY);
 
   /** Applies those of chains that packets reach by four jumps. */
   Table ROUTER_IN_CHAIN_4 =
-      Table.at(Stage.AFTER_ROUTING, 6).matching(FieldSets.CHAINED).otherwise(Stage.ROUTER_EGRESS);
+      Table.at(Stage.AFTER_ROUTING, 6)
+          .matching(FieldSets.CHAINED)
+          .otherwise(Stage.ROUTER_EGRESS)
+          .dropping(DropCause.POLICY);
 
   /** Takes one of several next hops that share a policy's traffic. */
   Table ROUTER_IN_POLICY_ECMP =
-      Table.at(Stage.AFTER_ROUTING, 9).matching(DATAPATH, ETH_TYPE, ECMP_GROUP, ECMP_MEMBER);
+      Table.at(Stage.AFTER_ROUTING, 9)
+          .matching(DATAPATH, ETH_TYPE, ECMP_GROUP, ECMP_MEMBER)
+          .dropping(DropCause.POLICY);
 
   /** Sends packets out of a router port, into a switch or the next router. */
   Table ROUTER_OUT =
       Table.at(Stage.ROUTER_EGRESS, 0)
           .matching(Field.HEADERS, DATAPATH, INPORT, OUTPORT, NEXTHOP_IPV4, NEXTHOP_IPV6)
-          .banded(RouterInTables.RouterPortBands.class);
+          .banded(RouterInTables.RouterPortBands.class)
+          .dropping(DropCause.EXIT_DOWN);
 
   /** Separates packets that exceed the MTU of their output port. */
   Table ROUTER_OUT_FIT =
       Table.at(Stage.ROUTER_EGRESS, 2)
           .matching(DATAPATH, OUTPORT, FLAGS, ETH_TYPE)
-          .banded(RouterInTables.RouterPortBands.class);
+          .banded(RouterInTables.RouterPortBands.class)
+          .dropping(DropCause.NONE);
 
   /** Finds the active gateway of packets that leave a router by a gateway port. */
   Table ACTIVE_GATEWAY =
       Table.at(Stage.NEXT_HOP, 0)
           .matching(DATAPATH, ETH_SRC, NEXTHOP_IPV4, NEXTHOP_IPV6)
           .otherwiseNext()
-          .banded(ActiveGatewayBands.class);
+          .banded(ActiveGatewayBands.class)
+          .dropping(DropCause.NO_GATEWAY);
 
   /** The priorities of {@link Table#ACTIVE_GATEWAY}, from the highest. */
   interface ActiveGatewayBands {
@@ -159,7 +182,8 @@ public sealed interface RoutingTables permits Table {
       Table.at(Stage.NEXT_HOP, 2)
           .matching(Field.HEADERS, DATAPATH, FLAGS, CHASSIS, NEXTHOP_IPV4, NEXTHOP_IPV6)
           .otherwiseNext()
-          .banded(ToGatewayBands.class);
+          .banded(ToGatewayBands.class)
+          .dropping(DropCause.NO_GATEWAY);
 
   /** The priorities of {@link Table#TO_GATEWAY}, from the highest. */
   interface ToGatewayBands {
@@ -232,7 +256,8 @@ public sealed interface RoutingTables permits Table {
           .matching(Field.HEADERS, DATAPATH, FLAGS, CT_STATE)
           .otherwiseNext()
           .recirculating()
-          .banded(GatewayBands.class);
+          .banded(GatewayBands.class)
+          .dropping(DropCause.NOT_TRANSLATED);
 
   /** The priorities of {@link Table#GATEWAY}, from the highest. */
   interface GatewayBands {
@@ -306,14 +331,19 @@ public sealed interface RoutingTables permits Table {
   }
 
   /** Drops packets that a gateway should have translated but could not. */
-  Table TRANSLATED = Table.at(Stage.NEXT_HOP, 6).matching(FLAGS, CT_STATE, CT_ZONE).otherwiseNext();
+  Table TRANSLATED =
+      Table.at(Stage.NEXT_HOP, 6)
+          .matching(FLAGS, CT_STATE, CT_ZONE)
+          .otherwiseNext()
+          .dropping(DropCause.NOT_TRANSLATED);
 
   /** Finds the MAC address of the next hop, if this chassis knows it. */
   Table NEIGHBOUR =
       Table.at(Stage.NEXT_HOP, 8)
           .matching(
               DATAPATH, IPV4_DST, IPV6_DST, INPORT, ETH_SRC, ETH_TYPE, NEXTHOP_IPV4, NEXTHOP_IPV6)
-          .banded(NeighbourBands.class);
+          .banded(NeighbourBands.class)
+          .dropping(DropCause.NO_NEXT_HOP);
 
   /** The priorities of {@link Table#NEIGHBOUR}, from the highest. */
   interface NeighbourBands {
@@ -383,7 +413,8 @@ public sealed interface RoutingTables permits Table {
   Table LOCATE_NETWORK =
       Table.at(Stage.NEXT_HOP, 10)
           .matching(DATAPATH, FLAGS, ETH_TYPE, NEXTHOP_IPV4, NEXTHOP_IPV6)
-          .banded(LocateNetworkBands.class);
+          .banded(LocateNetworkBands.class)
+          .dropping(DropCause.NO_HOST_IN_SWITCH);
 
   /** The priorities of {@link Table#LOCATE_NETWORK}, from the highest. */
   interface LocateNetworkBands {

@@ -29,7 +29,9 @@ import static io.heddle.flow.Field.VLAN_TCI;
 public sealed interface SwitchInTables permits Table {
   /** Accepts frames from the MAC addresses of a port with port security. */
   Table PORT_SECURITY =
-      Table.at(Stage.PORT_SECURITY, 0).matching(DATAPATH, INPORT, ETH_SRC, ETH_TYPE);
+      Table.at(Stage.PORT_SECURITY, 0)
+          .matching(DATAPATH, INPORT, ETH_SRC, ETH_TYPE)
+          .dropping(DropCause.SECURITY_OF_SENDER);
 
   /** Accepts frames from the IP addresses of the port, and from a VM that has no address yet. */
   Table PORT_SECURITY_IP =
@@ -46,7 +48,8 @@ public sealed interface SwitchInTables permits Table {
               IP_PROTO,
               UDP_SRC,
               UDP_DST,
-              ICMPV6_TYPE);
+              ICMPV6_TYPE)
+          .dropping(DropCause.SECURITY_OF_SENDER);
 
   /** Drops ARP and neighbour messages about addresses that the port does not have. */
   Table PORT_SECURITY_ND =
@@ -64,7 +67,8 @@ public sealed interface SwitchInTables permits Table {
               ND_TARGET,
               ND_SLL,
               ND_TLL)
-          .otherwise(Stage.SWITCH_ADMISSION);
+          .otherwise(Stage.SWITCH_ADMISSION)
+          .dropping(DropCause.SECURITY_OF_SENDER);
 
   /**
    * Copies packets that a router sends into a switch by a port with mirrors, and takes out those
@@ -73,7 +77,8 @@ public sealed interface SwitchInTables permits Table {
   Table FROM_ROUTER =
       Table.at(Stage.FROM_ROUTERS, 0)
           .matching(DATAPATH, FLAGS, ETH_SRC)
-          .banded(FromRouterBands.class);
+          .banded(FromRouterBands.class)
+          .dropping(DropCause.NONE);
 
   /** The priorities of {@link Table#FROM_ROUTER}, from the highest. */
   interface FromRouterBands {
@@ -88,10 +93,12 @@ public sealed interface SwitchInTables permits Table {
   }
 
   /** Sends frames to a port of a network function, and finds the origin of frames from one. */
-  Table FUNCTION = Table.at(Stage.FUNCTIONS, 0).matching(DATAPATH, ETH_SRC);
+  Table FUNCTION =
+      Table.at(Stage.FUNCTIONS, 0).matching(DATAPATH, ETH_SRC).dropping(DropCause.NONE);
 
   /** Returns frames from a network function to the host that sent them there. */
-  Table FUNCTION_RETURN = Table.at(Stage.FUNCTIONS, 3).matching(DATAPATH, CHASSIS);
+  Table FUNCTION_RETURN =
+      Table.at(Stage.FUNCTIONS, 3).matching(DATAPATH, CHASSIS).dropping(DropCause.NONE);
 
   /**
    * Drops frames that no port may send, and reports new neighbours of routers and the answers to
@@ -124,7 +131,8 @@ public sealed interface SwitchInTables permits Table {
               ND_SLL,
               ND_TLL)
           .otherwise(Stage.LEARNING)
-          .banded(AdmissionBands.class);
+          .banded(AdmissionBands.class)
+          .dropping(DropCause.INVALID_FRAME);
 
   /** The priorities of {@link Table#SWITCH_IN_ADMISSION}, from the highest. */
   interface AdmissionBands {
@@ -198,5 +206,8 @@ public sealed interface SwitchInTables permits Table {
 
   /** Learns the ports of unknown senders. */
   Table SWITCH_IN_LEARN =
-      Table.at(Stage.LEARNING, 0).matching(DATAPATH, INPORT).otherwise(Stage.FILTER);
+      Table.at(Stage.LEARNING, 0)
+          .matching(DATAPATH, INPORT)
+          .otherwise(Stage.FILTER)
+          .dropping(DropCause.NONE);
 }

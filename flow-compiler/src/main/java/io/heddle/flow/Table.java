@@ -31,7 +31,9 @@ public final class Table
         ControlTables {
   private enum Trait {
     RECIRCULATES,
-    LEARNED
+    LEARNED,
+    /** Its flows without actions end copies and frames of hosts. */
+    DROPS_ONLY_UNMATCHED
   }
 
   private final int number;
@@ -47,6 +49,7 @@ public final class Table
   record Bands(Class<?> declaration, Map<Band, String> names) {}
 
   private final Optional<Bands> bands;
+  private final Optional<DropCause> drops;
 
   private Table(
       int number,
@@ -54,7 +57,9 @@ public final class Table
       Set<Field> matches,
       Optional<Stage> miss,
       Set<Trait> traits,
-      Optional<Bands> bands) {
+      Optional<Bands> bands,
+      Optional<DropCause> drops) {
+    this.drops = drops;
     this.number = number;
     this.stage = stage;
     this.matches = Sets.immutableEnumSet(matches);
@@ -127,6 +132,16 @@ public final class Table
     return traits.contains(Trait.LEARNED);
   }
 
+  /** Why packets end here, unless their flow declares another cause. */
+  public Optional<DropCause> drops() {
+    return drops;
+  }
+
+  /** The cause of its flows without actions that declare none. */
+  Optional<DropCause> dropsByFlow() {
+    return traits.contains(Trait.DROPS_ONLY_UNMATCHED) ? Optional.of(DropCause.NONE) : drops;
+  }
+
   /** Whether its flows must name a {@link Band}. */
   public boolean hasBands() {
     return bands.isPresent();
@@ -157,7 +172,13 @@ public final class Table
       throw new IllegalArgumentException(stage + " has no place " + place);
     }
     return new Table(
-        stage.start() + place, stage, Set.of(), Optional.empty(), Set.of(), Optional.empty());
+        stage.start() + place,
+        stage,
+        Set.of(),
+        Optional.empty(),
+        Set.of(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   Table matching(Field... fields) {
@@ -165,12 +186,12 @@ public final class Table
   }
 
   Table matching(Set<Field> fields, Field... more) {
-    return new Table(number, stage, Sets.union(fields, Set.of(more)), miss, traits, bands);
+    return new Table(number, stage, Sets.union(fields, Set.of(more)), miss, traits, bands, drops);
   }
 
   /** Sends packets that no flow matches to a later stage. */
   Table otherwise(Stage later) {
-    return new Table(number, stage, matches, Optional.of(later), traits, bands);
+    return new Table(number, stage, matches, Optional.of(later), traits, bands, drops);
   }
 
   /** Sends packets that no flow matches to the next table. */
@@ -181,7 +202,19 @@ public final class Table
   /** Gives it the bands that are the constants of an interface. These must not refer to a table. */
   Table banded(Class<?> declaration) {
     var declared = new Bands(declaration, Constants.of(declaration, Band.class));
-    return new Table(number, stage, matches, miss, traits, Optional.of(declared));
+    return new Table(number, stage, matches, miss, traits, Optional.of(declared), drops);
+  }
+
+  /** Declares the cause for its misses, and for its flows without actions. */
+  Table dropping(DropCause cause) {
+    return new Table(number, stage, matches, miss, traits, bands, Optional.of(cause));
+  }
+
+  /**
+   * Declares the cause for its misses. Its flows drop no packets of tenants unless they declare it.
+   */
+  Table droppingUnmatched(DropCause cause) {
+    return dropping(cause).with(Trait.DROPS_ONLY_UNMATCHED);
   }
 
   /** See {@link #recirculates}. */
@@ -195,6 +228,7 @@ public final class Table
   }
 
   private Table with(Trait trait) {
-    return new Table(number, stage, matches, miss, Sets.union(traits, EnumSet.of(trait)), bands);
+    return new Table(
+        number, stage, matches, miss, Sets.union(traits, EnumSet.of(trait)), bands, drops);
   }
 }

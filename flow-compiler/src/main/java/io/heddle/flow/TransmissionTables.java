@@ -20,7 +20,8 @@ public sealed interface TransmissionTables permits Table {
   Table LOCATE =
       Table.at(Stage.AFTER_LOOKUP, 0)
           .matching(FieldSets.LEAVING, INPORT, FLAGS, Field.FUNCTION, ETH_DST, IPV4_DST, IPV6_DST)
-          .banded(LocateBands.class);
+          .banded(LocateBands.class)
+          .dropping(DropCause.PORT_DOWN);
 
   /** The priorities of {@link Table#LOCATE}, from the highest. */
   interface LocateBands {
@@ -68,16 +69,23 @@ public sealed interface TransmissionTables permits Table {
   }
 
   /** Makes frames that show a physical network where the addresses of its routers are. */
-  Table ANNOUNCE = Table.at(Stage.ANNOUNCEMENTS, 0).matching(CHASSIS, ETH_TYPE).recirculating();
+  Table ANNOUNCE =
+      Table.at(Stage.ANNOUNCEMENTS, 0)
+          .matching(CHASSIS, ETH_TYPE)
+          .recirculating()
+          .dropping(DropCause.NONE);
 
   /** Makes these frames for one batch of ports. Its number is in place of the datapath. */
-  Table ANNOUNCE_BATCH = Table.at(Stage.ANNOUNCEMENTS, 1).matching(DATAPATH);
+  Table ANNOUNCE_BATCH =
+      Table.at(Stage.ANNOUNCEMENTS, 1).matching(DATAPATH).dropping(DropCause.NONE);
 
   /** Finds out whether another gateway speaks for a router in the physical network. */
-  Table SPEAKER = Table.at(Stage.SPEECH, 0).matching(DATAPATH, ETH_SRC, CHASSIS);
+  Table SPEAKER =
+      Table.at(Stage.SPEECH, 0).matching(DATAPATH, ETH_SRC, CHASSIS).dropping(DropCause.NONE);
 
   /** Lets frames pass if none does. */
-  Table SPEAK = Table.at(Stage.SPEECH, 2).matching(DATAPATH, ETH_DST, CHASSIS);
+  Table SPEAK =
+      Table.at(Stage.SPEECH, 2).matching(DATAPATH, ETH_DST, CHASSIS).dropping(DropCause.NONE);
 
   /**
    * Has a flow while another gateway answers although its session is still down. The switch learns
@@ -86,10 +94,12 @@ public sealed interface TransmissionTables permits Table {
   Table ANSWERED = Table.at(Stage.ANSWERED, 0).filledBySwitch();
 
   /** Sends frames out of a link's port, into the switch at its other end. */
-  Table SWITCH_LINK = Table.at(Stage.LINKS, 0).matching(DATAPATH, INPORT, OUTPORT);
+  Table SWITCH_LINK =
+      Table.at(Stage.LINKS, 0).matching(DATAPATH, INPORT, OUTPORT).dropping(DropCause.NONE);
 
   /** Learns that a gateway speaks for a router again, or that another one speaks in its place. */
-  Table RETURN = Table.at(Stage.RETURN, 0).matching(DATAPATH, ETH_DST, CHASSIS);
+  Table RETURN =
+      Table.at(Stage.RETURN, 0).matching(DATAPATH, ETH_DST, CHASSIS).dropping(DropCause.NONE);
 
   /**
    * Finds the gateway that speaks for a router again, or replaces one whose tunnels are cut off.
@@ -103,7 +113,8 @@ public sealed interface TransmissionTables permits Table {
       Table.at(Stage.TRANSMISSION, 0)
           .matching(DATAPATH, INPORT, OUTPORT, CHASSIS, FLAGS, ETH_SRC)
           .otherwiseNext()
-          .banded(UplinkBands.class);
+          .banded(UplinkBands.class)
+          .dropping(DropCause.NONE);
 
   /** The priorities of {@link Table#UPLINK}, from the highest. */
   interface UplinkBands {
@@ -165,15 +176,25 @@ public sealed interface TransmissionTables permits Table {
    * Chooses the number that VXLAN and GRE carry: that of the network, or that of the port if rules
    * of the receiver need it.
    */
-  Table TUNNEL_KEY = Table.at(Stage.TRANSMISSION, 3).matching(DATAPATH, INPORT).otherwiseNext();
+  Table TUNNEL_KEY =
+      Table.at(Stage.TRANSMISSION, 3)
+          .matching(DATAPATH, INPORT)
+          .otherwiseNext()
+          .dropping(DropCause.NONE);
 
   /** Marks real MAC addresses that another chassis would take for those of next hops. */
   Table TUNNEL_ESCAPE =
-      Table.at(Stage.TRANSMISSION, 4).matching(OUTPORT, CHASSIS, ETH_DST).otherwiseNext();
+      Table.at(Stage.TRANSMISSION, 4)
+          .matching(OUTPORT, CHASSIS, ETH_DST)
+          .otherwiseNext()
+          .dropping(DropCause.NONE);
 
   /** Measures the length of packets for other chassis; packets for this chassis go on. */
   Table TRANSMIT =
-      Table.at(Stage.TRANSMISSION, 6).matching(CHASSIS, FLAGS).banded(TransmitBands.class);
+      Table.at(Stage.TRANSMISSION, 6)
+          .matching(CHASSIS, FLAGS)
+          .banded(TransmitBands.class)
+          .dropping(DropCause.NONE);
 
   /** The priorities of {@link Table#TRANSMIT}, from the highest. */
   interface TransmitBands {
@@ -200,7 +221,8 @@ public sealed interface TransmissionTables permits Table {
   Table REPLICATE =
       Table.at(Stage.TRANSMISSION, 8)
           .matching(DATAPATH, OUTPORT, FLAGS, ETH_TYPE, IPV4_DST, IPV6_DST)
-          .banded(ReplicateBands.class);
+          .banded(ReplicateBands.class)
+          .dropping(DropCause.NONE);
 
   /** The priorities of {@link Table#REPLICATE}, from the highest. */
   interface ReplicateBands {
@@ -215,14 +237,16 @@ public sealed interface TransmissionTables permits Table {
   }
 
   /** Makes one batch of the copies of a large flood; the upper half of the port is its number. */
-  Table REPLICATE_BATCH = Table.at(Stage.TRANSMISSION, 9).matching(DATAPATH, OUTPORT);
+  Table REPLICATE_BATCH =
+      Table.at(Stage.TRANSMISSION, 9).matching(DATAPATH, OUTPORT).dropping(DropCause.NONE);
 
   /** Sends packets to other chassis, by the tunnel that leads there. */
   Table TUNNEL_OUT =
       Table.at(Stage.TUNNELS, 0)
           .matching(
               DATAPATH, CHASSIS, FLAGS, CONJUNCTION, ETH_DST, ETH_SRC, ETH_TYPE, IPV4_DST, IPV6_DST)
-          .banded(TunnelOutBands.class);
+          .banded(TunnelOutBands.class)
+          .droppingUnmatched(DropCause.NO_TUNNEL);
 
   /** The priorities of {@link Table#TUNNEL_OUT}, from the highest. */
   interface TunnelOutBands {
@@ -275,10 +299,12 @@ public sealed interface TransmissionTables permits Table {
   }
 
   /** Removes Heddle's marks from frames for chassis that speak OVN's dialect. */
-  Table REMOTE_MARKS = Table.at(Stage.TUNNELS, 1).matching(ETH_DST, Field.VLAN_TCI);
+  Table REMOTE_MARKS =
+      Table.at(Stage.TUNNELS, 1).matching(ETH_DST, Field.VLAN_TCI).dropping(DropCause.NONE);
 
   /** Addresses packets to another chassis in the physical network that carries them. */
-  Table DIRECT_OUT = Table.at(Stage.TUNNELS, 2).matching(DATAPATH, CHASSIS);
+  Table DIRECT_OUT =
+      Table.at(Stage.TUNNELS, 2).matching(DATAPATH, CHASSIS).dropping(DropCause.NONE);
 
   /**
    * Gives packets for chassis that speak OVN's dialect the datapath and the ports that OVN expects.
@@ -286,7 +312,8 @@ public sealed interface TransmissionTables permits Table {
   Table REMOTE_OUT =
       Table.at(Stage.TUNNELS, 3)
           .matching(DATAPATH, OUTPORT, FLAGS, ETH_SRC)
-          .banded(RemoteOutBands.class);
+          .banded(RemoteOutBands.class)
+          .dropping(DropCause.NO_NEXT_HOP);
 
   /** The priorities of {@link Table#REMOTE_OUT}, from the highest. */
   interface RemoteOutBands {
@@ -304,16 +331,18 @@ public sealed interface TransmissionTables permits Table {
   }
 
   /** Sends packets that need no tunnel into that physical network. */
-  Table DIRECT_LINK = Table.at(Stage.TUNNELS, 4).matching(DATAPATH);
+  Table DIRECT_LINK = Table.at(Stage.TUNNELS, 4).matching(DATAPATH).dropping(DropCause.NONE);
 
   /** Sends translated packets through the Geneve tunnel to their chassis. */
-  Table REMOTE_TUNNEL = Table.at(Stage.TUNNELS, 5).matching(CHASSIS);
+  Table REMOTE_TUNNEL =
+      Table.at(Stage.TUNNELS, 5).matching(CHASSIS).dropping(DropCause.NO_FOREIGN_TUNNEL);
 
   /** Finds the router that answers for packets that fit through no tunnel. */
   Table TUNNEL_ERROR =
       Table.at(Stage.TUNNELS, 6)
           .matching(DATAPATH, INPORT, ETH_TYPE, IPV4_SRC, IPV6_SRC)
-          .banded(TunnelErrorBands.class);
+          .banded(TunnelErrorBands.class)
+          .dropping(DropCause.TOO_LARGE);
 
   /** The priorities of {@link Table#TUNNEL_ERROR}, from the highest. */
   interface TunnelErrorBands {
@@ -334,8 +363,9 @@ public sealed interface TransmissionTables permits Table {
   Table REPLACED = Table.at(Stage.REPLACED, 0).filledBySwitch();
 
   /** Looks at the BFD session with one gateway of several, if some of them speak OVN's dialect. */
-  Table TUNNEL_SESSION = Table.at(Stage.TUNNEL_SESSIONS, 0).matching(CHASSIS);
+  Table TUNNEL_SESSION =
+      Table.at(Stage.TUNNEL_SESSIONS, 0).matching(CHASSIS).dropping(DropCause.NONE);
 
   /** Chooses that gateway if its session is up. */
-  Table LIVE_GATEWAY = Table.at(Stage.LIVE_GATEWAYS, 0).matching(CHASSIS);
+  Table LIVE_GATEWAY = Table.at(Stage.LIVE_GATEWAYS, 0).matching(CHASSIS).dropping(DropCause.NONE);
 }

@@ -2,6 +2,7 @@ package io.heddle.trace;
 
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
+import io.heddle.flow.DropCause;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Stage;
@@ -123,6 +124,9 @@ final class PacketResults {
               Optional.empty(),
               Optional.empty(),
               Optional.empty(),
+              hop.failure().get().equals(ProcessingCounter.TOO_DEEP)
+                  ? DropCause.LOOP
+                  : DropCause.NONE,
               hop.failure().get());
       return Stream.of(failed);
     }
@@ -183,7 +187,8 @@ final class PacketResults {
     }
     boolean explained = drops.size() > before;
     if (!explained && last.filter(l -> ended(l, resubmitted)).isPresent()) {
-      drops.add(end(hop, refused.orElse(last.get())));
+      var drop = end(hop, refused.orElse(last.get()));
+      drops.add(refused.isPresent() ? drop.because(DropCause.ACL) : drop);
     }
   }
 
@@ -229,6 +234,8 @@ final class PacketResults {
         last.map(looked -> looked.registers().get(Field.DATAPATH)).map(Bits::low),
         last.map(Looked::table),
         last.flatMap(looked -> hit(looked).map(hit -> origin(hit, looked))),
+        last.flatMap(looked -> looked.hit().flatMap(Trace.Hit::cause).or(looked.table()::drops))
+            .orElse(DropCause.NONE),
         why);
   }
 

@@ -4,6 +4,8 @@ import io.heddle.flow.Bounds;
 
 /** Counts the work for one packet on one host, and enforces the limits of Open vSwitch. */
 final class ProcessingCounter {
+  static final String TOO_DEEP = "it entered " + Bounds.DEPTH + " routers";
+
   /** The switch drops the packet because a limit is exceeded. */
   static final class LimitExceeded extends RuntimeException {
     LimitExceeded(String why) {
@@ -32,7 +34,7 @@ final class ProcessingCounter {
    */
   void lookUp() {
     if (depth >= Bounds.DEPTH) {
-      throw new LimitExceeded("it entered " + Bounds.DEPTH + " routers");
+      throw new LimitExceeded(TOO_DEEP);
     }
     if (lookUps >= Bounds.LOOKUPS) {
       throw new LimitExceeded("it took more than " + Bounds.LOOKUPS + " look-ups");

@@ -41,12 +41,20 @@ record TableLookUp(TracedNetwork fabric, TracedNetwork.Host host, LearnedState k
         Optional.empty(),
         entry.origin(),
         entry.cookie(),
+        Optional.empty(),
         Optional.empty());
   }
 
   private Hit hit(FlowTables.Rule rule, PacketState state) {
     var flow = rule.flow();
     var decision = fabric.rules(host.chassis()).decision(rule, state::get);
-    return new Hit(flow.key(), flow.actions(), flow.next(), rule.origin(), flow.cookie(), decision);
+    return new Hit(
+        flow.key(),
+        flow.actions(),
+        flow.next(),
+        rule.origin(),
+        flow.cookie(),
+        decision,
+        flow.ownCause());
   }
 }

@@ -3,6 +3,7 @@ package io.heddle.trace;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Bounds;
+import io.heddle.flow.DropCause;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Table;
@@ -69,14 +70,19 @@ public record Trace(List<Hop> hops, LearnedState learned) {
       Table table, Optional<Hit> hit, List<Flow> conflicts, Map<Field, Bits> registers)
       implements Step {}
 
-  /** A matching flow. A learned flow has the origin of the flow that learned it. */
+  /**
+   * A matching flow. A learned flow has the origin of the flow that learned it.
+   *
+   * @param cause the cause that the flow itself declares for dropping or rejecting the packet
+   */
   public record Hit(
       Flow.Key key,
       List<Action> actions,
       Optional<Table> next,
       UnitKey origin,
       long cookie,
-      Optional<Decision> decision) {}
+      Optional<Decision> decision,
+      Optional<DropCause> cause) {}
 
   /** A register or header was changed. */
   public record Changed(Action action) implements Step {}
@@ -164,13 +170,20 @@ public record Trace(List<Hop> hops, LearnedState learned) {
    * Where and why a packet was dropped.
    *
    * @param datapath tunnel key of the switch or router; empty outside of them
+   * @param cause that of the flow, or else that of the table
+   * @param why details for people; may be empty
    */
   public record Drop(
       TracedNetwork.Host host,
       Optional<Long> datapath,
       Optional<Table> table,
       Optional<UnitKey> by,
-      String why) {}
+      DropCause cause,
+      String why) {
+    Drop because(DropCause other) {
+      return new Drop(host, datapath, table, by, other, why);
+    }
+  }
 
   /** All packets that left the network, in order. */
   public List<Delivery> deliveries() {

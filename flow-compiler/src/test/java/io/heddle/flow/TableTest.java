@@ -48,6 +48,19 @@ class TableTest {
     assertThrows(IllegalArgumentException.class, () -> Table.at(Stage.LOOKUP, -1));
   }
 
+  @Test
+  void aDropNeedsACauseFromItsTableOrItself() {
+    var silent = Flow.of(Table.at(Stage.LOOKUP, 7), 1, Match.ALL);
+    assertThrows(IllegalArgumentException.class, silent::checkShared);
+    var declared = silent.because(DropCause.POLICY);
+    declared.checkShared();
+    assertEquals(silent.cookie(), declared.cookie());
+    assertEquals(declared.cause(), declared.with(Match.ALL, List.of()).cause());
+    assertEquals(DropCause.VLAN, Flow.of(Table.VLAN_IN, 1, Match.ALL).cause().orElseThrow());
+    Table.all()
+        .forEach(table -> assertTrue(table.learned() || table.drops().isPresent(), "" + table));
+  }
+
   /** A cycle would leave constants null, depending on the class that a program uses first. */
   @Test
   void anyClassCanBeInitialisedFirst() throws Exception {

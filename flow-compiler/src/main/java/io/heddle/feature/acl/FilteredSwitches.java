@@ -159,22 +159,22 @@ public final class FilteredSwitches implements Feature {
       if (without) {
         out.flow(layer, flow);
       } else {
-        out.flow(layer, flow, Decision.without(unmatched(set, drops)));
+        out.flow(layer, flow, unmatched(set, drops));
       }
     }
   }
 
-  private static String unmatched(RuleSet set, boolean drops) {
+  private static Decision unmatched(RuleSet set, boolean drops) {
     var rule =
         switch (set) {
           case ENTERING -> "from-lport access rule";
           case BALANCED -> "from-lport access rule with apply-after-lb";
           case LEAVING -> "to-lport access rule";
         };
-    return (drops ? "dropped (default_acl_drop)" : "accepted")
-        + ", because no "
-        + rule
-        + " matches";
+    var because = "no " + rule + " matches";
+    return drops
+        ? Decision.dropped(because, "default_acl_drop")
+        : Decision.without("accepted, because " + because);
   }
 
   private static void emitDirection(

@@ -137,7 +137,7 @@ final class ReversedReplies {
       out.flow(
           layer,
           Flow.of(Tables.first(true), Sessions.UNRULED_REPLIES + 2, translated),
-          Decision.without(Sessions.REFUSED_CONNECTION));
+          Decision.dropped(Sessions.REFUSED_CONNECTION));
     }
   }
 
@@ -153,7 +153,7 @@ final class ReversedReplies {
       out.flow(
           layer,
           Flow.of(table, Sessions.UNRULED_REPLIES + 1, replies.and(Tables.rule(leaving), number)),
-          Decision.without(Sessions.REFUSED_CONNECTION));
+          Decision.dropped(Sessions.REFUSED_CONNECTION));
     }
     for (var family : Family.values()) {
       for (var protocol : PROTOCOLS) {
@@ -229,6 +229,6 @@ final class ReversedReplies {
     out.flow(
         layer,
         Flow.of(verdicts(leaving), FIRST, restored),
-        Decision.without(Sessions.REFUSED_CONNECTION));
+        Decision.dropped(Sessions.REFUSED_CONNECTION));
   }
 }

@@ -53,10 +53,8 @@ final class Sessions {
 
   // Reasons of decisions that no rule makes, for traces.
   private static final String UNRULED = "reply in a connection that no access rule is about";
-  static final String REFUSED_CONNECTION =
-      "dropped, because no access rule accepts the connection that it answers";
-  private static final String NO_CONNECTION =
-      "dropped, because it belongs to no connection and cannot begin one";
+  static final String REFUSED_CONNECTION = "no access rule accepts the connection that it answers";
+  private static final String NO_CONNECTION = "it belongs to no connection and cannot begin one";
 
   private Sessions() {}
 
@@ -222,12 +220,12 @@ final class Sessions {
       out.flow(
           layer,
           Flow.of(first, INVALID, invalid, drops.in(first)),
-          Decision.without(NO_CONNECTION));
+          Decision.dropped(NO_CONNECTION));
     }
     out.flow(
         layer,
         Flow.of(first, OTHER_REPLIES, replies(here), drops.in(first)),
-        Decision.without(REFUSED_CONNECTION));
+        Decision.dropped(REFUSED_CONNECTION));
     var errors = errors(here);
     // Either side of a connection may report an error.
     for (boolean to : List.of(false, true)) {
@@ -235,7 +233,7 @@ final class Sessions {
       out.flow(
           layer,
           Flow.of(first, priority, storedWith(Tables.REFUSED, to, errors)),
-          Decision.without(REFUSED_CONNECTION));
+          Decision.dropped(REFUSED_CONNECTION));
     }
     out.flow(
         layer,

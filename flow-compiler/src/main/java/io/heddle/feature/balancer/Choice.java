@@ -6,6 +6,7 @@ import static io.heddle.flow.Action.resubmit;
 import io.heddle.flow.Action;
 import io.heddle.flow.Action.Multipath.Hash;
 import io.heddle.flow.Bits;
+import io.heddle.flow.DropCause;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress.Family;
@@ -72,8 +73,11 @@ final class Choice {
     var layer = new Layer.Pipeline();
     var table = balancing.choose();
     if (count == 0) {
-      out.flow(layer, Flow.of(table, SHARED, begins(NONE)), Decision.without(EMPTY));
-      var rejected = balancing.reject(SHARED, begins(REJECTING));
+      out.flow(
+          layer,
+          Flow.of(table, SHARED, begins(NONE)).because(DropCause.NO_BACKEND),
+          Decision.without(EMPTY));
+      var rejected = balancing.reject(SHARED, begins(REJECTING)).because(DropCause.SERVICE_REFUSES);
       out.flow(layer, rejected, Decision.without(REJECTED));
       if (balancing == Balancing.ROUTER) {
         emitPings(out);
@@ -97,7 +101,8 @@ final class Choice {
       out.flow(
           new Layer.Pipeline(),
           Flow.of(Balancing.ROUTER.choose(), PINGS, pings, load(Field.PUNT, refused.number()))
-              .then(Stage.ROUTER_ERRORS),
+              .then(Stage.ROUTER_ERRORS)
+              .because(DropCause.SERVICE_REFUSES),
           Decision.without(REJECTED));
     }
   }
@@ -113,7 +118,8 @@ final class Choice {
                   PINGS,
                   packets,
                   load(Field.PUNT, Punt.TCP_RESET.number()))
-              .then(Stage.CONTROL),
+              .then(Stage.CONTROL)
+              .because(DropCause.SERVICE_REFUSES),
           Decision.without(REJECTED));
     }
   }
@@ -159,7 +165,8 @@ final class Choice {
   /** Emits what happens to new connections to a service without back ends that is reported. */
   static void emitReport(Service service, Action report, UUID loadBalancer, Emission.Sink out) {
     var flow =
-        Flow.of(service.balancing().choose(), priority(service), service.begins(NONE), report);
+        Flow.of(service.balancing().choose(), priority(service), service.begins(NONE), report)
+            .because(DropCause.NO_BACKEND);
     out.flow(service.layer(), flow, Decision.of(loadBalancer, "reported: " + EMPTY));
   }
 
@@ -176,8 +183,8 @@ final class Choice {
       if (service.overlaps()) {
         var without =
             options.rejects()
-                ? balancing.reject(priority, begins)
-                : Flow.of(balancing.choose(), priority, begins);
+                ? balancing.reject(priority, begins).because(DropCause.SERVICE_REFUSES)
+                : Flow.of(balancing.choose(), priority, begins).because(DropCause.NO_BACKEND);
         var reason = options.rejects() ? REJECTED : EMPTY;
         out.flow(service.layer(), without, Decision.of(loadBalancer, reason));
       }

@@ -7,6 +7,7 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
+import io.heddle.flow.DropCause;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
@@ -90,8 +91,13 @@ public final class PathMtu implements Feature {
     // Long frames to group addresses get no error: each chassis would cause one.
     var toGroup = TOO_LARGE.and(Field.ETH_DST, GROUP_BIT, GROUP_BIT);
     out.flow(
-        new Layer.Pipeline(), Flow.of(Table.TUNNEL_OUT, TunnelOutBands.TOO_LARGE_GROUPS, toGroup));
-    out.flow(new Layer.Pipeline(), Flow.of(Table.TUNNEL_OUT, TunnelOutBands.TOO_LARGE, TOO_LARGE));
+        new Layer.Pipeline(),
+        Flow.of(Table.TUNNEL_OUT, TunnelOutBands.TOO_LARGE_GROUPS, toGroup)
+            .because(DropCause.TOO_LARGE));
+    out.flow(
+        new Layer.Pipeline(),
+        Flow.of(Table.TUNNEL_OUT, TunnelOutBands.TOO_LARGE, TOO_LARGE)
+            .because(DropCause.TOO_LARGE));
     out.flow(
         new Layer.Pipeline(),
         Flow.of(Table.REPLICATE, ReplicateBands.TOO_LARGE, TOO_LARGE).then(Stage.TUNNELS));

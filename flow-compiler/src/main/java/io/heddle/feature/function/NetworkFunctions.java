@@ -45,7 +45,7 @@ import java.util.stream.Stream;
  */
 public final class NetworkFunctions implements Feature {
 
-  private static final String CLOSED = "dropped, because no network function of the group %s works";
+  private static final String CLOSED = "no network function of the group %s works";
   private static final String OPEN = "accepted, although no network function of the group %s works";
 
   @Override
@@ -84,7 +84,7 @@ public final class NetworkFunctions implements Feature {
         out.flow(layer, flow, Decision.without(OPEN.formatted(group.getName())));
       } else {
         var flow = Flow.of(table, FunctionBands.REDIRECTED, frames);
-        out.flow(layer, flow, Decision.without(CLOSED.formatted(group.getName())));
+        out.flow(layer, flow, Decision.dropped(CLOSED.formatted(group.getName())));
       }
     }
     if (active.isPresent() && !active.get().taps()) {

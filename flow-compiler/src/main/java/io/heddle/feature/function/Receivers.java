@@ -40,7 +40,7 @@ final class Receivers {
   private static final String BACK = "accepted, because it returns from a network function";
 
   private static final String UNKNOWN_SENDER =
-      "dropped, because it returns from a network function and rules need its sender";
+      "it returns from a network function and rules need its sender";
 
   private static final String DROPS =
       "its frames for addresses that no port owns are dropped, because a to-lport rule of the switch"
@@ -111,7 +111,7 @@ final class Receivers {
         out.flow(
             layer,
             Flow.of(Table.SWITCH_OUT_STATELESS, StatelessBands.UNKNOWN_SENDERS, from(inport)),
-            Decision.without(UNKNOWN_SENDER));
+            Decision.dropped(UNKNOWN_SENDER));
         out.problem("LogicalSwitchPort", inport.name(), DROPS);
       }
     } else {

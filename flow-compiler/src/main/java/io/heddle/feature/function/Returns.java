@@ -41,8 +41,7 @@ final class Returns {
   /** In place of a chassis_key: the host that has the frame. */
   static final int THIS_HOST = 0;
 
-  private static final String LOOP =
-      "dropped, because a network function sent it to a group address";
+  private static final String LOOP = "a network function sent it to a group address";
 
   private static final Bits GROUP = Bits.of(PortAddresses.GROUP);
 
@@ -95,7 +94,7 @@ final class Returns {
     out.flow(
         host,
         Flow.of(Table.SWITCH_IN_HAIRPIN, HairpinBands.FROM_FUNCTIONS.plus(1), several),
-        Decision.without(LOOP));
+        Decision.dropped(LOOP));
     // Questions for the controller, such as those of DNS, are answered on this host.
     out.flow(host, Flow.of(Table.SWITCH_IN_HAIRPIN, HairpinBands.FROM_FUNCTIONS, from).proceed());
     var sent = from.and(Field.FLAGS, Bits.ZERO, NOT_SENT);

@@ -1,69 +1,22 @@
 package io.heddle.feature.observation;
 
 import io.heddle.feature.acl.Verdicts;
-import io.heddle.flow.Action;
-import io.heddle.flow.Flag;
+import io.heddle.flow.DropCause;
 import io.heddle.flow.Flow;
-import io.heddle.flow.Match;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.observation.Cause;
 import io.heddle.plan.Decision;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Finds out from a flow of any feature whether it decides the fate of packets, and why. */
+/**
+ * The causes with which the flows of all features are sampled, if they decide the fate of packets.
+ */
 final class Causes {
-  /**
-   * The tables in which a flow that ends the packet drops it. In the others such flows end a
-   * search, a copy or a frame of Heddle's own, or they carry out an earlier decision.
-   */
-  private static final Map<Table, Cause> DROPS = new HashMap<>();
-
-  static {
-    drops(Cause.NO_PORT, Table.PHYSICAL_IN);
-    drops(Cause.UNKNOWN_VTEP, Table.VTEP_IN);
-    drops(Cause.VLAN, Table.VLAN_IN, Table.VLAN_OUT);
-    drops(
-        Cause.SECURITY_OF_SENDER,
-        Table.PORT_SECURITY,
-        Table.PORT_SECURITY_IP,
-        Table.PORT_SECURITY_ND);
-    drops(Cause.ROUTER_PORT_DOWN, Table.ROUTER_IN_SERVICES, Table.ROUTER_OUT);
-    drops(
-        Cause.NOT_ROUTABLE,
-        Table.ROUTER_IN_LOCAL,
-        Table.ROUTER_IN_OWN,
-        Table.ROUTER_IN_TTL,
-        Table.ROUTER_ERROR);
-    drops(Cause.DISCARDED, Table.ROUTER_IN_ROUTING, Table.ROUTER_IN_ECMP);
-    drops(
-        Cause.POLICY,
-        Table.ROUTER_IN_POLICY,
-        Table.ROUTER_IN_CHAIN,
-        Table.ROUTER_IN_CHAIN_2,
-        Table.ROUTER_IN_CHAIN_3,
-        Table.ROUTER_IN_CHAIN_4,
-        Table.ROUTER_IN_POLICY_ECMP);
-    drops(Cause.NO_GATEWAY, Table.ACTIVE_GATEWAY, Table.TO_GATEWAY);
-    drops(Cause.NOT_TRANSLATED, Table.ROUTER_IN_NAT, Table.GATEWAY, Table.TRANSLATED);
-    drops(Cause.NO_NEXT_HOP, Table.NEIGHBOUR, Table.LOCATE_NETWORK, Table.REMOTE_OUT);
-    drops(Cause.INVALID_FRAME, Table.SWITCH_IN_ADMISSION);
-    drops(Cause.NO_CONNECTION, Table.SWITCH_IN_CHOOSE, Table.ROUTER_IN_CHOOSE);
-    drops(Cause.FUNCTION_DOWN, Table.SWITCH_IN_HAIRPIN, Table.SWITCH_OUT_FUNCTION);
-    drops(Cause.UNKNOWN_MAC, Table.SWITCH_IN_UNKNOWN);
-    drops(Cause.PORT_DOWN, Table.SWITCH_IN_LOOKUP, Table.LOCATE);
-    drops(Cause.NO_TUNNEL, Table.TUNNEL_OUT, Table.REMOTE_TUNNEL, Table.VTEP_OUT);
-    drops(Cause.TOO_LARGE, Table.TUNNEL_ERROR);
-    drops(Cause.NOT_RECEIVED, Table.PHYSICAL_OUT, Table.PORT_OUT);
-    drops(Cause.SECURITY_OF_RECEIVER, Table.SWITCH_OUT_SECURITY);
-  }
-
   /** Tables in which other features have flows of the lowest priority. */
   private static final Set<Table> COMPLETE =
       Set.of(
@@ -78,15 +31,11 @@ final class Causes {
 
   private Causes() {}
 
-  private static void drops(Cause cause, Table... tables) {
-    Stream.of(tables).forEach(table -> DROPS.put(table, cause));
-  }
-
   /** The tables that drop the packets which match no flow, and need a flow to sample them. */
   static Stream<Table> withoutMissFlow() {
-    return DROPS.keySet().stream()
-        .filter(table -> table.miss().isEmpty() && !COMPLETE.contains(table))
-        .sorted();
+    return Table.all().stream()
+        .filter(table -> table.drops().flatMap(Causes::sampled).isPresent())
+        .filter(table -> table.miss().isEmpty() && !COMPLETE.contains(table));
   }
 
   /**
@@ -94,35 +43,45 @@ final class Causes {
    */
   static Optional<Cause> of(Flow flow, Function<Flow, Optional<Decision>> decision) {
     var table = flow.table();
-    if (Verdicts.decides(table)) {
-      return ends(flow) ? Optional.of(Cause.NO_CONNECTION) : ofRule(flow, decision);
-    } else if (table == Table.CONTROL) {
+    if (table == Table.CONTROL) {
       return flow.punt().flatMap(punt -> ofPacketIn(punt.reason()));
     } else if (table == Table.SWITCH_IN_CLASSIFY) {
       return Optional.of(Cause.UNFILTERED).filter(cause -> flow.priority() == 0);
-    } else if (table == Table.SWITCH_IN_CHOOSE || table == Table.ROUTER_IN_CHOOSE) {
-      var empty = decision.apply(flow).map(Decision::reason).filter(r -> r.endsWith("no back end"));
+    } else if (flow.cause().isPresent()) {
       // A router's rejections continue, and are sampled on their way to the controller.
-      if (empty.isPresent() && flow.next().isEmpty()) {
-        return empty.map(r -> r.startsWith("rejected") ? Cause.SERVICE_REFUSES : Cause.NO_BACKEND);
-      }
+      return flow.cause().filter(any -> flow.next().isEmpty()).flatMap(Causes::sampled);
     }
-    if (table == Table.TUNNEL_OUT && ends(flow) && isTooLarge(flow.match())) {
-      return Optional.of(Cause.TOO_LARGE);
-    }
-    // The other flows there drop frames that hosts exchange, and copies for the host itself.
-    boolean own = (table == Table.PHYSICAL_IN || table == Table.TUNNEL_OUT) && flow.priority() > 0;
-    return Optional.ofNullable(DROPS.get(table)).filter(cause -> !own && ends(flow));
+    return Verdicts.decides(table) ? ofRule(flow, decision) : Optional.empty();
   }
 
-  private static boolean isTooLarge(Match match) {
-    var flag = Flag.TOO_LARGE;
-    return match.get(flag.field()).filter(bits -> bits.value().overlaps(flag.bit())).isPresent();
-  }
-
-  private static boolean ends(Flow flow) {
-    return flow.next().isEmpty()
-        && flow.actions().stream().allMatch(Action.Sample.class::isInstance);
+  /** Samples have fewer causes than flows, and released numbers for them. */
+  private static Optional<Cause> sampled(DropCause cause) {
+    return switch (cause) {
+      // ACLs are sampled by their verdicts.
+      case NONE, ACL, NOT_ON_THIS_HOST, LOOP -> Optional.empty();
+      case NO_PORT -> Optional.of(Cause.NO_PORT);
+      case UNKNOWN_VTEP -> Optional.of(Cause.UNKNOWN_VTEP);
+      case VLAN -> Optional.of(Cause.VLAN);
+      case SECURITY_OF_SENDER -> Optional.of(Cause.SECURITY_OF_SENDER);
+      case SECURITY_OF_RECEIVER -> Optional.of(Cause.SECURITY_OF_RECEIVER);
+      case NOT_RECEIVED -> Optional.of(Cause.NOT_RECEIVED);
+      case INVALID_FRAME -> Optional.of(Cause.INVALID_FRAME);
+      case NO_CONNECTION -> Optional.of(Cause.NO_CONNECTION);
+      case NO_BACKEND -> Optional.of(Cause.NO_BACKEND);
+      case SERVICE_REFUSES -> Optional.of(Cause.SERVICE_REFUSES);
+      case FUNCTION_DOWN -> Optional.of(Cause.FUNCTION_DOWN);
+      case UNKNOWN_MAC -> Optional.of(Cause.UNKNOWN_MAC);
+      case PORT_DOWN -> Optional.of(Cause.PORT_DOWN);
+      case ENTRANCE_DOWN, EXIT_DOWN -> Optional.of(Cause.ROUTER_PORT_DOWN);
+      case NOT_ROUTABLE, NOT_ANSWERED -> Optional.of(Cause.NOT_ROUTABLE);
+      case NO_ROUTE, NO_USABLE_PATH -> Optional.of(Cause.DISCARDED);
+      case POLICY -> Optional.of(Cause.POLICY);
+      case NO_GATEWAY -> Optional.of(Cause.NO_GATEWAY);
+      case NOT_TRANSLATED -> Optional.of(Cause.NOT_TRANSLATED);
+      case NO_NEXT_HOP, NO_HOST_IN_SWITCH -> Optional.of(Cause.NO_NEXT_HOP);
+      case NO_TUNNEL, NO_FOREIGN_TUNNEL -> Optional.of(Cause.NO_TUNNEL);
+      case TOO_LARGE -> Optional.of(Cause.TOO_LARGE);
+    };
   }
 
   private static Optional<Cause> ofRule(Flow flow, Function<Flow, Optional<Decision>> decision) {
