@@ -341,7 +341,7 @@ class ConsoleIT {
 
       terminal.type("heddle:tr\t").await("trace ");
       terminal.type("sp\t").await("are ");
-      assertTrue(terminal.line("'" + PACKET + "'").contains("Port spare is bound to no chassis."));
+      assertTrue(terminal.line("'" + PACKET + "'").contains("assumed: spare is on "));
 
       terminal.type("heddle:sh\t").await("show ");
       terminal.type("w\t").await("eb ");

@@ -310,7 +310,18 @@ public final class CompileLoop implements Plans, AutoCloseable {
 
   /** Runs a function on the compiler's thread, where the network does not change meanwhile. */
   public <T> CompletableFuture<T> read(Function<Network, T> reading) {
-    return CompletableFuture.supplyAsync(() -> reading.apply(network), thread);
+    return CompletableFuture.supplyAsync(() -> readNow(reading), thread);
+  }
+
+  private <T> T readNow(Function<Network, T> reading) {
+    try {
+      return reading.apply(network);
+    } catch (RuntimeException fault) {
+      if (network.isAstray()) {
+        replaceEngine(network.snapshot(), fault);
+      }
+      throw fault;
+    }
   }
 
   /** Tells what a transaction would do, once the revision is compiled. Commits wait meanwhile. */

@@ -73,6 +73,7 @@ public final class Network {
   private final Map<UUID, Set<Layer>> placements = new ConcurrentHashMap<>();
   private final PacketOrigins origins = new PacketOrigins();
   private volatile boolean compiled;
+  private boolean astray;
   private final Map<Query<?>, List<Problem>> problems = new LinkedHashMap<>();
   private final Map<Query<?>, List<Announcement>> announcements = new HashMap<>();
   private Snapshot snapshot = Snapshot.empty();
@@ -143,9 +144,16 @@ public final class Network {
    * so units, followers and the check of packet-ins never see it.
    */
   Trial tryOut(Snapshot other, List<Change> changes) {
+    astray = true;
     var changed = engine.update(other, changes);
     engine.update(snapshot, changes.stream().map(Change::inverse).toList());
+    astray = false;
     return new Trial(this, problems, changed);
+  }
+
+  /** Whether {@link #tryOut} has failed before the engine was back at this snapshot. */
+  boolean isAstray() {
+    return astray;
   }
 
   /**
@@ -247,7 +255,7 @@ public final class Network {
         });
   }
 
-  private static UnitKey key(EmissionQuery<?> emitted, Layer layer) {
+  static UnitKey key(EmissionQuery<?> emitted, Layer layer) {
     return new UnitKey(emitted.feature(), emitted.number(), emitted.key(), layer);
   }
 

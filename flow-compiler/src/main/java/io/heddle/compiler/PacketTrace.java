@@ -1,6 +1,7 @@
 package io.heddle.compiler;
 
 import io.heddle.explain.Explainer;
+import io.heddle.explain.UnboundPorts;
 import io.heddle.flow.ConnectionState;
 import io.heddle.model.PortClaims;
 import io.heddle.model.ProviderPort;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,8 +34,11 @@ import java.util.stream.Stream;
  * The way of one packet that a logical port sends, through the compiled flows.
  *
  * @param revision the revision of the flows
+ * @param snapshot the rows, with the bindings that are assumed
+ * @param assumptions where the ports are assumed to be that the packet needs and no host has
  */
-public record PacketTrace(long revision, TracedNetwork fabric, Trace trace) {
+public record PacketTrace(
+    long revision, Snapshot snapshot, TracedNetwork fabric, Trace trace, List<String> assumptions) {
   /** Number of hosts that are tried for a frame from a physical network. */
   private static final int HOSTS = 16;
 
@@ -42,30 +47,48 @@ public record PacketTrace(long revision, TracedNetwork fabric, Trace trace) {
    *
    * @param states the states of the packet's connection, as in "est,rpl": one for each look-up, and
    *     the last for all others. None means a new connection
-   * @throws IllegalArgumentException if there is no such port, or it is on no chassis or a remote
-   *     one
+   * @throws IllegalArgumentException if there is no such port, or it cannot be bound, or it is on a
+   *     remote chassis
    */
   public static PacketTrace of(Network network, String port, Packet packet, List<String> states) {
-    var snapshot = network.snapshot();
-    var fabric = TracedNetwork.of(snapshot, chassis -> network.plan(chassis).toList());
     var learned =
         LearnedState.NOTHING.assuming(states.stream().map(ConnectionState::parse).toList());
+    var hosts =
+        AssumedHosts.none(network)
+            .completed(
+                network,
+                some -> {
+                  var unbound = new UnboundPorts(some.snapshot());
+                  var sender = unbound.named(port);
+                  return sender.isEmpty()
+                      ? unbound.receivers(trace(some, port, packet, learned))
+                      : sender;
+                });
+    return new PacketTrace(
+        network.snapshot().revision(),
+        hosts.snapshot(),
+        hosts.fabric(),
+        trace(hosts, port, packet, learned),
+        hosts.places());
+  }
+
+  private static Trace trace(AssumedHosts hosts, String port, Packet packet, LearnedState learned) {
+    var snapshot = hosts.snapshot();
+    var fabric = hosts.fabric();
     var traces = new ArrayList<Trace>();
     for (var binding : bindings(snapshot, port)) {
       var trace =
           Tracer.trace(
               fabric, learned, UUID.fromString(binding.getChassis()), binding.getOfport(), packet);
       if (trace.delivered()) {
-        return new PacketTrace(snapshot.revision(), fabric, trace);
+        return trace;
       }
       traces.add(trace);
     }
-    var longest =
-        Collections.max(
-            traces,
-            Comparator.comparingLong(
-                trace -> trace.hops().stream().flatMap(Trace.Hop::allSteps).count()));
-    return new PacketTrace(snapshot.revision(), fabric, longest);
+    return Collections.max(
+        traces,
+        Comparator.comparingLong(
+            trace -> trace.hops().stream().flatMap(Trace.Hop::allSteps).count()));
   }
 
   /**
@@ -117,12 +140,8 @@ public record PacketTrace(long revision, TracedNetwork fabric, Trace trace) {
             () -> new IllegalArgumentException("Port " + port + " is bound to no chassis."));
   }
 
-  /**
-   * Describes the trace for users.
-   *
-   * @param snapshot the one whose flows were used
-   */
-  Reachability.Answer answer(Snapshot snapshot) {
+  /** Describes the trace for users. */
+  Reachability.Answer answer() {
     var steps = new ArrayList<Step>();
     // The text of the whole trace has the flows, with more details.
     Explainer.steps(snapshot, fabric, trace).forEach(step -> steps.add(step.withFlows(List.of())));
@@ -137,11 +156,14 @@ public record PacketTrace(long revision, TracedNetwork fabric, Trace trace) {
     if (delivered && trace.deliveries().stream().allMatch(Trace.Delivery::toVtep)) {
       end = "the packet is sent to a VTEP";
     }
+    var once = assumptions.isEmpty() ? "" : " once its ports are bound";
     return new Reachability.Answer(
         revision,
         arrives,
-        arrives ? end : Explainer.loss(snapshot, fabric, trace),
+        arrives ? end + once : Explainer.loss(snapshot, fabric, trace, "the packet"),
         steps,
-        TraceText.of(fabric, trace));
+        TraceText.of(fabric, trace),
+        assumptions,
+        Optional.empty());
   }
 }

@@ -4,14 +4,18 @@ import io.heddle.explain.Explainer;
 import io.heddle.explain.Explanation;
 import io.heddle.explain.LiveCheck;
 import io.heddle.explain.Question;
+import io.heddle.explain.UnboundPorts;
+import io.heddle.flow.IpAddress;
 import io.heddle.model.Forecast;
 import io.heddle.model.Reachability;
 import io.heddle.model.Reachability.Answer;
 import io.heddle.model.Reachability.Watch;
 import io.heddle.model.counter.LivePath;
 import io.heddle.packet.Packet;
+import io.heddle.topology.Addressing;
 import io.heddle.trace.TraceText;
-import io.heddle.trace.TracedNetwork;
+import io.heddle.v1.BgpPeer;
+import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Transaction;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +39,13 @@ public final class Reach implements Reachability.Source {
       long revision, Explanation explanation, String flows, Optional<LiveCheck> check) {
     Answer answer(Optional<LivePath> live) {
       return new Answer(
-          revision, explanation.works(), explanation.verdict(), explanation.steps(), flows, live);
+          revision,
+          explanation.works(),
+          explanation.verdict(),
+          explanation.steps(),
+          flows,
+          explanation.assumptions(),
+          live);
     }
   }
 
@@ -55,8 +65,7 @@ public final class Reach implements Reachability.Source {
   public CompletableFuture<Answer> trace(String port, String packet, List<String> states) {
     try {
       var parsed = Packet.parse(packet);
-      return compiler.read(
-          network -> PacketTrace.of(network, port, parsed, states).answer(network.snapshot()));
+      return compiler.read(network -> PacketTrace.of(network, port, parsed, states).answer());
     } catch (IllegalArgumentException invalid) {
       return CompletableFuture.failedFuture(invalid);
     }
@@ -68,20 +77,54 @@ public final class Reach implements Reachability.Source {
   }
 
   private static Found find(Network network, Question question) {
-    var snapshot = network.snapshot();
-    var traced = TracedNetwork.of(snapshot, chassis -> network.plan(chassis).toList());
-    var explanation = Explainer.explain(snapshot, traced, question);
-    var flows =
-        explanation.legs().stream()
-            .map(leg -> TraceText.of(traced, leg.trace()))
-            .collect(Collectors.joining("\n"));
-    return new Found(
-        snapshot.revision(),
-        explanation,
-        flows,
-        explanation.legs().isEmpty()
-            ? Optional.empty()
-            : Optional.of(LiveCheck.of(traced, question, explanation)));
+    long revision = network.snapshot().revision();
+    var real = AssumedHosts.none(network);
+    var now = explain(network, real, question);
+    var assumed =
+        now.works() ? real : real.completed(network, some -> needed(network, some, question));
+    if (assumed.places().isEmpty()) {
+      var check =
+          Optional.of(now)
+              .filter(sent -> !sent.legs().isEmpty())
+              .map(sent -> LiveCheck.of(real.fabric(), question, sent));
+      return new Found(revision, now, flows(real, now), check);
+    }
+    // No packet arrives at present, so the cause stays the beginning of the verdict.
+    var later = explain(network, assumed, question);
+    var verdict =
+        "%s; if %s: %s"
+            .formatted(now.verdict(), String.join(" and ", assumed.places()), later.verdict());
+    var both = new Explanation(false, verdict, later.steps(), later.legs(), later.assumptions());
+    return new Found(revision, both, flows(assumed, later), Optional.empty());
+  }
+
+  private static List<LogicalSwitchPort> needed(
+      Network network, AssumedHosts hosts, Question question) {
+    var unbound = new UnboundPorts(hosts.snapshot());
+    var ends = unbound.ends(question);
+    var legs =
+        ends.isEmpty() ? explain(network, hosts, question).legs() : List.<Explanation.Leg>of();
+    return legs.isEmpty() ? ends : unbound.receivers(legs.get(legs.size() - 1).trace());
+  }
+
+  private static Explanation explain(Network network, AssumedHosts hosts, Question question) {
+    return Explainer.explain(
+        hosts.snapshot(), hosts.fabric(), question, address -> isAnnounced(network, address));
+  }
+
+  private static boolean isAnnounced(Network network, IpAddress address) {
+    return !network.snapshot().rows(BgpPeer.class).isEmpty()
+        && network.announcements().stream()
+            .flatMap(route -> route.nlri().subject().stream())
+            .filter(subnet -> subnet.network().bits() == address.family().width())
+            .anyMatch(
+                subnet -> Addressing.ip(subnet.network()).equals(address.network(subnet.length())));
+  }
+
+  private static String flows(AssumedHosts hosts, Explanation explanation) {
+    return explanation.legs().stream()
+        .map(leg -> TraceText.of(hosts.fabric(), leg.trace()))
+        .collect(Collectors.joining("\n"));
   }
 
   private static CompletableFuture<Answer> answer(Found found, Optional<Watch> watch) {

@@ -15,6 +15,7 @@ import io.heddle.model.state.TransactionResult;
 import io.heddle.plan.Emission;
 import io.heddle.plan.EmissionQuery;
 import io.heddle.plan.Layer;
+import io.heddle.plan.Unit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.HostFlows;
 import io.heddle.v1.PlannedRoutes;
@@ -25,6 +26,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -41,6 +43,9 @@ final class Trial {
 
   /** For each changed layer, how many more or fewer times it has the flow with a cookie. */
   private final Map<Layer, Map<Long, Integer>> flows = new HashMap<>();
+
+  /** The emissions that differ; empty for those that end. */
+  private final Map<EmissionQuery<?>, Optional<Emission>> emissions = new HashMap<>();
 
   /** How many more or fewer routes of BGP each destination has. */
   private final Map<Destination, Integer> routes = new HashMap<>();
@@ -64,8 +69,9 @@ final class Trial {
       var after = changed.after().map(Placement.Layers.class::cast);
       placements.put(placement.chassis(), after.map(Placement.Layers::layers).orElse(Set.of()));
       problems.put(placement, after.map(Placement.Layers::problems).orElse(List.of()));
-    } else if (changed.root() instanceof EmissionQuery<?>) {
+    } else if (changed.root() instanceof EmissionQuery<?> emitted) {
       var after = changed.after().map(Emission.class::cast);
+      emissions.put(emitted, after);
       changed.before().map(Emission.class::cast).ifPresent(emission -> count(emission, -1));
       after.ifPresent(emission -> count(emission, 1));
       problems.put(changed.root(), after.map(Emission::problems).orElse(List.of()));
@@ -88,6 +94,35 @@ final class Trial {
 
   private static void add(Map<Long, Integer> counts, Long cookie, int more) {
     counts.merge(cookie, more, (one, other) -> one + other == 0 ? null : one + other);
+  }
+
+  /** The plan that a chassis would have. */
+  List<Unit> plan(UUID chassis) {
+    var layers = placements.getOrDefault(chassis, network.layers(chassis));
+    var replaced = new HashSet<List<Object>>();
+    var units = new ArrayList<Unit>();
+    emissions.forEach(
+        (query, emission) -> {
+          replaced.add(List.of(query.feature(), query.number(), query.key()));
+          emission.ifPresent(now -> units.addAll(units(query, now, layers)));
+        });
+    layers.stream()
+        .flatMap(layer -> network.units(layer).stream())
+        .filter(
+            unit ->
+                !replaced.contains(
+                    List.of(unit.key().feature(), unit.key().rule(), unit.key().subject())))
+        .forEach(units::add);
+    return units;
+  }
+
+  private static List<Unit> units(EmissionQuery<?> query, Emission emission, Set<Layer> layers) {
+    return emission.flows().entrySet().stream()
+        .filter(some -> layers.contains(some.getKey()))
+        .map(
+            some ->
+                new Unit(Network.key(query, some.getKey()), some.getValue(), emission.decisions()))
+        .toList();
   }
 
   Forecast forecast(Snapshot before, TransactionResult result) {

@@ -51,17 +51,25 @@ final class Arrivals {
     return sentence(question.to(), router);
   }
 
-  String reached(Delivery at, Destination to, IpAddress destination) {
+  /**
+   * @param unknownWayBack whether the packet has left with a source that only Heddle has a route to
+   */
+  String reached(Delivery at, Destination to, IpAddress destination, boolean unknownWayBack) {
     var network = physical.of(at);
     if (network.isPresent()) {
-      return "%s reaches the physical network %s on %s, on the way to %s (%s), and replies return%s%s"
+      var replies =
+          unknownWayBack
+              ? "but replies return only if that network has a route to %s, which no SNAT rule translates"
+                  .formatted(Probe.source(at.packet()).text())
+              : "and replies return" + condition(at);
+      return "%s reaches the physical network %s on %s, on the way to %s (%s), %s%s"
           .formatted(
               question.from(),
               network.get(),
               at.host().name(),
               destination.text(),
               question.service(),
-              condition(at),
+              replies,
               ServedAddress.find(snapshot, destination)
                   .map(service -> "; " + service.missed(question))
                   .orElse(""));
@@ -76,12 +84,17 @@ final class Arrivals {
         .formatted(question.from(), to, what, question.service());
   }
 
-  /** The physical network must know how to return replies, unless the sender seems to be in it. */
   private String condition(Delivery at) {
-    var source = Probe.source(at.packet());
-    return routed(at.packet()) && !isLocal(at, source)
-        ? " if that network has a route to " + source.text()
+    return needsRoute(at)
+        ? " if that network has a route to " + Probe.source(at.packet()).text()
         : "";
+  }
+
+  /** The physical network must know how to return replies, unless the sender seems to be in it. */
+  boolean needsRoute(Delivery at) {
+    return physical.of(at).isPresent()
+        && routed(at.packet())
+        && !isLocal(at, Probe.source(at.packet()));
   }
 
   private static boolean routed(Packet packet) {

@@ -1,5 +1,7 @@
 package io.heddle.explain;
 
+import io.heddle.explain.FirstHop.Hop;
+import io.heddle.explain.NeighbourSearch.Asker;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.model.Reachability.Step;
@@ -11,17 +13,20 @@ import io.heddle.trace.Trace;
 import io.heddle.trace.Trace.Delivery;
 import io.heddle.trace.TraceText;
 import io.heddle.trace.TracedNetwork;
-import io.heddle.trace.Tracer;
 import io.heddle.v1.PortBinding;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
  * Explains whether a port reaches another one. Sends the first packet of a connection and the reply
- * through the compiled flows, and describes what happens to them.
+ * through the compiled flows, with the packets that both VMs need first, and describes what happens
+ * to them.
  */
 public final class Explainer {
   /**
@@ -39,8 +44,12 @@ public final class Explainer {
   private final Arrivals arrivals;
   private final List<Step> steps = new ArrayList<>();
   private final List<Explanation.Leg> legs = new ArrayList<>();
+  private final Set<String> assumptions = new LinkedHashSet<>();
+  private final Predicate<IpAddress> announced;
 
-  private Explainer(Snapshot snapshot, TracedNetwork network, Question question) {
+  private Explainer(
+      Snapshot snapshot, TracedNetwork network, Question question, Predicate<IpAddress> announced) {
+    this.announced = announced;
     this.snapshot = snapshot;
     this.network = network;
     this.question = question;
@@ -50,19 +59,29 @@ public final class Explainer {
     this.arrivals = new Arrivals(snapshot, question, physical);
   }
 
+  /** Explains a question in a network without BGP. */
+  public static Explanation explain(Snapshot snapshot, TracedNetwork network, Question question) {
+    return explain(snapshot, network, question, address -> false);
+  }
+
   /**
    * @param network made of the same snapshot
+   * @param announced whether physical networks learn a route to an address by BGP
    */
-  public static Explanation explain(Snapshot snapshot, TracedNetwork network, Question question) {
-    var explainer = new Explainer(snapshot, network, question);
+  public static Explanation explain(
+      Snapshot snapshot, TracedNetwork network, Question question, Predicate<IpAddress> announced) {
+    var explainer = new Explainer(snapshot, network, question, announced);
     try {
-      var verdict = explainer.follow();
-      return new Explanation(true, verdict, explainer.steps, explainer.legs);
+      return explainer.result(true, explainer.connect());
     } catch (Departure departure) {
-      return new Explanation(true, departure.getMessage(), explainer.steps, explainer.legs);
+      return explainer.result(true, departure.getMessage());
     } catch (Obstacle obstacle) {
-      return new Explanation(false, obstacle.getMessage(), explainer.steps, explainer.legs);
+      return explainer.result(false, obstacle.getMessage());
     }
+  }
+
+  private Explanation result(boolean works, String verdict) {
+    return new Explanation(works, verdict, steps, legs, List.copyOf(assumptions));
   }
 
   /** Describes what happens to any packet. */
@@ -71,11 +90,13 @@ public final class Explainer {
     return new TraceWords(new Places(snapshot), network, physical).steps(false, trace);
   }
 
-  /** Describes in a sentence why a packet was not delivered. */
-  public static String loss(Snapshot snapshot, TracedNetwork network, Trace trace) {
-    var what = "the packet";
-    var any = new Question("", "it", Question.Protocol.ICMP, 0, 0);
-    return new Refusals(snapshot, network, any, what)
+  /**
+   * Describes in a sentence why a packet was not delivered.
+   *
+   * @param what such as "the packet"
+   */
+  public static String loss(Snapshot snapshot, TracedNetwork network, Trace trace, String what) {
+    return new Refusals(snapshot, network, Question.ANY, what)
         .by(trace)
         .or(
             () ->
@@ -102,7 +123,7 @@ public final class Explainer {
     }
   }
 
-  private String follow() throws Obstacle, Departure {
+  private String connect() throws Obstacle, Departure {
     var names = new Names(snapshot);
     var from = names.sender(question.from());
     var binding = from.binding(snapshot);
@@ -121,25 +142,47 @@ public final class Explainer {
     }
     var route = route(from, to);
     var source = route.source();
-    long hop = new FirstHop(snapshot, network, from).towards(source, route.destination(), binding);
+    var asker = new Asker(from, source, chassis(binding), binding.getOfport());
+    var hop = new FirstHop(snapshot, network, asker).towards(route.destination(), Optional.empty());
     var request =
-        Probe.request(question, source.mac(), hop, from.tag(), source.ip(), route.destination());
+        Probe.request(
+            question, source.mac(), hop.mac(), from.tag(), source.ip(), route.destination());
     var start = new Start(chassis(binding), binding.getOfport(), LearnedState.NOTHING);
-    var arrived = send(false, start, request, to.port(), receiver);
+    var arrived = send(false, hop, start, request, to.port(), receiver);
     if (arrived.answered(from)) {
       return arrivals.answered(route.destination());
     }
-    var back = new Start(arrived.at().host().chassis(), arrived.at().ofport(), arrived.learned());
-    var reply = Probe.reply(question, arrived.at().packet());
-    send(true, back, reply, Optional.of(from), Optional.of(chassis(binding)));
-    return arrivals.reached(arrived.at(), to, route.destination());
+    var at = arrived.at();
+    var back = new Start(at.host().chassis(), at.ofport(), arrived.learned());
+    var hopBack =
+        new WayBack(snapshot, network, places, physical)
+            .from(at, legs.get(legs.size() - 1).trace());
+    var reply = Probe.reply(question, at.packet(), hopBack.mac());
+    var returned =
+        send(true, hopBack, back, reply, Optional.of(from), Optional.of(chassis(binding)));
+    var replier = Probe.source(returned.at().packet());
+    if (!replier.equals(route.destination())) {
+      throw new Obstacle(
+          "the reply comes from %s instead of %s, so %s ignores it: it does not pass the translation again; add an SNAT rule for %s"
+              .formatted(
+                  replier.text(), route.destination().text(), from.name(), source.ip().text()));
+    }
+    boolean unknownWayBack =
+        arrivals.needsRoute(at)
+            && Probe.source(at.packet()).equals(source.ip())
+            && !announced.test(source.ip());
+    var verdict = arrivals.reached(at, to, route.destination(), unknownWayBack);
+    if (unknownWayBack) {
+      throw new Obstacle(verdict);
+    }
+    return verdict;
   }
 
   private static UUID chassis(PortBinding binding) {
     return UUID.fromString(binding.getChassis());
   }
 
-  /** Chooses two addresses of the same family, IPv4 if possible. */
+  /** Chooses two addresses of the same family: IPv4 if possible, and then from one subnet. */
   private Route route(PortEnd from, Destination to) throws Obstacle {
     if (from.held().isEmpty()) {
       throw new Obstacle(from.name() + " has no IP address in its row (addresses)");
@@ -148,14 +191,17 @@ public final class Explainer {
       throw new Obstacle(
           question.to() + " has no IP address in its row (addresses); name its address instead");
     }
+    var routes = new VmRoutes(snapshot, new Segment(snapshot, from.logicalSwitch()), from);
     return from.held().stream()
-        .sorted((one, other) -> one.ip().family().compareTo(other.ip().family()))
         .flatMap(
             held ->
                 to.addresses().stream()
                     .filter(ip -> ip.family() == held.ip().family())
                     .map(ip -> new Route(held, ip)))
-        .findFirst()
+        .min(
+            Comparator.comparing((Route route) -> route.destination().family())
+                .thenComparing(
+                    route -> !routes.shareSubnet(route.source().ip(), route.destination())))
         .orElseThrow(() -> new Obstacle(mismatch(from, to)));
   }
 
@@ -203,12 +249,48 @@ public final class Explainer {
   }
 
   /**
+   * Follows a packet, and then checks what its sender needs first. A cause that also drops the
+   * packet itself, such as port security, is easier to understand there.
+   */
+  private Arrival send(
+      boolean reply,
+      Hop hop,
+      Start start,
+      Packet packet,
+      Optional<PortEnd> target,
+      Optional<UUID> receiver)
+      throws Obstacle, Departure {
+    assumptions.addAll(hop.assumptions());
+    Arrival arrival;
+    try {
+      arrival = follow(reply, start, packet, target, receiver);
+    } catch (Departure departure) {
+      require(reply, hop);
+      throw departure;
+    }
+    require(reply, hop);
+    return arrival;
+  }
+
+  /** Shows the way of the packet that is lost, instead of one that is never sent. */
+  private void require(boolean reply, Hop hop) throws Obstacle {
+    if (hop.failure().isPresent()) {
+      var trace = hop.failure().get().trace();
+      steps.removeIf(step -> step.reply() == reply);
+      legs.removeIf(leg -> leg.reply() == reply);
+      steps.addAll(new TraceWords(places, network, physical).steps(reply, trace));
+      legs.add(new Explanation.Leg(reply, trace));
+      throw new Obstacle(hop.failure().get().sentence());
+    }
+  }
+
+  /**
    * Follows a packet.
    *
    * @param target the port that must receive it; without one, any may
    * @param receiver the target's host
    */
-  private Arrival send(
+  private Arrival follow(
       boolean reply, Start start, Packet packet, Optional<PortEnd> target, Optional<UUID> receiver)
       throws Obstacle, Departure {
     Predicate<Delivery> expected =
@@ -216,7 +298,7 @@ public final class Explainer {
             .map(PortEnd::carrier)
             .<Predicate<Delivery>>map(name -> at -> at.to().logicalPort().equals(name))
             .orElse(at -> physical.of(at).isEmpty() && !functions.got(at) && !at.toVtep());
-    var trace = Tracer.trace(network, start.learned(), start.chassis(), start.ofport(), packet);
+    var trace = physical.enter(start.chassis(), start.ofport(), start.learned(), packet);
     for (int crossing = 0; ; crossing++) {
       var now = trace;
       steps.addAll(new TraceWords(places, network, physical).steps(reply, now));

@@ -3,6 +3,7 @@ package io.heddle.explain;
 import io.heddle.flow.Table;
 import io.heddle.model.ProviderPort;
 import io.heddle.model.state.Snapshot;
+import io.heddle.packet.Packet;
 import io.heddle.trace.LearnedState;
 import io.heddle.trace.Trace;
 import io.heddle.trace.Trace.Delivery;
@@ -65,6 +66,40 @@ final class PhysicalNetwork {
       }
     }
     return furthest.filter(trace -> receiver.isPresent());
+  }
+
+  /**
+   * What each other host does with a frame to all of them.
+   *
+   * @param first the host to begin with
+   */
+  Stream<Trace> onAllHosts(Delivery left, LearnedState learned, UUID first) {
+    return others(left, Optional.of(first)).stream()
+        .map(
+            binding ->
+                Tracer.trace(
+                    network,
+                    learned,
+                    UUID.fromString(binding.getChassis()),
+                    binding.getOfport(),
+                    left.packet()));
+  }
+
+  /**
+   * Traces a packet from an interface. One from a physical network goes to another host if this one
+   * does not accept it, because only one host answers for a router's MAC address.
+   */
+  Trace enter(UUID chassis, int ofport, LearnedState learned, Packet packet) {
+    var here = Tracer.trace(network, learned, chassis, ofport, packet);
+    var host = network.host(chassis);
+    if (accepted(here)
+        || !(host.wires().get(ofport) instanceof TracedNetwork.Wire.Interface wire)) {
+      return here;
+    }
+    return Optional.of(new Delivery(host, ofport, wire, packet))
+        .filter(frame -> of(frame).isPresent())
+        .flatMap(frame -> carry(frame, learned, Optional.empty()))
+        .orElse(here);
   }
 
   private static boolean accepted(Trace trace) {

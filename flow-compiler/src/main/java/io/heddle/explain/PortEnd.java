@@ -1,5 +1,7 @@
 package io.heddle.explain;
 
+import io.heddle.flow.Bits;
+import io.heddle.flow.Field;
 import io.heddle.flow.IpAddress;
 import io.heddle.model.PortClaims;
 import io.heddle.model.VirtualPort;
@@ -8,6 +10,7 @@ import io.heddle.model.net.PortAddresses.Known;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.topology.Addressing;
+import io.heddle.trace.Trace.Delivery;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
@@ -37,6 +40,20 @@ record PortEnd(LogicalSwitchPort port, List<Held> held, String carrier) {
         holder.map(PortClaims::carrier).orElse(""));
   }
 
+  /**
+   * The ports for which an interface receives a frame: its own, containers and shared addresses.
+   */
+  static Stream<PortEnd> behind(Snapshot snapshot, Delivery at) {
+    var name = at.to().logicalPort();
+    long tag = at.packet().get(Field.VLAN_TCI).orElse(Bits.ZERO).low() & 0xfff;
+    return Stream.of("parent_name", "name", "virtual_parent")
+        .filter(column -> !name.isEmpty())
+        .flatMap(column -> snapshot.index(LogicalSwitchPort.class, column, name).stream())
+        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+        .filter(port -> port.getParentName().isEmpty() || port.getTag() == tag)
+        .map(port -> of(snapshot, port));
+  }
+
   static Stream<Known> addresses(LogicalSwitchPort port) {
     return PortAddresses.of(port).stream().filter(Known.class::isInstance).map(Known.class::cast);
   }
@@ -53,6 +70,16 @@ record PortEnd(LogicalSwitchPort port, List<Held> held, String carrier) {
             known ->
                 VirtualPort.address(port).stream()
                     .map(ip -> new Held(IpAddress.of(ip.getBytes()), known.mac())));
+  }
+
+  boolean has(IpAddress address) {
+    return held.stream().anyMatch(one -> one.ip().equals(address));
+  }
+
+  /** The same port with an address that its row may lack. */
+  PortEnd with(Held more) {
+    return new PortEnd(
+        port, Stream.concat(held.stream(), Stream.of(more)).distinct().toList(), carrier);
   }
 
   String name() {

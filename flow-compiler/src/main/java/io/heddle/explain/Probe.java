@@ -28,8 +28,8 @@ final class Probe {
       Question question, long mac, long hop, int tag, IpAddress source, IpAddress destination) {
     return packet(
         question,
-        Address.mac(mac),
-        Address.mac(hop),
+        mac,
+        hop,
         tag,
         source,
         destination,
@@ -38,8 +38,17 @@ final class Probe {
             : "%s %d > %d".formatted(question.protocol().word(), CLIENT, question.port()));
   }
 
-  /** The reply of the VM that has received the packet, with the addresses that it saw. */
-  static Packet reply(Question question, Packet received) {
+  /** The beginning of a packet's text. */
+  static String ethernet(long from, String to, int tag) {
+    return "eth %s > %s %s".formatted(Address.mac(from), to, tag == 0 ? "" : "vlan " + tag + " ");
+  }
+
+  /**
+   * The reply of the VM that has received the packet, with the addresses that it saw.
+   *
+   * @param hop the MAC address to which the VM sends it
+   */
+  static Packet reply(Question question, Packet received, long hop) {
     var family = family(received);
     var bytes = received.bytes();
     int l4 = received.headers().l4();
@@ -53,8 +62,8 @@ final class Probe {
         };
     return packet(
         question,
-        Address.mac(received.get(Field.ETH_DST).orElseThrow().low()),
-        Address.mac(received.get(Field.ETH_SRC).orElseThrow().low()),
+        received.get(Field.ETH_DST).orElseThrow().low(),
+        hop,
         (int) received.get(Field.VLAN_TCI).orElseThrow().low() & 0xfff,
         address(received, family, family.destination()),
         address(received, family, family.source()),
@@ -85,18 +94,16 @@ final class Probe {
 
   private static Packet packet(
       Question question,
-      Address from,
-      Address to,
+      long from,
+      long to,
       int tag,
       IpAddress source,
       IpAddress destination,
       String rest) {
     var text =
-        "eth %s > %s %s%s %s > %s %s"
+        "%s%s %s > %s %s"
             .formatted(
-                from,
-                to,
-                tag == 0 ? "" : "vlan " + tag + " ",
+                ethernet(from, Address.mac(to).toString(), tag),
                 source.family() == Family.IPV4 ? "ip" : "ip6",
                 source.text(),
                 destination.text(),

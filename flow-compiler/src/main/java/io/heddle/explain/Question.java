@@ -29,6 +29,9 @@ public record Question(String from, String to, Protocol protocol, int port, int 
   /** Longest packet; with a VLAN tag it is a frame of the largest size that Heddle handles. */
   public static final int LONGEST = 9_198;
 
+  /** For packets that belong to no question. */
+  static final Question ANY = new Question("", "it", Protocol.ICMP, 0, 0);
+
   private static final String SIZE = "size";
   private static final int PORTS = 1 << 16;
 

@@ -144,6 +144,94 @@ class TraceCommandTest {
   }
 
   @Test
+  void aConnectionNeedsArp() throws Exception {
+    scene.perform(ROUTE_BACK);
+    scene.perform(
+        "row Acl switches=green name=web direction=to-lport priority=9 match=tcp action=allow-related");
+    scene.perform(
+        "row Acl switches=green name=all direction=to-lport priority=1 match=1 action=drop");
+    fails(
+        "vm2 does not learn the MAC address of 10.0.2.1: the ARP reply is dropped on hv2 by ACL all",
+        "vm1",
+        "vm2",
+        "tcp",
+        "443");
+    scene.perform("set Acl name=all match=ip");
+    trace(0, "vm1", "vm2", "tcp", "443");
+  }
+
+  @Test
+  void aVmTakesTheGatewayOfDhcp() throws Exception {
+    scene.perform(ROUTE_BACK);
+    var assumed = "  assumed: vm1 has the gateway 10.0.1.1, which no DHCP option names\n";
+    assertTrue(trace(0, "vm1", "vm2").contains(assumed));
+    var options =
+        "cidr=10.0.1.0/24 options.server_id=10.0.1.1 options.server_mac=0e:00:00:00:00:01 options.lease_time=60";
+    scene.perform("row DhcpOptions " + options);
+    scene.perform("set LogicalSwitchPort vm1 dhcpv4_options=cidr=10.0.1.0/24");
+    fails("vm1 has no route to 10.0.2.10, because its DHCP options name no router", "vm1", "vm2");
+    var set = "set DhcpOptions cidr=10.0.1.0/24 " + options;
+    scene.perform(set + " options.router=10.0.1.2");
+    fails("has the address 10.0.1.2, which DHCP names as the gateway of vm1", "vm1", "vm2");
+    fails("has the address 10.0.1.2, which DHCP names as the gateway of vm1", "vm2", "vm1");
+    scene.perform(
+        set + " options.router=10.0.1.2 options.classless_static_route={10.0.2.0/24,10.0.1.1}");
+    assertFalse(trace(0, "vm1", "vm2").contains(assumed));
+    scene.perform(
+        "row Acl switches=blue name=mute direction=from-lport priority=9 match=udp action=drop");
+    fails(
+        "vm1 does not get its address: the DHCP request is dropped on hv1 by ACL mute",
+        "vm1",
+        "vm2");
+  }
+
+  @Test
+  void twoSubnetsOfASwitchNeedTheRouter() throws Exception {
+    scene.perform("set LogicalRouterPort r1-blue networks=10.0.1.1/24 networks=10.0.3.1/24");
+    scene.perform("port vm3 on blue at hv2 addresses \"0a:03 10.0.3.10\"");
+    assertTrue(trace(0, "vm1", "vm3").contains("router r1"));
+    scene.perform(
+        "row LogicalRouterPolicy logical_router=r1 priority=5 match=ip4.src==10.0.3.0/24 action=drop");
+    fails("the reply is dropped on hv2 by a policy of router r1", "vm1", "vm3");
+  }
+
+  @Test
+  void repliesFromOutsideNeedAWayBack() throws Exception {
+    Stream.of(
+            "switch pub",
+            "row LogicalSwitchPort name=ln logical_switch=pub type=localnet addresses=unknown options.network_name=phys",
+            "bind ln at hv1",
+            "row LogicalRouterPort name=r1-pub logical_router=r1 mac=0e:05 networks=198.51.100.1/24",
+            link("pub", "r1"),
+            "row GatewayChassis name=g router_ports=r1-pub chassis_name=hv1 priority=1",
+            "row StaticMacBinding logical_port=r1-pub ip=198.51.100.9 mac=0c:09")
+        .forEach(scene::perform);
+    fails(
+        "but replies return only if that network has a route to 10.0.1.10", "vm1", "198.51.100.9");
+    scene.perform("row Nat routers=r1 type=snat external_ip=198.51.100.1 logical_ip=10.0.1.0/24");
+    assertTrue(trace(0, "vm1", "198.51.100.9").contains("assumed: 198.51.100.9 answers"));
+
+    scene.perform("port vm3 on blue at hv1 addresses \"0a:03 10.0.1.30\"");
+    scene.perform("row Nat routers=r1 type=dnat external_ip=198.51.100.3 logical_ip=10.0.1.30");
+    trace(0, "vm1", "198.51.100.3");
+    scene.perform("delete Nat type=snat");
+    fails("the reply comes from 10.0.1.30 instead of 198.51.100.3", "vm1", "198.51.100.3");
+  }
+
+  @Test
+  void unboundPortsAreTracedAsIfTheyWereBound() throws Exception {
+    scene.perform(ROUTE_BACK);
+    fails("iface-id vm9; if vm9 is on hv1: vm9 reaches vm2 (10.0.2.10, ping)", "vm9", "vm2");
+    var packet = "eth 0a:09 > 0e:01 ip 10.0.1.90 > 10.0.2.10 tcp 50000 > 443";
+    scene.perform("unbind vm2");
+    var text = trace(0, "vm9", "--packet", packet);
+    assertTrue(text.startsWith("the packet is delivered once its ports are bound\n"), text);
+    assertTrue(text.contains("assumed: vm9 is on hv1\n  assumed: vm2 is on hv1\n"), text);
+    Stream.of("delete host hv1", "delete host hv2").forEach(scene::perform);
+    assertTrue(trace(0, "vm9", "--packet", packet).contains("any-host: delivered to vm2"));
+  }
+
+  @Test
   void verbosePrintsTheFlowsOfEachStep() throws Exception {
     scene.perform(ROUTE_BACK);
     var brief = trace(0, "vm1", "vm2").lines().toList();

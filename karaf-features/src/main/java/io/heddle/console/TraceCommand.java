@@ -99,7 +99,14 @@ public final class TraceCommand extends QueryCommand {
     answer.add("dropped", dropped);
     var steps = TraceText.of(fabric, trace);
     answer.addProperty("steps", steps);
-    return new Answer(() -> lines(steps) + "\n", () -> answer);
+    var assumptions = new JsonArray();
+    var text = new StringBuilder();
+    for (var assumption : traced.assumptions()) {
+      assumptions.add(assumption);
+      text.append("assumed: ").append(assumption).append('\n');
+    }
+    answer.add("assumptions", assumptions);
+    return new Answer(() -> lines(text + steps) + "\n", () -> answer);
   }
 
   /** What access rules decided, with the row of each rule. */

@@ -21,7 +21,12 @@ import java.util.stream.Stream;
  *
  * @param refusing the row that dropped or rejected the packet, if one did
  */
-record TraceData(boolean works, String verdict, List<Step> steps, Optional<Search.Hit> refusing) {
+record TraceData(
+    boolean works,
+    String verdict,
+    List<Step> steps,
+    List<String> assumptions,
+    Optional<Search.Hit> refusing) {
 
   /**
    * @param kind a {@link Reachability.StepKind} in lower case
@@ -71,6 +76,7 @@ record TraceData(boolean works, String verdict, List<Step> steps, Optional<Searc
         answer.works(),
         answer.verdict(),
         steps,
+        answer.assumptions(),
         refusing.map(row -> new Search.Hit(RowNames.of(row), Search.detail(row))));
   }
 

@@ -70,6 +70,7 @@ public final class Reachability {
    * @param verdict the result or its cause, in a sentence
    * @param steps what happens to the packet and then to its reply
    * @param flows all flows on the way, for experts
+   * @param assumptions what the verdict depends on, although no row determines it
    * @param live what the switches do, if they were examined
    */
   public record Answer(
@@ -78,14 +79,16 @@ public final class Reachability {
       String verdict,
       List<Step> steps,
       String flows,
+      List<String> assumptions,
       Optional<LivePath> live) {
     public Answer {
+      assumptions = List.copyOf(assumptions);
       steps = List.copyOf(steps);
     }
 
-    /** An answer for which no switches were examined. */
+    /** An answer without assumptions, for which no switches were examined. */
     public Answer(long revision, boolean works, String verdict, List<Step> steps, String flows) {
-      this(revision, works, verdict, steps, flows, Optional.empty());
+      this(revision, works, verdict, steps, flows, List.of(), Optional.empty());
     }
   }
 

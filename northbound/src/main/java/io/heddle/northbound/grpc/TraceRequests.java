@@ -97,6 +97,7 @@ final class TraceRequests {
             .setWorks(answer.works())
             .setVerdict(answer.verdict() + (answer.works() ? fault(answer) : ""))
             .addAllSteps(Reachability.lines(answer.steps()))
+            .addAllAssumptions(answer.assumptions())
             .setFlows(flows ? answer.flows() : "");
     answer.steps().forEach(step -> response.addPath(step(step, flows)));
     answer.live().ifPresent(live -> response.setLive(live(live, flows)));

@@ -328,6 +328,7 @@ class OperatorCommandsTest {
             String.join(" ", words),
             List.of(STEP),
             "",
+            List.of(),
             watch.map(
                 how ->
                     new LivePath(!words.contains("1"), "watched " + how.time(), List.of(host)))));

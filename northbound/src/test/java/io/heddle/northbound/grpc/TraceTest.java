@@ -47,7 +47,13 @@ class TraceTest {
       List<String> words, Optional<Watch> watch) {
     return CompletableFuture.completedFuture(
         new Reachability.Answer(
-            7, true, String.join(" ", words), List.of(STEP), "flows", watch.map(how -> LIVE)));
+            7,
+            true,
+            String.join(" ", words),
+            List.of(STEP),
+            "flows",
+            List.of(),
+            watch.map(how -> LIVE)));
   }
 
   @Test

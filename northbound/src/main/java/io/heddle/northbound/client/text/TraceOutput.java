@@ -24,6 +24,7 @@ public final class TraceOutput {
     } else {
       answer.getStepsList().forEach(step -> lines.add("  " + step));
     }
+    answer.getAssumptionsList().forEach(text -> lines.add("  assumed: " + text));
     if (answer.hasLive()) {
       lines.addAll(hosts(answer.getLive()));
     }
@@ -106,6 +107,9 @@ public final class TraceOutput {
     object.addProperty("works", answer.getWorks());
     object.addProperty("verdict", answer.getVerdict());
     object.add("steps", steps);
+    var assumptions = new JsonArray();
+    answer.getAssumptionsList().forEach(assumptions::add);
+    object.add("assumptions", assumptions);
     object.add("hosts", hosts(answer, false));
     object.add("reply_hosts", hosts(answer, true));
     object.add("path", path(answer.getPathList()));
