@@ -1,17 +1,22 @@
 package io.heddle.northbound;
 
 import static io.heddle.model.Eventually.becomes;
+import static io.heddle.model.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.LocalMessenger;
 import io.heddle.model.Membership;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +62,37 @@ class ClusterProblemsTest {
     one.replaceCommon("compiler", List.of());
     becomes(List.of(HV2, RULE), two::list);
     becomes(List.of(HV2), one::list);
+  }
+
+  @Test
+  void aLongListIsSentLessOftenThanItChanges() {
+    var sent = new CopyOnWriteArrayList<Long>();
+    int size = Problems.PER_SOURCE;
+    try (var listening =
+        messages
+            .of("m3")
+            .listen(
+                "problems",
+                (member, message) -> {
+                  if (member.equals("m1") && message.length > 0) {
+                    sent.add(System.nanoTime());
+                  }
+                })) {
+      eventually(
+          "three messages",
+          () -> {
+            var now = "changed at " + System.nanoTime();
+            one.replace(
+                "hosts",
+                IntStream.range(0, size)
+                    .mapToObj(n -> new Problem("Chassis", "h" + n, now))
+                    .toList());
+            return sent.size() >= 3;
+          });
+    }
+    // The first message may have been late, but the third is due two pauses after its beginning.
+    var pause = Duration.ofMillis(size);
+    assertTrue(sent.get(2) - sent.get(0) >= pause.toNanos(), sent::toString);
   }
 
   /** Its hosts belong to another member by now. */
