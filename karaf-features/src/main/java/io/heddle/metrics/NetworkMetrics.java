@@ -52,7 +52,7 @@ final class NetworkMetrics implements Topic {
     commits.replace(Map.of(Tags.empty(), (double) revision));
     compiled.replace(Map.of(Tags.empty(), (double) Math.max(0, revision - done)));
     problems.replace(
-        sources.problems().list().stream()
+        sources.problems().byRow().stream()
             .collect(
                 Collectors.groupingBy(NetworkMetrics::labels, Collectors.summingDouble(p -> 1))));
   }

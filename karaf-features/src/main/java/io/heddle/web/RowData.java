@@ -73,7 +73,7 @@ record RowData(
         Stream.concat(port.map(found -> acls(found, snapshot)).stream(), referring(row, snapshot))
             .filter(related -> related.total() > 0)
             .toList(),
-        sources.problems().list().stream()
+        sources.problems().byRow().stream()
             .filter(problem -> problem.kind().equals(row.kind().name()))
             .map(problem -> SystemData.shown(problem, snapshot))
             .filter(problem -> problem.row().equals(Optional.of(RowNames.of(row))))

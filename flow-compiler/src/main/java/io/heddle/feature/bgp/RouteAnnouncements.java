@@ -6,6 +6,7 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.feature.bgp.DynamicRouters.Dynamic;
 import io.heddle.feature.evpn.EvpnRouting;
+import io.heddle.feature.gateway.Gateways;
 import io.heddle.model.bgp.RouteKind;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.net.Address;
@@ -77,6 +78,11 @@ public final class RouteAnnouncements implements Feature {
 
   private static void reportExits(UUID uuid, Dynamic router, Reads network, Emission.Sink out) {
     var entrances = network.ask(new DynamicRouters.EntrancesOf(uuid));
+    var exits = network.ask(new DynamicRouters.ExitsOf(uuid));
+    if (!exits.isEmpty() && exits.stream().allMatch(exit -> lacksGateway(exit, network))) {
+      // These ports report it.
+      return;
+    }
     if (entrances.isEmpty()) {
       out.problem(
           ROUTER,
@@ -98,6 +104,11 @@ public final class RouteAnnouncements implements Feature {
 
   private static boolean hasIpv6(RouterPort port) {
     return port.networks().stream().anyMatch(own -> own.address().isIPv6());
+  }
+
+  private static boolean lacksGateway(Routing.RouterPort port, Reads network) {
+    var place = network.ask(new Gateways.PlaceOf(port.uuid()));
+    return place.isGateway() && place.chassis().isEmpty();
   }
 
   private static void reportNextHop(

@@ -85,11 +85,11 @@ final class GatewayFaults {
       return Optional.of(
           "its gateway has no effect, because options:chassis of its router names "
               + choice.candidates().get(0)
-              + "; remove one of them");
+              + "; remove the gateway of this port");
     }
     return listed && row.hasHaChassisGroup()
         ? Optional.of(
-            "its gateway_chassis has no effect beside its ha_chassis_group; remove one of them")
+            "its gateway_chassis has no effect beside its ha_chassis_group; remove its gateway_chassis")
         : Optional.empty();
   }
 

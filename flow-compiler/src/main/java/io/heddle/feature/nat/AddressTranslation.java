@@ -133,10 +133,13 @@ public final class AddressTranslation implements Feature {
     var faults = new LinkedHashSet<>(read.faults());
     for (var router : read.rule().isPresent() ? Nats.routers(uuid, network) : List.<UUID>of()) {
       var places = network.ask(new PlacesOf(uuid, router));
-      boolean absent = places.scope() instanceof Scope.Gateways && places.all().isEmpty();
-      if (places.port().isEmpty() || absent) {
+      if (places.scope() instanceof Scope.Gateways && places.all().isEmpty()) {
+        // The port reports that it has no gateway.
+        continue;
+      }
+      if (places.port().isEmpty()) {
         faults.add(
-            row.hasGatewayPort() && !absent
+            row.hasGatewayPort()
                 ? "has no effect: its gateway_port is no gateway port of the router; set one that"
                     + " is"
                 : "has no effect: its router has no gateway; assign a chassis to one of its ports");

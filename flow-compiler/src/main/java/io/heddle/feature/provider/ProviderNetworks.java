@@ -213,8 +213,7 @@ public final class ProviderNetworks implements Feature {
                           + network.ask(new ChassisName(chassis))
                           + ", where port "
                           + used
-                          + " connects the switch; remove one of these ports, or one of their"
-                          + " networks from ovn-bridge-mappings there"));
+                          + " connects the switch; delete it if no other host uses it"));
     }
     idle.forEach((port, fault) -> out.problem("LogicalSwitchPort", port, fault));
   }

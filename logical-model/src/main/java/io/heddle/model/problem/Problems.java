@@ -29,6 +29,9 @@ public final class Problems {
   /** Problems that each member finds, by source. */
   private final Map<String, List<Problem>> common = new ConcurrentHashMap<>();
 
+  /** The same, with one problem for all rows that share it. */
+  private final Map<String, List<Problem>> merged = new ConcurrentHashMap<>();
+
   /** Problems that other members have sent, by member. */
   private final Map<String, List<Problem>> others = new ConcurrentHashMap<>();
 
@@ -44,6 +47,7 @@ public final class Problems {
   /** Replaces the problems of a source that finds the same on each member. */
   public void replaceCommon(String source, List<Problem> problems) {
     put(common, source, problems);
+    put(merged, source, SharedCauses.merge(problems));
   }
 
   private static boolean put(
@@ -75,9 +79,18 @@ public final class Problems {
     return changes.get();
   }
 
-  /** Returns all problems, in {@link Problem#ORDER}. */
+  /** Returns all problems, in {@link Problem#ORDER}. A problem that many rows have appears once. */
   public List<Problem> list() {
-    return sorted(Stream.of(own, common, others).flatMap(lists -> lists.values().stream()))
+    return list(merged);
+  }
+
+  /** Returns all problems like {@link #list}, but one for each affected row. */
+  public List<Problem> byRow() {
+    return list(common);
+  }
+
+  private List<Problem> list(Map<String, List<Problem>> ofRows) {
+    return sorted(Stream.of(own, ofRows, others).flatMap(lists -> lists.values().stream()))
         .toList();
   }
 

@@ -117,7 +117,7 @@ final class EvpnRoutes {
 
   List<Problem> problems() {
     var fault =
-        "some routes of EVPN are not used: all switches together may have %d; remove VNIs, or let the peers send fewer routes"
+        "some routes of EVPN are not used: all switches together may have %d; remove VNIs that are not in use, or let the peers send fewer routes"
             .formatted(limit);
     return withoutRoom.isEmpty() ? List.of() : List.of(new Problem("EvpnRoute", "all", fault));
   }

@@ -181,7 +181,7 @@ final class Peer implements Connection.Events {
       faults.add(
           "ignores routes beyond the first "
               + settings.maxRoutes()
-              + "; set learn_filter, or raise max_routes");
+              + "; raise max_routes, or set learn_filter to the routes that routers need");
     }
     malformed.ifPresent(
         why ->

@@ -405,7 +405,7 @@ public final class RouteLearner implements AutoCloseable {
   private void setFull(boolean now) {
     full = now;
     var fault =
-        "some routes are not learned: all routers together may have %d, and each %d sets of next hops; set learn_filter of the peers, or options:dynamic-routing-no-learning of routers"
+        "some routes are not learned: all routers together may have %d, and each %d sets of next hops; set learn_filter of the peers to the routes that routers need, such as the default route"
             .formatted(limit, BgpLimits.NEXT_HOP_SETS);
     problems.replace(SOURCE, full ? List.of(new Problem("LearnedRoute", "all", fault)) : List.of());
   }

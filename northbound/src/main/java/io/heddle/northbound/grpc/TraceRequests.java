@@ -110,7 +110,7 @@ final class TraceRequests {
       return "";
     }
     var hosts = answer.steps().stream().map(Reachability.Step::host).collect(Collectors.toSet());
-    return problems.list().stream()
+    return problems.byRow().stream()
         .filter(problem -> problem.impact() == Impact.OUTAGE && problem.kind().equals("Chassis"))
         .filter(problem -> hosts.contains(problem.name()))
         .findFirst()
