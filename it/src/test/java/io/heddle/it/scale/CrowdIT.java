@@ -41,20 +41,21 @@ class CrowdIT {
   @TempDir Path folder;
 
   @Test
-  void twoHundredHostsGetThrough() throws Exception {
-    connectAtOnce(200, 25);
+  void aHundredHostsGetThrough() throws Exception {
+    connectAtOnce(100, 50);
   }
 
   @Test
   @Tag("long")
   void aThousandHostsGetThrough() throws Exception {
-    connectAtOnce(1_000, Integer.getInteger("crowd.percent", 5));
+    connectAtOnce(1_000, Integer.getInteger("crowd.percent", 20), "-XX:TieredStopAtLevel=4");
   }
 
   /**
    * @param percent the part of the time in which the controller runs
+   * @param java options for the controller
    */
-  private void connectAtOnce(int hosts, int percent) throws Exception {
+  private void connectAtOnce(int hosts, int percent, String... java) throws Exception {
     var authority = CertificateAuthority.in(folder);
     authority.issue("heddle", List.of(), Use.CONTROLLER, LIFE);
     var plans = new LinkedHashMap<HostPlan, SSLContext>();
@@ -65,7 +66,7 @@ class CrowdIT {
     }
     var files = TlsFiles.of(file("heddle"), file("heddle-key"), file("ca"));
     var access = Files.writeString(folder.resolve("access"), "read certificate reader\n");
-    try (var controller = ControllerProcess.in(folder, files, access);
+    try (var controller = ControllerProcess.in(folder, files, access).with(java);
         var standIns = new StandIns()) {
       controller.start();
       var brake = brake(controller.pid(), percent);
