@@ -26,6 +26,10 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ServingMembers implements AutoCloseable {
   private static final String SUBJECT = "serving";
   private static final Duration AGAIN = Duration.ofMillis(500);
+
+  /** An older report may be from before a restart of the member. */
+  private static final Duration FRESH = AGAIN.multipliedBy(4);
+
   private static final int UUID_BYTES = 2 * Long.BYTES;
 
   /** Limit on the age of the newest revision that a member has compiled, if it is to gain hosts. */
@@ -33,14 +37,18 @@ final class ServingMembers implements AutoCloseable {
 
   /**
    * @param missing the chassis that lack a connection with the member
+   * @param at when the report has arrived
    */
-  private record Report(long compiled, Set<UUID> missing) {}
+  private record Report(long compiled, Set<UUID> missing, long at) {}
 
   private final Progress progress;
   private final MemberMessenger messenger;
   private final MemberMessenger.Listening listening;
 
-  /** Only of members that listen for hosts and have compiled the network. */
+  /**
+   * Only of members that listen for hosts and have compiled the network. A report outlasts a
+   * partition, so that a member keeps its hosts when the whole cluster recovers at once.
+   */
   private final Map<String, Report> reports = new ConcurrentHashMap<>();
 
   private long sentAt = System.nanoTime() - AGAIN.toNanos();
@@ -56,9 +64,9 @@ final class ServingMembers implements AutoCloseable {
     this.listening = messenger.listen(SUBJECT, this::received);
   }
 
-  /** Sends this member's report if it is due, and forgets those of lost members. */
+  /** Sends this member's report if it is due, and forgets those of removed members. */
   void update(Membership.View view, Snapshot network, long now) {
-    reports.keySet().retainAll(view.live());
+    reports.keySet().retainAll(view.members());
     if (now - sampledAt >= LAG.toNanos() / 2) {
       required = sample;
       sample = network.revision();
@@ -98,7 +106,7 @@ final class ServingMembers implements AutoCloseable {
     while (message.remaining() >= UUID_BYTES) {
       missing.add(new UUID(message.getLong(), message.getLong()));
     }
-    reports.put(member, new Report(compiled, missing));
+    reports.put(member, new Report(compiled, missing, System.nanoTime()));
   }
 
   /** The view in which only serving members are live. Members of older versions send no reports. */
@@ -117,6 +125,9 @@ final class ServingMembers implements AutoCloseable {
   Optional<String> obstacle(
       String member, Map<String, Integer> shares, Map<String, Integer> larger, Snapshot network) {
     var report = reports.get(member);
+    if (report != null && System.nanoTime() - report.at() > FRESH.toNanos()) {
+      return Optional.of("it has not reported that it listens for hosts");
+    }
     if (report != null && report.compiled() < required) {
       return Optional.of("it has not compiled the latest changes");
     }
