@@ -93,7 +93,8 @@ public final class AccessView {
       lines.add("  " + guard.getReason());
     }
     if (guard.getAssumptionsCount() > 0) {
-      lines.add("  assumed: " + String.join("; ", guard.getAssumptionsList()));
+      var assumed = String.join("; ", guard.getAssumptionsList());
+      lines.add(start + guard.getGuard() + " assumes: " + assumed);
     }
     addExample(guard.getExample(), lines);
   }
