@@ -2,7 +2,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-down run build package image check test kernel kubernetes kubernetes-down migration storm oracle compare neutron bench soak fuzz setup
+.PHONY: help demo demo-down run build package image check test kernel kubernetes kubernetes-down migration storm oracle compare judge neutron bench soak fuzz setup
 
 # Records that all packet files have passed; see PlayedFiles.
 list_played = cd flow-compiler/src/test/resources/packets && sha256sum -- *.packets >'$(CURDIR)/it/src/test/resources/$(1).sha256'
@@ -75,6 +75,12 @@ compare: setup ## random networks in Heddle and in OVN; NETWORKS=500 sets their 
 	@seed=$(or $(SEED),$$((RANDOM * 32768 + RANDOM))); echo "The first seed is $$seed."; \
 	  it/test -pl it -am -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dit.test=CompareIT -Dcompare.shrinks=true \
 	  -Dcompare.seed="$$seed" -Dcompare.networks=$(or $(NETWORKS),100) $(ARGS)
+
+judge: setup ## guards, traces and plans against real Linux machines in random networks; NETWORKS=200 sets their number, SEED the first one
+	@it/setup test
+	@seed=$(or $(SEED),$$((RANDOM * 32768 + RANDOM))); echo "The first seed is $$seed."; \
+	  it/test -pl it -am -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dit.test=JudgeSoak \
+	  -Djudge.seed="$$seed" -Djudge.networks=$(or $(NETWORKS),50) $(ARGS)
 
 neutron: build ## OpenStack's Neutron with ML2/OVN on Heddle: networks, VMs, agents; PEER=ovn puts OVN in Heddle's place
 	@it/setup neutron

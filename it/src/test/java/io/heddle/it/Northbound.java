@@ -114,7 +114,7 @@ public final class Northbound implements AutoCloseable {
   }
 
   /** Waits until every chassis that counts has installed the newest revision. */
-  void awaitInstalled() {
+  public void awaitInstalled() {
     awaitInstalled(status().getRevision());
   }
 
@@ -168,7 +168,7 @@ public final class Northbound implements AutoCloseable {
   }
 
   /** Deletes everything that clients of OVN's northbound database can create. */
-  Receipt deleteNetworks() {
+  public Receipt deleteNetworks() {
     var deletions = new ArrayList<Operation>();
     Schema.rows().kinds().stream()
         .filter(kind -> !kind.observed() && !kind.options().getSouthbound())

@@ -51,7 +51,7 @@ final class RandomAcls {
     add(draft, "switches=" + vm.logicalSwitch(), direction, 2000 + draft.number(), action, match);
   }
 
-  private static void add(
+  static void add(
       Draft draft, String owner, String direction, int priority, String action, String match) {
     draft.removable(
         "Acl",

@@ -105,7 +105,7 @@ final class RandomNat {
     return tenant.is(Trait.SINGLE_ADDRESS) || tenant.is(Trait.NO_PROVIDER) || draft.chance(25);
   }
 
-  private static String common(Tenant tenant, String type, String external, String logical) {
+  static String common(Tenant tenant, String type, String external, String logical) {
     boolean several = tenant.is(Trait.TWO_PROVIDERS) && tenant.is(Trait.GATEWAY_PORT);
     return "routers=%s type=%s external_ip=%s logical_ip=%s"
             .formatted(tenant.edge, type, external, logical)

@@ -30,7 +30,7 @@ record Trial(List<Machine> machines, List<Round> rounds) {
     return new Trial(draft.machines, List.of(first, second));
   }
 
-  private static void addFeature(Draft draft, Tenant tenant) {
+  static void addFeature(Draft draft, Tenant tenant) {
     int kind =
         draft.between(
             tenant.is(Trait.NO_GATEWAY) ? 53 : tenant.is(Trait.NO_PROVIDER) ? 23 : 1, 100);
@@ -53,7 +53,7 @@ record Trial(List<Machine> machines, List<Round> rounds) {
     }
   }
 
-  private static void change(Draft draft) {
+  static void change(Draft draft) {
     var tenant = draft.any(draft.tenants);
     int kind = draft.between(1, 100);
     if (kind <= 25) {

@@ -1,0 +1,201 @@
+package io.heddle.it.compare;
+
+import io.heddle.it.compare.Attempt.Result;
+import io.heddle.reach.Analyzer;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+
+/**
+ * Tries connections between all machines of a network, before and after its change, and compares
+ * them with guards, traces and the plan.
+ *
+ * <p>A packet that arrives is a fact, but a missing one may only be late, or wait for a router to
+ * find its next hop. So attempts get little time at first, and those that contradict a promise are
+ * repeated with much more.
+ */
+final class Hearing {
+  private static final double QUICK_SECONDS = 0.25;
+  private static final List<Double> LONGER_SECONDS = List.of(0.5, 1.5, 4.0);
+
+  /** Number of attempts that are traced in a round. Each takes some milliseconds. */
+  private static final int TRACES = 120;
+
+  private final GuestLab lab;
+  private final GuestTrial trial;
+  private final Analyzer analyzer;
+  private final boolean patient;
+  private final List<String> disagreements = new ArrayList<>();
+  private final Map<String, Integer> counts = new TreeMap<>();
+  private List<Attempt> attempts = List.of();
+
+  /**
+   * @param counts how many connections, guards, traces and sentences were compared
+   */
+  record Outcome(List<String> disagreements, Map<String, Integer> counts) {}
+
+  private Hearing(GuestLab lab, GuestTrial trial, Analyzer analyzer, boolean patient) {
+    this.lab = lab;
+    this.trial = trial;
+    this.analyzer = analyzer;
+    this.patient = patient;
+  }
+
+  /**
+   * A late lease, or a late connection before the change, shows only when it is too late to repeat
+   * it. So a network with disagreements is built again, and everything gets the longest time.
+   */
+  static Outcome of(GuestLab lab, GuestTrial trial) throws IOException {
+    try (var analyzer = new Analyzer()) {
+      var quick = new Hearing(lab, trial, analyzer, false).hold();
+      return quick.disagreements().isEmpty()
+          ? quick
+          : new Hearing(lab, trial, analyzer, true).hold();
+    }
+  }
+
+  private Outcome hold() throws IOException {
+    lab.build(trial);
+    var before = lab.snapshot();
+    var after = GuestLab.preview(before, trial.change());
+    var plan = new PlanPromises(trial, analyzer.compare(before, after).join(), before, after);
+    count("examples of plans", plan.examples(false).size());
+    var earlier = round(Map.of(), plan.examples(false));
+    lab.change(trial.change());
+    var promises = new ArrayList<>(plan.examples(true));
+    promises.addAll(plan.silence(earlier));
+    round(earlier, promises);
+    return new Outcome(disagreements, counts);
+  }
+
+  /**
+   * @param earlier the results before the change; empty if that is now. Guards and traces are about
+   *     the attempts with another result
+   */
+  private Map<Attempt, Result> round(Map<Attempt, Result> earlier, List<Promise> ofPlan)
+      throws IOException {
+    var when = earlier.isEmpty() ? "before" : "after";
+    var addresses = lab.boot(patient ? 6 : 2);
+    attempts = attempts.isEmpty() ? attempts(addresses) : attempts;
+    var all = new LinkedHashSet<>(attempts);
+    ofPlan.forEach(promise -> all.add(promise.attempt()));
+    var results = new LinkedHashMap<Attempt, Result>();
+    connect(all, QUICK_SECONDS, results);
+    for (double seconds : patient ? LONGER_SECONDS : List.of(QUICK_SECONDS)) {
+      connect(all.stream().filter(one -> !results.get(one).connected()).toList(), seconds, results);
+    }
+    var news = new LinkedHashMap<>(results);
+    news.entrySet().removeAll(earlier.entrySet());
+    var traced = new ArrayList<>(news.keySet());
+    Collections.shuffle(traced, new Random(trial.seed()));
+    var guards = new GuardPromises(trial, lab.snapshot(), news);
+    var traces =
+        lab.controller
+            .compiler()
+            .read(
+                network ->
+                    new TracePromises(trial, addresses)
+                        .of(network, traced.subList(0, Math.min(TRACES, traced.size()))))
+            .join();
+    var promises = new ArrayList<>(ofPlan);
+    promises.addAll(guards.holding(analyzer));
+    promises.addAll(traces);
+    for (double seconds : LONGER_SECONDS) {
+      var doubted =
+          promises.stream()
+              .filter(promise -> !promise.kept().test(results.get(promise.attempt())))
+              .map(Promise::attempt)
+              .filter(attempt -> !results.get(attempt).connected());
+      connect(doubted.distinct().toList(), seconds, results);
+    }
+    promises.stream()
+        .filter(promise -> !promise.kept().test(results.get(promise.attempt())))
+        .map(
+            one ->
+                "%s%n    but %s the change, %s %s"
+                    .formatted(one.text(), when, one.attempt(), results.get(one.attempt())))
+        .forEach(disagreements::add);
+    count("attempts", results.size());
+    count("connections", (int) results.values().stream().filter(Result::connected).count());
+    count("guards", guards.count());
+    count("traces", traces.size());
+    return results;
+  }
+
+  private void connect(Collection<Attempt> some, double seconds, Map<Attempt, Result> results)
+      throws IOException {
+    if (!some.isEmpty()) {
+      var answers = lab.connect(List.copyOf(some), seconds).iterator();
+      for (var attempt : some) {
+        results.merge(attempt, answers.next(), Hearing::joined);
+      }
+    }
+  }
+
+  private static Result joined(Result earlier, Result later) {
+    var arrivals = new TreeMap<>(earlier.arrivals());
+    arrivals.putAll(later.arrivals());
+    return new Result(arrivals, later.server());
+  }
+
+  /**
+   * From each machine to each address, with a random service, and mostly from its first address.
+   */
+  private List<Attempt> attempts(Map<String, List<String>> addresses) {
+    var random = new Random(trial.seed());
+    var all = new ArrayList<Attempt>();
+    for (var client : trial.guests()) {
+      var services = new LinkedHashMap<String, List<String>>();
+      for (var server : trial.guests()) {
+        if (!server.equals(client)) {
+          server.machine().addresses().forEach(ip -> services.put(ip, List.of("tcp", "udp")));
+          global(addresses.get(server.name()))
+              .forEach(ip -> services.put(ip, List.of("tcp", "udp")));
+        }
+      }
+      for (var target : trial.targets()) {
+        services.put(
+            target.address(),
+            target
+                .protocol()
+                .map(one -> List.of(one.name().toLowerCase(Locale.ROOT)))
+                .orElse(List.of("tcp", "udp")));
+      }
+      services.forEach(
+          (destination, protocols) -> {
+            var family = Subnet.family(destination);
+            var own =
+                global(addresses.get(client.name())).stream()
+                    .filter(ip -> Subnet.family(ip) == family)
+                    .toList();
+            var source =
+                own.size() > 1 && random.nextInt(3) == 0
+                    ? own.get(random.nextInt(own.size()))
+                    : client.machine().address(family);
+            int port =
+                protocols.size() == 1 || random.nextInt(4) == 0
+                    ? RandomServices.PORT
+                    : RandomServices.BACK_END_PORT;
+            var protocol = protocols.get(random.nextInt(protocols.size()));
+            all.add(new Attempt(client.name(), source, destination, protocol, port));
+          });
+    }
+    return all;
+  }
+
+  private static List<String> global(List<String> addresses) {
+    return addresses.stream().filter(address -> !address.startsWith("fe80:")).toList();
+  }
+
+  private void count(String what, int more) {
+    counts.merge(what, more, Integer::sum);
+  }
+}

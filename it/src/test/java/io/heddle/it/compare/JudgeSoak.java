@@ -1,0 +1,63 @@
+package io.heddle.it.compare;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Guards, traces and plans agree with the connections of real Linux machines, in random networks on
+ * real switches. {@code make judge} sets the properties for more networks.
+ */
+class JudgeSoak {
+  private static final long FIRST = Long.getLong("judge.seed", 1);
+  private static final int NETWORKS = Integer.getInteger("judge.networks", 3);
+  private static final Path FILES = Path.of("target", "judge").toAbsolutePath();
+
+  private static GuestLab lab;
+
+  @BeforeAll
+  static void start(@TempDir Path data) throws Exception {
+    lab = new GuestLab(data);
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    lab.close();
+  }
+
+  @TestFactory
+  Stream<DynamicTest> networks() {
+    return LongStream.range(FIRST, FIRST + NETWORKS)
+        .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> judge(seed)));
+  }
+
+  private static void judge(long seed) throws Exception {
+    var trial = GuestTrial.of(seed);
+    var outcome = Hearing.of(lab, trial);
+    var found = outcome.disagreements();
+    System.out.printf("seed %d: %d disagreements, %s%n", seed, found.size(), outcome.counts());
+    assertTrue(outcome.counts().get("connections") > 0, "no connection works");
+    if (!found.isEmpty()) {
+      var lines = new ArrayList<>(found);
+      lines.add("\n# The network");
+      lines.addAll(trial.rows());
+      lines.add("\n# The change");
+      lines.addAll(trial.change());
+      var file =
+          Files.write(Files.createDirectories(FILES).resolve("seed-" + seed + ".txt"), lines);
+      fail(
+          "make judge SEED=%d NETWORKS=1 has %d disagreements; see %s. The first:%n%s"
+              .formatted(seed, found.size(), file, found.get(0)));
+    }
+  }
+}
