@@ -156,7 +156,7 @@
           <instructions>
             <_noimportjava>true</_noimportjava>
             <Private-Package>!io.heddle.northbound.client.*,io.heddle.northbound.*,io.heddle.v1.api.*</Private-Package>
-            <Export-Package>io.heddle.northbound.rowfile,io.heddle.northbound.access,io.heddle.northbound.authority</Export-Package>
+            <Export-Package>io.heddle.northbound.rowfile,io.heddle.northbound.access,io.heddle.northbound.authority,io.heddle.northbound.http</Export-Package>
             <Embed-Dependency>${bundle.embed}</Embed-Dependency>
             <Embed-Transitive>true</Embed-Transitive>
             <!-- Ignores annotations in embedded libraries. -->

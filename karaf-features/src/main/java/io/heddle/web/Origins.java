@@ -1,6 +1,6 @@
 package io.heddle.web;
 
-import com.sun.net.httpserver.Headers;
+import io.heddle.northbound.http.HttpCall;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -31,8 +31,8 @@ record Origins(Set<String> names) {
    * @param data whether the request is for data. Links on other sites may lead to the page itself
    * @throws Refusal if the request may come from another site
    */
-  void check(Headers headers, boolean data) {
-    var hosts = headers.getOrDefault("Host", List.of());
+  void check(HttpCall call, boolean data) {
+    var hosts = call.header("Host");
     var host = hosts.size() == 1 ? hosts.get(0).toLowerCase(Locale.ROOT) : "";
     if (!isOwn(host)) {
       throw new Refusal(
@@ -42,8 +42,8 @@ record Origins(Set<String> names) {
     }
     // A proxy may have removed TLS, so both schemes count.
     var own = Set.of("http://" + host, "https://" + host);
-    if (!own.containsAll(headers.getOrDefault("Origin", List.of()))
-        || (data && !OWN.containsAll(headers.getOrDefault("Sec-Fetch-Site", List.of())))) {
+    if (!own.containsAll(call.header("Origin"))
+        || (data && !OWN.containsAll(call.header("Sec-Fetch-Site")))) {
       throw new Refusal(403, "Requests of other sites are refused.");
     }
   }

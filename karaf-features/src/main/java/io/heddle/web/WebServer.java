@@ -1,20 +1,17 @@
 package io.heddle.web;
 
 import com.google.common.hash.Hashing;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import io.heddle.http.HttpServers;
-import io.heddle.model.BackgroundTasks;
+import com.google.protobuf.ByteString;
 import io.heddle.northbound.access.Endpoint;
 import io.heddle.northbound.access.Role;
+import io.heddle.northbound.http.HttpCall;
+import io.heddle.northbound.http.HttpListener;
+import io.heddle.northbound.http.HttpReply;
 import io.heddle.tls.Tls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,8 +55,7 @@ public final class WebServer implements AutoCloseable {
   private final WebData data;
   private final Endpoint endpoint;
   private final Origins origins;
-  private final HttpServer server;
-  private final ExecutorService threads;
+  private final HttpListener server;
 
   /**
    * @param names the DNS names by which browsers may reach it, separated by commas
@@ -76,92 +72,67 @@ public final class WebServer implements AutoCloseable {
     this.data = new WebData(sources);
     this.endpoint = endpoint;
     this.origins = Origins.of(names);
-    this.server = HttpServers.create(listen, tls);
-    this.threads =
-        Executors.newFixedThreadPool(WebLimits.REQUESTS, BackgroundTasks.daemon("heddle-web"));
-    server.setExecutor(threads);
-    server.createContext("/", this::answer);
-    server.start();
+    this.server =
+        new HttpListener(
+            "heddle-web", listen, tls, WebLimits.REQUESTS, call -> answer(call).with(PROTECTION));
   }
 
   public InetSocketAddress address() {
-    return server.getAddress();
+    return server.address();
   }
 
-  private void answer(HttpExchange exchange) throws IOException {
-    try (exchange) {
-      PROTECTION.forEach(exchange.getResponseHeaders()::set);
-      try {
-        route(exchange);
-      } catch (Refusal refusal) {
-        refuse(exchange, refusal.status(), refusal.getMessage());
-      } catch (IllegalArgumentException invalid) {
-        refuse(exchange, 400, String.valueOf(invalid.getMessage()));
-      } catch (RuntimeException fault) {
-        LOG.error("A request of the web page failed", fault);
-        refuse(exchange, 500, "Internal fault; see Heddle's log.");
-      }
+  private HttpReply answer(HttpCall call) {
+    try {
+      return route(call);
+    } catch (Refusal refusal) {
+      return HttpReply.text(refusal.status(), refusal.getMessage());
+    } catch (IllegalArgumentException invalid) {
+      return HttpReply.text(400, String.valueOf(invalid.getMessage()));
+    } catch (IOException | RuntimeException fault) {
+      LOG.error("A request of the web page failed", fault);
+      return HttpReply.text(500, "Internal fault; see Heddle's log.");
     }
   }
 
-  private void route(HttpExchange exchange) throws IOException {
-    var path = exchange.getRequestURI().getPath();
-    origins.check(exchange.getRequestHeaders(), path.startsWith(DATA));
-    if (!exchange.getRequestMethod().equals("GET")) {
-      exchange.getResponseHeaders().set("Allow", "GET");
-      throw new Refusal(405, "Only GET is supported.");
-    } else if (path.startsWith(DATA)) {
-      sendData(exchange, path.substring(DATA.length()));
-    } else {
-      sendFile(exchange, path.equals("/") ? "index.html" : path.substring(1));
+  private HttpReply route(HttpCall call) throws IOException {
+    var path = call.uri().getPath();
+    origins.check(call, path.startsWith(DATA));
+    if (!call.method().equals("GET")) {
+      return HttpReply.text(405, "Only GET is supported.").with(Map.of("Allow", "GET"));
     }
+    return path.startsWith(DATA)
+        ? data(call, path.substring(DATA.length()))
+        : file(path.length() <= 1 ? "index.html" : path.substring(1));
   }
 
-  private void sendData(HttpExchange exchange, String name) throws IOException {
-    var client = endpoint.client(HttpServers.credentials(exchange));
+  private HttpReply data(HttpCall call, String name) {
+    var client = endpoint.client(call.credentials());
     if (!client.hasRole(Role.READ)) {
-      exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer");
-      throw new Refusal(client.isAnonymous() ? 401 : 403, client.refuse("the page", Role.READ));
+      return HttpReply.text(client.isAnonymous() ? 401 : 403, client.refuse("the page", Role.READ))
+          .with(Map.of("WWW-Authenticate", "Bearer"));
     }
-    var request = Request.of(exchange.getRequestURI().getRawQuery(), client.hasRole(Role.ADMIN));
-    var bytes = data.answer(name, request).getBytes(StandardCharsets.UTF_8);
+    var request = Request.of(call.uri().getRawQuery(), client.hasRole(Role.ADMIN));
+    var json = ByteString.copyFromUtf8(data.answer(name, request));
     // Most commits change nothing that a view shows.
-    var tag = "\"" + Hashing.farmHashFingerprint64().hashBytes(bytes) + "\"";
-    exchange.getResponseHeaders().set("ETag", tag);
-    if (tag.equals(exchange.getRequestHeaders().getFirst("If-None-Match"))) {
-      exchange.sendResponseHeaders(304, -1);
-    } else {
-      send(exchange, 200, JSON, bytes);
-    }
+    var tag = "\"" + Hashing.farmHashFingerprint64().hashBytes(json.asReadOnlyByteBuffer()) + "\"";
+    var reply =
+        call.header("If-None-Match").contains(tag)
+            ? new HttpReply(304, Map.of(), ByteString.EMPTY)
+            : HttpReply.of(200, JSON, json);
+    return reply.with(Map.of("ETag", tag));
   }
 
-  private static void sendFile(HttpExchange exchange, String name) throws IOException {
+  private static HttpReply file(String name) throws IOException {
     try (var file = FILES.containsKey(name) ? WebServer.class.getResourceAsStream(name) : null) {
       if (file == null) {
         throw new Refusal(404, "There is no such file.");
       }
-      send(exchange, 200, FILES.get(name), file.readAllBytes());
-    }
-  }
-
-  private static void refuse(HttpExchange exchange, int status, String why) throws IOException {
-    send(exchange, status, "text/plain; charset=utf-8", why.getBytes(StandardCharsets.UTF_8));
-  }
-
-  private static void send(HttpExchange exchange, int status, String type, byte[] bytes)
-      throws IOException {
-    exchange.getResponseHeaders().set("Content-Type", type);
-    if (exchange.getRequestMethod().equals("HEAD")) {
-      exchange.sendResponseHeaders(status, -1);
-    } else {
-      exchange.sendResponseHeaders(status, bytes.length);
-      exchange.getResponseBody().write(bytes);
+      return HttpReply.of(200, FILES.get(name), ByteString.readFrom(file));
     }
   }
 
   @Override
   public void close() {
-    server.stop(0);
-    threads.shutdownNow();
+    server.close();
   }
 }

@@ -26,6 +26,8 @@ import io.heddle.northbound.migration.follower.OvnNetwork;
 import io.heddle.plan.Layer;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -88,7 +90,7 @@ class ArchitectureTest {
   void thePageKnowsNoFlowsAndNoHosts() {
     noClasses()
         .that()
-        .resideInAnyPackage("io.heddle.web..", "io.heddle.http..")
+        .resideInAnyPackage("io.heddle.web..", "io.heddle.northbound.http")
         .should()
         .dependOnClassesThat(resideInAnyPackage(COMPILER).or(resideInAnyPackage(SOUTHBOUND)))
         .check(CLASSES);
@@ -356,6 +358,7 @@ class ArchitectureTest {
                 "io.heddle.northbound.client..",
                 "io.heddle.northbound.ovsdb..",
                 "io.heddle.northbound.bgp",
+                "io.heddle.northbound.http",
                 "io.heddle.v1..")
             .should()
             .dependOnClassesThat()
@@ -363,18 +366,37 @@ class ArchitectureTest {
     rule.check(CLASSES);
   }
 
-  /** gRPC includes a shaded Netty, which the OVSDB server and the BGP speaker use too. */
+  /** gRPC includes a shaded Netty, which the servers for OVSDB and HTTP and the speaker use too. */
   @Test
   void theOvsdbServerKnowsNettyButNotGrpc() {
     ArchRule rule =
         noClasses()
             .that()
-            .resideInAnyPackage("io.heddle.northbound.ovsdb..", "io.heddle.northbound.bgp")
+            .resideInAnyPackage(
+                "io.heddle.northbound.ovsdb..",
+                "io.heddle.northbound.bgp",
+                "io.heddle.northbound.http")
             .should()
             .dependOnClassesThat(
                 resideInAPackage("io.grpc..")
                     .and(not(resideInAPackage("io.grpc.netty.shaded.io.netty.."))));
     rule.check(CLASSES);
+  }
+
+  /** A resolver that does not answer would delay each connection by seconds. */
+  @Test
+  void noPeerIsLookedUpInDns() {
+    noClasses()
+        .should()
+        .callMethod(InetAddress.class, "getHostName")
+        .orShould()
+        .callMethod(InetAddress.class, "getCanonicalHostName")
+        .orShould()
+        .callMethod(InetSocketAddress.class, "getHostName")
+        .orShould()
+        .dependOnClassesThat()
+        .resideInAPackage("com.sun.net.httpserver")
+        .check(CLASSES);
   }
 
   @Test

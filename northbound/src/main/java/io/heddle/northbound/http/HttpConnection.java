@@ -1,0 +1,235 @@
+package io.heddle.northbound.http;
+
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
+import io.grpc.netty.shaded.io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
+import io.grpc.netty.shaded.io.netty.handler.codec.DateFormatter;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObject;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.heddle.northbound.access.Credentials;
+import io.heddle.tls.TlsFailure;
+import io.heddle.tls.TlsPeer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers the requests of one connection, one at a time. Its state belongs to the I/O thread. */
+final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
+  private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
+  private static final String BEARER = "Bearer ";
+
+  private final SocketChannel channel;
+  private final InetSocketAddress remote;
+  private final OpenConnections connections;
+  private final ThreadPoolExecutor workers;
+  private final Function<HttpCall, HttpReply> handler;
+  private Future<?> timer = CompletableFuture.completedFuture(null);
+  private Runnable work = () -> {};
+
+  /** From a request until its response is sent. */
+  private boolean answering;
+
+  /** Whether the connection ends after the present response. */
+  private boolean last;
+
+  private int unsent;
+
+  HttpConnection(
+      SocketChannel channel,
+      OpenConnections connections,
+      ThreadPoolExecutor workers,
+      Function<HttpCall, HttpReply> handler) {
+    this.channel = channel;
+    this.remote = channel.remoteAddress();
+    this.connections = connections;
+    this.workers = workers;
+    this.handler = handler;
+  }
+
+  InetAddress client() {
+    return remote.getAddress();
+  }
+
+  boolean isAnswering() {
+    return answering;
+  }
+
+  /** The size of the response that the client has not taken completely. */
+  int unsent() {
+    return unsent;
+  }
+
+  /** Closes the socket at once. A regular end of TLS would wait for the client. */
+  void abort() {
+    connections.remove(this);
+    if (channel.isOpen()) {
+      var unused = channel.pipeline().firstContext().close();
+    }
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext context) {
+    after(HttpLimits.REQUEST_TIME, this::abort);
+    connections.add(this);
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    timer.cancel(false);
+    workers.remove(work);
+    connections.remove(this);
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof ChannelInputShutdownEvent) {
+      last = true;
+      if (!answering) {
+        abort();
+      }
+    }
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    LOG.debug("Closed the HTTP connection from {}: {}", remote, TlsFailure.words(cause));
+    abort();
+  }
+
+  @Override
+  protected void channelRead0(ChannelHandlerContext context, HttpObject message) {
+    if (!(message instanceof HttpRequest request) || last) {
+      return;
+    }
+    if (answering) {
+      // A client that pipelines repeats the unanswered requests (RFC 9112, section 9.3.2).
+      last = true;
+      return;
+    }
+    answering = true;
+    last =
+        !HttpUtil.isKeepAlive(request)
+            || !request.protocolVersion().isKeepAliveDefault()
+            || HttpUtil.is100ContinueExpected(request);
+    call(request)
+        .ifPresentOrElse(
+            this::enqueue, () -> refuse(400, "The request is invalid or too large.\n"));
+  }
+
+  private Optional<HttpCall> call(HttpRequest request) {
+    var headers = new HashMap<String, List<String>>();
+    for (var header : request.headers()) {
+      headers
+          .computeIfAbsent(header.getKey().toLowerCase(Locale.ROOT), name -> new ArrayList<>())
+          .add(header.getValue());
+    }
+    try {
+      return Optional.of(new URI(request.uri()))
+          .filter(uri -> request.decoderResult().isSuccess() && uri.getPath() != null)
+          .map(uri -> new HttpCall(request.method().name(), uri, headers, credentials(request)));
+    } catch (URISyntaxException e) {
+      return Optional.empty();
+    }
+  }
+
+  private Credentials credentials(HttpRequest request) {
+    var peer =
+        Optional.ofNullable(channel.pipeline().get(SslHandler.class))
+            .map(tls -> TlsPeer.of(tls.engine().getSession()).orElse(TlsPeer.ANONYMOUS));
+    var token =
+        Optional.ofNullable(request.headers().get("Authorization"))
+            .filter(header -> header.regionMatches(true, 0, BEARER, 0, BEARER.length()))
+            .map(header -> header.substring(BEARER.length()).strip());
+    return new Credentials(peer, token, Optional.of(remote));
+  }
+
+  private void enqueue(HttpCall call) {
+    work =
+        () -> {
+          var reply = answer(call);
+          if (channel.isOpen()) {
+            channel.eventLoop().execute(() -> send(reply));
+          }
+        };
+    after(
+        HttpLimits.QUEUE_TIME,
+        () -> {
+          if (workers.remove(work)) {
+            refuse(503, "The server is busy; try again.\n");
+          }
+        });
+    workers.execute(work);
+  }
+
+  private HttpReply answer(HttpCall call) {
+    try {
+      return handler.apply(call);
+    } catch (RuntimeException | LinkageError fault) {
+      LOG.error("A request for {} failed", call.uri().getRawPath(), fault);
+      return HttpReply.text(500, "Internal fault; see Heddle's log.");
+    }
+  }
+
+  private void refuse(int status, String why) {
+    last = true;
+    send(HttpReply.text(status, why));
+  }
+
+  private void send(HttpReply reply) {
+    if (!channel.isOpen()) {
+      return;
+    }
+    var status = HttpResponseStatus.valueOf(reply.status());
+    var body = Unpooled.wrappedBuffer(reply.body().asReadOnlyByteBuffer());
+    var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, body);
+    reply.headers().forEach(response.headers()::set);
+    response.headers().set("Date", DateFormatter.format(Date.from(Instant.now())));
+    if (!status.equals(HttpResponseStatus.NOT_MODIFIED)) {
+      response.headers().set("Content-Length", reply.body().size());
+    }
+    HttpUtil.setKeepAlive(response, !last);
+    connections.responding(this);
+    unsent = reply.body().size();
+    after(HttpLimits.RESPONSE_TIME, this::abort);
+    var unused = channel.writeAndFlush(response).addListener(written -> sent(written.isSuccess()));
+  }
+
+  private void sent(boolean completely) {
+    answering = false;
+    unsent = 0;
+    if (completely && !last) {
+      after(HttpLimits.IDLE, this::abort);
+    } else {
+      var unused = channel.close();
+    }
+  }
+
+  /** Replaces the connection's only timer. */
+  private void after(Duration time, Runnable task) {
+    timer.cancel(false);
+    timer = channel.eventLoop().schedule(task, time.toNanos(), TimeUnit.NANOSECONDS);
+  }
+}
