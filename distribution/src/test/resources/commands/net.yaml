@@ -1,0 +1,5 @@
+- {kind: LogicalSwitch, name: blue}
+- {kind: LogicalSwitchPort, name: vm1, logical_switch: blue, addresses: ["0a:00:00:00:00:01 10.0.0.1"]}
+- {kind: LogicalSwitchPort, name: vm2, logical_switch: blue, port_groups: [web], addresses: ["0a:00:00:00:00:02 10.0.0.2"]}
+- {kind: PortGroup, name: web}
+- {kind: Acl, name: http, port_groups: [web], direction: to-lport, priority: 1000, match: "outport == @web && tcp.dst == 80", action: allow-related}

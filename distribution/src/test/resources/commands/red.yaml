@@ -1,0 +1,1 @@
+- {kind: LogicalSwitch, name: red}
