@@ -19,8 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
  */
 class RandomAccessTest {
   @ParameterizedTest
-  // With the seed 3, the analysis is sure of a usual way that the tracer does not find.
-  @Seeds(value = 2, sets = 1)
+  @Seeds(2)
   void theAnalysisAgreesWithTheTracer(long seed) {
     var trial = new AccessTrial(seed);
     var guards = trial.guards();

@@ -53,7 +53,7 @@ final class TracedAccess {
   private final TracedNetwork fabric;
   private final Snapshot snapshot;
   private final Set<Long> inside = new HashSet<>();
-  private final Map<Vm, Boolean> resolving = new HashMap<>();
+  private final Map<String, Boolean> resolving = new HashMap<>();
   private LearnedState learned = LearnedState.NOTHING;
 
   TracedAccess(TestScene scene) {
@@ -91,16 +91,30 @@ final class TracedAccess {
     return carry(port, packet);
   }
 
-  /** Whether a VM gets an answer when it asks for its router, if it uses ARP for this packet. */
+  /** Whether a VM gets an answer when it asks for its next hop, if it uses ARP for this packet. */
   boolean resolves(String port, Packet packet) {
     return packet.toString().contains(" ip6 ")
-        || vm(port).stream().allMatch(vm -> resolving.computeIfAbsent(vm, this::resolves));
+        || vm(port).stream()
+            .allMatch(
+                vm ->
+                    resolving.computeIfAbsent(
+                        request(vm, packet), request -> isAnswered(vm, request)));
   }
 
-  private boolean resolves(Vm vm) {
-    var request =
-        "eth %1$s > broadcast arp request who-has 10.0.%2$d.%4$d tell 10.0.%2$d.%3$d"
-            .formatted(vm.mac(), vm.network(), vm.host(), vm.network() == 9 ? 10 : 1);
+  /** A VM asks for a neighbour itself, and for its router otherwise. */
+  private static String request(Vm vm, Packet packet) {
+    int nextHop =
+        AccessPlan.VMS.stream()
+            .filter(other -> other.network() == vm.network() && !other.equals(vm))
+            .map(Vm::host)
+            .filter(host -> packet.toString().contains(" 10.0." + vm.network() + "." + host + " "))
+            .findFirst()
+            .orElse(vm.network() == 9 ? 10 : 1);
+    return "eth %1$s > broadcast arp request who-has 10.0.%2$d.%4$d tell 10.0.%2$d.%3$d"
+        .formatted(vm.mac(), vm.network(), vm.host(), nextHop);
+  }
+
+  private boolean isAnswered(Vm vm, String request) {
     var before = learned;
     var arrivals = carry(vm.name(), Packet.parse(request));
     learned = before;
