@@ -2,7 +2,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-down run build package image check test kernel kubernetes kubernetes-down migration storm oracle compare judge neutron bench soak fuzz setup
+.PHONY: help demo demo-down run build package image check test kernel kubernetes kubernetes-down migration storm upgrade oracle compare judge neutron bench soak fuzz setup
 
 # Records that all packet files have passed; see PlayedFiles.
 list_played = cd flow-compiler/src/test/resources/packets && sha256sum -- *.packets >'$(CURDIR)/it/src/test/resources/$(1).sha256'
@@ -34,6 +34,11 @@ storm: setup ## three members with TLS under traffic and random faults; SEED, SE
 	@it/setup storm
 	@$(if $(DISTRIBUTION),,it/build)
 	@it/storm/storm
+
+upgrade: setup ## the storm's cluster and traffic during a rolling upgrade; FROM names the old commit, which is built once
+	@it/setup storm
+	@$(if $(DISTRIBUTION),,it/build)
+	@old=$$(it/storm/released $(or $(FROM),a4ed3dad)) && it/storm/storm --upgrade-from "$$old"
 
 run: build ## the controller alone, in the foreground; HEDDLE_DATA names its data folder (default .run/data)
 	@HEDDLE_DATA="$${HEDDLE_DATA:-$(CURDIR)/.run/data}" exec .run/heddle/bin/heddle run
