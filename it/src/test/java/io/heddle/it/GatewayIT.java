@@ -100,14 +100,13 @@ class GatewayIT extends LabTest {
     var vm2 = vm(2, hv2, "10.0.0.2/24,fd00::2/64", "10.0.0.254", "fd00::fe");
     var out = outside(gw1, ADDRESSES);
     northbound.awaitUp("p1", "p2");
-    // Until the sessions are up, each gateway takes itself for the active one.
-    awaitSessions(hv1, hv2, gw1, gw2);
 
     vm1.assertReaches(OUTSIDE);
     vm1.assertReaches("2001:db8::9");
     out.assertReaches(FLOATING);
     vm2.assertReaches(OUTSIDE);
     vm1.assertReaches(FLOATING);
+    awaitSessions(gw1, gw2);
     withoutController(
         () -> {
           assertTrue(vm1.pingAnswered(OUTSIDE, 20, Duration.ofMillis(20)).lossless());
@@ -172,7 +171,6 @@ class GatewayIT extends LabTest {
     gateway("second", gw2, 10);
     var vm1 = vm(1, hv1, "10.0.0.1/24", "10.0.0.254");
     northbound.awaitUp("p1");
-    awaitSessions(hv1, gw1, gw2);
     vm1.assertReaches("198.51.100.1");
     awaitGateway(gw1);
     gw1.killVswitchd();

@@ -56,13 +56,8 @@ abstract class TwoGateways extends LabTest {
     wires.vsctl("del-port", "tap-vm9");
     wires.run("ip", "link", "set", "tap-vm9", "master", "phys");
     northbound.awaitUp("p1");
-    // Until their sessions are up, the second gateway may take the first one for dead.
-    awaitSessions(hv1, gw1, gw2);
-    Northbound.await(
-        "the first gateway to announce the router",
-        Duration.ofSeconds(60),
-        () -> learnedPort().contains(" to-" + gw1.name() + " "));
     inside.assertReaches(OUTSIDE);
+    awaitSessions(hv1, gw1, gw2);
     // Without a controller, the second gateway could not learn this address.
     Northbound.await(
         "the MAC binding",

@@ -16,6 +16,7 @@ import io.heddle.topology.Topology.ChassisKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.IntUnaryOperator;
 
 /**
  * Actions that write the key of the active one of several gateways to {@link Field#CHASSIS}: the
@@ -26,7 +27,8 @@ public final class ActiveGateway {
 
   /**
    * Matches packets for which a host that is none of the gateways, or the last of them, found no
-   * port: it does not have the ports yet by which it watches gateways.
+   * port: it does not have the ports yet by which it watches gateways. The same holds for a standby
+   * that has just started ({@link StartingGateways}).
    */
   public static Match unknown(Match packets) {
     return packets.and(Field.CHASSIS, Bits.ones(WatchPort.KEY_BITS).low());
@@ -34,12 +36,12 @@ public final class ActiveGateway {
 
   /** For hosts that are none of the gateways. If no gateway answers, they use the first one. */
   public static List<Action> of(List<UUID> gateways, Reads network) {
-    return of(gateways, gateways.size(), 0, network);
+    return of(gateways, gateways.size(), 0, WatchPort::packets, network);
   }
 
   /** For one of the gateways, which is active unless an earlier one answers. */
   public static List<Action> at(int own, List<UUID> gateways, Reads network) {
-    return of(gateways, own, own, network);
+    return of(gateways, own, own, WatchPort::session, network);
   }
 
   /**
@@ -57,7 +59,7 @@ public final class ActiveGateway {
     var ports = new ArrayList<>(sessions(gateways.subList(0, own), network));
     seat.earlier()
         .forEach(chassis -> ports.add(WatchPort.linkSession(network.ask(new ChassisKey(chassis)))));
-    ports.add(WatchPort.packets(network.ask(new ChassisKey(gateways.get(own)))));
+    ports.add(WatchPort.session(network.ask(new ChassisKey(gateways.get(own)))));
     return List.of(
         new Action.FirstLive(ports, Field.CHASSIS), resubmit(Stage.RETURNED), keyOfPort());
   }
@@ -65,8 +67,10 @@ public final class ActiveGateway {
   /**
    * @param watched number of gateways that are chosen if they answer
    * @param otherwise index of the gateway that is chosen if none of these does
+   * @param port finds the port that must be up for that, by the gateway's key
    */
-  private static List<Action> of(List<UUID> gateways, int watched, int otherwise, Reads network) {
+  private static List<Action> of(
+      List<UUID> gateways, int watched, int otherwise, IntUnaryOperator port, Reads network) {
     int last = network.ask(new ChassisKey(gateways.get(otherwise)));
     if (watched == 0 || gateways.size() == 1) {
       return List.of(load(Field.CHASSIS, last));
@@ -75,7 +79,7 @@ public final class ActiveGateway {
       return TunnelSessions.first(gateways.subList(0, watched), last, network);
     }
     var ports = new ArrayList<>(sessions(gateways.subList(0, watched), network));
-    ports.add(WatchPort.packets(last));
+    ports.add(port.applyAsInt(last));
     return List.of(new Action.FirstLive(ports, Field.CHASSIS), keyOfPort());
   }
 

@@ -204,7 +204,7 @@ public final class GatewayPeers {
   }
 
   /** The gateways that share ports with a gateway. */
-  private static final Relation<UUID, UUID> PARTNERS =
+  static final Relation<UUID, UUID> PARTNERS =
       new Relation<>(
           "GATEWAY_PARTNERS",
           LogicalRouterPort.class,

@@ -5,11 +5,11 @@ import static io.heddle.flow.Action.resubmit;
 
 import com.google.common.hash.Hashing;
 import io.heddle.engine.Domain;
+import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.flow.Action;
-import io.heddle.flow.Action.FirstLive;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress.Family;
@@ -95,6 +95,14 @@ public final class PortAnnouncements implements Feature {
                       batch.gateway(),
                       new Size(batch.number(), network.related(FRAMES, batch).size()))));
 
+  /** Whether a gateway announces its ports only once a second. */
+  record Paced(UUID gateway) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      return network.related(SIZES, gateway).stream().mapToInt(Size::ports).sum() > AT_ONCE;
+    }
+  }
+
   static int batch(String port) {
     return Math.floorMod(Hashing.farmHashFingerprint64().hashUnencodedChars(port).asInt(), BATCHES);
   }
@@ -138,7 +146,7 @@ public final class PortAnnouncements implements Feature {
   private static void emitGateway(UUID gateway, Reads network, Emission.Sink out) {
     var sizes = network.related(SIZES, gateway);
     int ports = sizes.stream().mapToInt(Size::ports).sum();
-    boolean many = ports > AT_ONCE;
+    boolean many = network.ask(new Paced(gateway));
     var actions = new ArrayList<Action>();
     if (many) {
       actions.add(new Action.Police(PACE));
@@ -155,8 +163,7 @@ public final class PortAnnouncements implements Feature {
                     many ? APART : resubmit(Table.ANNOUNCE_BATCH)))
         .forEach(actions::add);
     var layer = new Layer.Host(gateway);
-    // A session that is still down belongs to a switch that has just started.
-    out.flow(layer, Flow.of(Table.ANNOUNCE, 20, FirstLive.none(Field.CHASSIS)));
+    out.flow(layer, StartingGateways.atTick(gateway, network));
     out.flow(layer, Flow.of(Table.ANNOUNCE, 10, Family.IPV4.packets(), actions));
     int announced = sizes.stream().mapToInt(size -> Math.min(size.ports(), AT_ONCE)).sum();
     if (announced < ports) {

@@ -44,7 +44,8 @@ import java.util.UUID;
  *   <li>claims its ports: it announces them from another MAC address, so that the physical network
  *       still sends packets for the routers to the other gateway, which passes packets of VMs to
  *       this one from now on ({@link ReturningGateways});
- *   <li>announces them as usual when it has heard nothing for a second.
+ *   <li>announces them as usual when it has heard nothing for a second, or for two seconds if
+ *       another gateway has so many ports that it announces them only once a second.
  * </ol>
  *
  * <p>A gateway that had only lost its link to the physical network begins with the second step.
@@ -54,6 +55,9 @@ public final class ReplacedGateways implements Feature {
   private static final int WAITING_SECONDS = 2;
 
   private static final int CLAIMING_SECONDS = 1;
+
+  /** A claim must outlast the pause between two announcements of a gateway with many ports. */
+  private static final int PACED_CLAIMING_SECONDS = 2;
 
   // Bits of Field.GATEWAY_STATE in which the table REPLACED says what this gateway does.
   private static final int SILENT = 2;
@@ -152,6 +156,10 @@ public final class ReplacedGateways implements Feature {
     var replaced =
         Claims.by(network.ask(new ChassisKey(site.chassis())))
             .and(Field.DATAPATH, network.ask(new DatapathKey(site.logicalSwitch())));
+    boolean paced =
+        network.related(GatewayPeers.PARTNERS, site.chassis()).stream()
+            .anyMatch(other -> network.ask(new PortAnnouncements.Paced(other)));
+    var claim = learn(1, paced ? PACED_CLAIMING_SECONDS : CLAIMING_SECONDS, CLAIMING);
     // Without a session, hosts do not use this gateway yet.
     out.flow(
         layer,
@@ -165,7 +173,7 @@ public final class ReplacedGateways implements Feature {
     var here = List.of(Action.move(Field.ETH_SRC, Field.ETH_DST), output(send));
     var waits = replaced.and(Field.CHASSIS, Bits.of(1L << WAITS), Bits.of(1L << WAITS));
     // Also learns what it does next, so that it never announces the port as usual in between.
-    var wait = new ArrayList<>(List.of(learn(1, CLAIMING_SECONDS, CLAIMING), Action.mayReturn()));
+    var wait = new ArrayList<>(List.of(claim, Action.mayReturn()));
     wait.addAll(here);
     out.flow(layer, Flow.of(Table.RETURN, 25, waits, wait));
     out.flow(
@@ -174,7 +182,7 @@ public final class ReplacedGateways implements Feature {
             Table.RETURN,
             20,
             replaced,
-            learn(1, CLAIMING_SECONDS, CLAIMING),
+            claim,
             Action.mayReturn(),
             new Action.Clone(here),
             load(Field.ETH_SRC, FIRST_BYTE, Byte.SIZE, CLAIMING & 0xff),

@@ -144,7 +144,7 @@ public final class ReturningGateways implements Feature {
   }
 
   /** The times above are for sessions that send at least one heartbeat a second. */
-  private static int stretched(int seconds, Reads network) {
+  static int stretched(int seconds, Reads network) {
     return seconds * GlobalOptions.timers(network).intervalSeconds();
   }
 

@@ -159,14 +159,14 @@ public final class SharedPorts implements Feature {
       Match leaving, int uplink, Seat seat, Layer layer, Reads network, Emission.Sink out) {
     // A question to the MAC address alone reaches one gateway only, whose reply is the only one.
     var reply = leaving.and(Field.OUTPORT, uplink).and(Flag.ASKED_ALL, true);
+    var actions = new ArrayList<>(seat.reached(Field.CHASSIS, network));
+    if (!seat.earlier().isEmpty() && !Remotes.among(seat.gateways(), network)) {
+      int own = network.ask(new ChassisKey(seat.gateways().get(seat.own())));
+      actions.addAll(StartingGateways.markReply(own, uplink));
+    }
     out.flow(
         layer,
-        Flow.of(
-                Table.LOCATE,
-                LocateBands.GATEWAY_REPLIES,
-                reply,
-                seat.reached(Field.CHASSIS, network))
-            .then(Stage.SPEECH));
+        Flow.of(Table.LOCATE, LocateBands.GATEWAY_REPLIES, reply, actions).then(Stage.SPEECH));
     emitSpeaker(leaving, uplink, seat, layer, network, out);
   }
 
@@ -310,10 +310,12 @@ public final class SharedPorts implements Feature {
 
   /** Sends the announcements for which this gateway speaks into the physical network. */
   private static void emitAnnounced(Site site, Reads network, Emission.Sink out) {
+    int datapath = network.ask(new DatapathKey(site.logicalSwitch()));
+    out.flow(new Layer.Host(site.chassis()), StartingGateways.dropReplies(datapath));
     var speaking =
         Claims.by(network.ask(new ChassisKey(site.chassis())))
             .and(FirstLive.none(Field.CHASSIS))
-            .and(Field.DATAPATH, network.ask(new DatapathKey(site.logicalSwitch())));
+            .and(Field.DATAPATH, datapath);
     int uplink = network.first(Uplinks.UPLINKS, site).orElseThrow().ofport();
     out.flow(
         new Layer.Host(site.chassis()),

@@ -3,6 +3,7 @@ package io.heddle.feature.gateway;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Table;
@@ -25,9 +26,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What gateways send into the physical network when their clocks tick. */
 class SharedPortsTest {
@@ -93,12 +97,15 @@ class SharedPortsTest {
 
   /** What a gateway sends when its own session sends a heartbeat. */
   private List<String> tick(String gateway) {
+    return tick(gateway, LearnedState.NOTHING);
+  }
+
+  private List<String> tick(String gateway, LearnedState learned) {
     var kind = Schema.rows().kind(Chassis.class);
     var chassis = scene.snapshot().named(kind, gateway).iterator().next();
     int key = scene.snapshot().get(Chassis.class, chassis).orElseThrow().getChassisKey();
     var heartbeat = Packet.parse("eth 02:01 > 02:02 ip 192.0.2.1 > 192.0.2.2 udp 3784 > 3784");
-    return Tracer.trace(
-            scene.fabric(), LearnedState.NOTHING, chassis, WatchPort.packets(key), heartbeat)
+    return Tracer.trace(scene.fabric(), learned, chassis, WatchPort.packets(key), heartbeat)
         .deliveries()
         .stream()
         .map(TestScene::text)
@@ -140,6 +147,66 @@ class SharedPortsTest {
         Packet.parse(
             "eth 0a:fe:80:00:40:03 > 0a:fe:88:00:60:02 ip 192.0.2.1 > 192.0.2.2 udp 3784 > 3784");
     return Tracer.trace(scene.fabric(), LearnedState.NOTHING, gw2(), 1, question).learned();
+  }
+
+  /** What a gateway learns from a tick while its own session is down. */
+  private LearnedState started(String gateway) {
+    var chassis = scene.snapshot().index(Chassis.class, "name", gateway).iterator().next();
+    var down = Map.of(Field.CHASSIS, Bits.ones(Action.FirstLive.WIDTH));
+    var heartbeat = Packet.parse("eth 02:01 > 02:02 ip 192.0.2.1 > 192.0.2.2 udp 3784 > 3784");
+    return Tracer.trace(
+            scene.fabric(), LearnedState.NOTHING, chassis, Table.ANNOUNCE, down, heartbeat)
+        .learned();
+  }
+
+  /** The number of replies to a question for the first port's address. */
+  private int replies(String gateway, LearnedState learned) {
+    var chassis = scene.snapshot().index(Chassis.class, "name", gateway).iterator().next();
+    var question =
+        Packet.parse("eth 0c:99 > broadcast arp request who-has 10.0.0.1 tell 10.0.0.99");
+    return (int)
+        Tracer.trace(scene.fabric(), learned, chassis, 1, question).deliveries().stream()
+            .map(TestScene::text)
+            .filter(text -> text.contains(" ln: ") && text.contains("arp reply"))
+            .count();
+  }
+
+  @Test
+  void aStandbyIsSilentWhileItStartsAndThenTakesOverAlone() {
+    ports(1);
+    assertEquals(1, tick("gw1", started("gw1")).size(), "the first gateway need not wait");
+    assertEquals(1, replies("gw1", started("gw1")));
+
+    // For gw2 this looks like sessions that are not up yet.
+    scene.perform("fail gw1 switch");
+    assertEquals(List.of(), tick("gw2", started("gw2")));
+    assertEquals(0, replies("gw2", started("gw2")));
+    assertEquals(0, copies(started("gw2")));
+
+    assertEquals(1, tick("gw2").size(), "after the learned flow has expired");
+    assertEquals(1, replies("gw2", LearnedState.NOTHING));
+
+    scene.perform("fail gw2 watches");
+    assertEquals(0, replies("gw2", LearnedState.NOTHING), "before its own session is up");
+  }
+
+  /** The seconds for which gw1 claims its ports after an announcement of gw2. */
+  private Set<Integer> claimTimes() {
+    return scene.network().chassis().stream()
+        .flatMap(scene.network()::plan)
+        .flatMap(unit -> unit.flows().stream())
+        .flatMap(flow -> flow.actions().stream())
+        .flatMap(action -> action instanceof Action.Learn learn ? Stream.of(learn) : Stream.empty())
+        .filter(learn -> learn.table() == Table.REPLACED && learn.priority() == 1)
+        .map(Action.Learn::ageSeconds)
+        .collect(Collectors.toSet());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 1", "1, 2"})
+  void aClaimOutlastsThePauseBetweenAnnouncements(int beyondAtOnce, int seconds) {
+    ports(PortAnnouncements.AT_ONCE + beyondAtOnce);
+    assertEquals(Set.of(seconds), claimTimes());
   }
 
   @Test

@@ -1,0 +1,84 @@
+package io.heddle.feature.gateway;
+
+import static io.heddle.flow.Action.load;
+
+import io.heddle.engine.Reads;
+import io.heddle.flow.Action;
+import io.heddle.flow.Action.FirstLive;
+import io.heddle.flow.Action.Spec;
+import io.heddle.flow.Bits;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flow;
+import io.heddle.flow.Match;
+import io.heddle.flow.Stage;
+import io.heddle.flow.Table;
+import io.heddle.model.net.WatchPort;
+import io.heddle.topology.Topology.ChassisKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * Keeps a standby gateway silent until it can know whether an earlier gateway works. Each BFD
+ * session begins as down, so a new or restarted standby would take the others for dead.
+ *
+ * <p>The gateway's session with itself begins with the others, and always comes up. Until two
+ * seconds after that, the gateway leaves its ports to their first gateway. Then it takes over if no
+ * earlier gateway answers, also without a controller.
+ */
+final class StartingGateways {
+  /** The other sessions send one heartbeat a second, and the other hosts may get flows later. */
+  private static final int SECONDS = 2;
+
+  /** Differs from {@link FirstLive#none}, and leads to {@link ActiveGateway#unknown}. */
+  private static final Bits UNKNOWN = Bits.ones(WatchPort.KEY_BITS);
+
+  /** Set in the field of chassis of a reply while the gateway's own session is down. */
+  private static final int TOO_EARLY = FirstLive.WIDTH + 1;
+
+  private StartingGateways() {}
+
+  /**
+   * The flow for the ticks of a gateway whose own session is down. It announces nothing, and lets
+   * {@link Stage#RETURNED} replace each result by which the gateway would act for an earlier one:
+   * as the speaker, as the active gateway, or as the link of another gateway.
+   */
+  static Flow atTick(UUID gateway, Reads network) {
+    var results = new ArrayList<Integer>();
+    results.add((int) Bits.ones(FirstLive.WIDTH).low());
+    results.add(WatchPort.session(network.ask(new ChassisKey(gateway))));
+    network.related(GatewayPeers.PARTNERS, gateway).stream()
+        .map(other -> WatchPort.linkPackets(network.ask(new ChassisKey(other))))
+        .sorted()
+        .forEach(results::add);
+    var specs =
+        List.<Spec>of(
+            new Spec.MatchField(Field.CHASSIS, Field.CHASSIS, FirstLive.WIDTH),
+            new Spec.LoadValue(UNKNOWN, Field.CHASSIS));
+    int seconds = ReturningGateways.stretched(SECONDS, network);
+    var actions = new ArrayList<Action>();
+    for (int result : results) {
+      actions.add(load(Field.CHASSIS, 0, FirstLive.WIDTH, result));
+      actions.add(new Action.Learn(Table.RETURNED, 0, seconds, 0, specs));
+    }
+    return Flow.of(Table.ANNOUNCE, 20, FirstLive.none(Field.CHASSIS), actions);
+  }
+
+  /**
+   * Marks a reply of the gateway with this key if its own session is down. The first tick may come
+   * a second after the flows.
+   */
+  static List<Action> markReply(int key, int outport) {
+    return List.of(
+        new FirstLive(List.of(WatchPort.session(key)), Field.GATEWAY_STATE),
+        new Action.Move(Field.GATEWAY_STATE, FirstLive.WIDTH - 1, Field.CHASSIS, TOO_EARLY, 1),
+        load(Field.OUTPORT, outport));
+  }
+
+  /** The flow that drops the marked replies in a switch. */
+  static Flow dropReplies(int datapath) {
+    var bit = Bits.of(1L << TOO_EARLY);
+    return Flow.of(
+        Table.SPEAKER, 30, Match.of(Field.DATAPATH, datapath).and(Field.CHASSIS, bit, bit));
+  }
+}
