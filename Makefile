@@ -25,7 +25,7 @@ kubernetes: setup ## a Kubernetes cluster in namespaces with Heddle as its netwo
 kubernetes-down: ## remove that cluster
 	@it/kubernetes/kubernetes --down
 
-migration: setup ## move a network from OVN to Heddle and back under traffic; ONCE=1 ends with the verdict; OVN=25.03, KERNEL=hv3, ALL=1
+migration: setup ## move a network from OVN to three members with TLS and back under traffic; ONCE=1 ends with the verdict; MEMBERS=1, OVN=25.03, KERNEL=hv3, ALL=1
 	@it/setup migration
 	@$(if $(DISTRIBUTION),,it/build)
 	@it/migration/migration $(if $(filter-out 0,$(ONCE)),--once)

@@ -6,7 +6,7 @@
 #                                                           +- sw2 192.168.2.0/24: c2
 #
 # The digit of a VM is that of its host. hv3 is the active gateway, hv2 its standby. OVN's databases run on the seat
-# "ovn", and Heddle on the seat "heddle".
+# "ovn".
 
 readonly hosts=(hv1 hv2 hv3)
 
@@ -32,7 +32,7 @@ start_central() {
   for name in nb sb; do
     [ -e "$folder/$name.db" ] || ovsdb-tool create "$folder/$name.db" "$schemas/ovn-$name.ovsschema"
     "$lab" exec ovn ovsdb-server "$folder/$name.db" "${options[@]}" --remote="punix:$folder/$name.sock" \
-      --remote="ptcp:$((port++))" --unixctl="$folder/$name.ctl" --log-file="$folder/$name.log"
+      --remote="p$scheme:$((port++))" "${server_keys[@]}" --unixctl="$folder/$name.ctl" --log-file="$folder/$name.log"
   done
   nb init
   sb init
@@ -43,13 +43,14 @@ start_central() {
 start_host() { # NUMBER
   local host=hv$1 type=netdev options=()
   [ "$host" != "$kernel" ] || { type=system && options=(--kernel); }
+  [ "$scheme" = tcp ] || options=(--ssl "$("$members" keys "$host")")
   "$lab" host "$host" "192.0.2.$1" --no-join --bridge "${options[@]}"
   "$lab" wire "$host" outside
   "$lab" exec outside ip link set "to-$host" master lan
   # The manager is that of another program on the host, as with Neutron.
   "$lab" exec "$host" ovs-vsctl set Bridge br-int fail_mode=secure -- set-manager ptcp:6640:127.0.0.1 \
     -- add-br br-ex -- set Bridge br-ex datapath_type="$type" -- add-port br-ex to-outside tag=100 \
-    -- set Open_vSwitch . external_ids:{"system-id=$host","hostname=$host","ovn-remote=tcp:$ovn:6642"} \
+    -- set Open_vSwitch . external_ids:{"system-id=$host","hostname=$host","ovn-remote=$scheme:$ovn:6642"} \
     external_ids:ovn-{encap-type=geneve,"encap-ip=192.0.2.$1",bridge-mappings=phys:br-ex,"bridge-datapath-type=$type"}
   if [ "$host" = "$kernel" ]; then
     relay "$host" db.sock 7001
