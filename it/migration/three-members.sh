@@ -11,7 +11,10 @@ declare -A processes
 create_heddle() {
   local member
   "$members" create "${commands%/bin}" "${hosts[@]}"
-  for member in m1 m2 m3; do start_member "$member"; done
+  for member in m1 m2 m3; do
+    "$lab" throttle "$member" off # gives it the weight of a machine of its own
+    start_member "$member"
+  done
   "$commands/heddlectl" certificates "$pki" --controller ovn --address "$ovn" >/dev/null
 }
 
