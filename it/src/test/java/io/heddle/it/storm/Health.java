@@ -8,9 +8,11 @@ import io.heddle.v1.api.ProblemMessage.Impact;
 import io.heddle.v1.api.Stage;
 import io.heddle.v1.api.WaitForRequest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Conditions of a cluster that has recovered. Each returns what is lacking, or nothing. */
@@ -42,12 +44,29 @@ record Health(PackagedCluster cluster, Site site) {
    */
   Optional<String> all() {
     return members()
-        .or(() -> PackagedCluster.NAMES.stream().flatMap(m -> seenBy(m).stream()).findFirst())
+        .or(
+            () ->
+                PackagedCluster.NAMES.stream()
+                    .flatMap(m -> seenBy(m, this::lacking).stream())
+                    .findFirst())
         .or(
             () ->
                 Optional.of(site.announcers())
                     .filter(count -> count != PackagedCluster.NAMES.size())
                     .map(count -> "the peer has the floating IP from " + count + " members"));
+  }
+
+  /** Some member reports that all hosts have the newest revision. Others may still be starting. */
+  Optional<String> hosts() {
+    var lacking = new ArrayList<String>();
+    for (var member : PackagedCluster.NAMES) {
+      var seen = seenBy(member, this::outOfSync);
+      if (seen.isEmpty()) {
+        return seen;
+      }
+      lacking.add(seen.get());
+    }
+    return Optional.of(String.join("; ", lacking));
   }
 
   private Optional<String> unready(String member) {
@@ -61,15 +80,15 @@ record Health(PackagedCluster cluster, Site site) {
     }
   }
 
-  private Optional<String> seenBy(String member) {
+  private Optional<String> seenBy(String member, Function<String, Optional<String>> check) {
     try {
-      return lacking(member).map(what -> member + " reports: " + what);
+      return check.apply(member).map(what -> member + " reports: " + what);
     } catch (StatusRuntimeException e) {
       return Optional.of(member + " fails: " + e.getMessage());
     }
   }
 
-  private Optional<String> lacking(String member) {
+  private Optional<String> outOfSync(String member) {
     var routes =
         cluster.ask(
             member, api -> api.list(ListRequest.newBuilder().setKind("LearnedRoute").build()));
@@ -89,9 +108,14 @@ record Health(PackagedCluster cluster, Site site) {
     if (!inSync.equals(Site.HOSTS)) {
       return Optional.of("the hosts in sync are " + inSync);
     }
-    if (routes.getRowsCount() == 0) {
-      return Optional.of("no learned route");
-    }
+    return routes.getRowsCount() == 0 ? Optional.of("no learned route") : Optional.empty();
+  }
+
+  private Optional<String> lacking(String member) {
+    return outOfSync(member).or(() -> problem(member));
+  }
+
+  private Optional<String> problem(String member) {
     return cluster
         .ask(member, api -> api.listProblems(ListProblemsRequest.getDefaultInstance()))
         .getProblemsList()

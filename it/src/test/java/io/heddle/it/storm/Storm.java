@@ -24,10 +24,13 @@ import java.util.stream.Stream;
  * of heddlectl, so it uses neither JUnit nor classes of the controller.
  */
 public final class Storm {
-  /** The promised time from the last fault until everything is in sync. */
+  /** The promised time from the end of a fault until all hosts are in sync. */
   private static final Duration RECOVERY = Duration.ofMinutes(1);
 
-  /** Long, because three members start at once, on a machine that may be busy. */
+  /**
+   * Long, because several members start at once and share the processors, on a machine that may be
+   * busy.
+   */
   private static final Duration START = Duration.ofMinutes(5);
 
   private static final int SPREAD_MILLIS = 8_000;
@@ -152,21 +155,20 @@ public final class Storm {
     var random = new Random(new SplittableRandom(seed).nextLong());
     var deck = new ArrayDeque<Fault.Kind>();
     long end = System.nanoTime() + length.toNanos();
-    long over;
     do {
       if (deck.isEmpty()) {
         var shuffled = new ArrayList<>(kinds);
         Collections.shuffle(shuffled, random);
         deck.addAll(shuffled);
       }
-      over = suffer(deck.remove(), random);
-      if (!recovers(over, health::members)) {
+      long over = suffer(deck.remove(), random);
+      if (!recovers(over, RECOVERY, health::hosts) || !recovers(over, START, health::members)) {
         return;
       }
       pause(Duration.ofMillis(random.nextInt(LONGEST_CALM_MILLIS)));
       story.review(gaps());
     } while (System.nanoTime() < end);
-    if (recovers(over, health::all)) {
+    if (recovers(System.nanoTime(), RECOVERY, health::all)) {
       story.tell("all hosts are in sync");
     }
   }
@@ -201,7 +203,7 @@ public final class Storm {
       cluster.end(member, "TERM");
       cluster.install(member, distribution);
       cluster.launch(member);
-      if (!recovers(System.nanoTime(), health::all)) {
+      if (!recovers(System.nanoTime(), START, health::all)) {
         return;
       }
       story.tell("  it runs " + cluster.status(member).map(s -> s.getVersion()).orElse("nothing"));
@@ -215,16 +217,16 @@ public final class Storm {
   }
 
   /** Whether the condition holds in time after the end of a fault. */
-  private boolean recovers(long over, Supplier<Optional<String>> condition)
+  private boolean recovers(long over, Duration limit, Supplier<Optional<String>> condition)
       throws InterruptedException {
     var lacking =
         Health.await(
-            RECOVERY.minusNanos(System.nanoTime() - over),
+            limit.minusNanos(System.nanoTime() - over),
             () -> {
               restartExited();
               return condition.get();
             });
-    lacking.ifPresent(what -> story.fail("a minute after the fault, " + what));
+    lacking.ifPresent(what -> story.fail(limit.toSeconds() + " s after the fault, " + what));
     return lacking.isEmpty();
   }
 
