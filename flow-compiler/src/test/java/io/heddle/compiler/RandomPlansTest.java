@@ -215,7 +215,7 @@ class RandomPlansTest {
   }
 
   private Set<String> problems() {
-    return problems.list().stream()
+    return problems.byRow().stream()
         .map(p -> p.kind() + " " + p.name() + ": " + p.message())
         .collect(Collectors.toSet());
   }
