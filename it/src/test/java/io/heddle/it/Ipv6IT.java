@@ -111,6 +111,7 @@ class Ipv6IT extends LabTest {
 
   @Test
   void routersAreHeardUnasked() throws InterruptedException {
+    var earlier = solicited();
     northbound.commit(NETWORKS.formatted(UNASKED));
     var vm1 = vm(1, hv1);
     var vm3 = vmWithoutAddress(3, hv2);
@@ -119,7 +120,15 @@ class Ipv6IT extends LabTest {
     useIpv6(vm3);
     awaitAddress(vm3);
     vm1.assertReaches(OWN);
-    assertEquals(List.of(), hv2.flows("br-int").stream().filter(Ipv6IT::punted).toList());
+    assertEquals(List.of(), solicited().stream().filter(flow -> !earlier.contains(flow)).toList());
+  }
+
+  /** With their counters. Flows that all switches share keep those of earlier tests. */
+  private List<String> solicited() {
+    return hv2.flows("br-int").stream()
+        .filter(Ipv6IT::punted)
+        .map(flow -> flow.replaceAll("(duration|idle_age|hard_age)=[^,]*,", ""))
+        .toList();
   }
 
   /** Whether this flow has sent a router solicitation to the controller. */
