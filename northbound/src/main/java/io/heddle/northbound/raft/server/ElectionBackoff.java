@@ -11,8 +11,8 @@ final class ElectionBackoff {
   /** Limit on the doublings of the timeout. */
   static final int DOUBLINGS = 3;
 
-  /** Terms that begin without a longer timeout: the loss of a leader, and one split vote. */
-  private static final int FREE = 2;
+  /** Terms that begin without a longer timeout: the loss of a leader, and two split votes. */
+  private static final int FREE = 3;
 
   /** A term that lasts this many usual timeouts, or twice the present one, ends the series. */
   private static final int STABLE = 10;

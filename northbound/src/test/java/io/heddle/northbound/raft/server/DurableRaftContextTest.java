@@ -356,8 +356,7 @@ class DurableRaftContextTest {
           return raft.getRaftRole().onVote(vote);
         });
     assertEquals("CANDIDATE PT1H", waits.poll(120, TimeUnit.SECONDS));
-    // The third term in a row doubles the timeout.
-    assertEquals("FOLLOWER PT2H", waits.poll(120, TimeUnit.SECONDS), "another may be elected");
+    assertEquals("FOLLOWER PT1H", waits.poll(120, TimeUnit.SECONDS), "another may be elected");
   }
 
   /** It polls the others before it becomes a candidate, so it deposes no leader when it is back. */

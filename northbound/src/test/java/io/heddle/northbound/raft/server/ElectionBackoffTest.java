@@ -26,7 +26,7 @@ class ElectionBackoffTest {
     for (int i = 0; i < 7; i++) {
       seconds.add(failedElection());
     }
-    assertEquals(List.of(1L, 1L, 2L, 4L, 8L, 8L, 8L), seconds);
+    assertEquals(List.of(1L, 1L, 1L, 2L, 4L, 8L, 8L), seconds);
     now += USUAL.toNanos();
     assertEquals(USUAL, backoff.timeout(USUAL, now));
     assertEquals(1, failedElection());
