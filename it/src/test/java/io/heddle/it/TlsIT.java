@@ -9,6 +9,7 @@ import io.grpc.StatusRuntimeException;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import io.heddle.it.lab.Vm;
+import io.heddle.it.oracle.Repeats;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsFiles;
 import io.heddle.tls.TlsPeer;
@@ -134,6 +135,7 @@ class TlsIT {
                 "--certificate=" + files.certificate().file(),
                 "--ca-cert=" + files.authorities().file()));
     line.addAll(List.of(command));
+    var failures = new ArrayList<Exception>();
     eventually(
         "ovn-nbctl " + List.of(command),
         () -> {
@@ -141,9 +143,13 @@ class TlsIT {
             run(line);
             return true;
           } catch (Exception e) {
+            failures.add(e);
             return false;
           }
         });
+    if (!failures.isEmpty()) {
+      Repeats.report("TlsIT, ovn-nbctl " + command[0], failures.get(0).toString());
+    }
   }
 
   @Test
