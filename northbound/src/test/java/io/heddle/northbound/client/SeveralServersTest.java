@@ -28,6 +28,8 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -140,6 +142,22 @@ class SeveralServersTest {
         var client = new HeddleClient(hanging.address() + ",127.0.0.1:" + served.server.port())) {
       hanging.fallSilent();
       assertEquals(0, client.status().getRevision());
+    }
+  }
+
+  /** The first server answers only when the client has turned to the second one. */
+  @Test
+  void slowServerIsUsedIfNoOtherAnswers() throws Exception {
+    var open = new CountDownLatch(1);
+    try (var served = new TestServer();
+        var slow = new SilentProxy(served.server.port(), open);
+        var silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+        var client = new HeddleClient(slow.address() + ",127.0.0.1:" + silent.getLocalPort())) {
+      var status = CompletableFuture.supplyAsync(client::status, job -> new Thread(job).start());
+      try (var second = silent.accept()) {
+        open.countDown();
+        assertEquals(0, status.get().getRevision());
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.heddle.northbound.client;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -7,15 +8,23 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 
 /** A proxy in front of a server that can fall silent, as a member on a hanging machine does. */
 final class SilentProxy implements AutoCloseable {
   private final ServerSocket listener;
   private final int server;
   private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+  private final CountDownLatch open;
   private volatile boolean silent;
 
   SilentProxy(int server) throws IOException {
+    this(server, new CountDownLatch(0));
+  }
+
+  /** Holds all bytes back until the latch opens. */
+  SilentProxy(int server, CountDownLatch open) throws IOException {
+    this.open = open;
     this.server = server;
     this.listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     start(this::accept);
@@ -42,6 +51,7 @@ final class SilentProxy implements AutoCloseable {
   private void accept() throws IOException {
     while (true) {
       var client = listener.accept();
+      Uninterruptibles.awaitUninterruptibly(open);
       var there = new Socket(InetAddress.getLoopbackAddress(), server);
       sockets.addAll(List.of(client, there));
       start(() -> pass(client, there));

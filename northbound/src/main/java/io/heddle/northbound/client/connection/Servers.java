@@ -46,13 +46,15 @@ final class Servers implements AutoCloseable {
   }
 
   /**
-   * Calls one server after the other until one answers.
+   * Calls one server after the other until one answers. A silent server that has completed its
+   * connection by the end was only slow, or this program was, and gets a second chance.
    *
    * @throws StatusRuntimeException the error that a server returned, or the most informative
    *     failure if none answered
    */
   <T> T ask(Function<ManagedChannel, T> call) {
     var failures = new ArrayList<StatusRuntimeException>();
+    var silent = new ArrayList<Integer>();
     while (true) {
       try {
         if (System.nanoTime() - trustedUntil >= 0) {
@@ -67,9 +69,16 @@ final class Servers implements AutoCloseable {
           throw e;
         }
         failures.add(e);
+        if (failures.size() <= size() && e instanceof UnusableServer fault && fault.isSilence()) {
+          silent.add(current);
+        }
         next();
-        if (failures.size() == channels.size()) {
-          throw best(failures);
+        if (failures.size() >= size()) {
+          silent.removeIf(one -> channels.get(one).getState(false) != ConnectivityState.READY);
+          if (silent.isEmpty()) {
+            throw best(failures);
+          }
+          current = silent.remove(0);
         }
       }
     }
