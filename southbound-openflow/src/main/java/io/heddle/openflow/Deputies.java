@@ -35,7 +35,7 @@ final class Deputies {
     this.receiver = receiver;
   }
 
-  /** To be called several times a second. */
+  /** To be called several times a second, and when members or their version change. */
   void update() {
     var network = directory.network();
     exist =

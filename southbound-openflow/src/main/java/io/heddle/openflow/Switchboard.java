@@ -181,6 +181,7 @@ final class Switchboard {
   private void divided() {
     var now = directory.ownership();
     appliedEpoch = now.epoch();
+    packets.deputies().update();
     own.divided(directory.network(), now, assigned.keySet(), System.nanoTime());
     assigned.forEach(
         (chassis, connection) -> {
