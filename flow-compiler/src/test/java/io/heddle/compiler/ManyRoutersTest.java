@@ -1,5 +1,6 @@
 package io.heddle.compiler;
 
+import static java.util.stream.Collectors.toMap;
 import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,13 +19,16 @@ import io.heddle.trace.LearnedState;
 import io.heddle.trace.TracedNetwork;
 import io.heddle.trace.Tracer;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** More routers on one provider network than one pass of Open vSwitch has room for. */
@@ -109,29 +113,74 @@ public class ManyRoutersTest {
     }
     commit(rows);
     var fabric = fabric(Failures.NONE);
-    var vlan = world.snapshot().get(LogicalSwitch.class, world.uuid(LogicalSwitch.class, "s"));
-    var registers = Map.of(Field.DATAPATH, Bits.of(vlan.orElseThrow().getTunnelKey()));
     var sources = new HashSet<String>();
     for (int r = 0; r < routers(); r += r < 100 ? 1 : 49) {
-      var mac = "0e:00:00:00:%02x:%02x".formatted(r >> 8, r & 255);
-      var routed =
-          Packet.parse("eth " + mac + " > 0a:00:00:00:00:00 ip 10.1.0.1 > 10.9.99.1 udp 1 > 2");
-      var sent =
-          Tracer.trace(
-                  fabric,
-                  LearnedState.NOTHING,
-                  host("hv1"),
-                  Table.first(Stage.LOOKUP),
-                  registers,
-                  routed)
-              .deliveries()
-              .get(0)
-              .packet();
+      var routed = routedBy(r);
+      var sent = sent(fabric, routed);
       assertTrue(sources.add(source(sent)) && !sent.equals(routed), sent::toString);
-      var received = Tracer.trace(fabric, LearnedState.NOTHING, host("hv0"), 1, sent).deliveries();
-      assertEquals(List.of(routed), received.stream().map(frame -> frame.packet()).toList());
+      assertEquals(List.of(routed), received(fabric, sent));
     }
     var senders = flows("hv1").stream().filter(flow -> flow.table() == Table.PHYSICAL_IN);
     assertTrue(senders.count() < 30, "a host's addresses cost other hosts two flows");
+  }
+
+  /** Deleting a router renumbers the newer ones, and hosts do not change at the same moment. */
+  @Test
+  public void hostsThatDisagreeAboutTheNumbersOfRoutersLoseNoPacket() {
+    var rows = LargeNetworks.provider(3);
+    rows.add(TestNetwork.port("vm0", "s", "0a:00:00:00:00:00"));
+    rows.add(TestNetwork.bind("vm0", "hv0", 2));
+    rows.add(TestNetwork.port("vm1", "s", "0a:00:00:00:00:01"));
+    rows.add(TestNetwork.bind("vm1", "hv1", 2));
+    commit(rows);
+    var before = frozen();
+    commit(
+        List.of(
+            Edit.delete(LogicalSwitchPort.class, "s-x0"), Edit.delete(LogicalRouter.class, "x0")));
+    var after = frozen();
+    for (int r = 1; r < 3; r++) {
+      var routed = routedBy(r);
+      for (var hosts : List.of(List.of(before, after), List.of(after, before))) {
+        var received = received(hosts.get(1), sent(hosts.get(0), routed));
+        assertEquals(
+            List.of(withoutSource(routed)),
+            received.stream().map(ManyRoutersTest::withoutSource).toList());
+      }
+    }
+  }
+
+  /** The present plans of both hosts, which later commits do not change. */
+  private TracedNetwork frozen() {
+    var plans =
+        Stream.of(host("hv0"), host("hv1"))
+            .collect(toMap(at -> at, at -> world.network().plan(at).toList()));
+    return TracedNetwork.of(world.snapshot(), plans::get, Failures.NONE);
+  }
+
+  private static String withoutSource(Packet frame) {
+    return frame.hex().substring(0, 12) + frame.hex().substring(24);
+  }
+
+  private static Packet routedBy(int router) {
+    var mac = "0e:00:00:00:%02x:%02x".formatted(router >> 8, router & 255);
+    return Packet.parse("eth " + mac + " > 0a:00:00:00:00:00 ip 10.1.0.1 > 10.9.99.1 udp 1 > 2");
+  }
+
+  /** A routed packet as hv1 sends it into the VLAN. */
+  private Packet sent(TracedNetwork fabric, Packet routed) {
+    var vlan = world.snapshot().get(LogicalSwitch.class, world.uuid(LogicalSwitch.class, "s"));
+    var registers = Map.of(Field.DATAPATH, Bits.of(vlan.orElseThrow().getTunnelKey()));
+    var lookup = Table.first(Stage.LOOKUP);
+    return Tracer.trace(fabric, LearnedState.NOTHING, host("hv1"), lookup, registers, routed)
+        .deliveries()
+        .get(0)
+        .packet();
+  }
+
+  /** What hv0 delivers of a frame from the VLAN. */
+  private List<Packet> received(TracedNetwork fabric, Packet frame) {
+    return Tracer.trace(fabric, LearnedState.NOTHING, host("hv0"), 1, frame).deliveries().stream()
+        .map(delivery -> delivery.packet())
+        .toList();
   }
 }
