@@ -59,6 +59,7 @@ final class HostSession implements OvsdbConnection.Listener {
   private final ControllerTarget target;
   private final Handover handover;
   private final FirstFlows firstFlows;
+  private final ManagerRemovals managerRemovals;
   private final HostComparison comparison = new HostComparison(HostState.empty());
 
   /** The chassis under which the session is in {@link SessionContext#byChassis}. */
@@ -97,6 +98,7 @@ final class HostSession implements OvsdbConnection.Listener {
     this.target = new ControllerTarget(context.settings(), connection.local());
     this.handover = new Handover(context, connection, configurator, facts, this::check);
     this.firstFlows = new FirstFlows(context, () -> context.sessions().contains(this), this::check);
+    this.managerRemovals = new ManagerRemovals(context, executor, this::check);
     this.shown = describe("", OvsdbHost.State.JOINING, 0);
   }
 
@@ -145,6 +147,7 @@ final class HostSession implements OvsdbConnection.Listener {
   public void changed(TableChanges changes) {
     comparison.hostChanged(changes);
     tablesReceived = true;
+    managerRemovals.changed(comparison.host());
     firstTables.ifPresent(FirstTables::end);
     facts.retryRefused();
     configurator.changed(comparison.host());
@@ -271,12 +274,16 @@ final class HostSession implements OvsdbConnection.Listener {
    */
   private void standBy(String name, MemberTargets members, Optional<String> owner) {
     comparison.forget();
-    if (dialled.isEmpty()) {
+    if (editsManagers()) {
       owner.ifPresent(o -> configurator.apply(Managers.owner(comparison.host(), members, o)));
     }
     changedAfter = Long.MAX_VALUE;
     show(describe(name, OvsdbHost.State.STANDBY, 0));
     publish(new HostProblems());
+  }
+
+  private boolean editsManagers() {
+    return dialled.isEmpty() && !managerRemovals.areRecent();
   }
 
   private void own(
@@ -300,7 +307,7 @@ final class HostSession implements OvsdbConnection.Listener {
     boolean agrees = false;
     if (chassis.isPresent() && known) {
       var edits =
-          dialled.isEmpty() ? Managers.all(comparison.host(), members, self) : List.<HostEdit>of();
+          editsManagers() ? Managers.all(comparison.host(), members, self) : List.<HostEdit>of();
       var configuration = configure(chassis.get(), request, snapshot, members, edits, problems);
       tunnels = configuration.tunnels();
       agrees = configuration.isComplete() && configurator.isApplied();

@@ -108,6 +108,20 @@ class HostTakeoverTest {
     members.values().forEach(m -> assertEquals(List.of(), m.problems.list()));
   }
 
+  /** Otherwise a member that is quick enough undoes {@code ovs-vsctl del-manager}. */
+  @Test
+  void aRemovedManagerReturnsOnlyIfTheConnectionOutlastsAPause() {
+    divide("m1");
+    hv1.join(members.get("m1").port(), "geneve", "192.0.2.1");
+    eventually("the others are added", () -> managers().size() == 3);
+    var target = "target=\"tcp:127.0.0.1:" + members.get("m3").port() + "\"";
+    var row = hv1.vsctl("--bare", "--columns=_uuid", "find", "Manager", target).strip();
+    long before = System.nanoTime();
+    hv1.vsctl("--no-wait", "remove", "Open_vSwitch", ".", "manager_options", row);
+    eventually("it returns", () -> managers().size() == 3);
+    assertTrue(System.nanoTime() - before >= ManagerRemovals.PAUSE.toNanos());
+  }
+
   @Test
   void removesOnlyManagersOfFormerMembers() {
     divide("m1");
