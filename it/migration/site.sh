@@ -60,6 +60,9 @@ start_host() { # NUMBER
       ovs-appctl vlog/set bridge:warn'
   else
     "$lab" steady "$host"
+    # A packet is lost if it passes one controller's cached flow before connection tracking, and finds none after it. Each
+    # revalidation deletes those of ICMPv6, so this is not rare. Without the cache, a packet sees one controller's tables.
+    "$lab" exec "$host" ovs-vsctl set Open_vSwitch . other_config:flow-limit=0
   fi
   on "$host" 'systemctl start ovn-controller'
 }
