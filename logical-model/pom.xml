@@ -94,6 +94,7 @@
             <Import-Package>${bundle.imports}</Import-Package>
             <!-- Services that the component class registers in code. -->
             <Provide-Capability>
+              osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.wiring.Boards",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.problem.Problems",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.Progress",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.Readiness",

@@ -1,8 +1,6 @@
 package io.heddle.compiler;
 
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Forecast;
-import io.heddle.model.PlanHashes;
 import io.heddle.model.Progress;
 import io.heddle.model.Store;
 import io.heddle.model.apply.StateMachine;
@@ -21,7 +19,10 @@ import io.heddle.plan.Plans.PlanChange;
 import io.heddle.plan.Unit;
 import io.heddle.plan.UnitKey;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Transaction;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -32,9 +33,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,8 +49,8 @@ public final class CompileLoop implements Plans, AutoCloseable {
   private final Progress progress;
   private final Problems problems;
   private final Announcements announcements;
-  private final ScheduledThreadPoolExecutor thread =
-      new ScheduledThreadPoolExecutor(1, BackgroundTasks.daemon("heddle-compiler"));
+  private final Scheduler scheduler;
+  private final Loop thread;
   private final Map<UUID, Set<Follower>> followers = new HashMap<>();
   private final Store.Subscription subscription;
   private final Object arrivals = new Object();
@@ -84,27 +82,31 @@ public final class CompileLoop implements Plans, AutoCloseable {
       Progress progress,
       Problems problems,
       Announcements announcements) {
+    this(store, features, progress, problems, announcements, Scheduler.system());
+  }
+
+  public CompileLoop(
+      Store store,
+      List<Feature> features,
+      Progress progress,
+      Problems problems,
+      Announcements announcements,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
+    this.thread = scheduler.loop("heddle-compiler");
     this.announcements = announcements;
     this.features = List.copyOf(features);
     this.progress = progress;
     this.problems = problems;
     this.network = new Network(this.features);
-    thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+
     synchronized (arrivals) {
       this.subscription = store.subscribe(this::arrived);
       this.newest = subscription.from();
       this.pending.addAll(Network.all(newest));
     }
     thread.execute(this::compile);
-    progress.planned(this::hashes);
-  }
-
-  private CompletableFuture<PlanHashes> hashes() {
-    try {
-      return read(Network::hashes);
-    } catch (RejectedExecutionException closed) {
-      return CompletableFuture.failedFuture(closed);
-    }
+    progress.planned(() -> read(Network::hashes));
   }
 
   private void arrived(Snapshot after, List<Change> changes) {
@@ -116,20 +118,20 @@ public final class CompileLoop implements Plans, AutoCloseable {
         return;
       }
     }
-    unlessClosed(this::compileSoon);
+    thread.execute(this::compileSoon);
   }
 
   private void compileSoon() {
-    long pause = pace.pause(System.nanoTime());
+    long pause = pace.pause(scheduler.nanos());
     if (pause > 0) {
-      BackgroundTasks.schedule(thread, this::compile, pause, TimeUnit.NANOSECONDS);
+      thread.after(Duration.ofNanos(pause), this::compile);
     } else {
       compile();
     }
   }
 
   private void compile() {
-    long begun = System.nanoTime();
+    long begun = scheduler.nanos();
     Snapshot snapshot;
     List<Change> changes;
     synchronized (arrivals) {
@@ -152,13 +154,13 @@ public final class CompileLoop implements Plans, AutoCloseable {
     if (step.problems()) {
       problems.replaceCommon("compiler", network.problems());
     }
-    progress.ran(System.nanoTime() - begun);
+    progress.ran(scheduler.nanos() - begun);
     var concerned = concerned(step, snapshot.revision());
     concerned.keySet().forEach(chassis -> progress.planChanged(chassis, snapshot.revision()));
     progress.compiled(snapshot.revision());
     concerned.forEach((chassis, change) -> followers.get(chassis).forEach(f -> notify(f, change)));
     announce(step, snapshot.revision());
-    pace.ran(begun, System.nanoTime(), changes.size());
+    pace.ran(begun, scheduler.nanos(), changes.size());
   }
 
   private void announce(Network.Step step, long revision) {
@@ -287,16 +289,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
             begin(chassis, follower);
           }
         });
-    return () -> unlessClosed(() -> unfollow(chassis, follower));
-  }
-
-  /** Ignores work that arrives after the loop was closed. */
-  private void unlessClosed(Runnable work) {
-    try {
-      thread.execute(work);
-    } catch (RejectedExecutionException closed) {
-      LOG.debug("the compiler is closed", closed);
-    }
+    return () -> thread.execute(() -> unfollow(chassis, follower));
   }
 
   private void unfollow(UUID chassis, Follower follower) {
@@ -310,7 +303,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
 
   /** Runs a function on the compiler's thread, where the network does not change meanwhile. */
   public <T> CompletableFuture<T> read(Function<Network, T> reading) {
-    return CompletableFuture.supplyAsync(() -> readNow(reading), thread);
+    return thread.supply(() -> readNow(reading));
   }
 
   private <T> T readNow(Function<Network, T> reading) {
@@ -326,7 +319,9 @@ public final class CompileLoop implements Plans, AutoCloseable {
 
   /** Tells what a transaction would do, once the revision is compiled. Commits wait meanwhile. */
   CompletableFuture<Forecast> forecast(Transaction transaction, long revision) {
-    return progress.whenCompiled(revision).thenApplyAsync(done -> forecast(transaction), thread);
+    return progress
+        .whenCompiled(revision)
+        .thenCompose(done -> thread.supply(() -> forecast(transaction)));
   }
 
   private Forecast forecast(Transaction transaction) {
@@ -340,6 +335,10 @@ public final class CompileLoop implements Plans, AutoCloseable {
     }
   }
 
+  Scheduler scheduler() {
+    return scheduler;
+  }
+
   /** See {@link Network#accepts}. */
   boolean accepts(UUID chassis, PuntedPacket packet) {
     return network.accepts(chassis, packet);
@@ -348,6 +347,6 @@ public final class CompileLoop implements Plans, AutoCloseable {
   @Override
   public void close() {
     subscription.close();
-    thread.shutdown();
+    thread.finish();
   }
 }

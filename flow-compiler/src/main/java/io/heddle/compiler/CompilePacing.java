@@ -1,5 +1,6 @@
 package io.heddle.compiler;
 
+import io.heddle.runtime.Scheduler;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -34,7 +35,7 @@ final class CompilePacing {
   /**
    * Returns how long to wait before the next run.
    *
-   * @param now time by {@link System#nanoTime}
+   * @param now time by {@link Scheduler#nanos}
    * @return nanoseconds; 0 to run at once
    */
   long pause(long now) {

@@ -13,6 +13,7 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.punt.TunnelTrials;
 import io.heddle.punt.TunnelTrials.Trial;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Operation;
 import io.heddle.v1.SharedTunnel;
@@ -20,12 +21,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +57,7 @@ public final class EncapsulationChange implements AutoCloseable {
   private final Function<Snapshot, Ownership> ownership;
   private final Function<Trial, CompletableFuture<Void>> start;
   private final Duration grace;
+  private final Scheduler scheduler;
   private final PeriodicWriter writer;
 
   /** When all switches were first seen to have the flows for a use. Used only by the writer. */
@@ -79,7 +81,16 @@ public final class EncapsulationChange implements AutoCloseable {
       Progress progress,
       Function<Snapshot, Ownership> ownership,
       Function<Trial, CompletableFuture<Void>> start) {
-    this(store, progress, ownership, start, TURN, GRACE);
+    this(store, progress, ownership, start, Scheduler.system());
+  }
+
+  public EncapsulationChange(
+      Store store,
+      Progress progress,
+      Function<Snapshot, Ownership> ownership,
+      Function<Trial, CompletableFuture<Void>> start,
+      Scheduler scheduler) {
+    this(store, progress, ownership, start, TURN, GRACE, scheduler);
   }
 
   EncapsulationChange(
@@ -89,6 +100,18 @@ public final class EncapsulationChange implements AutoCloseable {
       Function<Trial, CompletableFuture<Void>> start,
       Duration turn,
       Duration grace) {
+    this(store, progress, ownership, start, turn, grace, Scheduler.system());
+  }
+
+  private EncapsulationChange(
+      Store store,
+      Progress progress,
+      Function<Snapshot, Ownership> ownership,
+      Function<Trial, CompletableFuture<Void>> start,
+      Duration turn,
+      Duration grace,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.start = start;
     this.store = store;
     this.progress = progress;
@@ -96,16 +119,32 @@ public final class EncapsulationChange implements AutoCloseable {
     this.grace = grace;
     this.writer =
         new PeriodicWriter(
-            "heddle-encapsulation",
+            scheduler.loop("heddle-encapsulation"),
             turn,
             () -> write(store.snapshot()),
             fault -> LOG.warn("Cannot write the use of tunnels yet", fault));
   }
 
-  private void write(Snapshot snapshot) throws InterruptedException, ExecutionException {
+  private CompletableFuture<?> write(Snapshot snapshot) {
+    var edits = edits(snapshot);
+    if (edits.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return store
+        .commit(Edit.observation(edits))
+        .thenAccept(
+            outcome -> {
+              if (outcome instanceof Outcome.Refused refused) {
+                // A host may have removed its port at the same time.
+                LOG.debug("{}: {}", edits, refused);
+              }
+            });
+  }
+
+  private List<Operation> edits(Snapshot snapshot) {
     var rows = snapshot.rows(SharedTunnel.class).values();
     if ((rows.isEmpty() && trials.isEmpty()) || snapshot.revision() == idle) {
-      return;
+      return List.of();
     }
     waits = false;
     needed.clear();
@@ -137,11 +176,7 @@ public final class EncapsulationChange implements AutoCloseable {
         .forEach(trial -> trial.getValue().cancel(false));
     trials.keySet().retainAll(needed);
     idle = waits || !edits.isEmpty() ? 0 : snapshot.revision();
-    if (!edits.isEmpty()
-        && store.commit(Edit.observation(edits)).get() instanceof Outcome.Refused refused) {
-      // A host may have removed its port at the same time.
-      LOG.debug("{}: {}", edits, refused);
-    }
+    return edits;
   }
 
   private Optional<TunnelUse> next(Row row, Row host, TunnelPlan plan, Set<Begun> waiting) {
@@ -187,7 +222,7 @@ public final class EncapsulationChange implements AutoCloseable {
     var reached = progress.whenInstalled(row.version());
     boolean confirmed = reached.isDone();
     reached.cancel(false);
-    long now = System.nanoTime();
+    long now = scheduler.nanos();
     var begun = new Begun(row.uuid(), row.version());
     if (confirmed) {
       waiting.add(begun);

@@ -12,6 +12,8 @@ import io.heddle.model.gateway.ServedMachines;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Division;
 import io.heddle.v1.HaChassis;
@@ -29,9 +31,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -47,10 +46,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class PortStatus implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PortStatus.class);
-  private static final long RETRY_SECONDS = 1;
+  private static final Duration RETRY = Duration.ofSeconds(1);
 
   /** How long commits are collected before their ports are checked. */
-  private static final long TOGETHER_MILLIS = 5;
+  private static final Duration TOGETHER = Duration.ofMillis(5);
 
   /** How long a port waits for other chassis. Slower ones delay no port until they catch up. */
   static final Duration OTHERS = Duration.ofSeconds(5);
@@ -75,8 +74,8 @@ public final class PortStatus implements AutoCloseable {
   private final Progress progress;
   private final Function<UUID, CompletableFuture<Void>> probed;
   private final Function<Snapshot, Ownership> ownership;
-  private final ScheduledThreadPoolExecutor thread =
-      new ScheduledThreadPoolExecutor(1, BackgroundTasks.daemon("heddle-port-status"));
+  private final Scheduler scheduler;
+  private final Loop thread;
   private final Store.Subscription subscription;
   private final long startedAt;
 
@@ -119,23 +118,26 @@ public final class PortStatus implements AutoCloseable {
       Progress progress,
       Function<Snapshot, Ownership> ownership,
       Function<UUID, CompletableFuture<Void>> probed) {
+    this(store, progress, ownership, probed, Scheduler.system());
+  }
+
+  public PortStatus(
+      Store store,
+      Progress progress,
+      Function<Snapshot, Ownership> ownership,
+      Function<UUID, CompletableFuture<Void>> probed,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
+    this.thread = scheduler.loop("heddle-port-status");
     this.probed = probed;
     this.store = store.valid();
     this.progress = progress;
     this.ownership = ownership;
-    thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+
     this.subscription = this.store.subscribe(this::arrived);
     this.startedAt = subscription.from().revision();
-    inThread(() -> check(subscription.from().rows(LogicalSwitchPort.class).keySet()));
-    progress.onInstalled((chassis, revision) -> inThread(() -> confirmed(chassis)));
-  }
-
-  private void inThread(Runnable work) {
-    try {
-      thread.execute(work);
-    } catch (RejectedExecutionException closed) {
-      LOG.debug("closed", closed);
-    }
+    thread.execute(() -> check(subscription.from().rows(LogicalSwitchPort.class).keySet()));
+    progress.onInstalled((chassis, revision) -> thread.execute(() -> confirmed(chassis)));
   }
 
   private void arrived(Snapshot after, List<Change> changes) {
@@ -147,11 +149,7 @@ public final class PortStatus implements AutoCloseable {
         return;
       }
     }
-    try {
-      BackgroundTasks.schedule(thread, this::handleChanges, TOGETHER_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException closed) {
-      LOG.debug("closed", closed);
-    }
+    thread.after(TOGETHER, this::handleChanges);
   }
 
   /**
@@ -264,9 +262,9 @@ public final class PortStatus implements AutoCloseable {
       writing = true;
       BackgroundTasks.whenComplete(
           store.commit(Edit.observation(edits)),
-          (outcome, fault) -> inThread(() -> written(checked, fault)));
+          (outcome, fault) -> thread.execute(() -> written(checked, fault)));
     } else if (!unchecked.isEmpty()) {
-      inThread(this::write);
+      thread.execute(this::write);
     }
   }
 
@@ -278,14 +276,12 @@ public final class PortStatus implements AutoCloseable {
     }
     LOG.warn("could not write the status of ports, trying again: {}", fault.toString());
     unchecked.addAll(ports);
-    CompletableFuture.delayedExecutor(RETRY_SECONDS, TimeUnit.SECONDS)
-        .execute(
-            () ->
-                inThread(
-                    () -> {
-                      writing = false;
-                      write();
-                    }));
+    thread.after(
+        RETRY,
+        () -> {
+          writing = false;
+          write();
+        });
   }
 
   /** Returns whether the port is up; empty if its status stays the same. */
@@ -348,7 +344,7 @@ public final class PortStatus implements AutoCloseable {
     if (!uncompiled.containsKey(revision)) {
       BackgroundTasks.whenComplete(
           progress.whenCompiled(revision),
-          (nothing, failure) -> inThread(() -> check(uncompiled.remove(revision))));
+          (nothing, failure) -> thread.execute(() -> check(uncompiled.remove(revision))));
     }
     uncompiled.computeIfAbsent(revision, r -> new HashSet<>()).add(port);
   }
@@ -358,15 +354,12 @@ public final class PortStatus implements AutoCloseable {
     if (!unreachable.containsKey(need)) {
       var reached = progress.whenReachable(need.chassis(), need.revision());
       boolean installed = reached.isDone();
-      var awaited =
-          installed
-              ? probed.apply(need.chassis())
-              : reached.orTimeout(OTHERS.toMillis(), TimeUnit.MILLISECONDS);
+      var awaited = installed ? probed.apply(need.chassis()) : scheduler.orTimeout(reached, OTHERS);
       if (installed && awaited.isDone()) {
         return true;
       }
       BackgroundTasks.whenComplete(
-          awaited, (nothing, late) -> inThread(() -> waited(need, late != null)));
+          awaited, (nothing, late) -> thread.execute(() -> waited(need, late != null)));
     }
     unreachable.computeIfAbsent(need, n -> new HashSet<>()).add(port);
     return false;
@@ -382,6 +375,6 @@ public final class PortStatus implements AutoCloseable {
   @Override
   public void close() {
     subscription.close();
-    thread.shutdown();
+    thread.close();
   }
 }

@@ -127,9 +127,13 @@ public final class Reach implements Reachability.Source {
         .collect(Collectors.joining("\n"));
   }
 
-  private static CompletableFuture<Answer> answer(Found found, Optional<Watch> watch) {
+  private CompletableFuture<Answer> answer(Found found, Optional<Watch> watch) {
     return watch.isEmpty() || found.check().isEmpty()
         ? CompletableFuture.completedFuture(found.answer(Optional.empty()))
-        : found.check().get().by(watch.get()).thenApply(live -> found.answer(Optional.of(live)));
+        : found
+            .check()
+            .get()
+            .by(watch.get(), compiler.scheduler())
+            .thenApply(live -> found.answer(Optional.of(live)));
   }
 }

@@ -4,13 +4,13 @@ import io.heddle.model.Reachability.Watch;
 import io.heddle.model.counter.CounterReport;
 import io.heddle.model.counter.LivePath;
 import io.heddle.model.counter.SingleFlow;
+import io.heddle.runtime.Scheduler;
 import io.heddle.trace.TracedNetwork;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Compares the flows that a trace used with those of the switches, and finds out by their counters
@@ -37,18 +37,25 @@ public final class LiveCheck {
     return new LiveCheck(Visit.of(network, explanation.legs()), question, explanation);
   }
 
-  /** Examines the switches. */
+  /** Examines the switches in real time. */
   public CompletableFuture<LivePath> by(Watch watch) {
+    return by(watch, Scheduler.system());
+  }
+
+  /** Examines the switches. */
+  public CompletableFuture<LivePath> by(Watch watch, Scheduler scheduler) {
     var verdict = new LiveVerdict(visits, question, explanation, watch.time());
-    return new Readings(verdict, watch).path();
+    return new Readings(verdict, watch, scheduler).path();
   }
 
   /** The counters at the beginning and at the end of the time. */
   private final class Readings {
     private final LiveVerdict verdict;
     private final Watch watch;
+    private final Scheduler scheduler;
 
-    Readings(LiveVerdict verdict, Watch watch) {
+    Readings(LiveVerdict verdict, Watch watch, Scheduler scheduler) {
+      this.scheduler = scheduler;
       this.verdict = verdict;
       this.watch = watch;
     }
@@ -83,8 +90,9 @@ public final class LiveCheck {
     }
 
     private CompletableFuture<CounterReport> later(Duration time) {
-      var then = CompletableFuture.delayedExecutor(time.toMillis(), TimeUnit.MILLISECONDS);
-      return CompletableFuture.runAsync(() -> {}, then).thenCompose(waited -> read());
+      var then = new CompletableFuture<Void>();
+      scheduler.after(time, () -> then.complete(null));
+      return then.thenCompose(waited -> read());
     }
 
     private LivePath path(CounterReport first, CounterReport second, CounterReport last) {

@@ -195,7 +195,7 @@ public final class Features {
 
   private Features() {}
 
-  /** Starts the handlers of all packet-ins. */
+  /** Starts the handlers of all packet-ins in real time, for tests. */
   public static PacketInDispatcher packetIns(
       Store store,
       Problems problems,
@@ -211,7 +211,8 @@ public final class Features {
     return PacketInDispatcher.replying(registered(), store);
   }
 
-  static List<PacketIns> registered() {
+  /** The handlers of all packet-ins. */
+  public static List<PacketIns> registered() {
     return ALL.stream().flatMap(feature -> feature.packetIns().stream()).toList();
   }
 }

@@ -8,6 +8,7 @@ import io.heddle.model.Store;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Snapshot;
+import io.heddle.runtime.Scheduler;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -43,6 +44,17 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
   /** In reverse order of their start. */
   private final Deque<PacketInHandler> handlers = new ArrayDeque<>();
 
+  /** Starts the handlers in real time. */
+  public PacketInDispatcher(
+      List<PacketIns> registered,
+      Store store,
+      Problems problems,
+      LossyTunnels tunnels,
+      MemberMessenger memberMessenger,
+      Function<Snapshot, Ownership> ownership) {
+    this(registered, store, problems, tunnels, memberMessenger, ownership, Scheduler.system());
+  }
+
   /**
    * Starts the handlers.
    *
@@ -54,14 +66,15 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
       Problems problems,
       LossyTunnels tunnels,
       MemberMessenger memberMessenger,
-      Function<Snapshot, Ownership> ownership) {
+      Function<Snapshot, Ownership> ownership,
+      Scheduler scheduler) {
     try {
       for (var packets : registered) {
         var reached = packets.deputy() ? served : switches;
         start(
             packets,
             new PacketInServices(
-                store, problems, tunnels, memberMessenger, ownership, reached, trials));
+                store, problems, tunnels, memberMessenger, ownership, reached, trials, scheduler));
       }
     } catch (RuntimeException fault) {
       close();

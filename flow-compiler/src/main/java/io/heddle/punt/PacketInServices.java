@@ -6,8 +6,8 @@ import io.heddle.model.Store;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Snapshot;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import java.util.function.Function;
 
 /**
@@ -17,6 +17,7 @@ import java.util.function.Function;
  * @param ownership the assignment of chassis to members, as it follows from a snapshot
  * @param switches takes packets for any connected switch
  * @param trials the tunnels that other parts want to have probed
+ * @param scheduler gives time, random numbers and loops
  */
 public record PacketInServices(
     Store store,
@@ -25,20 +26,11 @@ public record PacketInServices(
     MemberMessenger memberMessenger,
     Function<Snapshot, Ownership> ownership,
     ConnectedSwitches switches,
-    TunnelTrials trials) {
+    TunnelTrials trials,
+    Scheduler scheduler) {
 
-  /** A new thread for delayed and periodic work. The handler shuts it down when it is closed. */
-  public static ScheduledExecutorService clock(String name) {
-    var clock =
-        new ScheduledThreadPoolExecutor(
-            1,
-            task -> {
-              var made = new Thread(task, "heddle-" + name);
-              made.setDaemon(true);
-              return made;
-            });
-    clock.setRemoveOnCancelPolicy(true);
-    clock.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    return clock;
+  /** A new loop for delayed and periodic work. The handler closes it when it is closed. */
+  public Loop loop(String name) {
+    return scheduler.loop("heddle-" + name);
   }
 }

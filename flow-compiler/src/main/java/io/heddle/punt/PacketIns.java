@@ -25,7 +25,13 @@ public record PacketIns(
 
   /** For packets whose replies follow from the packet and the rows. */
   public static PacketIns replied(Set<Punt> reasons, Function<Store, Replies> start) {
-    return new PacketIns(reasons, true, true, services -> start.apply(services.store()));
+    return repliedWith(reasons, services -> start.apply(services.store()));
+  }
+
+  /** The same for replies that also depend on the time, or on chance. */
+  public static PacketIns repliedWith(
+      Set<Punt> reasons, Function<PacketInServices, Replies> start) {
+    return new PacketIns(reasons, true, true, start::apply);
   }
 
   /** For packets whose handler also writes rows, waits, or remembers packets. */

@@ -1,7 +1,9 @@
 package io.heddle.punt;
 
+import com.google.common.collect.ImmutableMap;
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.net.TunnelProtocol;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -45,9 +47,11 @@ public final class TunnelTrials {
     return first.computeIfAbsent(chassis, c -> start(new First(c)));
   }
 
-  /** The trials that have not ended. */
+  /** The trials that have not ended, ordered by chassis. */
   public Map<Trial, CompletableFuture<Void>> open() {
-    return Map.copyOf(open);
+    return open.entrySet().stream()
+        .sorted(Map.Entry.comparingByKey(Comparator.comparing(Trial::chassis)))
+        .collect(ImmutableMap.toImmutableMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
   void disconnected(UUID chassis) {

@@ -11,6 +11,7 @@ import io.heddle.reach.network.AccessModel.Purpose;
 import io.heddle.reach.network.AnalysisLimits;
 import io.heddle.reach.network.Party;
 import io.heddle.reach.network.Passage;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.AccessReport;
 import io.heddle.v1.Guard;
 import io.heddle.v1.GuardResult;
@@ -29,7 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -53,6 +53,7 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
 
   private static final Results NO_GUARDS = new Results(Snapshot.empty(), List.of(), true);
 
+  private final Scheduler scheduler;
   private final ModelThread checks;
   private final ModelThread readers;
   private final UnaryOperator<Duration> time;
@@ -61,16 +62,27 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
   private volatile Results latest = NO_GUARDS;
 
   public Analyzer() {
-    this(UnaryOperator.identity());
+    this(Scheduler.system());
+  }
+
+  public Analyzer(Scheduler scheduler) {
+    this(UnaryOperator.identity(), scheduler);
   }
 
   /**
    * @param time turns a time of {@link AnalysisLimits} into the one that applies
    */
   Analyzer(UnaryOperator<Duration> time) {
+    this(time, Scheduler.system());
+  }
+
+  private Analyzer(UnaryOperator<Duration> time, Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.time = time;
-    this.checks = new ModelThread("heddle-checks", () -> !latest.guards().isEmpty(), time);
-    this.readers = new ModelThread("heddle-analysis", () -> !latest.guards().isEmpty(), time);
+    this.checks =
+        new ModelThread("heddle-checks", () -> !latest.guards().isEmpty(), time, scheduler);
+    this.readers =
+        new ModelThread("heddle-analysis", () -> !latest.guards().isEmpty(), time, scheduler);
   }
 
   @Override
@@ -100,10 +112,10 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
             : checks.later(() -> object(checks, before, after, changes));
     if (guards.stream().allMatch(guard -> guard.getAction().equals("warn"))) {
       objections =
-          objections.completeOnTimeout(
+          scheduler.completeOnTimeout(
+              objections,
               undecided(guards, "the commit did not wait for the analysis"),
-              time.apply(AnalysisLimits.WARNING_TIME).toNanos(),
-              TimeUnit.NANOSECONDS);
+              time.apply(AnalysisLimits.WARNING_TIME));
     }
     return objections.thenApply(found -> withLimits(found, before, after, changes));
   }
@@ -291,6 +303,10 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
 
   private static List<GuardResult> sorted(List<GuardResult> results) {
     return results.stream().sorted(Comparator.comparing(GuardResult::getGuard)).toList();
+  }
+
+  Scheduler scheduler() {
+    return scheduler;
   }
 
   /** Number of queries that the present model of the checks has run, a measure of work. */

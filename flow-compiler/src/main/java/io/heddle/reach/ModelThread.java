@@ -1,17 +1,15 @@
 package io.heddle.reach;
 
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Store;
 import io.heddle.reach.network.AccessModel;
 import io.heddle.reach.network.AccessModel.Purpose;
 import io.heddle.reach.network.AnalysisLimits;
 import io.heddle.reach.sets.TooComplexException;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -23,7 +21,8 @@ import org.slf4j.LoggerFactory;
 final class ModelThread implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ModelThread.class);
 
-  private final ScheduledExecutorService thread;
+  private final Scheduler scheduler;
+  private final Loop thread;
   private final UnaryOperator<Duration> time;
 
   // Used only on that thread.
@@ -34,21 +33,25 @@ final class ModelThread implements AutoCloseable {
    * @param needed whether the model stays in memory without questions
    * @param time turns a time of {@link AnalysisLimits} into the one that applies
    */
-  ModelThread(String name, BooleanSupplier needed, UnaryOperator<Duration> time) {
-    this.thread = BackgroundTasks.thread(name);
+  ModelThread(
+      String name, BooleanSupplier needed, UnaryOperator<Duration> time, Scheduler scheduler) {
+    this.scheduler = scheduler;
+    this.thread = scheduler.loop(name);
     this.time = time;
-    long idle = AnalysisLimits.IDLE.toSeconds();
-    BackgroundTasks.repeat(thread, () -> dropIfIdle(needed), idle, idle / 10, TimeUnit.SECONDS);
+    thread.repeat(AnalysisLimits.IDLE, AnalysisLimits.IDLE.dividedBy(10), () -> dropIfIdle(needed));
   }
 
   /** Runs work on the thread, unless its future is completed before it begins. */
   <V> CompletableFuture<V> later(Supplier<V> work) {
-    try {
-      return CompletableFuture.supplyAsync(work, thread);
-    } catch (RejectedExecutionException closed) {
-      return CompletableFuture.failedFuture(
-          Store.UnavailableException.untouched("the compiler has stopped"));
-    }
+    var result = new CompletableFuture<V>();
+    return result.completeAsync(
+        work,
+        task -> {
+          if (!thread.offer(task)) {
+            result.completeExceptionally(
+                Store.UnavailableException.untouched("the compiler has stopped"));
+          }
+        });
   }
 
   /**
@@ -75,25 +78,29 @@ final class ModelThread implements AutoCloseable {
       LOG.error("The analysis of all packets failed", e);
       return failed.apply("the analysis failed; see the controller's log");
     } finally {
-      lastQuestion = System.nanoTime();
+      lastQuestion = scheduler.nanos();
     }
   }
 
   private void dropIfIdle(BooleanSupplier needed) {
     if (!needed.getAsBoolean()
-        && System.nanoTime() - lastQuestion > AnalysisLimits.IDLE.toNanos()) {
+        && scheduler.nanos() - lastQuestion > AnalysisLimits.IDLE.toNanos()) {
       model = Optional.empty();
     }
   }
 
   /** Number of queries that the present model has run, a measure of work. */
   long queriesRun() {
-    return later(() -> model.map(AccessModel::queriesRun).orElse(0L)).join();
+    var count = later(() -> model.map(AccessModel::queriesRun).orElse(0L));
+    if (!scheduler.await(count, AnalysisLimits.IDLE)) {
+      throw new IllegalStateException("the model is busy");
+    }
+    return count.getNow(0L);
   }
 
   /** Questions that were asked already still get their answers. */
   @Override
   public void close() {
-    thread.shutdown();
+    thread.finish();
   }
 }

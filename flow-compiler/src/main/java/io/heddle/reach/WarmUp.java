@@ -5,10 +5,10 @@ import io.heddle.model.Progress;
 import io.heddle.model.Store;
 import io.heddle.model.state.Snapshot;
 import io.heddle.reach.network.AnalysisLimits;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Builds the model for plans after a start, so that the first plan need not. Hosts come first: it
@@ -21,7 +21,8 @@ public final class WarmUp implements AutoCloseable {
   /** The compiler counts as busy if it works for more than one part in so many of the time. */
   private static final int BUSY = 10;
 
-  private final ScheduledExecutorService thread = BackgroundTasks.thread("heddle-warm-up");
+  private final Scheduler scheduler;
+  private final Loop thread;
   private final CompletableFuture<Void> finished = new CompletableFuture<>();
   private final Store store;
   private final Progress progress;
@@ -30,7 +31,7 @@ public final class WarmUp implements AutoCloseable {
 
   // Used only on that thread.
   private int switches;
-  private long lastLook = System.nanoTime();
+  private long lastLook;
   private long lastCompiling;
 
   public WarmUp(Store store, Progress progress, Analyzer analyzer) {
@@ -42,11 +43,14 @@ public final class WarmUp implements AutoCloseable {
     this.progress = progress;
     this.analyzer = analyzer;
     this.quiet = quiet;
+    this.scheduler = analyzer.scheduler();
+    this.thread = scheduler.loop("heddle-warm-up");
+    this.lastLook = scheduler.nanos();
     after(quiet);
   }
 
   private void after(Duration pause) {
-    BackgroundTasks.schedule(thread, this::step, pause.toNanos(), TimeUnit.NANOSECONDS);
+    thread.after(pause, this::step);
   }
 
   private void step() {
@@ -55,14 +59,14 @@ public final class WarmUp implements AutoCloseable {
       after(quiet);
       return;
     }
-    long start = System.nanoTime();
+    long start = scheduler.nanos();
     switches += STEP;
     BackgroundTasks.whenComplete(
         analyzer.prepare(snapshot, switches),
         (more, failure) -> {
           if (failure == null && more) {
             // It takes at most half of one processor.
-            after(Duration.ofNanos(System.nanoTime() - start));
+            after(Duration.ofNanos(scheduler.nanos() - start));
           } else {
             finished.complete(null);
             close();
@@ -72,7 +76,7 @@ public final class WarmUp implements AutoCloseable {
   }
 
   private boolean isBusy() {
-    long now = System.nanoTime();
+    long now = scheduler.nanos();
     long compiling = progress.compiling().nanoseconds();
     boolean busy = (compiling - lastCompiling) * BUSY > now - lastLook;
     lastLook = now;
@@ -92,6 +96,6 @@ public final class WarmUp implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    thread.close();
   }
 }

@@ -105,6 +105,7 @@ class ArchitectureTest {
                 "io.heddle.northbound.raft..",
                 "io.heddle.northbound.grpc..",
                 "io.heddle.northbound.guard..",
+                "io.heddle.northbound.wiring..",
                 "io.heddle.northbound.bgp..",
                 "io.heddle.northbound.ovsdb",
                 "io.heddle.northbound.migration.follower..",
@@ -188,7 +189,7 @@ class ArchitectureTest {
             .and()
             .resideOutsideOfPackages(
                 "io.heddle.feature..",
-                "io.heddle.compiler.osgi..",
+                "io.heddle.compiler.wiring..",
                 "io.heddle.check..",
                 "io.heddle.explain..",
                 "io.heddle.reach..")
@@ -443,7 +444,8 @@ class ArchitectureTest {
     var watcher = resideInAPackage("io.heddle.kubernetes..");
     var modules =
         resideInAPackage("io.heddle..")
-            .and(not(resideInAnyPackage("io.heddle.model..", "io.heddle.v1..")))
+            .and(
+                not(resideInAnyPackage("io.heddle.model..", "io.heddle.runtime", "io.heddle.v1..")))
             .and(not(watcher));
     noClasses().that(watcher).should().dependOnClassesThat(modules).check(CLASSES);
     noClasses().that(not(watcher)).should().dependOnClassesThat(watcher).check(CLASSES);
@@ -498,6 +500,18 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage("org.osgi..");
     rule.check(CLASSES);
+  }
+
+  /** Otherwise a seed would not decide what happens in the simulation. */
+  @Test
+  void timeAndThreadsComeFromTheScheduler() throws IOException {
+    var calls = RealTime.calls(CLASSES);
+    for (var exception : RealTime.exceptions()) {
+      assertTrue(
+          calls.keySet().removeIf(type -> RealTime.covers(exception, type)),
+          "remove " + exception + " from real-time.txt");
+    }
+    assertEquals(Map.of(), calls);
   }
 
   @Test

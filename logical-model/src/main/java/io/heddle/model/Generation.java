@@ -1,11 +1,11 @@
 package io.heddle.model;
 
 import io.heddle.model.state.Outcome;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Controller;
 import java.time.Duration;
-import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Start of a controller, numbered by the revision that records it: a later start has a higher
@@ -20,47 +20,58 @@ public final class Generation {
   private Generation() {}
 
   /**
+   * Like {@link #record}, but waits for the revision in real time.
+   *
+   * @throws Store.UnavailableException if the store stays unavailable for a minute
+   */
+  public static long begin(Store store, Controller controller) {
+    try {
+      return record(store, controller, Scheduler.system()).join();
+    } catch (CompletionException failed) {
+      throw failed.getCause() instanceof Store.UnavailableException unavailable
+          ? unavailable
+          : failed;
+    }
+  }
+
+  /**
    * Records that the controller starts, with its addresses for hosts. Retries while there is no
    * leader.
    *
    * @param controller the row without its incarnation
-   * @return the revision of that commit
-   * @throws Store.UnavailableException if the store stays unavailable for a minute
+   * @return the revision of that commit; fails with {@link Store.UnavailableException} if the store
+   *     stays unavailable for a minute
    */
-  public static long begin(Store store, Controller controller) {
-    var row = controller.toBuilder().setIncarnation(UUID.randomUUID().toString()).build();
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (true) {
-      try {
-        return write(store, row);
-      } catch (CompletionException failed) {
-        // A retry is safe: if the row was written after all, writing it again changes nothing.
-        if (!(failed.getCause() instanceof Store.UnavailableException unavailable)) {
-          throw failed;
-        }
-        if (System.nanoTime() > deadline) {
-          throw unavailable;
-        }
-      }
-      pause();
-    }
+  public static CompletableFuture<Long> record(
+      Store store, Controller controller, Scheduler scheduler) {
+    var row = controller.toBuilder().setIncarnation(scheduler.uuid().toString()).build();
+    return write(store, row, scheduler, scheduler.nanos() + PATIENCE.toNanos())
+        .thenApply(outcome -> revision(row, outcome));
   }
 
-  private static long write(Store store, Controller row) {
-    var outcome = store.commit(Edit.observation(Edit.put(row))).join();
+  /** A retry is safe: if the row was written after all, writing it again changes nothing. */
+  private static CompletableFuture<Outcome> write(
+      Store store, Controller row, Scheduler scheduler, long deadline) {
+    return store
+        .commit(Edit.observation(Edit.put(row)))
+        .exceptionallyCompose(
+            failure -> {
+              var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+              if (!(cause instanceof Store.UnavailableException)
+                  || scheduler.nanos() - deadline > 0) {
+                return CompletableFuture.failedFuture(cause);
+              }
+              var paused = new CompletableFuture<Void>();
+              scheduler.after(PAUSE, () -> paused.complete(null));
+              return paused.thenCompose(nothing -> write(store, row, scheduler, deadline));
+            });
+  }
+
+  private static long revision(Controller row, Outcome outcome) {
     if (outcome instanceof Outcome.Committed committed) {
       return committed.receipt().getRevision();
     }
     throw new Store.UnavailableException(
         "the store refuses controller " + row.getName(), new IllegalStateException("" + outcome));
-  }
-
-  private static void pause() {
-    try {
-      TimeUnit.MILLISECONDS.sleep(PAUSE.toMillis());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new Store.UnavailableException("interrupted while the store was not available", e);
-    }
   }
 }

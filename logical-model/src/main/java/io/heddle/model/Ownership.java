@@ -18,6 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Function;
 
 /**
  * Assignment of chassis to members. It is derived from a snapshot, so all members that have applied
@@ -84,6 +85,11 @@ public final class Ownership {
   /** Returns the assignment in a snapshot for a member with this view. */
   public static Ownership of(Snapshot snapshot, Membership.View view) {
     return of(snapshot, view.self(), view.members().equals(Set.of(view.self())));
+  }
+
+  /** Returns the assignment in each snapshot, by the member's view at the time of the call. */
+  public static Function<Snapshot, Ownership> of(Membership membership) {
+    return snapshot -> of(snapshot, membership.view());
   }
 
   private static Optional<Row> start(Snapshot snapshot, String self) {

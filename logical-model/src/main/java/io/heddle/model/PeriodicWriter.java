@@ -1,58 +1,61 @@
 package io.heddle.model;
 
+import io.heddle.runtime.Loop;
 import java.time.Duration;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
- * Repeats a task that commits rows, on a thread of its own. After a failure, the next run tries
+ * Repeats a task that commits rows, on a loop of its own. After a failure, the next run tries
  * again.
  */
 public final class PeriodicWriter implements AutoCloseable {
-  /** One run, which may wait for its commits. */
-  public interface Task {
-    void run() throws InterruptedException, ExecutionException;
-  }
+  private final Loop loop;
+  private final Duration pause;
+  private final Supplier<CompletableFuture<?>> task;
+  private final Consumer<Throwable> report;
 
-  private final ScheduledExecutorService thread;
-  private final Task task;
-  private final Consumer<Exception> report;
-
-  /** Used only by the thread. */
+  /** Used only by the loop. */
   private boolean failing;
 
   /**
    * Starts the first run at once.
    *
-   * @param name name of the thread
+   * @param loop is closed with this object
    * @param pause time between two runs
+   * @param task begins one run, which lasts until its future completes
    * @param report takes the first failure of each series of failed runs
    */
-  public PeriodicWriter(String name, Duration pause, Task task, Consumer<Exception> report) {
-    this.thread = BackgroundTasks.thread(name);
+  public PeriodicWriter(
+      Loop loop, Duration pause, Supplier<CompletableFuture<?>> task, Consumer<Throwable> report) {
+    this.loop = loop;
+    this.pause = pause;
     this.task = task;
     this.report = report;
-    BackgroundTasks.repeat(thread, this::run, 0, pause.toMillis(), TimeUnit.MILLISECONDS);
+    loop.execute(this::run);
   }
 
   private void run() {
     try {
-      task.run();
-      failing = false;
-    } catch (InterruptedException closed) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException | RuntimeException fault) {
-      if (!failing) {
-        report.accept(fault);
-      }
-      failing = true;
+      var run = task.get();
+      BackgroundTasks.whenComplete(
+          run, (result, failure) -> ended(failure), run.isDone() ? Runnable::run : loop);
+    } catch (RuntimeException | Error fault) {
+      ended(fault);
     }
+  }
+
+  private void ended(Throwable failure) {
+    loop.after(pause, this::run);
+    if (failure != null && !failing) {
+      report.accept(failure);
+    }
+    failing = failure != null;
   }
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    loop.close();
   }
 }

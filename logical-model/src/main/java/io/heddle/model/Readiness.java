@@ -1,5 +1,6 @@
 package io.heddle.model;
 
+import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -19,15 +20,15 @@ public final class Readiness {
   private volatile Finding last;
 
   public Readiness() {
-    this(System::nanoTime);
+    this(Scheduler.system()::nanos);
   }
 
   /**
    * Creates an instance that is not ready.
    *
-   * @param nanoseconds a clock like {@link System#nanoTime}
+   * @param nanoseconds a clock like {@link Scheduler#nanos}
    */
-  Readiness(LongSupplier nanoseconds) {
+  public Readiness(LongSupplier nanoseconds) {
     this.nanoseconds = nanoseconds;
     replace(List.of("Heddle is still starting"));
   }

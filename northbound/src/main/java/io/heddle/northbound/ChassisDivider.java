@@ -10,6 +10,8 @@ import io.heddle.model.Store;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Controller;
 import io.heddle.v1.Division;
 import io.heddle.v1.Operation;
@@ -20,9 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +60,8 @@ public final class ChassisDivider implements AutoCloseable {
   private final Membership membership;
   private final Optional<ServingMembers> serving;
   private final ChassisShares shares;
-  private final ScheduledExecutorService thread = BackgroundTasks.thread("heddle-division");
+  private final Scheduler scheduler;
+  private final Loop thread;
   private final Membership.Subscription subscription;
 
   /** Used only by the thread. */
@@ -72,7 +72,7 @@ public final class ChassisDivider implements AutoCloseable {
 
   /** For members without listeners for hosts, which count as serving while they are live. */
   public ChassisDivider(Store store, Membership membership, Pace pace) {
-    this(store, membership, Optional.empty(), pace);
+    this(store, membership, Optional.empty(), pace, Scheduler.system());
   }
 
   /**
@@ -80,44 +80,44 @@ public final class ChassisDivider implements AutoCloseable {
    */
   public ChassisDivider(
       Store store, Membership membership, Progress progress, MemberMessenger messenger, Pace pace) {
-    this(store, membership, Optional.of(new ServingMembers(progress, messenger)), pace);
+    this(store, membership, progress, messenger, pace, Scheduler.system());
+  }
+
+  public ChassisDivider(
+      Store store,
+      Membership membership,
+      Progress progress,
+      MemberMessenger messenger,
+      Pace pace,
+      Scheduler scheduler) {
+    this(
+        store,
+        membership,
+        Optional.of(new ServingMembers(progress, messenger, scheduler)),
+        pace,
+        scheduler);
   }
 
   private ChassisDivider(
-      Store store, Membership membership, Optional<ServingMembers> serving, Pace pace) {
+      Store store,
+      Membership membership,
+      Optional<ServingMembers> serving,
+      Pace pace,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
+    this.thread = scheduler.loop("heddle-division");
     this.store = store;
     this.membership = membership;
     this.serving = serving;
-    this.shares = new ChassisShares(pace, System.nanoTime());
-    this.subscription = membership.subscribe(view -> inThread(() -> look(view)));
-    BackgroundTasks.repeat(
-        thread,
-        () -> guarded(() -> look(membership.view())),
-        0,
-        TICK.toMillis(),
-        TimeUnit.MILLISECONDS);
-  }
-
-  private void inThread(Runnable work) {
-    try {
-      thread.execute(() -> guarded(work));
-    } catch (RejectedExecutionException closed) {
-      LOG.debug("closed", closed);
-    }
-  }
-
-  private static void guarded(Runnable work) {
-    try {
-      work.run();
-    } catch (RuntimeException fault) {
-      LOG.error("Cannot divide the chassis among the members", fault);
-    }
+    this.shares = new ChassisShares(pace, scheduler.nanos());
+    this.subscription = membership.subscribe(view -> thread.execute(() -> look(view)));
+    thread.repeat(Duration.ZERO, TICK, () -> look(membership.view()));
   }
 
   private void look(Membership.View view) {
     var snapshot = store.snapshot();
-    serving.ifPresent(members -> members.update(view, snapshot, System.nanoTime()));
-    shares.update(able(view, snapshot), System.nanoTime());
+    serving.ifPresent(members -> members.update(view, snapshot, scheduler.nanos()));
+    shares.update(able(view, snapshot), scheduler.nanos());
     if (writing || !view.leads() || !view.majority()) {
       return;
     }
@@ -138,7 +138,7 @@ public final class ChassisDivider implements AutoCloseable {
     if (able.live().isEmpty()) {
       return false;
     }
-    var next = withoutEarlyGains(before, shares.next(before, able, System.nanoTime()), snapshot);
+    var next = withoutEarlyGains(before, shares.next(before, able, scheduler.nanos()), snapshot);
     if (next.equals(before)) {
       return false;
     }
@@ -192,7 +192,7 @@ public final class ChassisDivider implements AutoCloseable {
     writing = true;
     BackgroundTasks.whenComplete(
         store.commit(based(current, Edit.observation(edits))),
-        (outcome, failure) -> inThread(() -> written(outcome, failure, step)));
+        (outcome, failure) -> thread.execute(() -> written(outcome, failure, step)));
   }
 
   private static Transaction based(Optional<Row> current, Transaction transaction) {
@@ -211,7 +211,7 @@ public final class ChassisDivider implements AutoCloseable {
       LOG.info(
           "The division of the chassis changed meanwhile, so this one is not written: {}", refused);
     } else if (step) {
-      shares.stepped(System.nanoTime());
+      shares.stepped(scheduler.nanos());
       look(membership.view());
     }
   }
@@ -219,7 +219,7 @@ public final class ChassisDivider implements AutoCloseable {
   @Override
   public void close() {
     subscription.close();
-    thread.shutdownNow();
+    thread.close();
     serving.ifPresent(ServingMembers::close);
   }
 }

@@ -8,6 +8,7 @@ import io.heddle.model.Store;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ChassisPrivate;
 import io.heddle.v1.NbGlobal;
@@ -18,7 +19,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,21 +62,31 @@ public final class ChassisNumbers implements AutoCloseable {
     this(store, progress, clock, TURN);
   }
 
+  public ChassisNumbers(Store store, Progress progress, Scheduler scheduler) {
+    this(store, progress, scheduler.clock(), TURN, scheduler);
+  }
+
   ChassisNumbers(Store store, Progress progress, Clock clock, Duration turn) {
+    this(store, progress, clock, turn, Scheduler.system());
+  }
+
+  private ChassisNumbers(
+      Store store, Progress progress, Clock clock, Duration turn, Scheduler scheduler) {
     this.store = store;
     this.progress = progress;
     this.clock = clock;
     this.writer =
         new PeriodicWriter(
-            "heddle-chassis-numbers",
+            scheduler.loop("heddle-chassis-numbers"),
             turn,
             () -> write(store.snapshot()),
             fault -> LOG.warn("Cannot write the nb_cfg of the chassis yet", fault));
   }
 
-  private void write(Snapshot snapshot) throws InterruptedException, ExecutionException {
+  private CompletableFuture<Void> write(Snapshot snapshot) {
+    var written = CompletableFuture.<Void>completedFuture(null);
     if (FormatVersion.of(snapshot) < FormatVersion.SOUTHBOUND) {
-      return;
+      return written;
     }
     remember(snapshot);
     var edits =
@@ -83,9 +94,17 @@ public final class ChassisNumbers implements AutoCloseable {
             .flatMap(chassis -> edit(snapshot, chassis).stream())
             .toList();
     for (var part : Lists.partition(edits, OPERATIONS_PER_TRANSACTION)) {
-      if (store.commit(Edit.observation(part)).get() instanceof Outcome.Refused refused) {
-        throw new IllegalStateException(refused.toString());
-      }
+      written =
+          written
+              .thenCompose(before -> store.commit(Edit.observation(part)))
+              .thenAccept(ChassisNumbers::requireCommitted);
+    }
+    return written;
+  }
+
+  private static void requireCommitted(Outcome outcome) {
+    if (outcome instanceof Outcome.Refused refused) {
+      throw new IllegalStateException(refused.toString());
     }
   }
 

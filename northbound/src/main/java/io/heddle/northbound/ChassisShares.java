@@ -2,6 +2,7 @@ package io.heddle.northbound;
 
 import io.heddle.model.Membership;
 import io.heddle.northbound.ChassisDivider.Pace;
+import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,7 +32,7 @@ final class ChassisShares {
   private long stepped;
 
   /**
-   * @param now as {@link System#nanoTime}, as in all methods
+   * @param now as {@link Scheduler#nanos}, as in all methods
    */
   ChassisShares(Pace pace, long now) {
     this.pace = pace;

@@ -11,6 +11,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
@@ -49,7 +50,12 @@ public final class ChassisSwitches extends LeaderWriter {
   private boolean retired;
 
   public ChassisSwitches(Store store, Membership membership, Problems problems) {
-    super(store.valid(), membership, "the switches of chassis");
+    this(store, membership, problems, Scheduler.system());
+  }
+
+  public ChassisSwitches(
+      Store store, Membership membership, Problems problems, Scheduler scheduler) {
+    super(store.valid(), membership, "the switches of chassis", scheduler);
     this.store = store.valid();
     this.problems = problems;
     start(this.store.subscribe((after, changes) -> committed(changes)));

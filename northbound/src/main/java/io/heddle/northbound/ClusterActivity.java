@@ -7,6 +7,7 @@ import io.heddle.model.activity.ActivityLimits;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.activity.ActivityReport;
 import io.heddle.model.bgp.BgpState;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.MemberActivity;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -15,8 +16,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +30,7 @@ public final class ClusterActivity implements ActivityReader, AutoCloseable {
   private static final String ANSWERS = "activity";
 
   private final Supplier<MemberActivity> own;
+  private final Scheduler scheduler;
   private final BgpState bgp;
   private final Membership membership;
   private final MemberMessenger messenger;
@@ -55,6 +55,16 @@ public final class ClusterActivity implements ActivityReader, AutoCloseable {
       BgpState bgp,
       Membership membership,
       MemberMessenger messenger) {
+    this(own, bgp, membership, messenger, Scheduler.system());
+  }
+
+  public ClusterActivity(
+      Supplier<MemberActivity> own,
+      BgpState bgp,
+      Membership membership,
+      MemberMessenger messenger,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.bgp = bgp;
     this.own = own;
     this.membership = membership;
@@ -74,15 +84,18 @@ public final class ClusterActivity implements ActivityReader, AutoCloseable {
           live ? new CompletableFuture<>() : CompletableFuture.completedFuture(Optional.empty()));
     }
     awaited.put(view.self(), CompletableFuture.completedFuture(Optional.of(self(view.self()))));
-    long number = ThreadLocalRandom.current().nextLong();
+    long number = scheduler.random().nextLong();
     if (awaited.values().stream().anyMatch(answer -> !answer.isDone())) {
       open.put(number, awaited);
       messenger.send(QUESTIONS, ByteBuffer.allocate(Long.BYTES).putLong(number).array());
     }
-    long limit = ActivityLimits.MEMBER_TIME.toMillis();
+
     var inTime =
         awaited.values().stream()
-            .map(answer -> answer.completeOnTimeout(Optional.empty(), limit, TimeUnit.MILLISECONDS))
+            .map(
+                answer ->
+                    scheduler.completeOnTimeout(
+                        answer, Optional.empty(), ActivityLimits.MEMBER_TIME))
             .toArray(CompletableFuture[]::new);
     return CompletableFuture.allOf(inTime)
         .whenComplete((nothing, failure) -> open.remove(number))
@@ -103,7 +116,10 @@ public final class ClusterActivity implements ActivityReader, AutoCloseable {
     var members = new ArrayList<MemberActivity>();
     var silent = new ArrayList<String>();
     answers.forEach(
-        (member, answer) -> answer.join().ifPresentOrElse(members::add, () -> silent.add(member)));
+        (member, answer) ->
+            answer
+                .getNow(Optional.empty())
+                .ifPresentOrElse(members::add, () -> silent.add(member)));
     return new ActivityReport(members, silent);
   }
 

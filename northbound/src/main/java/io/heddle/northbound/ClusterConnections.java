@@ -2,7 +2,6 @@ package io.heddle.northbound;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.MemberMessenger;
 import io.heddle.model.Membership;
 import io.heddle.model.Store;
@@ -10,21 +9,20 @@ import io.heddle.model.observation.ConnectionFilter;
 import io.heddle.model.observation.ConnectionReader;
 import io.heddle.model.observation.ObservationLimits;
 import io.heddle.model.observation.Observations;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.ConnectionQuery;
 import io.heddle.v1.ConnectionReport;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +38,7 @@ public final class ClusterConnections implements ConnectionReader, AutoCloseable
   /** Questions of other members that wait at most; further ones get no answer. */
   private static final int WAITING = 64;
 
+  private final Scheduler scheduler;
   private final Observations own;
   private final Store store;
   private final Membership membership;
@@ -48,15 +47,9 @@ public final class ClusterConnections implements ConnectionReader, AutoCloseable
   private final MemberMessenger.Listening answers;
 
   /** Searches the sums for other members, because the messenger's thread must not wait. */
-  private final ExecutorService searching =
-      new ThreadPoolExecutor(
-          0,
-          1,
-          1,
-          TimeUnit.MINUTES,
-          new ArrayBlockingQueue<>(WAITING),
-          BackgroundTasks.daemon("heddle-connections"),
-          new ThreadPoolExecutor.DiscardPolicy());
+  private final Loop searching;
+
+  private final AtomicInteger waiting = new AtomicInteger();
 
   /** Awaited answers by the number of the question and by member. */
   private final Map<Long, Map<String, CompletableFuture<Optional<ConnectionReport>>>> open =
@@ -64,12 +57,22 @@ public final class ClusterConnections implements ConnectionReader, AutoCloseable
 
   public ClusterConnections(
       Observations own, Store store, Membership membership, MemberMessenger messenger) {
+    this(own, store, membership, messenger, Scheduler.system());
+  }
+
+  public ClusterConnections(
+      Observations own,
+      Store store,
+      Membership membership,
+      MemberMessenger messenger,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
+    this.searching = scheduler.loop("heddle-connections");
     this.own = own;
     this.store = store;
     this.membership = membership;
     this.messenger = messenger;
-    this.questions =
-        messenger.listen(QUESTIONS, (member, message) -> searching.execute(() -> asked(message)));
+    this.questions = messenger.listen(QUESTIONS, (member, message) -> queue(message));
     this.answers = messenger.listen(ANSWERS, this::answered);
   }
 
@@ -79,14 +82,12 @@ public final class ClusterConnections implements ConnectionReader, AutoCloseable
     var view = membership.view();
     var awaited = new TreeMap<String, CompletableFuture<Optional<ConnectionReport>>>();
     for (var member : view.members()) {
-      long time = view.live().contains(member) ? ObservationLimits.MEMBER_TIME.toMillis() : 0;
+      var time = view.live().contains(member) ? ObservationLimits.MEMBER_TIME : Duration.ZERO;
       awaited.put(
-          member,
-          new CompletableFuture<Optional<ConnectionReport>>()
-              .completeOnTimeout(Optional.empty(), time, TimeUnit.MILLISECONDS));
+          member, scheduler.completeOnTimeout(new CompletableFuture<>(), Optional.empty(), time));
     }
     awaited.put(view.self(), CompletableFuture.completedFuture(Optional.of(own.read(filter))));
-    long number = ThreadLocalRandom.current().nextLong();
+    long number = scheduler.random().nextLong();
     if (awaited.size() > 1) {
       open.put(number, awaited);
       messenger.send(QUESTIONS, numbered(number, query));
@@ -101,13 +102,26 @@ public final class ClusterConnections implements ConnectionReader, AutoCloseable
     var reports = new ArrayList<ConnectionReport>();
     var silent = new ArrayList<String>();
     awaited.forEach(
-        (member, answer) -> answer.join().ifPresentOrElse(reports::add, () -> silent.add(member)));
+        (member, answer) ->
+            answer
+                .getNow(Optional.empty())
+                .ifPresentOrElse(reports::add, () -> silent.add(member)));
     return filter.merge(reports, store.snapshot()).toBuilder().addAllSilentMembers(silent).build();
   }
 
   private static byte[] numbered(long number, Message message) {
     var bytes = message.toByteArray();
     return ByteBuffer.allocate(Long.BYTES + bytes.length).putLong(number).put(bytes).array();
+  }
+
+  private void queue(byte[] question) {
+    if (waiting.getAndUpdate(count -> Math.min(count + 1, WAITING)) < WAITING) {
+      searching.execute(
+          () -> {
+            waiting.decrementAndGet();
+            asked(question);
+          });
+    }
   }
 
   private void asked(byte[] question) {
@@ -137,6 +151,6 @@ public final class ClusterConnections implements ConnectionReader, AutoCloseable
   public void close() {
     questions.close();
     answers.close();
-    searching.shutdownNow();
+    searching.close();
   }
 }

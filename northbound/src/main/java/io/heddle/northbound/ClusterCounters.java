@@ -12,6 +12,7 @@ import io.heddle.model.counter.RowCount;
 import io.heddle.northbound.raft.message.CountedRow;
 import io.heddle.northbound.raft.message.CounterAnswer;
 import io.heddle.northbound.raft.message.CounterQuestion;
+import io.heddle.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashMap;
@@ -21,8 +22,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +35,7 @@ public final class ClusterCounters implements CounterReader, AutoCloseable {
   private static final String ANSWERS = "counters";
   private static final int UUID_BYTES = 2 * Long.BYTES;
 
+  private final Scheduler scheduler;
   private final CounterReader own;
   private final Membership membership;
   private final MemberMessenger messenger;
@@ -50,6 +50,12 @@ public final class ClusterCounters implements CounterReader, AutoCloseable {
    * @param own reads the switches that this member controls
    */
   public ClusterCounters(CounterReader own, Membership membership, MemberMessenger messenger) {
+    this(own, membership, messenger, Scheduler.system());
+  }
+
+  public ClusterCounters(
+      CounterReader own, Membership membership, MemberMessenger messenger, Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.own = own;
     this.membership = membership;
     this.messenger = messenger;
@@ -64,16 +70,17 @@ public final class ClusterCounters implements CounterReader, AutoCloseable {
     view.live().stream()
         .filter(member -> !member.equals(view.self()))
         .forEach(member -> awaited.put(member, new CompletableFuture<>()));
-    long number = ThreadLocalRandom.current().nextLong();
+    long number = scheduler.random().nextLong();
     if (!awaited.isEmpty()) {
       open.put(number, awaited);
       var question = CounterQuestion.newBuilder().setNumber(number).setRows(bytes(rows)).build();
       messenger.send(QUESTIONS, question.toByteArray());
     }
     var sum = own.read(rows);
-    long limit = CounterLimits.MEMBER_TIME.toMillis();
+
     for (var report : awaited.values()) {
-      var inTime = report.completeOnTimeout(CounterReport.NONE, limit, TimeUnit.MILLISECONDS);
+      var inTime =
+          scheduler.completeOnTimeout(report, CounterReport.NONE, CounterLimits.MEMBER_TIME);
       sum = sum.thenCombine(inTime, CounterReport::plus);
     }
     return sum.whenComplete((report, failure) -> open.remove(number));

@@ -1,18 +1,17 @@
 package io.heddle.northbound;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.MemberMessenger;
 import io.heddle.model.Membership;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.Schema;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.api.ListProblemsResponse;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +33,8 @@ public final class ClusterProblems implements AutoCloseable {
   private final Membership membership;
   private final MemberMessenger messenger;
   private final MemberMessenger.Listening listening;
-  private final ScheduledExecutorService clock = BackgroundTasks.thread("heddle-cluster-problems");
+  private final Scheduler scheduler;
+  private final Loop thread;
 
   // The last message. Used only by the thread.
   private Set<String> receivers = Set.of();
@@ -43,11 +43,18 @@ public final class ClusterProblems implements AutoCloseable {
   private int sent;
 
   public ClusterProblems(Problems problems, Membership membership, MemberMessenger messenger) {
+    this(problems, membership, messenger, Scheduler.system());
+  }
+
+  public ClusterProblems(
+      Problems problems, Membership membership, MemberMessenger messenger, Scheduler scheduler) {
+    this.scheduler = scheduler;
+    this.thread = scheduler.loop("heddle-cluster-problems");
     this.problems = problems;
     this.membership = membership;
     this.messenger = messenger;
     this.listening = messenger.listen(SUBJECT, this::received);
-    BackgroundTasks.repeat(clock, this::check, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
+    thread.repeat(Duration.ZERO, TICK, this::check);
   }
 
   private void check() {
@@ -57,7 +64,7 @@ public final class ClusterProblems implements AutoCloseable {
       live.remove(view.self());
       // Another member has taken over the hosts of a silent one.
       problems.retainOthers(live);
-      long now = System.nanoTime();
+      long now = scheduler.nanos();
       boolean due =
           !live.equals(receivers)
               || (changes != problems.changes() && now - sentAt >= sent * PAUSE.toNanos())
@@ -103,7 +110,7 @@ public final class ClusterProblems implements AutoCloseable {
   @Override
   public void close() {
     listening.close();
-    clock.shutdownNow();
+    thread.close();
     problems.retainOthers(Set.of());
   }
 }

@@ -10,6 +10,7 @@ import io.heddle.model.Store;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.Transaction;
 import java.time.Clock;
@@ -68,7 +69,17 @@ public final class ConfigurationNumbers extends LeaderWriter {
   private boolean founded;
 
   public ConfigurationNumbers(Store store, Membership membership, Progress progress, Clock clock) {
-    super(store, membership, "sb_cfg and hv_cfg of NB_Global");
+    this(store, membership, progress, clock, Scheduler.system());
+  }
+
+  public ConfigurationNumbers(
+      Store store, Membership membership, Progress progress, Scheduler scheduler) {
+    this(store, membership, progress, scheduler.clock(), scheduler);
+  }
+
+  private ConfigurationNumbers(
+      Store store, Membership membership, Progress progress, Clock clock, Scheduler scheduler) {
+    super(store, membership, "sb_cfg and hv_cfg of NB_Global", scheduler);
     this.store = store;
     this.clock = clock;
     this.followers =

@@ -7,6 +7,7 @@ import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouterPort;
@@ -35,7 +36,11 @@ public final class HostingChassis extends LeaderWriter {
   private final Set<UUID> unchecked = new LinkedHashSet<>();
 
   public HostingChassis(Store store, Membership membership) {
-    super(store.valid(), membership, "the gateways of router ports");
+    this(store, membership, Scheduler.system());
+  }
+
+  public HostingChassis(Store store, Membership membership, Scheduler scheduler) {
+    super(store.valid(), membership, "the gateways of router ports", scheduler);
     this.store = store.valid();
     start(this.store.subscribe(this::committed));
   }

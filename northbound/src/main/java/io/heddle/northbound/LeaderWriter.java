@@ -4,12 +4,12 @@ import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Membership;
 import io.heddle.model.Store;
 import io.heddle.model.state.Outcome;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Transaction;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,12 +19,13 @@ import org.slf4j.LoggerFactory;
  */
 public abstract class LeaderWriter implements AutoCloseable {
   /** Delay before a failed write is repeated. */
-  private static final long RETRY_MILLIS = 500;
+  private static final Duration RETRY = Duration.ofMillis(500);
 
   private final Logger log = LoggerFactory.getLogger(getClass());
   private final Store store;
   private final Membership membership;
   private final String subject;
+  private final Scheduler scheduler;
   private final List<Runnable> subscriptions = new CopyOnWriteArrayList<>();
   private boolean leading;
   private boolean writing;
@@ -34,7 +35,8 @@ public abstract class LeaderWriter implements AutoCloseable {
   /**
    * @param subject names the rows in the log
    */
-  protected LeaderWriter(Store store, Membership membership, String subject) {
+  protected LeaderWriter(Store store, Membership membership, String subject, Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.store = store;
     this.membership = membership;
     this.subject = subject;
@@ -99,7 +101,7 @@ public abstract class LeaderWriter implements AutoCloseable {
     if (done) {
       again();
     } else {
-      CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS).execute(this::again);
+      scheduler.after(RETRY, this::again);
     }
   }
 

@@ -1,7 +1,7 @@
 package io.heddle.northbound;
 
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Membership;
+import io.heddle.model.PeriodicWriter;
 import io.heddle.model.Store;
 import io.heddle.model.apply.Confirmations;
 import io.heddle.model.apply.StateMachine;
@@ -9,17 +9,18 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.GuardCheck;
 import io.heddle.v1.Origin;
 import io.heddle.v1.Transaction;
 import io.heddle.v1.UnconfirmedCommit;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class OverdueCommits implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OverdueCommits.class);
   private static final String SOURCE = "overdue commits";
-  private static final long TICK_MILLIS = 250;
+  private static final Duration TICK = Duration.ofMillis(250);
 
   /**
    * A rollback that would be refused. Only a change of the configuration is worth another attempt.
@@ -42,21 +43,39 @@ public final class OverdueCommits implements AutoCloseable {
   private final Membership membership;
   private final Problems problems;
   private final Clock clock;
-  private final ScheduledExecutorService thread = BackgroundTasks.thread("heddle-overdue-commits");
+  private final Loop thread;
+  private final PeriodicWriter writer;
   private final Map<Long, Blocked> blocked = new HashMap<>();
 
   public OverdueCommits(Store store, Membership membership, Problems problems, Clock clock) {
+    this(store, membership, problems, clock, Scheduler.system());
+  }
+
+  public OverdueCommits(
+      Store store, Membership membership, Problems problems, Scheduler scheduler) {
+    this(store, membership, problems, scheduler.clock(), scheduler);
+  }
+
+  private OverdueCommits(
+      Store store, Membership membership, Problems problems, Clock clock, Scheduler scheduler) {
     this.store = store;
     this.membership = membership;
     this.problems = problems;
     this.clock = clock;
-    BackgroundTasks.repeat(thread, this::check, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    this.thread = scheduler.loop("heddle-overdue-commits");
+    this.writer =
+        new PeriodicWriter(
+            thread,
+            TICK,
+            this::check,
+            fault -> LOG.error("Cannot roll overdue commits back", fault));
   }
 
-  private void check() {
+  private CompletableFuture<Void> check() {
+    var done = CompletableFuture.<Void>completedFuture(null);
     var waiting = store.snapshot().rows(UnconfirmedCommit.class).values();
     if (waiting.isEmpty() && blocked.isEmpty()) {
-      return;
+      return done;
     }
     // Newest first, because an earlier commit may be in conflict with a later one.
     var due =
@@ -67,36 +86,42 @@ public final class OverdueCommits implements AutoCloseable {
             .sorted(Comparator.reverseOrder())
             .toList();
     blocked.keySet().retainAll(due);
-    due.forEach(this::rollBack);
-    problems.replace(SOURCE, blocked.values().stream().map(Blocked::problem).toList());
+    for (long revision : due) {
+      done = done.thenComposeAsync(later -> rollBack(revision), thread);
+    }
+    return done.thenRunAsync(
+        () -> problems.replace(SOURCE, blocked.values().stream().map(Blocked::problem).toList()),
+        thread);
   }
 
-  private void rollBack(long revision) {
+  private CompletableFuture<Void> rollBack(long revision) {
     var snapshot = store.snapshot();
     long configuration = snapshot.history.newest();
     var earlier = blocked.get(revision);
     if (Confirmations.deadline(snapshot, revision).isEmpty()
         || (earlier != null && earlier.configuration() == configuration)) {
-      return;
+      return CompletableFuture.completedFuture(null);
     }
     var transaction = transaction(snapshot, revision);
     if (StateMachine.apply(snapshot, transaction).outcome() instanceof Outcome.Refused refused) {
       blocked.put(revision, new Blocked(configuration, problem(revision, refused)));
-      return;
+      return CompletableFuture.completedFuture(null);
     }
     blocked.remove(revision);
-    try {
-      if (store.commit(transaction).get() instanceof Outcome.Committed committed) {
-        LOG.warn(
-            "Revision {} was not confirmed in time; revision {} has rolled it back",
-            revision,
-            committed.receipt().getRevision());
-      }
-    } catch (InterruptedException closed) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException e) {
-      LOG.debug("cannot roll revision {} back yet", revision, e);
-    }
+    return store
+        .commit(transaction)
+        .handle(
+            (outcome, failure) -> {
+              if (outcome instanceof Outcome.Committed committed) {
+                LOG.warn(
+                    "Revision {} was not confirmed in time; revision {} has rolled it back",
+                    revision,
+                    committed.receipt().getRevision());
+              } else if (failure != null) {
+                LOG.debug("cannot roll revision {} back yet", revision, failure);
+              }
+              return null;
+            });
   }
 
   /** No guard may refuse it: the client relies on the return to the earlier rows. */
@@ -125,6 +150,6 @@ public final class OverdueCommits implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    writer.close();
   }
 }

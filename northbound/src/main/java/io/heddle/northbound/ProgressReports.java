@@ -1,14 +1,14 @@
 package io.heddle.northbound;
 
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.MemberMessenger;
 import io.heddle.model.Progress;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -30,43 +30,47 @@ public final class ProgressReports implements AutoCloseable {
   /** Pause between two checks, so that many confirmations cause only one message. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  private static final long AGAIN_MILLIS = 500;
+  private static final Duration AGAIN = Duration.ofMillis(500);
 
   private final Progress progress;
   private final MemberMessenger memberMessenger;
   private final List<MemberMessenger.Listening> listening;
-  private final ScheduledExecutorService clock = BackgroundTasks.thread("heddle-progress");
+  private final Scheduler scheduler;
+  private final Loop thread;
   private final Runnable observer = this::sendSoon;
   private final AtomicBoolean due = new AtomicBoolean();
-  private volatile long updatedAt = System.nanoTime();
+  private volatile long updatedAt;
 
   /** Used only by the thread. */
   private final Map<String, Progress.Report> lastSent = new HashMap<>();
 
   public ProgressReports(Progress progress, MemberMessenger memberMessenger) {
+    this(progress, memberMessenger, Scheduler.system());
+  }
+
+  public ProgressReports(Progress progress, MemberMessenger memberMessenger, Scheduler scheduler) {
+    this.scheduler = scheduler;
+    this.thread = scheduler.loop("heddle-progress");
+    this.updatedAt = scheduler.nanos();
     this.progress = progress;
     this.memberMessenger = memberMessenger;
     this.listening =
         List.of(
             listen(SUBJECT, progress::reported), listen(CONFIGURED, progress::reportedConfigured));
     progress.onReport(observer);
-    BackgroundTasks.repeat(clock, () -> update(true), 0, AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+    thread.repeat(Duration.ZERO, AGAIN, () -> update(true));
   }
 
   /** Schedules a check, at once or after the pause. Calls before that check have no effect. */
   private void sendSoon() {
     if (progress.hasOthers() && due.compareAndSet(false, true)) {
-      long pause = Math.max(0, updatedAt + PAUSE_NANOS - System.nanoTime());
-      try {
-        BackgroundTasks.schedule(clock, () -> update(false), pause, TimeUnit.NANOSECONDS);
-      } catch (RejectedExecutionException closed) {
-        LOG.debug("closed", closed);
-      }
+      long pause = Math.max(0, updatedAt + PAUSE_NANOS - scheduler.nanos());
+      thread.after(Duration.ofNanos(pause), () -> update(false));
     }
   }
 
   private void update(boolean again) {
-    updatedAt = System.nanoTime();
+    updatedAt = scheduler.nanos();
     due.set(false);
     try {
       if (progress.hasOthers()) {
@@ -109,7 +113,7 @@ public final class ProgressReports implements AutoCloseable {
   @Override
   public void close() {
     progress.offReport(observer);
-    clock.shutdownNow();
+    thread.close();
     listening.forEach(MemberMessenger.Listening::close);
   }
 }

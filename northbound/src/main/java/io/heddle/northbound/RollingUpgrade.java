@@ -1,19 +1,20 @@
 package io.heddle.northbound;
 
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Cluster;
 import io.heddle.model.Edit;
 import io.heddle.model.Membership;
+import io.heddle.model.PeriodicWriter;
 import io.heddle.model.Store;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Transaction;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.UUID;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RollingUpgrade implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RollingUpgrade.class);
-  private static final long TICK_MILLIS = 1_000;
+  private static final Duration TICK = Duration.ofSeconds(1);
 
   /** ID of the only row, the same on every member. */
   private static final UUID ROW =
@@ -33,33 +34,36 @@ public final class RollingUpgrade implements AutoCloseable {
   private final Store store;
   private final Membership membership;
   private final Cluster cluster;
-  private final ScheduledExecutorService clock = BackgroundTasks.thread("heddle-upgrade");
+  private final PeriodicWriter writer;
 
   /** Checks at once, so that the first client of a new cluster can use everything. */
   public RollingUpgrade(Store store, Membership membership, Cluster cluster) {
+    this(store, membership, cluster, Scheduler.system());
+  }
+
+  public RollingUpgrade(Store store, Membership membership, Cluster cluster, Scheduler scheduler) {
     this.store = store;
     this.membership = membership;
     this.cluster = cluster;
-    check();
-    BackgroundTasks.repeat(clock, this::check, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    scheduler.await(check(), TICK);
+    this.writer =
+        new PeriodicWriter(
+            scheduler.loop("heddle-upgrade"),
+            TICK,
+            this::check,
+            fault ->
+                LOG.info(
+                    "Cannot raise the format version of the cluster yet: {}", fault.toString()));
   }
 
-  private void check() {
-    try {
-      if (!membership.view().leads()) {
-        return;
-      }
-      var snapshot = store.snapshot();
-      int all = supportedVersion();
-      if (all > FormatVersion.of(snapshot)) {
-        LOG.info("All members support format version {}, so the cluster uses it from now on", all);
-        store.commit(raise(snapshot, all)).get(TICK_MILLIS, TimeUnit.MILLISECONDS);
-      }
-    } catch (InterruptedException closed) {
-      Thread.currentThread().interrupt();
-    } catch (Exception e) {
-      LOG.info("Cannot raise the format version of the cluster yet: {}", e.toString());
+  private CompletableFuture<?> check() {
+    var snapshot = store.snapshot();
+    int all = membership.view().leads() ? supportedVersion() : 0;
+    if (all <= FormatVersion.of(snapshot)) {
+      return CompletableFuture.completedFuture(null);
     }
+    LOG.info("All members support format version {}, so the cluster uses it from now on", all);
+    return store.commit(raise(snapshot, all));
   }
 
   /** The highest version that all members support; 0 if one of them is not live. */
@@ -85,6 +89,6 @@ public final class RollingUpgrade implements AutoCloseable {
 
   @Override
   public void close() {
-    clock.shutdownNow();
+    writer.close();
   }
 }

@@ -7,6 +7,7 @@ import io.heddle.model.Progress;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -21,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Which members can serve which hosts. A member takes part in Raft long before it has compiled the
  * network and hosts have connected to it, so each member reports that to the others. Methods are
- * called by one thread; times are those of {@link System#nanoTime}.
+ * called by one thread; times are those of {@link Scheduler#nanos}.
  */
 final class ServingMembers implements AutoCloseable {
   private static final String SUBJECT = "serving";
@@ -41,6 +42,7 @@ final class ServingMembers implements AutoCloseable {
    */
   private record Report(long compiled, Set<UUID> missing, long at) {}
 
+  private final Scheduler scheduler;
   private final Progress progress;
   private final MemberMessenger messenger;
   private final MemberMessenger.Listening listening;
@@ -51,14 +53,17 @@ final class ServingMembers implements AutoCloseable {
    */
   private final Map<String, Report> reports = new ConcurrentHashMap<>();
 
-  private long sentAt = System.nanoTime() - AGAIN.toNanos();
+  private long sentAt;
 
   // This member's revision at the last two samples, and the time of the last one.
   private long required;
   private long sample;
-  private long sampledAt = System.nanoTime();
+  private long sampledAt;
 
-  ServingMembers(Progress progress, MemberMessenger messenger) {
+  ServingMembers(Progress progress, MemberMessenger messenger, Scheduler scheduler) {
+    this.scheduler = scheduler;
+    this.sampledAt = scheduler.nanos();
+    this.sentAt = sampledAt - AGAIN.toNanos();
     this.progress = progress;
     this.messenger = messenger;
     this.listening = messenger.listen(SUBJECT, this::received);
@@ -106,7 +111,7 @@ final class ServingMembers implements AutoCloseable {
     while (message.remaining() >= UUID_BYTES) {
       missing.add(new UUID(message.getLong(), message.getLong()));
     }
-    reports.put(member, new Report(compiled, missing, System.nanoTime()));
+    reports.put(member, new Report(compiled, missing, scheduler.nanos()));
   }
 
   /** The view in which only serving members are live. Members of older versions send no reports. */
@@ -125,7 +130,7 @@ final class ServingMembers implements AutoCloseable {
   Optional<String> obstacle(
       String member, Map<String, Integer> shares, Map<String, Integer> larger, Snapshot network) {
     var report = reports.get(member);
-    if (report != null && System.nanoTime() - report.at() > FRESH.toNanos()) {
+    if (report != null && scheduler.nanos() - report.at() > FRESH.toNanos()) {
       return Optional.of("it has not reported that it listens for hosts");
     }
     if (report != null && report.compiled() < required) {

@@ -1,16 +1,15 @@
 package io.heddle.northbound;
 
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Cluster;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,9 +25,10 @@ public final class SilentMembers implements AutoCloseable {
   private final Cluster cluster;
   private final Problems problems;
   private final long grace;
-  private final ScheduledExecutorService thread = BackgroundTasks.thread("heddle-silent-members");
 
-  /** When each member fell silent, as {@link System#nanoTime}. Used only by the thread. */
+  private final Loop thread;
+
+  /** When each member fell silent, as {@link Scheduler#nanos}. Used only by the thread. */
   private final Map<String, Long> silent = new TreeMap<>();
 
   /** The reported problems, by member. */
@@ -38,19 +38,20 @@ public final class SilentMembers implements AutoCloseable {
     this(cluster, problems, GRACE);
   }
 
+  public SilentMembers(Cluster cluster, Problems problems, Scheduler scheduler) {
+    this(cluster, problems, GRACE, scheduler);
+  }
+
   SilentMembers(Cluster cluster, Problems problems, Duration grace) {
+    this(cluster, problems, grace, Scheduler.system());
+  }
+
+  private SilentMembers(Cluster cluster, Problems problems, Duration grace, Scheduler scheduler) {
+    this.thread = scheduler.loop("heddle-silent-members");
     this.cluster = cluster;
     this.problems = problems;
     this.grace = grace.toNanos();
-    BackgroundTasks.repeat(thread, this::check, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  private void check() {
-    try {
-      check(System.nanoTime());
-    } catch (RuntimeException fault) {
-      LOG.error("Cannot check the members of the cluster", fault);
-    }
+    thread.repeat(Duration.ZERO, TICK, () -> check(scheduler.nanos()));
   }
 
   private void check(long now) {
@@ -104,7 +105,7 @@ public final class SilentMembers implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    thread.close();
     problems.replace(SOURCE, List.of());
   }
 }

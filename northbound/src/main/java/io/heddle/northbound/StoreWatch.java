@@ -1,14 +1,13 @@
 package io.heddle.northbound;
 
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +21,8 @@ public final class StoreWatch implements AutoCloseable {
   private final String member;
   private final Supplier<Optional<String>> fault;
   private final Problems problems;
-  private final ScheduledExecutorService thread = BackgroundTasks.thread("heddle-store-watch");
+
+  private final Loop thread;
 
   /** Whether the last check found a fault. */
   private boolean faulty;
@@ -35,12 +35,27 @@ public final class StoreWatch implements AutoCloseable {
     this(member, fault, problems, EVERY);
   }
 
+  public StoreWatch(
+      String member, Supplier<Optional<String>> fault, Problems problems, Scheduler scheduler) {
+    this(member, fault, problems, EVERY, scheduler);
+  }
+
   StoreWatch(
       String member, Supplier<Optional<String>> fault, Problems problems, Duration interval) {
+    this(member, fault, problems, interval, Scheduler.system());
+  }
+
+  private StoreWatch(
+      String member,
+      Supplier<Optional<String>> fault,
+      Problems problems,
+      Duration interval,
+      Scheduler scheduler) {
+    this.thread = scheduler.loop("heddle-store-watch");
     this.member = member;
     this.fault = fault;
     this.problems = problems;
-    BackgroundTasks.repeat(thread, this::check, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
+    thread.repeat(Duration.ZERO, interval, this::check);
   }
 
   private void check() {
@@ -62,7 +77,7 @@ public final class StoreWatch implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    thread.close();
     problems.replace(SOURCE, List.of());
   }
 }

@@ -3,6 +3,7 @@ package io.heddle.openflow;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.openflow.wire.ChannelEnd;
+import io.heddle.runtime.Scheduler;
 import io.heddle.tls.TlsPeer;
 import java.time.Duration;
 import java.util.HashSet;
@@ -25,10 +26,12 @@ final class ConnectionProblems {
   private static final int MOST = 256;
 
   private final Problems problems;
+  private final Scheduler scheduler;
   private final Set<String> passing = new HashSet<>();
   private final Map<String, Long> since = new LinkedHashMap<>();
 
-  ConnectionProblems(Problems problems) {
+  ConnectionProblems(Problems problems, Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.problems = problems;
   }
 
@@ -64,7 +67,7 @@ final class ConnectionProblems {
     }
     problems.replace(source(remote), List.of(new Problem("connection", remote, message)));
     since.remove(remote);
-    since.put(remote, System.nanoTime());
+    since.put(remote, scheduler.nanos());
     while (since.size() > MOST) {
       forget(since.keySet().iterator().next());
     }
@@ -84,7 +87,7 @@ final class ConnectionProblems {
   }
 
   void forgetOld() {
-    long now = System.nanoTime();
+    long now = scheduler.nanos();
     since.entrySet().stream()
         .filter(e -> now - e.getValue() > LIFE.toNanos())
         .map(Map.Entry::getKey)

@@ -1,5 +1,6 @@
 package io.heddle.openflow;
 
+import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 
 /**
@@ -7,6 +8,7 @@ import java.time.Duration;
  */
 final class Dialogue {
   private final Outbox outbox;
+  private final Scheduler scheduler;
   private final Duration replyLimit;
   private SessionStage stage = SessionStage.ROLE;
   private int xid;
@@ -14,13 +16,14 @@ final class Dialogue {
   /** Transaction ID of the expected reply. */
   private int awaited;
 
-  /** Deadline of the reply, or end of the pause; by {@link System#nanoTime}. */
+  /** Deadline of the reply, or end of the pause; by {@link Scheduler#nanos}. */
   private long deadline;
 
   /**
    * @param xid last transaction ID used on the connection
    */
-  Dialogue(Outbox outbox, Duration replyLimit, int xid) {
+  Dialogue(Outbox outbox, Duration replyLimit, Scheduler scheduler, int xid) {
+    this.scheduler = scheduler;
     this.outbox = outbox;
     this.replyLimit = replyLimit;
     this.xid = xid;
@@ -70,7 +73,7 @@ final class Dialogue {
   /** Enters a stage that ends after some time. */
   void pause(SessionStage next, long nanos) {
     stage = next;
-    deadline = System.nanoTime() + nanos;
+    deadline = scheduler.nanos() + nanos;
   }
 
   /** Gives the switch the whole time for its reply again, because it has made progress. */

@@ -219,7 +219,7 @@ final class FlowInstaller {
     if (inventory.lastCompared().isPresent() && !bundle.isEmpty()) {
       switchProblems.noted("its flows differed from the plan by " + bundle.count());
     }
-    inventory.compared();
+    inventory.compared(board.scheduler());
     return bundle;
   }
 
@@ -239,7 +239,7 @@ final class FlowInstaller {
       changes += delivery.count();
       failedBundles.over();
       switchProblems.unblocked();
-      update.committed();
+      update.committed(board.scheduler().nanos());
       complete();
     } else {
       failed(delivery);

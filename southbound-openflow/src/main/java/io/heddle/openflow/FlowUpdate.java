@@ -105,8 +105,8 @@ final class FlowUpdate {
   }
 
   /** Notes that the bundle has taken effect. */
-  void committed() {
-    repeated.add(ended);
+  void committed(long now) {
+    repeated.add(ended, now);
   }
 
   /** Whether a deletion of connections waits to be repeated. */

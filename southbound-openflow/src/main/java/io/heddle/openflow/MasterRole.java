@@ -4,6 +4,7 @@ import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.message.SwitchError;
 import io.heddle.openflow.wire.OpenflowMessage;
+import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.function.IntSupplier;
 
@@ -27,6 +28,7 @@ final class MasterRole {
 
   private final SwitchSession session;
   private final Outbox outbox;
+  private final Scheduler scheduler;
   private final Duration retry;
   private final IntSupplier xids;
   private long generation;
@@ -37,7 +39,7 @@ final class MasterRole {
 
   private int awaited;
 
-  /** Deadline of the reply, or end of the pause; by {@link System#nanoTime}. */
+  /** Deadline of the reply, or end of the pause; by {@link Scheduler#nanos}. */
   private long deadline;
 
   /** Consecutive refused requests. */
@@ -53,7 +55,13 @@ final class MasterRole {
    * @param xids returns unused transaction IDs
    */
   MasterRole(
-      SwitchSession session, Outbox outbox, Duration retry, IntSupplier xids, long generation) {
+      SwitchSession session,
+      Outbox outbox,
+      Duration retry,
+      IntSupplier xids,
+      long generation,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.session = session;
     this.outbox = outbox;
     this.retry = retry;
@@ -82,7 +90,7 @@ final class MasterRole {
   private void send(State next, int role) {
     state = next;
     awaited = xids.getAsInt();
-    deadline = System.nanoTime() + session.replyLimit().toNanos();
+    deadline = scheduler.nanos() + session.replyLimit().toNanos();
     outbox.send(Requests.role(awaited, role, generation));
   }
 
@@ -134,7 +142,7 @@ final class MasterRole {
    */
   void deposed() {
     if (granted() && !claimedAnew()) {
-      long now = System.nanoTime();
+      long now = scheduler.nanos();
       long longest = retry.toNanos() << DOUBLINGS;
       losses = losses > 0 && now - lostAt > 2 * longest ? 0 : losses;
       lostAt = now;
@@ -153,7 +161,7 @@ final class MasterRole {
 
   private void pause(Duration time) {
     state = State.RESTING;
-    deadline = System.nanoTime() + time.toNanos();
+    deadline = scheduler.nanos() + time.toNanos();
     session.outranked(++refusals);
   }
 }

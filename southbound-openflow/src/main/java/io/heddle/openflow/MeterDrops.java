@@ -6,6 +6,7 @@ import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.message.SwitchError;
 import io.heddle.openflow.update.Meters;
 import io.heddle.openflow.wire.OpenflowMessage;
+import io.heddle.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -38,7 +39,7 @@ final class MeterDrops {
   /** Transaction ID of the request without a complete reply; 0 if there is none. */
   private int awaited;
 
-  /** When the last request was sent, as {@link System#nanoTime}. */
+  /** When the last request was sent, as {@link Scheduler#nanos}. */
   private long askedAt;
 
   private boolean possible = true;
@@ -55,11 +56,11 @@ final class MeterDrops {
    * @param interval time between two readings
    * @param unsampled receives the number of further packets that meters kept from being sampled
    */
-  MeterDrops(Outbox outbox, Duration interval, LongConsumer unsampled) {
+  MeterDrops(Outbox outbox, Duration interval, LongConsumer unsampled, long now) {
     this.unsampled = unsampled;
     this.outbox = outbox;
     this.interval = interval;
-    this.askedAt = System.nanoTime() - interval.toNanos();
+    this.askedAt = now - interval.toNanos();
   }
 
   /** Whether it is time to {@link #ask}. */

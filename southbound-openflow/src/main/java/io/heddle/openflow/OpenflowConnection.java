@@ -11,6 +11,7 @@ import io.heddle.openflow.wire.ChannelEnd;
 import io.heddle.openflow.wire.ChannelReceiver;
 import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.openflow.wire.OpenflowMessage;
+import io.heddle.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
@@ -39,6 +40,8 @@ final class OpenflowConnection implements ChannelReceiver {
   private final Outbox outbox;
   private final Switchboard board;
   private final OpenflowSettings settings;
+  private final Scheduler scheduler;
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final AtomicBoolean ticking = new AtomicBoolean();
   private Greeting greeting = Greeting.HELLO;
   private Optional<UUID> chassis = Optional.empty();
@@ -54,24 +57,29 @@ final class OpenflowConnection implements ChannelReceiver {
 
   private volatile Optional<PacketDuty> packets = Optional.empty();
   private Optional<String> datapathId = Optional.empty();
-  private long since = System.nanoTime();
-  private volatile long heard = since;
-  private long askedAt = since;
+  private long since;
+  private volatile long heard;
+  private long askedAt;
   private boolean reported;
-  private boolean ended;
+
   private volatile SwitchState state;
 
   /** Whether the connection is established and waits for nothing, so that few ticks are enough. */
   private volatile boolean quiet;
 
   /** When a tick was last scheduled. Used only by the caller of {@link #tick()}. */
-  private long ticked = since;
+  private long ticked;
 
   OpenflowConnection(OpenflowChannel channel, Switchboard board) {
     this.channel = channel;
     this.outbox = new Outbox(channel);
     this.board = board;
     this.settings = board.settings();
+    this.scheduler = board.scheduler();
+    this.since = scheduler.nanos();
+    this.heard = since;
+    this.askedAt = since;
+    this.ticked = since;
     publish(true);
   }
 
@@ -82,6 +90,11 @@ final class OpenflowConnection implements ChannelReceiver {
 
   OpenflowChannel channel() {
     return channel;
+  }
+
+  /** Completes when the switchboard knows that the connection has ended. */
+  CompletableFuture<Void> whenEnded() {
+    return ended;
   }
 
   SwitchState state() {
@@ -120,7 +133,7 @@ final class OpenflowConnection implements ChannelReceiver {
 
   /** Applies the current chassis ownership. Must run on the connection's executor. */
   void divided() {
-    if (ended || chassis.isEmpty()) {
+    if (ended.isDone() || chassis.isEmpty()) {
       return;
     }
     var ownership = board.directory().ownership();
@@ -147,7 +160,7 @@ final class OpenflowConnection implements ChannelReceiver {
     if (standby.isEmpty()) {
       session.ifPresent(this::giveUp);
       session = Optional.empty();
-      standby = Optional.of(new SlaveSession(outbox, packets(), settings, xid));
+      standby = Optional.of(new SlaveSession(outbox, packets(), settings, scheduler, xid));
     }
     standby.get().ask(generation);
   }
@@ -188,7 +201,7 @@ final class OpenflowConnection implements ChannelReceiver {
    * is unknown. Runs on the network thread.
    */
   private boolean takesUrgent(OpenflowMessage message) {
-    heard = System.nanoTime();
+    heard = scheduler.nanos();
     if (message.type() == Protocol.ECHO_REQUEST) {
       channel.sendNow(Requests.echoReply(message));
       return true;
@@ -200,7 +213,7 @@ final class OpenflowConnection implements ChannelReceiver {
   @Override
   public void received(OpenflowMessage message) {
     // Reading pauses while many messages wait, so the switch cannot be heard then.
-    heard = System.nanoTime();
+    heard = scheduler.nanos();
     if (session.isPresent()) {
       session.get().received(message);
     } else if (standby.isPresent()) {
@@ -216,7 +229,7 @@ final class OpenflowConnection implements ChannelReceiver {
       hello(message);
     } else if (greeting == Greeting.FEATURES && message.type() == Protocol.FEATURES_REPLY) {
       greeting = Greeting.DONE;
-      since = System.nanoTime();
+      since = scheduler.nanos();
       datapathId = Optional.of("%016x".formatted(message.body().getLong()));
       board.identified(this, datapathId.get());
     } else if (greeting != Greeting.HELD && message.type() == Protocol.ERROR) {
@@ -229,13 +242,13 @@ final class OpenflowConnection implements ChannelReceiver {
   private void hello(OpenflowMessage message) {
     if (supportsOpenflow13(message)) {
       greeting = Greeting.FEATURES;
-      since = System.nanoTime();
+      since = scheduler.nanos();
       outbox.send(Requests.features(1));
       return;
     }
     outbox.send(Requests.helloFailed("OpenFlow 1.3 only"));
     greeting = Greeting.HELD;
-    since = System.nanoTime();
+    since = scheduler.nanos();
     board.report(remote(), "it does not support OpenFlow 1.3: check the bridge's protocols");
   }
 
@@ -265,7 +278,7 @@ final class OpenflowConnection implements ChannelReceiver {
    * skipped while the previous call's work is still pending.
    */
   void tick() {
-    long now = System.nanoTime();
+    long now = scheduler.nanos();
     packets.ifPresent(duty -> duty.tick(now));
     boolean due = !quiet || now - ticked >= settings.quietTick().toNanos();
     if (due && ticking.compareAndSet(false, true)) {
@@ -276,7 +289,7 @@ final class OpenflowConnection implements ChannelReceiver {
               channel.guarded(
                   () -> {
                     ticking.set(false);
-                    tick(System.nanoTime());
+                    tick(scheduler.nanos());
                   }));
     }
   }
@@ -339,11 +352,12 @@ final class OpenflowConnection implements ChannelReceiver {
 
   @Override
   public void closed(ChannelEnd ending) {
-    ended = true;
+
     session.ifPresent(SwitchSession::end);
     publish(false);
     packets.ifPresent(PacketDuty::end);
     board.ended(this, ending);
+    ended.complete(null);
   }
 
   private void publish(boolean connected) {

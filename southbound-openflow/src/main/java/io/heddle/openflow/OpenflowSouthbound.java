@@ -1,6 +1,5 @@
 package io.heddle.openflow;
 
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.ConnectedHosts;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
@@ -10,20 +9,18 @@ import io.heddle.model.counter.CounterReport;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Snapshot;
 import io.heddle.openflow.wire.ListenException;
-import io.heddle.openflow.wire.OpenflowListener;
+import io.heddle.openflow.wire.SwitchSockets;
 import io.heddle.plan.Plans;
 import io.heddle.punt.PacketInReceiver;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Pool;
+import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -31,7 +28,7 @@ import java.util.function.Function;
  * refused flows.
  */
 public final class OpenflowSouthbound implements OpenflowSessions, CounterReader, AutoCloseable {
-  private static final int TICKS_PER_SECOND = 4;
+  private static final Duration TICK = Duration.ofMillis(250);
   private static final Duration TIME_TO_END = Duration.ofSeconds(5);
 
   /** Threads that encode and compare flows; they never wait for a switch. */
@@ -47,15 +44,17 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
   private final Problems problems;
   private final Function<Snapshot, Ownership> ownership;
   private final OpenflowSettings settings;
+  private final SwitchSockets sockets;
+  private final Scheduler scheduler;
   private Optional<Service> service = Optional.empty();
 
   /** Resources that exist while the port is open. */
   private record Service(
-      ExecutorService pool,
-      ExecutorService puntPool,
-      ScheduledExecutorService clock,
+      Pool pool,
+      Pool puntPool,
+      Loop clock,
       Switchboard board,
-      OpenflowListener listening,
+      SwitchSockets.Listening listening,
       Store.Subscription subscription) {}
 
   /**
@@ -72,6 +71,30 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
       Problems problems,
       Function<Snapshot, Ownership> ownership,
       OpenflowSettings settings) {
+    this(
+        store,
+        plans,
+        packetInReceiver,
+        progress,
+        problems,
+        ownership,
+        settings,
+        SwitchSockets.tcp(),
+        Scheduler.system());
+  }
+
+  OpenflowSouthbound(
+      Store store,
+      Plans plans,
+      PacketInReceiver packetInReceiver,
+      Progress progress,
+      Problems problems,
+      Function<Snapshot, Ownership> ownership,
+      OpenflowSettings settings,
+      SwitchSockets sockets,
+      Scheduler scheduler) {
+    this.sockets = sockets;
+    this.scheduler = scheduler;
     this.store = store;
     this.plans = plans;
     this.packetInReceiver = packetInReceiver;
@@ -90,8 +113,8 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
     if (service.isPresent()) {
       throw new IllegalStateException("started already");
     }
-    var pool = pool(WORKERS, "heddle-openflow");
-    var puntPool = pool(PUNT_WORKERS, "heddle-openflow-punt");
+    var pool = scheduler.pool("heddle-openflow", WORKERS);
+    var puntPool = scheduler.pool("heddle-openflow-punt", PUNT_WORKERS);
     var board =
         new Switchboard(
             new GenerationIds(store),
@@ -101,35 +124,28 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
             problems,
             ownership,
             settings,
-            pool,
-            puntPool);
+            pool.serial(),
+            puntPool,
+            scheduler);
     var subscription = store.subscribe(board::committed);
     board.begin(subscription.from());
     try {
-      var listening = OpenflowListener.open(settings.listen(), settings.tls(), pool, board::opened);
-      var clock = BackgroundTasks.thread("heddle-openflow-clock");
-      long period = TimeUnit.SECONDS.toNanos(1) / TICKS_PER_SECOND;
-      BackgroundTasks.repeat(clock, board::tick, period, period, TimeUnit.NANOSECONDS);
+      var listening = sockets.listen(settings.listen(), settings.tls(), pool, board::opened);
+      var clock = scheduler.loop("heddle-openflow-clock");
+      clock.every(TICK, board::tick);
       progress.hosts().listening(ConnectedHosts.Protocol.OPENFLOW, board.connected());
       service = Optional.of(new Service(pool, puntPool, clock, board, listening, subscription));
     } catch (ListenException | RuntimeException fault) {
       subscription.close();
-      pool.shutdown();
-      puntPool.shutdown();
+      finish(pool, puntPool);
       throw fault;
     }
   }
 
-  /** Tasks that arrive after the shutdown, from the network or a plan, are discarded. */
-  private static ExecutorService pool(int workers, String name) {
-    return new ThreadPoolExecutor(
-        workers,
-        workers,
-        0,
-        TimeUnit.SECONDS,
-        new LinkedBlockingQueue<>(),
-        BackgroundTasks.daemon(name),
-        new ThreadPoolExecutor.DiscardPolicy());
+  /** Tasks that arrive later, from the network or a plan, are discarded. */
+  private void finish(Pool pool, Pool puntPool) {
+    var unused = puntPool.finish();
+    scheduler.await(pool.finish(), TIME_TO_END);
   }
 
   /** Returns the open port, for settings that take any free port. */
@@ -144,7 +160,7 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
 
   @Override
   public CompletableFuture<CounterReport> read(Set<UUID> rows) {
-    return CounterCollection.of(connections(), rows);
+    return CounterCollection.of(connections(), rows, scheduler);
   }
 
   private synchronized List<OpenflowConnection> connections() {
@@ -160,21 +176,15 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
   @Override
   public synchronized void close() {
     progress.hosts().closed(ConnectedHosts.Protocol.OPENFLOW);
-    service.ifPresent(OpenflowSouthbound::end);
+    service.ifPresent(this::end);
     service = Optional.empty();
   }
 
-  private static void end(Service service) {
-    service.clock().shutdown();
+  private void end(Service service) {
+    service.clock().close();
     service.subscription().close();
     service.listening().close();
-    try {
-      service.board().end(TIME_TO_END);
-      service.pool().shutdown();
-      service.puntPool().shutdown();
-      service.pool().awaitTermination(TIME_TO_END.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    service.board().end(TIME_TO_END);
+    finish(service.pool(), service.puntPool());
   }
 }

@@ -9,6 +9,7 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import java.time.Duration;
 import java.util.HashMap;
@@ -27,7 +28,7 @@ import java.util.stream.Collectors;
  * that all is installed before it sees the other hosts. After that time the chassis no longer
  * delays progress, and a problem is reported.
  *
- * <p>Not thread-safe. Times are those of {@link System#nanoTime}.
+ * <p>Not thread-safe. Times are those of {@link Scheduler#nanos}.
  */
 final class OwnedChassis {
   private static final String ABSENT = "openflow/absent";

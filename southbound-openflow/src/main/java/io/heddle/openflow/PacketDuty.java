@@ -8,6 +8,7 @@ import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.openflow.wire.OpenflowMessage;
 import io.heddle.punt.PacketInReceiver;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
@@ -41,7 +42,11 @@ final class PacketDuty {
 
   /** The parts that all connections share. */
   record Shared(
-      ChassisDirectory directory, Deputies deputies, PacketInReceiver receiver, Executor pool) {}
+      ChassisDirectory directory,
+      Deputies deputies,
+      PacketInReceiver receiver,
+      Executor pool,
+      Scheduler scheduler) {}
 
   private final OpenflowChannel channel;
   private final UUID chassis;
@@ -49,7 +54,8 @@ final class PacketDuty {
   private final Deputies deputies;
   private final Runnable resigned;
   private final Receipts receipts;
-  private final UnconfirmedPackets unconfirmed = new UnconfirmedPackets(System.nanoTime());
+  private final UnconfirmedPackets unconfirmed;
+  private final Scheduler scheduler;
   private Duty duty = Duty.NONE;
 
   /**
@@ -67,9 +73,11 @@ final class PacketDuty {
     this.channel = channel;
     this.chassis = chassis;
     this.shared = shared;
+    this.scheduler = shared.scheduler();
     this.deputies = shared.deputies();
     this.resigned = resigned;
-    this.receipts = new Receipts(channel);
+    this.receipts = new Receipts(channel, scheduler);
+    this.unconfirmed = new UnconfirmedPackets(scheduler.nanos());
   }
 
   Optional<PuntCounts> counts() {
@@ -80,7 +88,7 @@ final class PacketDuty {
   synchronized void watch() {
     if (!watching) {
       watching = true;
-      unconfirmed.excuse(System.nanoTime());
+      unconfirmed.excuse(scheduler.nanos());
     }
   }
 
@@ -113,7 +121,7 @@ final class PacketDuty {
   /** Called when this member is not the master, or soon no longer. */
   synchronized void demoted() {
     if (duty == Duty.MASTER) {
-      sendReceipts(System.nanoTime());
+      sendReceipts(scheduler.nanos());
       stop();
     }
   }
@@ -168,7 +176,7 @@ final class PacketDuty {
     } else if (duty == Duty.DEPUTY) {
       read.filter(this::isShared).ifPresent(served.orElseThrow()::add);
     } else {
-      read.filter(this::isShared).ifPresent(packet -> unconfirmed.add(packet, System.nanoTime()));
+      read.filter(this::isShared).ifPresent(packet -> unconfirmed.add(packet, scheduler.nanos()));
     }
   }
 
@@ -176,7 +184,7 @@ final class PacketDuty {
     if (receipts.isOwn(receipt)) {
       return;
     }
-    unconfirmed.confirm(receipt, System.nanoTime());
+    unconfirmed.confirm(receipt, scheduler.nanos());
     if (duty == Duty.DEPUTY) {
       LOG.info("{}: another member answers its packets again", shared.directory().name(chassis));
       resign();
@@ -193,7 +201,7 @@ final class PacketDuty {
     if (duty != Duty.ASKED) {
       return;
     }
-    if (!isOverdue(System.nanoTime())) {
+    if (!isOverdue(scheduler.nanos())) {
       resign();
       return;
     }

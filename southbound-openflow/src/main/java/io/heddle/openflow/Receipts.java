@@ -4,9 +4,9 @@ import io.heddle.openflow.message.Receipt;
 import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 
 /** Collects the packets of one switch that this member has handled, and sends their receipts. */
 final class Receipts {
@@ -14,11 +14,15 @@ final class Receipts {
   private static final int BATCH = 256;
 
   private final OpenflowChannel channel;
-  private final long sender = ThreadLocalRandom.current().nextLong();
+  private final long sender;
+  private final Scheduler scheduler;
   private final List<Integer> keys = new ArrayList<>();
-  private long sentAt = System.nanoTime() - Deputies.PULSE.toNanos();
+  private long sentAt;
 
-  Receipts(OpenflowChannel channel) {
+  Receipts(OpenflowChannel channel, Scheduler scheduler) {
+    this.scheduler = scheduler;
+    this.sender = scheduler.random().nextLong();
+    this.sentAt = scheduler.nanos() - Deputies.PULSE.toNanos();
     this.channel = channel;
   }
 
@@ -45,6 +49,6 @@ final class Receipts {
   private void send() {
     channel.sendNow(Requests.packetOut(new Receipt(sender, keys)));
     keys.clear();
-    sentAt = System.nanoTime();
+    sentAt = scheduler.nanos();
   }
 }

@@ -3,6 +3,7 @@ package io.heddle.openflow;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.wire.OpenflowMessage;
+import io.heddle.runtime.Scheduler;
 
 /**
  * Keeps the connection with a switch that another member controls, as its slave (OpenFlow 1.3
@@ -10,19 +11,22 @@ import io.heddle.openflow.wire.OpenflowMessage;
  */
 final class SlaveSession {
   private final Outbox outbox;
+  private final Scheduler scheduler;
   private final PacketDuty packets;
   private final OpenflowSettings settings;
   private int xid;
   private int awaited;
   private boolean slave;
 
-  /** When to request the role again while it is not granted; by {@link System#nanoTime}. */
+  /** When to request the role again while it is not granted; by {@link Scheduler#nanos}. */
   private long deadline;
 
   /**
    * @param xid last transaction ID used on the connection
    */
-  SlaveSession(Outbox outbox, PacketDuty packets, OpenflowSettings settings, int xid) {
+  SlaveSession(
+      Outbox outbox, PacketDuty packets, OpenflowSettings settings, Scheduler scheduler, int xid) {
+    this.scheduler = scheduler;
     this.outbox = outbox;
     this.packets = packets;
     this.settings = settings;
@@ -50,7 +54,7 @@ final class SlaveSession {
   void ask(long generation) {
     if (!slave) {
       awaited = ++xid;
-      deadline = System.nanoTime() + settings.retry().toNanos();
+      deadline = scheduler.nanos() + settings.retry().toNanos();
       packets.unlessDeputy(() -> outbox.send(Requests.role(xid, Protocol.ROLE_SLAVE, generation)));
     }
   }

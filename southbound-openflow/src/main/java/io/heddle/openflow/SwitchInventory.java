@@ -4,6 +4,7 @@ import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.update.FlowDump;
 import io.heddle.openflow.update.Groups;
 import io.heddle.openflow.update.Meters;
+import io.heddle.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,10 +39,10 @@ final class SwitchInventory {
   }
 
   /** Records the time of the comparison and frees the flows, of which there may be millions. */
-  void compared() {
+  void compared(Scheduler scheduler) {
     flows = new FlowDump();
-    comparedNanos = System.nanoTime();
-    lastCompared = Optional.of(Instant.now());
+    comparedNanos = scheduler.nanos();
+    lastCompared = Optional.of(scheduler.clock().instant());
   }
 
   Optional<Instant> lastCompared() {
@@ -52,7 +53,7 @@ final class SwitchInventory {
    * Whether it is time to read the switch again.
    *
    * @param every interval; zero for never
-   * @param now time by {@link System#nanoTime}
+   * @param now time by {@link Scheduler#nanos}
    */
   boolean isDue(Duration every, long now) {
     return !every.isZero() && now - comparedNanos > every.toNanos();

@@ -67,14 +67,20 @@ final class SwitchSession {
     this.directory = board.directory();
     this.settings = board.settings();
     this.chassis = chassis;
-    this.dialogue = new Dialogue(outbox, settings.replyLimit(), xid);
-    this.masterRole = new MasterRole(this, outbox, settings.retry(), dialogue::nextXid, generation);
+    this.dialogue = new Dialogue(outbox, settings.replyLimit(), board.scheduler(), xid);
+    this.masterRole =
+        new MasterRole(
+            this, outbox, settings.retry(), dialogue::nextXid, generation, board.scheduler());
     this.tunnelOptions = new TunnelOptionMapping(this, dialogue, outbox);
     this.switchProblems = new SwitchProblems(() -> directory.name(chassis));
     this.flows = new FlowInstaller(this, dialogue, outbox, board, switchProblems);
     this.counters = new FlowCounters(outbox, dialogue::nextXid);
     this.meterDrops =
-        new MeterDrops(outbox, settings.keepalive().multipliedBy(3), board.unsampled()::add);
+        new MeterDrops(
+            outbox,
+            settings.keepalive().multipliedBy(3),
+            board.unsampled()::add,
+            board.scheduler().nanos());
   }
 
   void start() {

@@ -1,6 +1,5 @@
 package io.heddle.openflow;
 
-import com.google.common.util.concurrent.MoreExecutors;
 import io.heddle.model.ConnectedHosts;
 import io.heddle.model.JoinQueue;
 import io.heddle.model.Ownership;
@@ -17,6 +16,7 @@ import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.plan.Plans;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInReceiver;
+import io.heddle.runtime.Scheduler;
 import io.heddle.tls.TlsPeer;
 import io.heddle.v1.Chassis;
 import java.time.Duration;
@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
@@ -53,6 +54,7 @@ final class Switchboard {
   private final UnitEncoder encoder = new UnitEncoder(true);
   private final UnitEncoder unlimitedEncoder = new UnitEncoder(false);
   private final Executor executor;
+  private final Scheduler scheduler;
   private final ChassisDirectory directory;
   private final LongAdder unsampled = new LongAdder();
   private final Set<OpenflowConnection> open = ConcurrentHashMap.newKeySet();
@@ -83,8 +85,10 @@ final class Switchboard {
       Problems problems,
       Function<Snapshot, Ownership> ownership,
       OpenflowSettings settings,
-      Executor pool,
-      Executor puntPool) {
+      Executor executor,
+      Executor puntPool,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.generationIds = generationIds;
     this.plans = plans;
 
@@ -93,12 +97,20 @@ final class Switchboard {
     this.directory = new ChassisDirectory(ownership);
     this.packets =
         new PacketDuty.Shared(
-            directory, new Deputies(directory, packetInReceiver), packetInReceiver, puntPool);
+            directory,
+            new Deputies(directory, packetInReceiver),
+            packetInReceiver,
+            puntPool,
+            scheduler);
     this.settings = settings;
     this.waiting = new WaitingConnections(settings.waitingConnections());
     this.own = new OwnedChassis(progress, problems, settings.absence());
-    this.connectionProblems = new ConnectionProblems(problems);
-    this.executor = MoreExecutors.newSequentialExecutor(pool);
+    this.connectionProblems = new ConnectionProblems(problems, scheduler);
+    this.executor = executor;
+  }
+
+  Scheduler scheduler() {
+    return scheduler;
   }
 
   Plans plans() {
@@ -182,7 +194,7 @@ final class Switchboard {
     var now = directory.ownership();
     appliedEpoch = now.epoch();
     packets.deputies().update();
-    own.divided(directory.network(), now, assigned.keySet(), System.nanoTime());
+    own.divided(directory.network(), now, assigned.keySet(), scheduler.nanos());
     assigned.forEach(
         (chassis, connection) -> {
           if (!now.owns(directory.name(chassis))) {
@@ -207,7 +219,7 @@ final class Switchboard {
       // Otherwise a chassis that moves to another member would count as gone.
       divided();
     }
-    changed.forEach(chassis -> own.changed(directory.network(), now, chassis, System.nanoTime()));
+    changed.forEach(chassis -> own.changed(directory.network(), now, chassis, scheduler.nanos()));
     for (var chassis : changed) {
       var connection = Optional.ofNullable(assigned.get(chassis));
       var owners = connection.flatMap(c -> c.state().datapathId()).map(directory::withDatapathId);
@@ -285,7 +297,7 @@ final class Switchboard {
 
   private void loseControl(UUID chassis) {
     problems.replace(source(chassis), List.of());
-    own.loses(chassis, System.nanoTime());
+    own.loses(chassis, scheduler.nanos());
   }
 
   void ended(OpenflowConnection connection, ChannelEnd ending) {
@@ -305,10 +317,7 @@ final class Switchboard {
               .filter(e -> e.getValue() == connection)
               .forEach(e -> released(e.getKey(), connection, ending));
         });
-    synchronized (open) {
-      open.remove(connection);
-      open.notifyAll();
-    }
+    open.remove(connection);
   }
 
   /** Whether the absence of the switch's host is a problem of its owner or of its database. */
@@ -411,7 +420,7 @@ final class Switchboard {
         () -> {
           connectionProblems.forgetOld();
           own.tick(
-              directory.network(), directory.ownership(), assigned.keySet(), System.nanoTime());
+              directory.network(), directory.ownership(), assigned.keySet(), scheduler.nanos());
         });
   }
 
@@ -447,13 +456,11 @@ final class Switchboard {
   /**
    * Waits until all connections have ended, then clears the progress and problems of all switches.
    */
-  void end(Duration patience) throws InterruptedException {
-    long deadline = System.nanoTime() + patience.toNanos();
-    synchronized (open) {
-      while (!open.isEmpty() && System.nanoTime() < deadline) {
-        open.wait(Math.max(1, (deadline - System.nanoTime()) / 1_000_000));
-      }
-    }
+  void end(Duration patience) {
+    scheduler.await(
+        CompletableFuture.allOf(
+            open.stream().map(OpenflowConnection::whenEnded).toArray(CompletableFuture[]::new)),
+        patience);
     executor.execute(
         () -> {
           List.copyOf(assigned.keySet()).forEach(this::loseControl);

@@ -2,6 +2,7 @@ package io.heddle.openflow;
 
 import io.heddle.openflow.message.Receipt;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,7 +10,7 @@ import java.util.Map;
 
 /**
  * The packet-ins of one switch for which no other member has sent a receipt. Not thread-safe. Times
- * are those of {@link System#nanoTime}.
+ * are those of {@link Scheduler#nanos}.
  */
 final class UnconfirmedPackets {
   private record Held(PuntedPacket packet, long since) {}

@@ -7,6 +7,7 @@ import io.heddle.model.net.AddressText;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostText;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.Operation;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -53,7 +55,7 @@ final class AddressConflicts {
   private final SessionContext context;
   private final AtomicBoolean committing = new AtomicBoolean();
 
-  /** {@link System#nanoTime} when each chassis was last connected, or first seen in the store. */
+  /** {@link Scheduler#nanos} when each chassis was last connected, or first seen in the store. */
   private final Map<UUID, Long> present = new HashMap<>();
 
   private final Set<UUID> seen = new HashSet<>();
@@ -71,7 +73,7 @@ final class AddressConflicts {
   /** Resolves the conflicts of all connected hosts. Called about every second, by one thread. */
   void resolve() {
     var snapshot = context.store().snapshot();
-    var connected = Map.copyOf(context.byChassis());
+    var connected = new TreeMap<>(context.byChassis());
     note(snapshot, connected);
     var operations = new ArrayList<Operation>();
     connected.forEach(
@@ -99,7 +101,7 @@ final class AddressConflicts {
   }
 
   private void note(Snapshot snapshot, Map<UUID, HostSession> connected) {
-    long now = System.nanoTime();
+    long now = context.nanos();
     var rows = snapshot.rows(Chassis.class);
     rows.keySet().forEach(chassis -> present.putIfAbsent(chassis, now));
     connected.keySet().forEach(chassis -> present.put(chassis, now));
@@ -183,6 +185,6 @@ final class AddressConflicts {
             ? CONTESTED
             : seen.contains(chassis.uuid()) ? 1 : UNSEEN;
     var limit = context.settings().timing().absence().multipliedBy(times);
-    return System.nanoTime() - present.get(chassis.uuid()) >= limit.toNanos();
+    return context.nanos() - present.get(chassis.uuid()) >= limit.toNanos();
   }
 }

@@ -53,8 +53,8 @@ final class Configurator {
   private final OvsdbConnection connection;
   private final Executor executor;
   private final Runnable reevaluate;
-  private final TokenBucket pace = new TokenBucket(BURST, PER_SECOND);
-  private final TokenBucket following = new TokenBucket(FOLLOWING_BURST, FOLLOWING_PER_SECOND);
+  private final TokenBucket pace;
+  private final TokenBucket following;
   private Optional<String> failure = Optional.empty();
   private Duration retry = RETRY_MIN;
   private Optional<OpenVSwitch> root = Optional.empty();
@@ -69,6 +69,8 @@ final class Configurator {
   Configurator(
       SessionContext context, OvsdbConnection connection, Executor executor, Runnable reevaluate) {
     this.context = context;
+    this.pace = new TokenBucket(BURST, PER_SECOND, context.scheduler());
+    this.following = new TokenBucket(FOLLOWING_BURST, FOLLOWING_PER_SECOND, context.scheduler());
     this.connection = connection;
     this.executor = executor;
     this.reevaluate = reevaluate;

@@ -1,6 +1,7 @@
 package io.heddle.ovsdb;
 
 import io.heddle.model.problem.Problem;
+import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,13 +29,19 @@ final class DroppedConnections {
         }
       };
 
+  private final Scheduler scheduler;
+
+  DroppedConnections(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
+
   synchronized void add(String kind, String name, String message) {
-    drops.put(new Subject(kind, name), new Drop(message, System.nanoTime(), false));
+    drops.put(new Subject(kind, name), new Drop(message, scheduler.nanos(), false));
   }
 
   /** Adds a failed connection that a busy host or member can cause. */
   synchronized void addPassing(String address, String message) {
-    drops.put(new Subject("connection", address), new Drop(message, System.nanoTime(), true));
+    drops.put(new Subject("connection", address), new Drop(message, scheduler.nanos(), true));
   }
 
   /** Ends such a problem, because a host has joined from the address. */
@@ -44,7 +51,7 @@ final class DroppedConnections {
   }
 
   synchronized List<Problem> recent() {
-    drops.values().removeIf(drop -> System.nanoTime() - drop.nanos() > TOLD.toNanos());
+    drops.values().removeIf(drop -> scheduler.nanos() - drop.nanos() > TOLD.toNanos());
     return drops.entrySet().stream()
         .map(d -> new Problem(d.getKey().kind(), d.getKey().name(), d.getValue().message()))
         .toList();

@@ -35,7 +35,7 @@ final class FactWriter {
   private final SessionContext context;
   private final Executor executor;
   private final Runnable reevaluate;
-  private final TokenBucket pace = new TokenBucket(BURST, PER_SECOND);
+  private final TokenBucket pace;
   private final Map<Operation, String> refused = new LinkedHashMap<>();
   private boolean busy;
 
@@ -44,6 +44,7 @@ final class FactWriter {
    */
   FactWriter(SessionContext context, Executor executor, Runnable reevaluate) {
     this.context = context;
+    this.pace = new TokenBucket(BURST, PER_SECOND, context.scheduler());
     this.executor = executor;
     this.reevaluate = reevaluate;
   }

@@ -11,12 +11,14 @@ import java.time.Duration;
  * Methods are called on the host's executor.
  */
 final class FirstTables {
+  private final SessionContext context;
   private final OvsdbConnection connection;
   private final Duration limit;
   private final JoinQueue.Turn turn;
   private boolean over;
 
   FirstTables(SessionContext context, OvsdbConnection connection) {
+    this.context = context;
     this.connection = connection;
     this.limit = context.settings().timing().handshake();
     this.turn = context.joins().add(begun -> connection.later(Duration.ZERO, this::request));
@@ -55,7 +57,7 @@ final class FirstTables {
     if (over) {
       return;
     }
-    var left = limit.minusNanos(System.nanoTime() - connection.askedNanos());
+    var left = limit.minusNanos(context.nanos() - connection.askedNanos());
     if (left.compareTo(Duration.ZERO) > 0) {
       connection.later(left, this::require);
     } else {

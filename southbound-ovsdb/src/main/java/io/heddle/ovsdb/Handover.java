@@ -15,6 +15,7 @@ import io.heddle.ovsdb.host.Observation;
 import io.heddle.ovsdb.host.OvnHost;
 import io.heddle.ovsdb.wire.OvsdbConnection;
 import io.heddle.ovsdb.wire.SocketAddresses;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.NbGlobal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,7 +71,7 @@ final class Handover {
   /** The manager by which the host has reached this member. */
   private final String reached;
 
-  /** What the current wait is for, and its start by {@link System#nanoTime}. */
+  /** What the current wait is for, and its start by {@link Scheduler#nanos}. */
   private Object awaited = "";
 
   private long since;
@@ -261,9 +262,9 @@ final class Handover {
   private boolean hasLasted(Object what, Duration time) {
     if (!what.equals(awaited)) {
       awaited = what;
-      since = System.nanoTime();
+      since = context.nanos();
       context.later(time, reevaluate);
     }
-    return System.nanoTime() - since >= time.toNanos();
+    return context.nanos() - since >= time.toNanos();
   }
 }

@@ -1,5 +1,6 @@
 package io.heddle.ovsdb;
 
+import io.heddle.runtime.Scheduler;
 import java.util.Optional;
 
 /**
@@ -7,7 +8,7 @@ import java.util.Optional;
  *
  * @param formerChassis chassis of this connection before its system-id changed
  * @param address tunnel address; empty if the host has no valid one
- * @param addressNanos {@link System#nanoTime} when the host first reported the address
+ * @param addressNanos {@link Scheduler#nanos} when the host first reported the address
  */
 record HostIdentity(Optional<String> formerChassis, Optional<String> address, long addressNanos) {
   static final HostIdentity UNKNOWN = new HostIdentity(Optional.empty(), Optional.empty(), 0);
@@ -16,9 +17,7 @@ record HostIdentity(Optional<String> formerChassis, Optional<String> address, lo
     return new HostIdentity(chassis, address, addressNanos);
   }
 
-  HostIdentity at(Optional<String> current) {
-    return current.equals(address)
-        ? this
-        : new HostIdentity(formerChassis, current, System.nanoTime());
+  HostIdentity at(Optional<String> current, long now) {
+    return current.equals(address) ? this : new HostIdentity(formerChassis, current, now);
   }
 }

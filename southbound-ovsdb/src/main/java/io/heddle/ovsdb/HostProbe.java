@@ -2,6 +2,7 @@ package io.heddle.ovsdb;
 
 import io.heddle.ovsdb.wire.ConnectionEnd;
 import io.heddle.ovsdb.wire.OvsdbConnection;
+import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
@@ -11,7 +12,7 @@ final class HostProbe {
   private final OvsdbConnection connection;
   private final BooleanSupplier open;
 
-  /** {@link System#nanoTime} of the first probe since the host was last heard. */
+  /** {@link Scheduler#nanos} of the first probe since the host was last heard. */
   private long probedAt;
 
   HostProbe(SessionContext context, OvsdbConnection connection, BooleanSupplier open) {
@@ -31,7 +32,7 @@ final class HostProbe {
       return;
     }
     var timing = context.settings().timing();
-    long now = System.nanoTime();
+    long now = context.nanos();
     long heard = connection.heardNanos();
     var silence = Duration.ofNanos(now - heard);
     boolean probed = probedAt - heard > 0;
@@ -49,7 +50,7 @@ final class HostProbe {
 
   /** Sends a probe and closes the connection if it is not answered in time. */
   void check() {
-    long asked = System.nanoTime();
+    long asked = context.nanos();
     var unused = connection.echo();
     connection.later(
         context.settings().timing().takeover(),

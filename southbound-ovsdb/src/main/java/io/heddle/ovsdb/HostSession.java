@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -43,7 +42,7 @@ final class HostSession implements OvsdbConnection.Listener {
   private static final AtomicLong NUMBERS = new AtomicLong();
 
   private final String source = "ovsdb/" + NUMBERS.incrementAndGet();
-  private final Instant since = Instant.now();
+  private final Instant since;
   private final AtomicBoolean checkDue = new AtomicBoolean();
   private final AtomicBoolean laterCheckDue = new AtomicBoolean();
   private final SessionContext context;
@@ -86,13 +85,15 @@ final class HostSession implements OvsdbConnection.Listener {
   HostSession(
       SessionContext context, OvsdbConnection connection, Optional<UUID> dialled, Runnable ended) {
     this.context = context;
+    this.since = context.scheduler().clock().instant();
     this.connection = connection;
     this.executor = connection.executor();
     this.dialled = dialled;
     this.ended = ended;
     this.facts = new FactWriter(context, executor, this::check);
     this.configurator = new Configurator(context, connection, executor, this::check);
-    this.problemDelay = new ProblemDelay(context.settings().timing().settling());
+    this.problemDelay =
+        new ProblemDelay(context.settings().timing().settling(), context.scheduler());
     this.hostProbe = new HostProbe(context, connection, () -> context.sessions().contains(this));
     this.admission = new HostAdmission(context, this, connection, dialled);
     this.target = new ControllerTarget(context.settings(), connection.local());
@@ -179,11 +180,7 @@ final class HostSession implements OvsdbConnection.Listener {
   }
 
   private void execute(Runnable task) {
-    try {
-      executor.execute(() -> guarded(task));
-    } catch (RejectedExecutionException e) {
-      LOG.debug("{}: not checked during the shutdown", connection);
-    }
+    executor.execute(() -> guarded(task));
   }
 
   /** Disconnects this host on an exception, so that other hosts are not affected. */
@@ -246,7 +243,7 @@ final class HostSession implements OvsdbConnection.Listener {
    */
   private void work(JoinRequest request, Snapshot snapshot, long covered) {
     var name = claimed.orElseThrow();
-    identity = identity.at(request.encap().map(Encapsulation::ip));
+    identity = identity.at(request.encap().map(Encapsulation::ip), context.nanos());
     var ownership = context.ownership().apply(snapshot);
     var members = MemberTargets.of(snapshot, ownership.self(), target.text());
     var chassis = Observation.chassis(snapshot, name).map(Row::uuid);

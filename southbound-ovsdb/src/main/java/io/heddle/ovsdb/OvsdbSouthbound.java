@@ -1,7 +1,7 @@
 package io.heddle.ovsdb;
 
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.ConnectedHosts;
+import io.heddle.model.Membership;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
 import io.heddle.model.RemoteChassis;
@@ -12,10 +12,13 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.wiring.Boards;
 import io.heddle.ovsdb.host.ConcernedHosts;
+import io.heddle.ovsdb.wire.HostSockets;
 import io.heddle.ovsdb.wire.OvsdbConnection;
-import io.heddle.ovsdb.wire.OvsdbTransport;
 import io.heddle.ovsdb.wire.SocketAddresses;
+import io.heddle.runtime.Pool;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.PortBinding;
@@ -32,13 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,6 +74,8 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
   private final Function<Snapshot, Ownership> ownership;
   private final OvsdbSettings settings;
   private final Observations observations;
+  private final HostSockets.Factory sockets;
+  private final Scheduler scheduler;
   private Optional<Running> running = Optional.empty();
 
   /** An OVSDB side whose progress no other part waits for. */
@@ -101,6 +100,47 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
       Function<Snapshot, Ownership> ownership,
       OvsdbSettings settings,
       Observations observations) {
+    this(
+        store,
+        progress,
+        problems,
+        ownership,
+        settings,
+        observations,
+        HostSockets.tcp(),
+        Scheduler.system());
+  }
+
+  /** Assembles the OVSDB side of a member. */
+  public OvsdbSouthbound(
+      Boards boards,
+      Store store,
+      Membership membership,
+      OvsdbSettings settings,
+      HostSockets.Factory sockets,
+      Scheduler scheduler) {
+    this(
+        store,
+        boards.progress(),
+        boards.problems(),
+        Ownership.of(membership),
+        settings,
+        boards.observations(),
+        sockets,
+        scheduler);
+  }
+
+  private OvsdbSouthbound(
+      Store store,
+      Progress progress,
+      Problems problems,
+      Function<Snapshot, Ownership> ownership,
+      OvsdbSettings settings,
+      Observations observations,
+      HostSockets.Factory sockets,
+      Scheduler scheduler) {
+    this.sockets = sockets;
+    this.scheduler = scheduler;
     this.observations = observations;
     this.store = store;
     this.progress = progress;
@@ -118,8 +158,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     if (running.isPresent()) {
       throw new IllegalStateException("it is running already");
     }
-    running =
-        Optional.of(new Running(store, progress, problems, ownership, settings, observations));
+    running = Optional.of(new Running());
   }
 
   /** The address that hosts connect to, with the actual port if the settings have port 0. */
@@ -140,12 +179,10 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
   }
 
   /** Resources that exist from start to close. */
-  private static final class Running
-      implements Dialer.Connector, OvsdbTransport.ConnectionListener {
-    private final ExecutorService workers;
-    private final ScheduledExecutorService timer;
+  private final class Running implements Dialer.Connector, HostSockets.ConnectionListener {
+    private final Pool workers;
     private final SessionContext context;
-    private final OvsdbTransport transport;
+    private final HostSockets transport;
     private final Dialer dialer;
     private final AddressConflicts conflicts;
     private final InetSocketAddress address;
@@ -153,27 +190,28 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     private final AtomicBoolean gathering = new AtomicBoolean();
     private final Map<UUID, Long> absentSince = new HashMap<>();
     private final AtomicBoolean pausing = new AtomicBoolean();
-    private volatile long nextCheckOfAll = System.nanoTime();
+    private volatile long nextCheckOfAll = scheduler.nanos();
     private Snapshot newest;
 
-    Running(
-        Store store,
-        Progress progress,
-        Problems problems,
-        Function<Snapshot, Ownership> ownership,
-        OvsdbSettings settings,
-        Observations observations) {
+    Running() {
       int threads = Math.max(2, Runtime.getRuntime().availableProcessors());
-      workers = Executors.newFixedThreadPool(threads, threads("heddle-ovsdb-work"));
-      timer = Executors.newSingleThreadScheduledExecutor(threads("heddle-ovsdb-timer"));
-      var pending = new PendingHosts(progress, new SerialExecutor(workers));
+      workers = scheduler.pool("heddle-ovsdb-work", threads);
+      var pending = new PendingHosts(progress, workers.serial(), scheduler);
       context =
           SessionContext.of(
-              store, progress, pending, problems, ownership, settings, observations, timer);
-      transport = new OvsdbTransport(settings.maxMessageBytes(), () -> new SerialExecutor(workers));
+              store,
+              progress,
+              pending,
+              problems,
+              ownership,
+              settings,
+              observations,
+              scheduler,
+              scheduler.loop("heddle-ovsdb-timer"));
+      transport = sockets.open(settings.maxMessageBytes(), workers::serial);
       dialer = new Dialer(context, this);
       conflicts = new AddressConflicts(context);
-      address = listen(settings);
+      address = listen();
       synchronized (this) {
         subscription = store.subscribe(this::committed);
         newest = subscription.from();
@@ -183,20 +221,10 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
       progress.hosts().listening(ConnectedHosts.Protocol.OVSDB, context.byChassis().keySet());
       checkAll();
       dialer.reconcile();
-      BackgroundTasks.repeat(
-          timer, this::sweep, SWEEP.toMillis(), SWEEP.toMillis(), TimeUnit.MILLISECONDS);
+      context.timer().every(SWEEP, this::sweep);
     }
 
-    private static ThreadFactory threads(String name) {
-      var number = new AtomicLong();
-      return task -> {
-        var thread = new Thread(task, name + "-" + number.incrementAndGet());
-        thread.setDaemon(true);
-        return thread;
-      };
-    }
-
-    private InetSocketAddress listen(OvsdbSettings settings) {
+    private InetSocketAddress listen() {
       try {
         return transport.listen(settings.listen(), settings.tls(), this);
       } catch (IOException e) {
@@ -293,7 +321,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
 
     /** For hosts that join or leave, which thousands may do together. */
     private void checkAllAfterPause() {
-      var pause = Duration.ofNanos(nextCheckOfAll - System.nanoTime());
+      var pause = Duration.ofNanos(nextCheckOfAll - scheduler.nanos());
       if (pause.compareTo(GATHERING) > 0) {
         checkAll(pausing, pause);
       } else {
@@ -307,7 +335,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
             delay,
             () -> {
               nextCheckOfAll =
-                  System.nanoTime() + PAUSE_PER_HOST.toNanos() * context.sessions().size();
+                  scheduler.nanos() + PAUSE_PER_HOST.toNanos() * context.sessions().size();
               scheduled.set(false);
               dialer.reconcile();
               context.sessions().forEach(HostSession::networkChanged);
@@ -340,13 +368,13 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
       var dropped = new ArrayList<>(context.drops().recent());
       var connected = context.byChassis().keySet();
       var snapshot = context.store().snapshot();
-      var ownership = context.ownership().apply(snapshot);
+      var owners = ownership.apply(snapshot);
       var rows = new HashMap<>(snapshot.rows(Chassis.class));
       rows.values()
           .removeIf(
               row ->
                   connected.contains(row.uuid())
-                      || !ownership.owns(row.name())
+                      || !owners.owns(row.name())
                       || RemoteChassis.is(row));
       absentSince.keySet().retainAll(rows.keySet());
       rows.forEach(
@@ -374,8 +402,8 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     }
 
     private boolean isOver(UUID chassis) {
-      long since = absentSince.computeIfAbsent(chassis, c -> System.nanoTime());
-      return System.nanoTime() - since >= context.settings().timing().absence().toNanos();
+      long since = absentSince.computeIfAbsent(chassis, c -> scheduler.nanos());
+      return scheduler.nanos() - since >= context.settings().timing().absence().toNanos();
     }
 
     private List<OvsdbHost> hosts() {
@@ -396,23 +424,12 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
       context.collector().close();
       context.sessions().forEach(session -> session.close("Heddle is being stopped"));
       transport.close();
-      timer.shutdownNow();
-      workers.shutdown();
-      awaitWorkers();
+      context.timer().close();
+      scheduler.await(workers.finish(), CLOSE_TIMEOUT);
       context.pending().close();
       context.sessions().forEach(HostSession::forgetProblems);
       context.problems().replace(ABSENT, List.of());
       context.problems().replace(DROPPED, List.of());
-    }
-
-    private void awaitWorkers() {
-      try {
-        if (!workers.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-          workers.shutdownNow();
-        }
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
     }
   }
 }

@@ -1,14 +1,15 @@
 package io.heddle.ovsdb;
 
 import io.heddle.model.Progress;
+import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Predicate;
 
 /**
@@ -19,14 +20,14 @@ final class PendingHosts {
   /** How long revisions wait for a connected host. */
   static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  private static final class Pending {
+  private final class Pending {
     /** The oldest and the newest revision that concern the host. */
     long since;
 
     long newest;
 
-    /** When the wait began, by {@link System#nanoTime}. */
-    long began = System.nanoTime();
+    /** When the wait began, by {@link Scheduler#nanos}. */
+    long began = scheduler.nanos();
 
     /** Whether a comparison has found a difference. */
     boolean differed;
@@ -40,6 +41,7 @@ final class PendingHosts {
 
   private final Progress progress;
   private final Executor reporting;
+  private final Scheduler scheduler;
   private final Map<UUID, Pending> hosts = new HashMap<>();
   private long examined;
 
@@ -48,6 +50,11 @@ final class PendingHosts {
    *     under this lock nor on the store's thread
    */
   PendingHosts(Progress progress, Executor reporting) {
+    this(progress, reporting, Scheduler.system());
+  }
+
+  PendingHosts(Progress progress, Executor reporting, Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.reporting = reporting;
     this.progress = progress;
   }
@@ -83,7 +90,7 @@ final class PendingHosts {
     var pending = hosts.get(chassis);
     if (pending != null && pending.expired) {
       pending.expired = false;
-      pending.began = System.nanoTime();
+      pending.began = scheduler.nanos();
       configuring(Map.of(chassis, pending.since));
     }
   }
@@ -126,8 +133,8 @@ final class PendingHosts {
    * @param absence how long revisions wait for a host that is not connected
    */
   synchronized void expire(Predicate<UUID> exists, Predicate<UUID> connected, Duration absence) {
-    long now = System.nanoTime();
-    for (var entry : Map.copyOf(hosts).entrySet()) {
+    long now = scheduler.nanos();
+    for (var entry : new TreeMap<>(hosts).entrySet()) {
       var chassis = entry.getKey();
       var pending = entry.getValue();
       boolean deleted = !exists.test(chassis);
@@ -144,19 +151,11 @@ final class PendingHosts {
 
   private void configuring(Map<UUID, Long> since) {
     long revision = examined;
-    report(() -> progress.configuring(since, revision));
+    reporting.execute(() -> progress.configuring(since, revision));
   }
 
   private void configured(UUID chassis, long followUp, OptionalLong next) {
-    report(() -> progress.configured(chassis, followUp, next));
-  }
-
-  private void report(Runnable step) {
-    try {
-      reporting.execute(step);
-    } catch (RejectedExecutionException e) {
-      // The OVSDB side is being closed, which ends all waits.
-    }
+    reporting.execute(() -> progress.configured(chassis, followUp, next));
   }
 
   /** To be called when the executor has ended. */

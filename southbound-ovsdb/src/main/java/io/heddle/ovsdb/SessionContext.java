@@ -2,7 +2,6 @@ package io.heddle.ovsdb;
 
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.JoinQueue;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
@@ -11,6 +10,9 @@ import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.ipfix.Collector;
+import io.heddle.runtime.ExecutorLoop;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -18,9 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -33,7 +33,8 @@ record SessionContext(
     Problems problems,
     Function<Snapshot, Ownership> ownership,
     OvsdbSettings settings,
-    ScheduledExecutorService timer,
+    Scheduler scheduler,
+    Loop timer,
     HostAssignment assignment,
     DroppedConnections drops,
     Progress progress,
@@ -44,6 +45,7 @@ record SessionContext(
     Multiset<InetAddress> joining,
     Set<HostSession> sessions,
     Map<UUID, HostSession> byChassis) {
+  /** For sessions in real time, with the caller's thread for their timers. */
   static SessionContext of(
       Store store,
       Progress progress,
@@ -53,14 +55,37 @@ record SessionContext(
       OvsdbSettings settings,
       Observations observations,
       ScheduledExecutorService timer) {
+    return of(
+        store,
+        progress,
+        pending,
+        problems,
+        ownership,
+        settings,
+        observations,
+        Scheduler.system(),
+        new ExecutorLoop(timer, timer::shutdown));
+  }
+
+  static SessionContext of(
+      Store store,
+      Progress progress,
+      PendingHosts pending,
+      Problems problems,
+      Function<Snapshot, Ownership> ownership,
+      OvsdbSettings settings,
+      Observations observations,
+      Scheduler scheduler,
+      Loop timer) {
     return new SessionContext(
         store,
         problems,
         ownership,
         settings,
+        scheduler,
         timer,
         new HostAssignment(),
-        new DroppedConnections(),
+        new DroppedConnections(scheduler),
         progress,
         pending,
         new StoreChanges(),
@@ -76,10 +101,11 @@ record SessionContext(
   }
 
   void later(Duration delay, Runnable task) {
-    try {
-      BackgroundTasks.schedule(timer, task, delay.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (RejectedExecutionException e) {
-      // The timer was shut down, so the task is not needed.
-    }
+    timer.after(delay, task);
+  }
+
+  /** See {@link Scheduler#nanos}. */
+  long nanos() {
+    return scheduler.nanos();
   }
 }

@@ -52,6 +52,7 @@ public final class AddressAnnouncements implements Feature {
     return List.of(
         PacketIns.sent(
             services ->
-                new Announcer(services.store(), services.switches(), System::nanoTime).start()));
+                new Announcer(services.store(), services.switches(), services.scheduler()::nanos)
+                    .start(services.loop("announcements"))));
   }
 }

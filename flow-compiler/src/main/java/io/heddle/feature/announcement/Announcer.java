@@ -5,7 +5,6 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Store;
 import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.state.Change;
@@ -13,19 +12,20 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.punt.Injection;
 import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
-import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PacketSender;
+import io.heddle.runtime.Assembly;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import io.heddle.topology.LinkedSwitches;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
@@ -52,12 +52,12 @@ final class Announcer implements PacketInHandler {
   private final AnnouncementSchedule vms = new AnnouncementSchedule();
 
   private final Store.Subscription subscription;
-  private final ScheduledExecutorService clock = PacketInServices.clock("announcements");
+  private final Assembly running = new Assembly();
 
   /**
    * Sends nothing before {@link #start}.
    *
-   * @param time the current time, as {@link System#nanoTime}
+   * @param time the current time, as {@link Scheduler#nanos}
    */
   Announcer(Store store, PacketSender switches, LongSupplier time) {
     this.switches = switches;
@@ -68,8 +68,11 @@ final class Announcer implements PacketInHandler {
     }
   }
 
-  Announcer start() {
-    BackgroundTasks.repeat(clock, this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+  /**
+   * @param loop is closed with this object
+   */
+  Announcer start(Loop loop) {
+    running.add(loop).every(Duration.ofMillis(TICK_MILLIS), this::tick);
     return this;
   }
 
@@ -163,7 +166,7 @@ final class Announcer implements PacketInHandler {
 
   @Override
   public void close() {
-    clock.shutdown();
+    running.close();
     subscription.close();
   }
 }

@@ -17,20 +17,20 @@ import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.Timer;
 import io.heddle.v1.Bfd;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Migration;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.UUID;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -64,8 +64,9 @@ public final class NextHopWatch implements PacketInHandler {
   private final StatusWriter statuses;
   private final Store.Subscription subscription;
   private final MemberMessenger.Listening listening;
-  private final RandomGenerator random = new SplittableRandom();
-  private final ScheduledExecutorService clock = PacketInServices.clock("bfd");
+  private final RandomGenerator random;
+  private final Scheduler scheduler;
+  private final Loop loop;
 
   // Guarded by this.
   private final DesiredSessions desiredSessions = new DesiredSessions();
@@ -77,10 +78,13 @@ public final class NextHopWatch implements PacketInHandler {
   /** Whether chassis may have other owners since the last update. */
   private boolean ownersChanged;
 
-  private Optional<ScheduledFuture<?>> next = Optional.empty();
+  private Optional<Timer> next = Optional.empty();
   private long nextAt;
 
   NextHopWatch(PacketInServices services) {
+    this.scheduler = services.scheduler();
+    this.loop = services.loop(SOURCE);
+    this.random = scheduler.random();
     this.problems = services.problems();
     this.memberMessenger = services.memberMessenger();
     this.ownership = services.ownership();
@@ -91,7 +95,7 @@ public final class NextHopWatch implements PacketInHandler {
       this.subscription = valid.subscribe(this::committed);
       this.snapshot = subscription.from();
       desiredSessions.begin(snapshot);
-      wake(System.nanoTime());
+      wake(scheduler.nanos());
     }
     this.listening =
         memberMessenger.listen(
@@ -100,7 +104,7 @@ public final class NextHopWatch implements PacketInHandler {
 
   @Override
   public synchronized void connected(UUID chassis, Injector back) {
-    long now = System.nanoTime();
+    long now = scheduler.nanos();
     running.values().stream()
         .filter(k -> k.watch().chassis().equals(chassis))
         .forEach(k -> k.session().reachable(now));
@@ -123,7 +127,7 @@ public final class NextHopWatch implements PacketInHandler {
     }
     var uuid = found.get();
     var session = running.get(uuid);
-    long now = System.nanoTime();
+    long now = scheduler.nanos();
     ControlPacket.read(heard.datagram())
         .ifPresent(
             packet -> {
@@ -156,7 +160,7 @@ public final class NextHopWatch implements PacketInHandler {
           Ownership.dependsOn(change.kind()) || change.kind().type() == Migration.class;
     }
     if (outdated()) {
-      wake(System.nanoTime() + BfdLimits.SETTLING.toNanos());
+      wake(scheduler.nanos() + BfdLimits.SETTLING.toNanos());
     }
   }
 
@@ -169,21 +173,21 @@ public final class NextHopWatch implements PacketInHandler {
    * stays.
    */
   private void wake(long wanted) {
-    long now = System.nanoTime();
+    long now = scheduler.nanos();
     long tick = BfdLimits.TICK.toNanos();
     long at = wanted - now < tick ? now + tick : wanted;
-    if ((next.isPresent() && at - nextAt >= 0) || clock.isShutdown()) {
+    if (next.isPresent() && at - nextAt >= 0) {
       return;
     }
-    next.ifPresent(later -> later.cancel(false));
+    next.ifPresent(Timer::cancel);
     nextAt = at;
-    next = Optional.of(clock.schedule(this::run, at - now, TimeUnit.NANOSECONDS));
+    next = Optional.of(loop.after(Duration.ofNanos(at - now), this::run));
   }
 
   private void run() {
     try {
       synchronized (this) {
-        tick(System.nanoTime());
+        tick(scheduler.nanos());
       }
       statuses.write(this::verdict, this::replaced);
     } catch (RuntimeException fault) {
@@ -214,7 +218,7 @@ public final class NextHopWatch implements PacketInHandler {
   private void scheduleNext() {
     running.values().forEach(k -> k.session().due().ifPresent(this::wake));
     if (statuses.pending()) {
-      wake(System.nanoTime() + StatusWriter.AGAIN.toNanos());
+      wake(scheduler.nanos() + StatusWriter.AGAIN.toNanos());
     }
   }
 
@@ -327,19 +331,19 @@ public final class NextHopWatch implements PacketInHandler {
 
   private synchronized Optional<Verdict> verdict(UUID uuid, String written) {
     return Optional.ofNullable(running.get(uuid))
-        .map(k -> new Verdict(k.session().state(), k.damping().due(written, System.nanoTime())));
+        .map(k -> new Verdict(k.session().state(), k.damping().due(written, scheduler.nanos())));
   }
 
   private synchronized void replaced(UUID uuid, String written) {
     if (written.equals(BfdState.UP.status())) {
       Optional.ofNullable(running.get(uuid))
-          .ifPresent(k -> k.damping().wentDown(System.nanoTime()));
+          .ifPresent(k -> k.damping().wentDown(scheduler.nanos()));
     }
   }
 
   @Override
   public void close() {
-    clock.shutdown();
+    loop.close();
     listening.close();
     subscription.close();
     problems.replace(SOURCE, List.of());

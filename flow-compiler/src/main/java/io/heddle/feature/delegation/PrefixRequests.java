@@ -25,8 +25,11 @@ import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.Operation;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,7 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +50,7 @@ final class PrefixRequests implements PacketInHandler {
   private static final Logger LOG = LoggerFactory.getLogger(PrefixRequests.class);
 
   private static final String SOURCE = "prefixes";
-  private static final long TICK_MILLIS = 250;
+  private static final Duration TICK = Duration.ofMillis(250);
 
   /** All DHCP relays and servers of a link, ff02::1:2 (RFC 8415 section 7.1). */
   private static final Bits SERVERS = new Bits(0xff02_0000_0000_0000L, 0x1_0002);
@@ -67,7 +69,8 @@ final class PrefixRequests implements PacketInHandler {
   private final Problems problems;
   private final ConnectedSwitches switches;
   private final Store.Subscription subscription;
-  private final ScheduledExecutorService clock = PacketInServices.clock(SOURCE);
+  private final Scheduler scheduler;
+  private final Loop loop;
 
   // Guarded by this.
   private final Links links = new Links();
@@ -79,6 +82,8 @@ final class PrefixRequests implements PacketInHandler {
   private boolean writing;
 
   PrefixRequests(PacketInServices services) {
+    this.scheduler = services.scheduler();
+    this.loop = services.loop(SOURCE);
     this.store = services.store();
     this.problems = services.problems();
     this.switches = services.switches();
@@ -88,11 +93,11 @@ final class PrefixRequests implements PacketInHandler {
       links.begin(snapshot);
       snapshot.rows(LogicalRouterPort.class).values().forEach(this::add);
     }
-    BackgroundTasks.repeat(clock, this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    loop.every(TICK, this::tick);
   }
 
-  private static long now() {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+  private long now() {
+    return TimeUnit.NANOSECONDS.toMillis(scheduler.nanos());
   }
 
   private void add(Row port) {
@@ -245,7 +250,7 @@ final class PrefixRequests implements PacketInHandler {
 
   @Override
   public void close() {
-    clock.shutdown();
+    loop.close();
     subscription.close();
     problems.replace(SOURCE, List.of());
   }

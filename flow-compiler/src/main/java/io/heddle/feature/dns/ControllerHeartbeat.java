@@ -3,7 +3,6 @@ package io.heddle.feature.dns;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Stage;
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Store;
 import io.heddle.packet.Packet;
 import io.heddle.punt.ConnectedSwitches;
@@ -11,12 +10,12 @@ import io.heddle.punt.Injection;
 import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
+import io.heddle.runtime.Loop;
 import io.heddle.v1.Dns;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -54,12 +53,14 @@ final class ControllerHeartbeat implements PacketInHandler {
   private final Store store;
   private final ConnectedSwitches switches;
   private final AtomicInteger early = new AtomicInteger(REPEATED);
-  private final ScheduledExecutorService clock = PacketInServices.clock("presence");
+
+  private final Loop loop;
 
   ControllerHeartbeat(PacketInServices services) {
+    this.loop = services.loop("presence");
     this.store = services.store();
     this.switches = services.switches();
-    BackgroundTasks.repeat(clock, this::send, SECONDS, SECONDS, TimeUnit.SECONDS);
+    loop.every(Duration.ofSeconds(SECONDS), this::send);
   }
 
   /** Makes a switch send the queries of a port directly to the resolver for some time. */
@@ -104,6 +105,6 @@ final class ControllerHeartbeat implements PacketInHandler {
 
   @Override
   public void close() {
-    clock.shutdownNow();
+    loop.close();
   }
 }

@@ -1,6 +1,7 @@
 package io.heddle.feature.dns;
 
 import io.heddle.feature.dns.DnsNames.Entry;
+import io.heddle.runtime.Scheduler;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -8,7 +9,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.Random;
+import java.util.random.RandomGenerator;
 import org.xbill.DNS.AAAARecord;
 import org.xbill.DNS.ARecord;
 import org.xbill.DNS.DClass;
@@ -34,11 +36,15 @@ final class DnsAnswers {
 
   private DnsAnswers() {}
 
+  static Optional<byte[]> to(byte[] payload, List<DnsNames> rows) {
+    return to(payload, rows, Scheduler.system().random());
+  }
+
   /**
    * Returns the answer. Empty if no row contains it; then the query continues to the client's
    * resolver.
    */
-  static Optional<byte[]> to(byte[] payload, List<DnsNames> rows) {
+  static Optional<byte[]> to(byte[] payload, List<DnsNames> rows, RandomGenerator random) {
     try {
       var query = new Message(payload);
       var question = query.getQuestion();
@@ -48,19 +54,20 @@ final class DnsAnswers {
               && query.getHeader().getCount(Section.QUESTION) == 1
               && question != null
               && question.getDClass() == DClass.IN;
-      return plain ? answer(query, question, rows) : Optional.empty();
+      return plain ? answer(query, question, rows, random) : Optional.empty();
     } catch (IOException | RuntimeException malformed) {
       // The client's resolver may understand the query.
       return Optional.empty();
     }
   }
 
-  private static Optional<byte[]> answer(Message query, Record question, List<DnsNames> rows) {
+  private static Optional<byte[]> answer(
+      Message query, Record question, List<DnsNames> rows, RandomGenerator random) {
     var key = DnsNames.key(question.getName().toString(true));
     for (var row : rows) {
       var entry = row.byName().get(key);
       if (entry != null) {
-        var records = records(question, entry);
+        var records = records(question, entry, random);
         if (!records.isEmpty() || (row.owned() && asksForAddress(question, entry))) {
           return Optional.of(reply(query, question, records));
         }
@@ -76,7 +83,7 @@ final class DnsAnswers {
   }
 
   /** The records in random order, because clients usually take the first address. */
-  private static List<Record> records(Record question, Entry entry) {
+  private static List<Record> records(Record question, Entry entry, RandomGenerator random) {
     int type = question.getType();
     var records = new ArrayList<Record>();
     for (var address : entry.addresses()) {
@@ -85,7 +92,7 @@ final class DnsAnswers {
         records.add(record(question, address, ipv4));
       }
     }
-    Collections.shuffle(records, ThreadLocalRandom.current());
+    Collections.shuffle(records, new Random(random.nextLong()));
     if (type == Type.ANY || type == Type.PTR) {
       entry
           .target()

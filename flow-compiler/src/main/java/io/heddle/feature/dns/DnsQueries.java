@@ -57,7 +57,8 @@ public final class DnsQueries implements Feature {
   @Override
   public List<PacketIns> packetIns() {
     return List.of(
-        PacketIns.replied(Set.of(Punt.DNS), DnsReplies::new),
+        PacketIns.repliedWith(
+            Set.of(Punt.DNS), services -> new DnsReplies(services.store(), services.scheduler())),
         PacketIns.sent(ControllerHeartbeat::new).alsoAsDeputy());
   }
 

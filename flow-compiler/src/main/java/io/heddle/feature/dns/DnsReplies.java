@@ -12,6 +12,7 @@ import io.heddle.punt.Injection;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.punt.Replies;
 import io.heddle.punt.SwitchPorts;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Dns;
 import io.heddle.v1.LogicalSwitch;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
 
 /**
  * Answers DNS queries of VMs. Other queries continue to the resolver that the VM has asked. If they
@@ -34,15 +36,25 @@ final class DnsReplies implements Replies {
   private final Map<UUID, Cached> cache = new ConcurrentHashMap<>();
   private final BusyPorts busy = new BusyPorts();
   private final LongSupplier clock;
+  private final RandomGenerator random;
 
   DnsReplies(Store store) {
-    this(store, System::nanoTime);
+    this(store, Scheduler.system());
+  }
+
+  DnsReplies(Store store, Scheduler scheduler) {
+    this(store, scheduler::nanos, scheduler.random());
   }
 
   /**
    * @param clock returns the time in nanoseconds
    */
   DnsReplies(Store store, LongSupplier clock) {
+    this(store, clock, Scheduler.system().random());
+  }
+
+  private DnsReplies(Store store, LongSupplier clock, RandomGenerator random) {
+    this.random = random;
     this.store = store;
     this.clock = clock;
     this.switches = new SwitchPorts(store, port -> false);
@@ -60,7 +72,7 @@ final class DnsReplies implements Replies {
         Datagram.of(packet.packet())
             .flatMap(
                 query ->
-                    DnsAnswers.to(query.payload(), names(packet, snapshot))
+                    DnsAnswers.to(query.payload(), names(packet, snapshot), random)
                         .map(payload -> reply(query, payload)));
     var datapath = packet.register(Field.DATAPATH);
     var port = packet.register(Field.INPORT);

@@ -56,7 +56,7 @@ final class TrialProbes {
     if (open.isEmpty() && reported.isEmpty()) {
       return;
     }
-    long now = System.nanoTime();
+    long now = services.scheduler().nanos();
     open.forEach(
         (t, passed) -> running.putIfAbsent(t, new Running(passed, now, new TrialRounds())));
     follow(services.store().snapshot());

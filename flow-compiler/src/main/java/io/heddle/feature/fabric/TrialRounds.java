@@ -1,5 +1,6 @@
 package io.heddle.feature.fabric;
 
+import io.heddle.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,7 +13,7 @@ import java.util.stream.Collectors;
 /**
  * The state of one trial of new tunnels. They pass if they reach every chassis that the tunnels in
  * use reach, so a host that is switched off delays a change only for a moment. Chassis are given by
- * their keys, times by {@link System#nanoTime}. Not thread-safe.
+ * their keys, times by {@link Scheduler#nanos}. Not thread-safe.
  */
 final class TrialRounds {
   private static final long SILENCE = TunnelCheckLimits.TRIAL_SILENCE.toNanos();

@@ -2,7 +2,6 @@ package io.heddle.feature.fabric;
 
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Encryption;
 import io.heddle.model.Mtu;
 import io.heddle.model.Ownership;
@@ -20,6 +19,7 @@ import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Loop;
 import io.heddle.v1.Chassis;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,8 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -59,7 +57,8 @@ final class TunnelCheck implements PacketInHandler {
   private final TrialProbes trials;
   private final ProbeRounds rounds = new ProbeRounds(TunnelCheckLimits.PROBES);
   private final LongProbes longProbes = new LongProbes();
-  private final ScheduledExecutorService clock = PacketInServices.clock("tunnels");
+
+  private final Loop loop;
 
   /** Revision of the snapshot that the maps below come from. */
   private long revision = -1;
@@ -71,16 +70,15 @@ final class TunnelCheck implements PacketInHandler {
   private Map<UUID, Integer> mtus = Map.of();
 
   TunnelCheck(PacketInServices services) {
+    this.loop = services.loop(SOURCE);
     this.store = services.store();
     this.problems = services.problems();
     this.tunnels = services.tunnels();
     this.ownership = services.ownership();
     this.switches = services.switches();
     this.trials = new TrialProbes(services);
-    long turn = TunnelCheckLimits.TRIAL_TICK.toMillis();
-    BackgroundTasks.repeat(clock, trials::run, turn, turn, TimeUnit.MILLISECONDS);
-    long tick = TunnelCheckLimits.TICK.toMillis();
-    BackgroundTasks.repeat(clock, this::run, tick, tick, TimeUnit.MILLISECONDS);
+    loop.every(TunnelCheckLimits.TRIAL_TICK, trials::run);
+    loop.every(TunnelCheckLimits.TICK, this::run);
   }
 
   @Override
@@ -208,7 +206,7 @@ final class TunnelCheck implements PacketInHandler {
 
   @Override
   public void close() {
-    clock.shutdownNow();
+    loop.close();
     trials.close();
     tunnels.replace(Map.of());
     problems.replace(SOURCE, List.of());

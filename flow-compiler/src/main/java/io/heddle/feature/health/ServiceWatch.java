@@ -5,7 +5,6 @@ import io.heddle.feature.health.ServiceCheck.Result;
 import io.heddle.feature.health.ServiceProbes.Answer;
 import io.heddle.feature.health.ServiceProbes.Reply;
 import io.heddle.feature.health.ServiceProbes.Sender;
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Ownership;
 import io.heddle.model.PortClaims;
 import io.heddle.model.Store;
@@ -19,6 +18,8 @@ import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.ChassisTemplateVar;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LoadBalancer;
@@ -38,9 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.UUID;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -68,8 +67,9 @@ final class ServiceWatch implements PacketInHandler {
   private final MonitorRows rows;
   private final ActiveFunctions functions;
   private final Store.Subscription subscription;
-  private final ScheduledExecutorService clock = PacketInServices.clock("health");
-  private final RandomGenerator random = new SplittableRandom();
+  private final Scheduler scheduler;
+  private final Loop loop;
+  private final RandomGenerator random;
 
   // Guarded by this.
   private final Map<UUID, Running> running = new HashMap<>();
@@ -79,9 +79,13 @@ final class ServiceWatch implements PacketInHandler {
   private final Set<String> ports = new HashSet<>();
   private Snapshot snapshot;
   private boolean outdated = true;
-  private long nextUpdate = System.nanoTime();
+  private long nextUpdate;
 
   ServiceWatch(PacketInServices services) {
+    this.scheduler = services.scheduler();
+    this.loop = services.loop("health");
+    this.random = scheduler.random();
+    this.nextUpdate = scheduler.nanos();
     this.ownership = services.ownership();
     this.switches = services.switches();
     var valid = services.store().valid();
@@ -91,15 +95,14 @@ final class ServiceWatch implements PacketInHandler {
       this.subscription = valid.subscribe(this::committed);
       this.snapshot = subscription.from();
     }
-    long tick = HealthLimits.TICK.toMillis();
-    BackgroundTasks.repeat(clock, this::run, tick, tick, TimeUnit.MILLISECONDS);
+    loop.every(HealthLimits.TICK, this::run);
   }
 
   private synchronized void committed(Snapshot after, List<Change> changes) {
     snapshot = after;
     if (!outdated && changes.stream().anyMatch(change -> concerns(after, change))) {
       outdated = true;
-      long settled = System.nanoTime() + HealthLimits.SETTLING.toNanos();
+      long settled = scheduler.nanos() + HealthLimits.SETTLING.toNanos();
       nextUpdate = settled - nextUpdate > 0 ? settled : nextUpdate;
     }
   }
@@ -136,7 +139,7 @@ final class ServiceWatch implements PacketInHandler {
 
   @Override
   public synchronized void disconnected(UUID chassis, Injector back) {
-    long later = System.nanoTime() + HealthLimits.RETRY.toNanos();
+    long later = scheduler.nanos() + HealthLimits.RETRY.toNanos();
     running.forEach(
         (row, one) -> {
           if (one.check().waiting() && one.place().chassis().equals(chassis)) {
@@ -170,7 +173,7 @@ final class ServiceWatch implements PacketInHandler {
           case REFUSED -> Result.REFUSED;
           case ECHO -> Result.SILENT;
         };
-    one.check().note(result, System.nanoTime());
+    one.check().note(result, scheduler.nanos());
     enqueue(row, one.check());
     rows.mark(row);
   }
@@ -181,10 +184,10 @@ final class ServiceWatch implements PacketInHandler {
 
   private void run() {
     synchronized (this) {
-      long now = System.nanoTime();
+      long now = scheduler.nanos();
       if (outdated && now - nextUpdate >= 0) {
         update(now);
-        long took = System.nanoTime() - now;
+        long took = scheduler.nanos() - now;
         nextUpdate = now + HealthLimits.UPDATES_SHARE * took;
       }
       while (!queue.isEmpty() && queue.peek().at() - now <= 0) {
@@ -300,7 +303,7 @@ final class ServiceWatch implements PacketInHandler {
 
   @Override
   public void close() {
-    clock.shutdownNow();
+    loop.close();
     subscription.close();
   }
 }

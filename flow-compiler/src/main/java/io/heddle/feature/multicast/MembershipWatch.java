@@ -7,7 +7,6 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Ownership;
 import io.heddle.model.PortClaims;
 import io.heddle.model.ProviderPort;
@@ -23,6 +22,8 @@ import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.IgmpGroup;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
@@ -34,10 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.UUID;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +56,8 @@ final class MembershipWatch implements PacketInHandler {
   private final MembershipWriter writer;
   private final Querier querier;
   private final Store.Subscription subscription;
-  private final ScheduledExecutorService clock = PacketInServices.clock("multicast");
+  private final Scheduler scheduler;
+  private final Loop loop;
 
   // Guarded by this.
   private final SnoopedSwitches switches = new SnoopedSwitches();
@@ -71,24 +70,27 @@ final class MembershipWatch implements PacketInHandler {
   private final Set<UUID> full = new HashSet<>();
 
   private Snapshot snapshot;
-  private long nextSweep = System.nanoTime() + MulticastLimits.SWEEP.toNanos();
-  private long nextQueries = System.nanoTime() + MulticastLimits.QUERY_TICK.toNanos();
+  private long nextSweep;
+  private long nextQueries;
 
   MembershipWatch(PacketInServices services) {
+    this.scheduler = services.scheduler();
+    this.loop = services.loop(SOURCE);
+    this.nextSweep = scheduler.nanos() + MulticastLimits.SWEEP.toNanos();
+    this.nextQueries = scheduler.nanos() + MulticastLimits.QUERY_TICK.toNanos();
     this.problems = services.problems();
     this.ownership = services.ownership();
     this.connected = services.switches();
     var store = services.store().valid();
     this.writer = new MembershipWriter(store);
-    this.querier = new Querier(connected, new SplittableRandom());
+    this.querier = new Querier(connected, scheduler.random());
     synchronized (this) {
       this.subscription = store.subscribe(this::committed);
       this.snapshot = subscription.from();
       switches.begin(snapshot);
       snapshot.rows(IgmpGroup.class).values().forEach(row -> written(row.as(IgmpGroup.class)));
     }
-    long tick = MulticastLimits.TICK.toMillis();
-    BackgroundTasks.repeat(clock, this::run, tick, tick, TimeUnit.MILLISECONDS);
+    loop.every(MulticastLimits.TICK, this::run);
   }
 
   private synchronized void committed(Snapshot after, List<io.heddle.model.state.Change> changes) {
@@ -115,13 +117,13 @@ final class MembershipWatch implements PacketInHandler {
       snapshot
           .get(LogicalSwitchPort.class, membership.port())
           .map(port -> UUID.fromString(port.getLogicalSwitch()))
-          .ifPresent(in -> memberships.heard(membership, in, System.nanoTime()));
+          .ifPresent(in -> memberships.heard(membership, in, scheduler.nanos()));
     }
   }
 
   @Override
   public synchronized void connected(UUID chassis, Injector back) {
-    since.put(chassis, System.nanoTime());
+    since.put(chassis, scheduler.nanos());
     querier.connected(chassis);
   }
 
@@ -215,7 +217,7 @@ final class MembershipWatch implements PacketInHandler {
       full.add(in.get().uuid());
       return;
     }
-    memberships.heard(membership, in.get().uuid(), System.nanoTime());
+    memberships.heard(membership, in.get().uuid(), scheduler.nanos());
     // If the VM has just left the group, the row still exists and is about to be deleted.
     if (!known || membership.row(snapshot).isEmpty()) {
       writer.write(membership, Optional.of(protocol));
@@ -231,7 +233,7 @@ final class MembershipWatch implements PacketInHandler {
   private void run() {
     try {
       synchronized (this) {
-        long now = System.nanoTime();
+        long now = scheduler.nanos();
         if (now - nextSweep >= 0) {
           nextSweep = now + MulticastLimits.SWEEP.toNanos();
           sweep(now);
@@ -332,7 +334,7 @@ final class MembershipWatch implements PacketInHandler {
 
   @Override
   public void close() {
-    clock.shutdown();
+    loop.close();
     subscription.close();
     problems.replace(SOURCE, List.of());
   }

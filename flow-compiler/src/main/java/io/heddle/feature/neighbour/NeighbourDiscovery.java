@@ -10,7 +10,6 @@ import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.MemberMessenger;
 import io.heddle.model.RemoteChassis;
 import io.heddle.model.Store;
@@ -29,6 +28,8 @@ import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import io.heddle.topology.LinkedSwitches;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouter;
@@ -40,8 +41,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,15 +69,19 @@ public final class NeighbourDiscovery implements PacketInHandler {
   private final ReconnectedChassis reconnected = new ReconnectedChassis();
 
   /** The time of the last search for monitored next hops. */
-  private long searched = System.nanoTime();
+  private long searched;
 
   /** The snapshot after the last change. */
   private Snapshot snapshot;
 
   private final Store.Subscription subscription;
-  private final ScheduledExecutorService clock = PacketInServices.clock("neighbours");
+  private final Scheduler scheduler;
+  private final Loop loop;
 
   NeighbourDiscovery(PacketInServices services) {
+    this.scheduler = services.scheduler();
+    this.loop = services.loop(SOURCE);
+    this.searched = scheduler.nanos();
     this.problems = services.problems();
     this.memberMessenger = services.memberMessenger();
     this.switches = services.switches();
@@ -92,8 +95,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
     this.listening =
         memberMessenger.listen(
             SOURCE, (member, message) -> NeighbourReport.read(message).ifPresent(this::learn));
-    long tick = NeighbourLimits.TICK.toMillis();
-    BackgroundTasks.repeat(clock, this::tick, tick, tick, TimeUnit.MILLISECONDS);
+    loop.every(NeighbourLimits.TICK, this::tick);
   }
 
   @Override
@@ -119,7 +121,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
             link -> {
               var neighbour = NeighbourFrames.nexthop(link.name(), packet);
               var held = new Held(chassis, packet);
-              perform(table.wanted(link.router(), neighbour, held, System.nanoTime()));
+              perform(table.wanted(link.router(), neighbour, held, scheduler.nanos()));
             });
   }
 
@@ -141,7 +143,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
     var neighbour = new Neighbour(link.name(), ip);
     if (!table.knows(neighbour)
         && snapshot.rows(Chassis.class).values().stream().anyMatch(RemoteChassis::is)) {
-      var unused = table.seek(link.router(), neighbour, System.nanoTime());
+      var unused = table.seek(link.router(), neighbour, scheduler.nanos());
     }
     learnAndReport(neighbour, mac);
   }
@@ -165,13 +167,13 @@ public final class NeighbourDiscovery implements PacketInHandler {
   }
 
   private synchronized void learn(NeighbourReport report) {
-    perform(table.heard(report.neighbour(), report.mac(), System.nanoTime()));
+    perform(table.heard(report.neighbour(), report.mac(), scheduler.nanos()));
   }
 
   private void tick() {
     try {
       synchronized (this) {
-        long now = System.nanoTime();
+        long now = scheduler.nanos();
         reconnected.take(snapshot, links).forEach(neighbour -> table.verify(neighbour, now));
         if (now - searched >= NeighbourLimits.MONITORING.toNanos()) {
           searched = now;
@@ -227,7 +229,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
     long mac = PortAddresses.macBits(row.as(MacBinding.class).getMac());
     Links.router(snapshot, neighbour)
         .ifPresentOrElse(
-            router -> perform(table.written(router, neighbour, mac, System.nanoTime())),
+            router -> perform(table.written(router, neighbour, mac, scheduler.nanos())),
             () -> macBindingWriter.write(neighbour, Optional.empty()));
   }
 
@@ -259,7 +261,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
       if (effect instanceof NeighbourAction.Ask ask) {
         boolean asked = link(ask.neighbour()).filter(link -> ask(link, ask)).isPresent();
         if (!asked) {
-          table.couldNotAsk(ask.neighbour(), System.nanoTime());
+          table.couldNotAsk(ask.neighbour(), scheduler.nanos());
         }
       } else if (effect instanceof NeighbourAction.Forward forward) {
         link(forward.neighbour()).ifPresent(link -> forward(link, forward));
@@ -374,7 +376,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
 
   @Override
   public void close() {
-    clock.shutdown();
+    loop.close();
     listening.close();
     subscription.close();
     problems.replace(SOURCE, List.of());

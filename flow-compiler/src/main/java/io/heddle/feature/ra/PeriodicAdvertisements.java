@@ -7,14 +7,14 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.state.Snapshot;
 import io.heddle.packet.Packet;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInHandler;
-import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PacketSender;
+import io.heddle.runtime.Assembly;
+import io.heddle.runtime.Scheduler;
 import io.heddle.topology.LinkedSwitches;
 import io.heddle.v1.LogicalSwitch;
 import java.time.Duration;
@@ -25,8 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -66,7 +64,7 @@ public final class PeriodicAdvertisements implements PacketInHandler {
   /** The rows at the last tick. */
   private Snapshot rows = Snapshot.empty();
 
-  private final ScheduledExecutorService clock = PacketInServices.clock("advertisements");
+  private final Assembly running = new Assembly();
 
   /**
    * @param at when the next advertisement is due, in nanoseconds of some clock
@@ -92,14 +90,16 @@ public final class PeriodicAdvertisements implements PacketInHandler {
   }
 
   /** Checks every second from now on what is due. */
-  public PeriodicAdvertisements start() {
-    BackgroundTasks.repeat(clock, this::run, 1, 1, TimeUnit.SECONDS);
+  public PeriodicAdvertisements start(Scheduler scheduler) {
+    running
+        .add(scheduler.loop("heddle-advertisements"))
+        .every(Duration.ofSeconds(1), () -> run(scheduler.nanos()));
     return this;
   }
 
-  private void run() {
+  private void run(long now) {
     try {
-      tick(System.nanoTime());
+      tick(now);
     } catch (RuntimeException fault) {
       LOG.error("could not send router advertisements", fault);
     }
@@ -107,14 +107,14 @@ public final class PeriodicAdvertisements implements PacketInHandler {
 
   @Override
   public void close() {
-    clock.shutdown();
+    running.close();
     advertisers.close();
   }
 
   /**
    * Sends what is due.
    *
-   * @param now the time, as {@link System#nanoTime}
+   * @param now the time, as {@link Scheduler#nanos}
    */
   synchronized void tick(long now) {
     var snapshot = network.get();

@@ -30,7 +30,6 @@ import io.heddle.v1.LogicalRouterPort;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.UUID;
 
 /**
@@ -84,8 +83,8 @@ public final class RouterAdvertisements implements Feature {
                             services.store().valid()::snapshot,
                             new Advertisers(services.store()),
                             services.switches(),
-                            new SplittableRandom())
-                        .start())
+                            services.scheduler().random())
+                        .start(services.scheduler()))
             .alsoAsDeputy());
   }
 

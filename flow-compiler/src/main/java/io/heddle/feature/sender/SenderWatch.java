@@ -17,6 +17,8 @@ import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
@@ -28,9 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +47,7 @@ public final class SenderWatch implements PacketInHandler {
   /**
    * Changes of one binding.
    *
-   * @param since time of the first change, as {@link System#nanoTime}
+   * @param since time of the first change, as {@link Scheduler#nanos}
    */
   private record Changes(int count, long since) {
     boolean old(long now) {
@@ -58,7 +57,8 @@ public final class SenderWatch implements PacketInHandler {
 
   private final Store store;
   private final AtomicBoolean due = new AtomicBoolean();
-  private final ScheduledExecutorService clock = PacketInServices.clock("senders");
+  private final Scheduler scheduler;
+  private final Loop loop;
 
   /** Chassis take turns. Guarded by itself. */
   private final FairChanges<Entrance, Long> reported = new FairChanges<>(Entrance::chassis);
@@ -67,10 +67,16 @@ public final class SenderWatch implements PacketInHandler {
   private final Map<UUID, Changes> changes = new HashMap<>();
 
   SenderWatch(PacketInServices services) {
-    this(services.store());
+    this(services.store(), services.scheduler());
   }
 
   SenderWatch(Store store) {
+    this(store, Scheduler.system());
+  }
+
+  SenderWatch(Store store, Scheduler scheduler) {
+    this.scheduler = scheduler;
+    this.loop = scheduler.loop("heddle-senders");
     this.store = store.valid();
   }
 
@@ -89,12 +95,7 @@ public final class SenderWatch implements PacketInHandler {
 
   private void schedule() {
     if (due.compareAndSet(false, true)) {
-      try {
-        BackgroundTasks.schedule(
-            clock, this::run, SenderLimits.TICK.toMillis(), TimeUnit.MILLISECONDS);
-      } catch (RejectedExecutionException closed) {
-        LOG.debug("closed", closed);
-      }
+      loop.after(SenderLimits.TICK, this::run);
     }
   }
 
@@ -138,7 +139,7 @@ public final class SenderWatch implements PacketInHandler {
   }
 
   private List<Operation> edits(Snapshot snapshot, Map<Entrance, Long> batch) {
-    long now = System.nanoTime();
+    long now = scheduler.nanos();
     changes.values().removeIf(some -> some.old(now));
     var edits = new ArrayList<Operation>();
     if (FormatVersion.of(snapshot) >= FormatVersion.SEEN_MAC) {
@@ -205,6 +206,6 @@ public final class SenderWatch implements PacketInHandler {
 
   @Override
   public void close() {
-    clock.shutdownNow();
+    loop.close();
   }
 }

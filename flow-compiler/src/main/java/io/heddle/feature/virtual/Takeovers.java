@@ -14,6 +14,8 @@ import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.punt.SwitchPorts;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import java.util.HashMap;
@@ -22,9 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,9 +36,9 @@ final class Takeovers implements PacketInHandler {
 
   private final Store store;
   private final SwitchPorts ports;
-  private final ScheduledExecutorService clock = PacketInServices.clock("shared-addresses");
+  private final Loop loop;
 
-  // Both are used only on the clock's thread.
+  // Both are used only on the loop.
 
   /** The name of the port whose VM announced an address last, by the port of the address. */
   private final Map<UUID, String> announced = new HashMap<>();
@@ -48,10 +47,15 @@ final class Takeovers implements PacketInHandler {
   private final Set<UUID> moved = new HashSet<>();
 
   Takeovers(PacketInServices services) {
-    this(services.store());
+    this(services.store(), services.scheduler());
   }
 
   Takeovers(Store store) {
+    this(store, Scheduler.system());
+  }
+
+  Takeovers(Store store, Scheduler scheduler) {
+    this.loop = scheduler.loop("heddle-shared-addresses");
     this.store = store.valid();
     this.ports = new SwitchPorts(store, VirtualPort::is);
   }
@@ -63,7 +67,7 @@ final class Takeovers implements PacketInHandler {
         .ifPresent(
             port ->
                 parent(store.snapshot(), port, chassis, packet.register(Field.INPORT).low())
-                    .ifPresent(parent -> inThread(() -> announced(port, parent))));
+                    .ifPresent(parent -> loop.execute(() -> announced(port, parent))));
   }
 
   /** The name of the parent with this key, if the chassis has it. */
@@ -81,14 +85,6 @@ final class Takeovers implements PacketInHandler {
                                 .includes(chassis))
                     .map(Row::name)
                     .findFirst());
-  }
-
-  private void inThread(Runnable work) {
-    try {
-      BackgroundTasks.schedule(clock, work, 0, TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException closed) {
-      LOG.debug("closed", closed);
-    }
   }
 
   private void announced(UUID port, String parent) {
@@ -112,18 +108,12 @@ final class Takeovers implements PacketInHandler {
   }
 
   private void rest(UUID port) {
-    try {
-      BackgroundTasks.schedule(
-          clock,
-          () -> {
-            moved.remove(port);
-            write(port);
-          },
-          VirtualLimits.PAUSE.toMillis(),
-          TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException closed) {
-      LOG.debug("closed", closed);
-    }
+    loop.after(
+        VirtualLimits.PAUSE,
+        () -> {
+          moved.remove(port);
+          write(port);
+        });
   }
 
   private static Optional<Operation> edit(Snapshot snapshot, UUID port, String parent) {
@@ -145,7 +135,7 @@ final class Takeovers implements PacketInHandler {
 
   @Override
   public void close() {
-    clock.shutdownNow();
+    loop.close();
     ports.close();
   }
 }

@@ -1,6 +1,7 @@
 package io.heddle.model.observation;
 
 import com.google.protobuf.Timestamp;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.ConnectionReport;
 import io.heddle.v1.ObservedConnection;
 import io.heddle.v1.ObservedConnection.Verdict;
@@ -22,7 +23,11 @@ public final class Observations {
   private volatile LongSupplier overRate = () -> 0;
 
   public Observations() {
-    this(InstantSource.system(), ObservationLimits.SUMS, ObservationLimits.SUMS_PER_SENDER);
+    this(Scheduler.system().clock());
+  }
+
+  public Observations(InstantSource clock) {
+    this(clock, ObservationLimits.SUMS, ObservationLimits.SUMS_PER_SENDER);
   }
 
   Observations(InstantSource clock, int sums, int perSender) {

@@ -14,6 +14,8 @@ import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.MatchCheck;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.wiring.Boards;
+import io.heddle.runtime.Scheduler;
 import io.heddle.tls.ListenerTls;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsException;
@@ -57,21 +59,22 @@ public final class SharedBoards {
 
   @Activate
   public SharedBoards(Config config, BundleContext context) {
-    var problems = new Problems();
+    var boards = Boards.empty(Scheduler.system());
     this.listenerTls = listenerTls(config);
-    listenerTls.tls().ifPresent(tls -> watch(tls, problems));
-    context.registerService(Problems.class, problems, null);
-    context.registerService(Progress.class, new Progress(), null);
-    context.registerService(Readiness.class, new Readiness(), null);
-    context.registerService(MatchCheck.class, new MatchCheck(), null);
-    context.registerService(OwnActivity.class, new OwnActivity(), null);
-    context.registerService(Observations.class, new Observations(), null);
-    context.registerService(LossyTunnels.class, new LossyTunnels(), null);
-    context.registerService(SwitchCounters.class, new SwitchCounters(), null);
-    context.registerService(Reachability.class, new Reachability(), null);
-    context.registerService(AccessAnalysis.class, new AccessAnalysis(), null);
-    context.registerService(Announcements.class, new Announcements(), null);
-    context.registerService(LogLevels.class, new LogLevels(), null);
+    listenerTls.tls().ifPresent(tls -> watch(tls, boards.problems()));
+    context.registerService(Boards.class, boards, null);
+    context.registerService(Problems.class, boards.problems(), null);
+    context.registerService(Progress.class, boards.progress(), null);
+    context.registerService(Readiness.class, boards.readiness(), null);
+    context.registerService(MatchCheck.class, boards.language(), null);
+    context.registerService(OwnActivity.class, boards.activity(), null);
+    context.registerService(Observations.class, boards.observations(), null);
+    context.registerService(LossyTunnels.class, boards.tunnels(), null);
+    context.registerService(SwitchCounters.class, boards.counters(), null);
+    context.registerService(Reachability.class, boards.reachability(), null);
+    context.registerService(AccessAnalysis.class, boards.analysis(), null);
+    context.registerService(Announcements.class, boards.announcements(), null);
+    context.registerService(LogLevels.class, boards.logLevels(), null);
     context.registerService(ListenerTls.class, listenerTls, null);
   }
 

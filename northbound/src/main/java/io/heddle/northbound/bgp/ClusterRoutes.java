@@ -1,6 +1,5 @@
 package io.heddle.northbound.bgp;
 
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.MemberMessenger;
 import io.heddle.model.Membership;
 import io.heddle.model.Store;
@@ -11,7 +10,10 @@ import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.Row;
 import io.heddle.northbound.bgp.ReceivedRoutes.Received;
 import io.heddle.northbound.bgp.message.PeerSession;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.BgpPeer;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,14 +21,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Merges the routes of all members into {@link Speaker#received}, so that no member's way to a peer
@@ -40,20 +37,19 @@ final class ClusterRoutes implements AutoCloseable {
   /**
    * How a member reaches the others.
    *
-   * @param clock as {@link System#nanoTime}
+   * @param clock as {@link Scheduler#nanos}
    */
   record Links(MemberMessenger messenger, ActivityReader activity, LongSupplier clock) {}
 
-  private static final Logger LOG = LoggerFactory.getLogger(ClusterRoutes.class);
   private static final String SOURCE = "bgp sessions";
-  private static final long TICK_MILLIS = 100;
+  private static final Duration TICK = Duration.ofMillis(100);
 
   private final Store store;
   private final Membership membership;
   private final Speaker speaker;
   private final Problems problems;
   private final LongSupplier clock;
-  private final ScheduledExecutorService thread = BackgroundTasks.thread("heddle-bgp-members");
+  private final Loop thread;
   private final Set<Destination> ownChanges = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean scheduled = new AtomicBoolean();
 
@@ -78,15 +74,17 @@ final class ClusterRoutes implements AutoCloseable {
     this.membership = membership;
     this.speaker = speaker;
     this.problems = problems;
+    this.thread = speaker.scheduler().loop("heddle-bgp-members");
     this.clock = links.clock();
     this.idleAt = clock.getAsLong();
-    this.unshared = new UnsharedSessions(links.activity(), clock);
+    this.unshared = new UnsharedSessions(links.activity(), clock, speaker.scheduler());
     this.exchange =
         new RouteExchange(
             membership.view().self(),
             links.messenger(),
             thread,
             clock,
+            speaker.scheduler().random(),
             these -> changed.addAll(these));
     speaker
         .own()
@@ -104,25 +102,21 @@ final class ClusterRoutes implements AutoCloseable {
               }
             });
     ownChanges.addAll(speaker.own().destinations());
-    BackgroundTasks.repeat(thread, this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    thread.repeat(Duration.ZERO, TICK, this::tick);
   }
 
   @Override
   public void close() {
     exchange.close();
-    thread.shutdownNow();
+    thread.close();
     synchronized (this) {
       problems.replace(SOURCE, List.of());
     }
   }
 
   private void wake() {
-    try {
-      if (scheduled.compareAndSet(false, true)) {
-        BackgroundTasks.schedule(thread, this::merge, 0, TimeUnit.SECONDS);
-      }
-    } catch (RejectedExecutionException closed) {
-      LOG.debug("the routes are closed", closed);
+    if (scheduled.compareAndSet(false, true)) {
+      thread.execute(this::merge);
     }
   }
 
@@ -131,7 +125,7 @@ final class ClusterRoutes implements AutoCloseable {
     exchange.send();
     var found = new SessionProblems(peers, exchange.all(), unshared).list();
     synchronized (this) {
-      if (!thread.isShutdown()) {
+      if (!thread.isClosed()) {
         problems.replace(SOURCE, found);
       }
     }

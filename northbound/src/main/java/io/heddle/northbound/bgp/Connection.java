@@ -1,11 +1,6 @@
 package io.heddle.northbound.bgp;
 
 import com.google.common.hash.Hashing;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
-import io.grpc.netty.shaded.io.netty.channel.Channel;
-import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import io.grpc.netty.shaded.io.netty.handler.codec.ByteToMessageDecoder;
 import io.heddle.model.bgp.AddressFamily;
 import io.heddle.northbound.bgp.wire.Capabilities;
 import io.heddle.northbound.bgp.wire.Encoding;
@@ -13,23 +8,23 @@ import io.heddle.northbound.bgp.wire.MalformedException;
 import io.heddle.northbound.bgp.wire.Message;
 import io.heddle.northbound.bgp.wire.Message.Notification;
 import io.heddle.northbound.bgp.wire.Messages;
+import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.Timer;
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One TCP connection with a peer: the exchange of OPEN messages, and the timers (RFC 4271 section
  * 8). Members only connect, so connections cannot collide.
  */
-final class Connection extends ByteToMessageDecoder {
+final class Connection implements PeerSockets.Receiver {
   /** Called on the speaker's thread; nothing follows {@link #ended}. */
   interface Events {
     void established(Agreement agreement);
@@ -90,8 +85,6 @@ final class Connection extends ByteToMessageDecoder {
     }
   }
 
-  private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
-
   /** A third of the hold time is divided into so many ticks, each of which checks the timers. */
   private static final int TICKS_PER_KEEPALIVE = 10;
 
@@ -99,9 +92,11 @@ final class Connection extends ByteToMessageDecoder {
   private final Capabilities own;
   private final String member;
   private final Events events;
-  private Optional<Channel> channel = Optional.empty();
+  private final Scheduler scheduler;
+  private final PeerSockets sockets;
+  private Optional<PeerSockets.Socket> socket = Optional.empty();
   private Optional<Agreement> agreement = Optional.empty();
-  private Optional<Future<?>> timer = Optional.empty();
+  private Timer timer = Timer.NONE;
   private State state = State.CONNECT;
   private int identifier;
 
@@ -109,16 +104,32 @@ final class Connection extends ByteToMessageDecoder {
   private long holdTime;
 
   private long heard;
-  private long ticks;
+  private long keepaliveDue;
 
   /** When the connection was last seen to accept messages. */
   private long accepting;
 
-  Connection(PeerProfile.Transport settings, boolean restarted, String member, Events events) {
+  Connection(
+      PeerProfile.Transport settings,
+      boolean restarted,
+      String member,
+      PeerSockets sockets,
+      Scheduler scheduler,
+      Events events) {
+    this.sockets = sockets;
+    this.scheduler = scheduler;
     this.settings = settings;
     this.own = settings.capabilities(restarted);
     this.member = member;
     this.events = events;
+  }
+
+  void open() {
+    try {
+      socket = Optional.of(sockets.connect(settings, this));
+    } catch (IOException e) {
+      close(Objects.toString(e.getMessage(), e.toString()));
+    }
   }
 
   State state() {
@@ -126,51 +137,40 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   boolean isWritable() {
-    return state == State.ESTABLISHED && channel.orElseThrow().isWritable();
+    return state == State.ESTABLISHED && socket.orElseThrow().isWritable();
   }
 
   /** Whether the session lasts only because its hold time has not passed yet. */
   boolean isSilent() {
-    return state == State.ESTABLISHED && Connector.isSilent(channel.orElseThrow());
+    return state == State.ESTABLISHED && socket.orElseThrow().isSilent();
   }
 
   void send(List<byte[]> messages) {
     if (!messages.isEmpty()) {
-      var all = Unpooled.wrappedBuffer(messages.toArray(byte[][]::new));
-      var open = channel.orElseThrow();
-      // Failures reach exceptionCaught.
-      var unused = open.writeAndFlush(all, open.voidPromise());
+      socket.orElseThrow().send(messages);
     }
   }
 
   /** Ends the connection with a notification, after which the peer drops this member's routes. */
   void abort(Notification notification, String why) {
     if (state != State.IDLE && state != State.CONNECT) {
-      var unused =
-          channel
-              .orElseThrow()
-              .writeAndFlush(Unpooled.wrappedBuffer(Messages.notification(notification)));
+      send(List.of(Messages.notification(notification)));
     }
     end(why, true);
   }
 
   /** Ends the connection as a restart does. */
-  void close(String why) {
+  @Override
+  public void close(String why) {
     end(why, false);
   }
 
   @Override
-  public void handlerAdded(ChannelHandlerContext context) {
-    channel = Optional.of(context.channel());
-  }
-
-  @Override
-  public void channelActive(ChannelHandlerContext context) {
+  public void connected(InetAddress address) {
     if (state != State.CONNECT) {
-      var unused = context.close();
       return;
     }
-    var local = ((InetSocketAddress) context.channel().localAddress()).getAddress().getAddress();
+    var local = address.getAddress();
     // Any number will do that differs from those of the other speakers in the AS (RFC 6286).
     identifier =
         local.length == Integer.BYTES
@@ -192,17 +192,13 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   @Override
-  protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+  public void read(ByteBuffer in) {
     try {
       if (state == State.IDLE) {
-        in.skipBytes(in.readableBytes());
-      } else if (in.readableBytes() >= Messages.HEADER) {
-        int length = Messages.length(in.nioBuffer(in.readerIndex(), Messages.HEADER));
-        if (in.readableBytes() >= length) {
-          heard = System.nanoTime();
-          var encoding = agreement.map(Agreement::receiving).orElse(Encoding.NONE);
-          received(Messages.read(in.readSlice(length).nioBuffer(), encoding));
-        }
+        in.position(in.limit());
+      } else if (in.remaining() >= Messages.HEADER && in.remaining() >= Messages.length(in)) {
+        heard = scheduler.nanos();
+        received(Messages.read(in, agreement.map(Agreement::receiving).orElse(Encoding.NONE)));
       }
     } catch (MalformedException e) {
       abort(e.notification(), e.getMessage());
@@ -210,39 +206,18 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   @Override
-  public void channelReadComplete(ChannelHandlerContext context) throws Exception {
-    super.channelReadComplete(context);
+  public void paused() {
     if (state == State.ESTABLISHED) {
       events.paused();
     }
   }
 
   @Override
-  public void channelWritabilityChanged(ChannelHandlerContext context) {
-    accepting = System.nanoTime();
+  public void writabilityChanged() {
+    accepting = scheduler.nanos();
     if (isWritable()) {
       events.writable();
     }
-  }
-
-  @Override
-  public void channelInactive(ChannelHandlerContext context) throws Exception {
-    super.channelInactive(context);
-    close("the peer closed the connection");
-  }
-
-  @Override
-  public void exceptionCaught(ChannelHandlerContext context, Throwable fault) {
-    if (!(fault instanceof IOException)) {
-      LOG.error("the BGP session with {} failed", settings, fault);
-    }
-    close(reason(fault));
-  }
-
-  /** The message of a fault, without the system call that the native transport puts first. */
-  static String reason(Throwable fault) {
-    return Objects.toString(fault.getMessage(), fault.toString())
-        .replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "");
   }
 
   private void received(Message message) throws MalformedException {
@@ -294,28 +269,29 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   private void hold(int seconds) {
-    timer.ifPresent(running -> running.cancel(false));
+    timer.cancel();
     holdTime = TimeUnit.SECONDS.toNanos(seconds);
-    heard = System.nanoTime();
+    heard = scheduler.nanos();
     accepting = heard;
     if (seconds > 0) {
-      var thread = channel.orElseThrow().eventLoop();
-      long tick = holdTime / 3 / TICKS_PER_KEEPALIVE;
-      timer = Optional.of(thread.scheduleAtFixedRate(this::tick, tick, tick, TimeUnit.NANOSECONDS));
+      keepaliveDue = heard + holdTime / 3;
+      timer =
+          sockets.thread().every(Duration.ofNanos(holdTime / 3 / TICKS_PER_KEEPALIVE), this::tick);
     }
   }
 
   private void tick() {
-    long now = System.nanoTime();
-    boolean accepts = channel.orElseThrow().isWritable();
+    long now = scheduler.nanos();
+    boolean accepts = socket.orElseThrow().isWritable();
     accepting = accepts ? now : accepting;
-    ticks++;
+
     if (now - heard >= holdTime) {
       abort(new Notification(Notification.HOLD_TIMER, 0), "it sent nothing for the hold time");
     } else if (now - accepting >= 2 * holdTime) {
       // RFC 9687
       close("it read nothing for twice the hold time");
-    } else if (accepts && state != State.OPEN_SENT && ticks % TICKS_PER_KEEPALIVE == 0) {
+    } else if (accepts && state != State.OPEN_SENT && now - keepaliveDue >= 0) {
+      keepaliveDue = now + holdTime / 3 - (now - keepaliveDue) % (holdTime / 3);
       send(List.of(Messages.keepalive()));
     }
   }
@@ -323,8 +299,8 @@ final class Connection extends ByteToMessageDecoder {
   private void end(String why, boolean notified) {
     if (state != State.IDLE) {
       state = State.IDLE;
-      timer.ifPresent(running -> running.cancel(false));
-      var unused = channel.map(Channel::close);
+      timer.cancel();
+      socket.ifPresent(PeerSockets.Socket::close);
       events.ended(why, notified);
     }
   }

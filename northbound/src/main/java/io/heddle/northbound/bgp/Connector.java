@@ -3,10 +3,7 @@ package io.heddle.northbound.bgp;
 import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
-import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
-import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
-import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
@@ -17,19 +14,21 @@ import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.SocketProtocolFamily;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.heddle.model.BackgroundTasks;
-import io.heddle.model.bgp.BgpLimits;
+import io.heddle.runtime.ExecutorLoop;
+import io.heddle.runtime.Loop;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The speaker's only thread, and its TCP connections. Java cannot sign segments, so this uses
- * Netty's native transport where that can be loaded.
+ * The machine's sockets. Java cannot sign segments, so this uses Netty's native transport where
+ * that can be loaded.
  */
-final class Connector {
+final class Connector implements PeerSockets {
   private static final int CONNECT_MILLIS = 10_000;
 
   /** Class selector 6, as for all routing protocols (RFC 4594). */
@@ -47,14 +46,21 @@ final class Connector {
           BackgroundTasks.daemon("heddle-bgp"),
           nativeSockets ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
 
-  EventLoop thread() {
-    return group.next();
+  private final Loop thread =
+      new ExecutorLoop(
+          group.next(),
+          () -> {
+            var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+          });
+
+  @Override
+  public Loop thread() {
+    return thread;
   }
 
-  /**
-   * @throws IOException if this machine cannot make such a connection
-   */
-  ChannelFuture connect(PeerProfile.Transport to, ChannelHandler handler) throws IOException {
+  @Override
+  public Socket connect(PeerProfile.Transport to, Receiver receiver) throws IOException {
+    var socket = new NettySocket(receiver);
     var remote = InetAddress.getByAddress(to.address().bytes());
     // The key must be set for the address family of the socket.
     var family = to.address().isIpv4() ? SocketProtocolFamily.INET : SocketProtocolFamily.INET6;
@@ -67,7 +73,7 @@ final class Connector {
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
             .option(ChannelOption.TCP_NODELAY, true)
             .option(ChannelOption.IP_TOS, NETWORK_CONTROL)
-            .handler(handler);
+            .handler(socket);
     if (nativeSockets) {
       // The probes only serve isSilent, so they must outlast the hold time.
       int pause = to.holdTime() / PROBES + 1;
@@ -83,25 +89,22 @@ final class Connector {
     if (!to.localAddresses().isEmpty()) {
       bootstrap.localAddress(local(to), 0);
     }
-    return bootstrap.connect(remote, to.port());
+    var unused =
+        bootstrap
+            .connect(remote, to.port())
+            .addListener(
+                attempt -> {
+                  if (!attempt.isSuccess()) {
+                    receiver.close(NettySocket.reason(attempt.cause()));
+                  }
+                });
+    return socket;
   }
 
-  /**
-   * Whether no segment has arrived for {@link BgpLimits#SILENCE}, although TCP probes the peer.
-   * BGP's own keepalives are too rare to show that. Always false without the native transport.
-   */
-  static boolean isSilent(Channel channel) {
-    if (channel instanceof EpollSocketChannel socket && socket.isActive()) {
-      var tcp = socket.tcpInfo();
-      return Math.min(tcp.lastAckRecv(), tcp.lastDataRecv()) > BgpLimits.SILENCE.toMillis();
-    }
-    return false;
-  }
-
-  /** Ends the thread after a last task. */
-  void close(Runnable last) {
-    thread().submit(last).awaitUninterruptibly(1, TimeUnit.SECONDS);
-    group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
+  @Override
+  public void close() {
+    thread.finish();
+    group.terminationFuture().awaitUninterruptibly(2, TimeUnit.SECONDS);
   }
 
   private byte[] key(String password) throws IOException {

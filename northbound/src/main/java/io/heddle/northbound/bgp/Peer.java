@@ -1,7 +1,7 @@
 package io.heddle.northbound.bgp;
 
 import com.google.common.collect.Sets;
-import com.google.protobuf.util.Timestamps;
+import com.google.protobuf.Timestamp;
 import io.heddle.model.bgp.AddressFamily;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.bgp.BgpLimits;
@@ -13,8 +13,9 @@ import io.heddle.northbound.bgp.wire.Message;
 import io.heddle.northbound.bgp.wire.Message.Notification;
 import io.heddle.northbound.bgp.wire.Messages;
 import io.heddle.northbound.bgp.wire.UpdateWriter;
+import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.Timer;
 import io.heddle.v1.BgpSession;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,8 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +38,8 @@ final class Peer implements Connection.Events {
    */
   record Context(
       String member,
-      Connector connector,
+      PeerSockets sockets,
+      Scheduler scheduler,
       Announcements announcements,
       ReceivedRoutes received,
       BooleanSupplier outdated,
@@ -61,8 +61,8 @@ final class Peer implements Connection.Events {
   private PeerProfile settings;
   private Optional<Connection> connection = Optional.empty();
   private Optional<Session> session = Optional.empty();
-  private Optional<Future<?>> retry = Optional.empty();
-  private Optional<Future<?>> expiry = Optional.empty();
+  private Timer retry = Timer.NONE;
+  private Timer expiry = Timer.NONE;
   private Optional<String> malformed = Optional.empty();
   private boolean settled;
 
@@ -86,7 +86,7 @@ final class Peer implements Connection.Events {
     this.settings = settings;
     this.context = context;
     this.inbound = new InboundRoutes(uuid, settings, context.received(), context.announcements());
-    status.setSince(Timestamps.now());
+    status.setSince(now());
     var restart = Duration.ofSeconds(settings.transport().restartTime());
     expireAfter(Collections.max(List.of(restart, BgpLimits.FIRST_ROUTES)));
     connectAfter(Duration.ZERO);
@@ -199,7 +199,8 @@ final class Peer implements Connection.Events {
             agreement.sending(),
             context.outdated().getAsBoolean());
     session =
-        Optional.of(new Session(agreement, outbound, new HashSet<>(families), System.nanoTime()));
+        Optional.of(
+            new Session(agreement, outbound, new HashSet<>(families), context.scheduler().nanos()));
     malformed = Optional.empty();
     loading = true;
     awaited.clear();
@@ -212,7 +213,7 @@ final class Peer implements Connection.Events {
     if (agreement.restart().isEmpty()) {
       awaitSilence(session.get());
     }
-    status.setEstablishments(status.getEstablishments() + 1).setSince(Timestamps.now());
+    status.setEstablishments(status.getEstablishments() + 1).setSince(now());
     status.addAllCapabilities(agreement.names());
     LOG.info("BGP session with {} established", settings.name());
     context.changed().run();
@@ -257,7 +258,7 @@ final class Peer implements Connection.Events {
   public void writable() {
     if (!sending && session.isPresent()) {
       sending = true;
-      context.connector().thread().execute(this::send);
+      context.sockets().thread().execute(this::send);
     }
   }
 
@@ -290,13 +291,13 @@ final class Peer implements Connection.Events {
 
   /** Keeps or drops the routes of a session, and returns the pause before the next one. */
   private Duration lost(Session open, boolean notified) {
-    status.setSince(Timestamps.now());
+    status.setSince(now());
     var restart = open.agreement().restart().filter(offered -> !notified);
     // Routes that were stale already do not outlast a second restart (RFC 4724 section 4.2).
     inbound.dropStale(settings.transport().families());
     inbound.markStale(restart.map(Capabilities.Restart::families).orElse(Set.of()));
     expireAfter(Duration.ofSeconds(restart.map(Capabilities.Restart::seconds).orElse(0)));
-    boolean brief = System.nanoTime() - open.begun() < BgpLimits.FLAP_PAUSE.toNanos();
+    boolean brief = context.scheduler().nanos() - open.begun() < BgpLimits.FLAP_PAUSE.toNanos();
     flaps = brief ? Math.min(flaps + 1, Byte.SIZE) : 0;
     return Collections.min(List.of(Duration.ofMillis(500L << flaps), BgpLimits.FLAP_PAUSE));
   }
@@ -349,7 +350,7 @@ final class Peer implements Connection.Events {
     connection.ifPresent(
         open ->
             open.abort(new Notification(Notification.CEASE, reason), "it is disabled or deleted"));
-    retry.ifPresent(waiting -> waiting.cancel(false));
+    retry.cancel();
     inbound.clear();
     inbound.expectAll();
     malformed = Optional.empty();
@@ -357,8 +358,8 @@ final class Peer implements Connection.Events {
   }
 
   private void connectAfter(Duration pause) {
-    retry.ifPresent(waiting -> waiting.cancel(false));
-    retry = Optional.of(after(pause, this::connect));
+    retry.cancel();
+    retry = after(pause, this::connect);
   }
 
   private void connect() {
@@ -367,22 +368,14 @@ final class Peer implements Connection.Events {
     }
     var next =
         new Connection(
-            settings.transport(), status.getEstablishments() == 0, context.member(), this);
+            settings.transport(),
+            status.getEstablishments() == 0,
+            context.member(),
+            context.sockets(),
+            context.scheduler(),
+            this);
     connection = Optional.of(next);
-    try {
-      var unused =
-          context
-              .connector()
-              .connect(settings.transport(), next)
-              .addListener(
-                  attempt -> {
-                    if (!attempt.isSuccess()) {
-                      next.close(Connection.reason(attempt.cause()));
-                    }
-                  });
-    } catch (IOException e) {
-      next.close(Connection.reason(e));
-    }
+    next.open();
   }
 
   /** A peer without graceful restart need not mark the end of its routes. */
@@ -399,24 +392,29 @@ final class Peer implements Connection.Events {
             awaitSilence(open);
           }
         };
-    var unused = after(SILENCE, check);
+    after(SILENCE, check);
   }
 
   private void expireAfter(Duration time) {
-    expiry.ifPresent(waiting -> waiting.cancel(false));
-    expiry = Optional.of(after(time, this::expire));
+    expiry.cancel();
+    expiry = after(time, this::expire);
   }
 
   /** Stops waiting for the peer's routes. */
   private void expire() {
-    expiry.ifPresent(waiting -> waiting.cancel(false));
+    expiry.cancel();
     inbound.dropStale(Set.of(AddressFamily.values()));
     settled = true;
     loading = false;
     context.changed().run();
   }
 
-  private Future<?> after(Duration time, Runnable task) {
-    return context.connector().thread().schedule(task, time.toMillis(), TimeUnit.MILLISECONDS);
+  private Timer after(Duration time, Runnable task) {
+    return context.sockets().thread().after(time, task);
+  }
+
+  private Timestamp now() {
+    var now = context.scheduler().clock().instant();
+    return Timestamp.newBuilder().setSeconds(now.getEpochSecond()).setNanos(now.getNano()).build();
   }
 }

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  *
  * @param transport what a session cannot change
  */
-record PeerProfile(
+public record PeerProfile(
     String name,
     boolean enabled,
     Transport transport,
@@ -37,7 +37,7 @@ record PeerProfile(
   private static final int LOCAL_PREFERENCE = 100;
 
   /** Times are in seconds. */
-  record Transport(
+  public record Transport(
       Address address,
       int port,
       List<Address> localAddresses,

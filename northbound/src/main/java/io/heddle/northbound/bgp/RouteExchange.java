@@ -1,7 +1,6 @@
 package io.heddle.northbound.bgp;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.MemberMessenger;
 import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.bgp.Destination;
@@ -10,15 +9,16 @@ import io.heddle.northbound.bgp.message.PeerSession;
 import io.heddle.northbound.bgp.message.RouteChanges;
 import io.heddle.northbound.bgp.message.RouteRequest;
 import io.heddle.northbound.bgp.wire.MalformedException;
+import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +53,7 @@ final class RouteExchange implements AutoCloseable {
 
   private final MemberMessenger messenger;
   private final LongSupplier clock;
+  private final RandomGenerator random;
   private final Consumer<Set<Destination>> changed;
   private final List<MemberMessenger.Listening> listening;
   private final MemberRoutes own;
@@ -68,25 +69,27 @@ final class RouteExchange implements AutoCloseable {
   private long sentAt;
 
   /**
-   * @param clock as {@link System#nanoTime}
+   * @param clock as {@link Scheduler#nanos}
    * @param changed gets the destinations whose routes have changed at any member
    */
   RouteExchange(
       String self,
       MemberMessenger messenger,
-      ScheduledExecutorService thread,
+      Executor thread,
       LongSupplier clock,
+      RandomGenerator random,
       Consumer<Set<Destination>> changed) {
     this.messenger = messenger;
     this.clock = clock;
+    this.random = random;
     this.changed = changed;
     this.own = new MemberRoutes(self);
-    this.journal = new RouteJournal(own);
-    Consumer<Runnable> later = task -> BackgroundTasks.schedule(thread, task, 0, TimeUnit.SECONDS);
+    this.journal = new RouteJournal(random.nextLong(), own);
+
     this.listening =
         List.of(
-            messenger.listen(CHANGES, (from, bytes) -> later.accept(() -> received(from, bytes))),
-            messenger.listen(REQUESTS, (from, bytes) -> later.accept(() -> asked(from, bytes))));
+            messenger.listen(CHANGES, (from, bytes) -> thread.execute(() -> received(from, bytes))),
+            messenger.listen(REQUESTS, (from, bytes) -> thread.execute(() -> asked(from, bytes))));
   }
 
   MemberRoutes own() {
@@ -110,7 +113,7 @@ final class RouteExchange implements AutoCloseable {
   /** Sends this member's changes, or a heartbeat if one is due. */
   void send() {
     if (journal.isWasteful()) {
-      journal = new RouteJournal(own);
+      journal = new RouteJournal(random.nextLong(), own);
       sentPosition = 0;
     }
     long now = clock.getAsLong();

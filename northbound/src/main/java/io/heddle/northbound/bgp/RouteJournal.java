@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * This member's destinations in the order of their last change, also those without routes. Another
@@ -17,14 +16,15 @@ final class RouteJournal {
   /** Messages are small, because they share the connection and a thread with heartbeats. */
   private static final int MESSAGE_BYTES = 32 * 1024;
 
-  private final long id = ThreadLocalRandom.current().nextLong();
+  private final long id;
   private final MemberRoutes own;
   private final NavigableMap<Long, Destination> changes = new TreeMap<>();
   private final Map<Destination, Long> positions = new HashMap<>();
   private long latest;
   private long messages;
 
-  RouteJournal(MemberRoutes own) {
+  RouteJournal(long id, MemberRoutes own) {
+    this.id = id;
     this.own = own;
     own.destinations().forEach(this::changed);
   }

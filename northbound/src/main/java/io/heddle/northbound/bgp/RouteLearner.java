@@ -19,6 +19,8 @@ import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.bgp.RouteQueue.Route;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LearnedRoute;
 import io.heddle.v1.LogicalRouter;
@@ -32,15 +34,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -71,7 +68,8 @@ public final class RouteLearner implements AutoCloseable {
   private final int limit;
   private final EvpnRoutes evpn;
   private final ClusterRoutes cluster;
-  private final ScheduledExecutorService thread = BackgroundTasks.thread("heddle-bgp-routes");
+  private final Scheduler scheduler;
+  private final Loop thread;
   private final Store.Subscription commits;
   private final Membership.Subscription views;
 
@@ -116,7 +114,7 @@ public final class RouteLearner implements AutoCloseable {
         membership,
         speaker,
         problems,
-        new ClusterRoutes.Links(messenger, activity, System::nanoTime),
+        new ClusterRoutes.Links(messenger, activity, speaker.scheduler()::nanos),
         BgpLimits.LEARNED_ROUTES);
   }
 
@@ -133,6 +131,8 @@ public final class RouteLearner implements AutoCloseable {
     this.announcements = speaker.announcements();
     this.problems = problems;
     this.limit = limit;
+    this.scheduler = speaker.scheduler();
+    this.thread = scheduler.loop("heddle-bgp-routes");
     this.unchecked = new RouteQueue(received);
     this.evpn = new EvpnRoutes(received, Math.min(limit, EvpnLimits.ROUTES));
     received.listen(
@@ -163,7 +163,7 @@ public final class RouteLearner implements AutoCloseable {
     cluster.close();
     commits.close();
     views.close();
-    thread.shutdownNow();
+    thread.close();
     problems.replace(EVPN_SOURCE, List.of());
     problems.replace(SOURCE, List.of());
   }
@@ -212,32 +212,31 @@ public final class RouteLearner implements AutoCloseable {
 
   private void wake() {
     if (scheduled.compareAndSet(false, true)) {
-      runAfter(Duration.ZERO);
-    }
-  }
-
-  private void runAfter(Duration pause) {
-    try {
-      BackgroundTasks.schedule(thread, this::run, pause.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (RejectedExecutionException closed) {
-      LOG.debug("the learner is closed", closed);
+      thread.execute(this::run);
     }
   }
 
   private void run() {
-    var pause = Optional.of(RETRY);
     try {
-      pause = membership.view().leads() ? step() : forget();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException | RuntimeException e) {
-      LOG.warn("Cannot write learned routes yet: {}", e.toString());
-      everything.set(true);
+      if (membership.view().leads()) {
+        step();
+      } else {
+        forget();
+        rest();
+      }
+    } catch (RuntimeException fault) {
+      failed(fault);
     }
-    if (pause.isPresent()) {
-      runAfter(pause.get());
-      return;
-    }
+  }
+
+  private void failed(Throwable fault) {
+    LOG.warn("Cannot write learned routes yet: {}", fault.toString());
+    everything.set(true);
+    thread.after(RETRY, this::run);
+  }
+
+  /** Waits for the next change. */
+  private void rest() {
     scheduled.set(false);
     if (membership.view().leads()
         && (everything.get()
@@ -249,7 +248,7 @@ public final class RouteLearner implements AutoCloseable {
     }
   }
 
-  private Optional<Duration> forget() {
+  private void forget() {
     Stream.of(changed, changedRouters, changedRows, created).forEach(Collection::clear);
     unchecked.clear();
     routers.clear();
@@ -257,28 +256,39 @@ public final class RouteLearner implements AutoCloseable {
     problems.replace(EVPN_SOURCE, List.of());
     everything.set(true);
     setFull(false);
-    return Optional.empty();
   }
 
-  /** Writes one transaction. Returns the pause before the next one; empty if all is done. */
-  private Optional<Duration> step() throws InterruptedException, ExecutionException {
+  /** Writes one transaction, and schedules the next step unless all is done. */
+  private void step() {
     var operations = new ArrayList<>(next().operations());
     operations.addAll(evpn.edits(store.snapshot()));
     problems.replace(EVPN_SOURCE, evpn.problems());
-    if (operations.isEmpty()) {
-      return isBusy() || evpn.isBusy() || collect ? Optional.of(Duration.ZERO) : Optional.empty();
+    if (!operations.isEmpty()) {
+      long begun = scheduler.nanos();
+      BackgroundTasks.whenComplete(
+          store.commit(Edit.observation(operations)),
+          (outcome, failure) -> written(outcome, failure, begun),
+          thread);
+    } else if (isBusy() || evpn.isBusy() || collect) {
+      thread.execute(this::run);
+    } else {
+      rest();
     }
-    long begun = System.nanoTime();
-    if (store.commit(Edit.observation(operations)).get() instanceof Outcome.Refused refused) {
+  }
+
+  private void written(Outcome outcome, Throwable failure, long begun) {
+    if (failure != null) {
+      failed(failure);
+    } else if (outcome instanceof Outcome.Refused refused) {
       // A router may have been deleted at the same time.
       LOG.debug("could not write learned routes yet: {}", refused);
       everything.set(true);
-      return Optional.of(RETRY);
+      thread.after(RETRY, this::run);
+    } else {
+      collect = true;
+      var took = Duration.ofNanos(scheduler.nanos() - begun);
+      thread.after(Collections.max(List.of(BgpLimits.WRITE_PAUSE, took)), this::run);
     }
-    collect = true;
-    return Optional.of(
-        Collections.max(
-            List.of(BgpLimits.WRITE_PAUSE, Duration.ofNanos(System.nanoTime() - begun))));
   }
 
   private boolean isBusy() {
@@ -330,7 +340,7 @@ public final class RouteLearner implements AutoCloseable {
     }
     if (full && !retrying && rows.operations().stream().anyMatch(Operation::hasDelete)) {
       retrying = true;
-      BackgroundTasks.schedule(thread, this::retry, REFILL.toMillis(), TimeUnit.MILLISECONDS);
+      thread.after(REFILL, this::retry);
     }
     return rows;
   }

@@ -14,9 +14,11 @@ import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.bgp.message.PeerSession;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.BgpPaths;
 import io.heddle.v1.BgpPeer;
 import io.heddle.v1.BgpSession;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,8 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,12 +41,17 @@ import org.slf4j.LoggerFactory;
 public final class Speaker implements BgpState, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Speaker.class);
   private static final String SOURCE = "bgp";
-  private static final long RETRY_MILLIS = 500;
+  private static final Duration RETRY = Duration.ofMillis(500);
+
+  /** The longest wait of other threads for the speaker's. */
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
 
   private final Store store;
   private final Membership membership;
   private final Announcements announcements;
   private final Problems problems;
+  private final Supplier<PeerSockets> sockets;
+  private final Scheduler scheduler;
   private final ReceivedRoutes own = new ReceivedRoutes();
   private final ReceivedRoutes received = new ReceivedRoutes();
   private final Store.Subscription commits;
@@ -59,7 +65,7 @@ public final class Speaker implements BgpState, AutoCloseable {
   private volatile List<PeerSession> peerSessions = List.of();
 
   // Guarded by this.
-  private Optional<Connector> connector = Optional.empty();
+  private Optional<PeerSockets> connector = Optional.empty();
   private boolean started;
   private boolean closed;
 
@@ -72,6 +78,21 @@ public final class Speaker implements BgpState, AutoCloseable {
 
   public Speaker(
       Store store, Membership membership, Announcements announcements, Problems problems) {
+    this(store, membership, announcements, problems, PeerSockets::tcp, Scheduler.system());
+  }
+
+  /**
+   * @param sockets called when there is a first peer
+   */
+  public Speaker(
+      Store store,
+      Membership membership,
+      Announcements announcements,
+      Problems problems,
+      Supplier<PeerSockets> sockets,
+      Scheduler scheduler) {
+    this.sockets = sockets;
+    this.scheduler = scheduler;
     this.store = store.valid();
     this.membership = membership;
     this.announcements = announcements;
@@ -107,15 +128,13 @@ public final class Speaker implements BgpState, AutoCloseable {
                     .map(Peer::status)
                     .sorted(Comparator.comparing(BgpSession::getPeer))
                     .toList());
-    return run(reading)
-        ? answer.completeOnTimeout(List.of(), 1, TimeUnit.SECONDS).join()
-        : List.of();
+    return run(reading) && scheduler.await(answer, PATIENCE) ? answer.getNow(List.of()) : List.of();
   }
 
   /** Ends the sessions as a restart does, so that peers keep the routes. */
   @Override
   public void close() {
-    Optional<Connector> running;
+    Optional<PeerSockets> running;
     synchronized (this) {
       running = connector.filter(open -> !closed);
       closed = true;
@@ -123,8 +142,19 @@ public final class Speaker implements BgpState, AutoCloseable {
     announcements.listen(changed -> {});
     commits.close();
     views.close();
-    running.ifPresent(open -> open.close(() -> peers.values().forEach(Peer::close)));
+    running.ifPresent(this::end);
     problems.replace(SOURCE, List.of());
+  }
+
+  private void end(PeerSockets open) {
+    scheduler.await(
+        CompletableFuture.runAsync(() -> peers.values().forEach(Peer::close), open.thread()),
+        PATIENCE);
+    open.close();
+  }
+
+  Scheduler scheduler() {
+    return scheduler;
   }
 
   /** The routes of this member's sessions. */
@@ -149,8 +179,7 @@ public final class Speaker implements BgpState, AutoCloseable {
             start();
           } else if (!isClosed()) {
             LOG.debug("the speaker waits for the cluster", failure);
-            CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS)
-                .execute(this::catchUp);
+            scheduler.after(RETRY, this::catchUp);
           }
         });
   }
@@ -179,7 +208,7 @@ public final class Speaker implements BgpState, AutoCloseable {
   private void committed(Snapshot after, List<Change> changes) {
     if (changes.stream().anyMatch(change -> change.kind().type() == BgpPeer.class)) {
       // The first peer loads a native library, which must not delay the store.
-      ForkJoinPool.commonPool().execute(this::follow);
+      scheduler.after(Duration.ZERO, this::follow);
     }
   }
 
@@ -190,9 +219,9 @@ public final class Speaker implements BgpState, AutoCloseable {
         return;
       }
       if (wanted && connector.isEmpty()) {
-        connector = Optional.of(new Connector());
+        connector = Optional.of(sockets.get());
         // No event reports that a peer has fallen silent.
-        BackgroundTasks.repeat(connector.get().thread(), this::changed, 1, 1, TimeUnit.SECONDS);
+        connector.get().thread().every(Duration.ofSeconds(1), this::changed);
       }
     }
     if (!run(this::configure)) {
@@ -237,11 +266,7 @@ public final class Speaker implements BgpState, AutoCloseable {
     if (wait.isZero() || !peers.get(uuid).isInterruptedBy(settings)) {
       peers.get(uuid).configure(settings);
     } else if (postponed.add(uuid)) {
-      BackgroundTasks.schedule(
-          context().connector().thread(),
-          () -> takeTurn(uuid),
-          wait.toMillis(),
-          TimeUnit.MILLISECONDS);
+      context().sockets().thread().after(wait, () -> takeTurn(uuid));
     }
   }
 
@@ -259,6 +284,7 @@ public final class Speaker implements BgpState, AutoCloseable {
     return new Peer.Context(
         membership.view().self(),
         connector.orElseThrow(),
+        scheduler,
         announcements,
         own,
         () -> !membership.view().majority(),

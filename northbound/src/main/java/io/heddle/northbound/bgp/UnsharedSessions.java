@@ -3,6 +3,7 @@ package io.heddle.northbound.bgp;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.activity.ActivityReport;
 import io.heddle.model.bgp.BgpLimits;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.BgpSession;
 import java.time.Duration;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
@@ -22,6 +24,7 @@ final class UnsharedSessions {
 
   private final ActivityReader activity;
   private final LongSupplier clock;
+  private final Executor elsewhere;
 
   /** When each member was first asked. */
   private final Map<String, Long> since = new HashMap<>();
@@ -30,7 +33,8 @@ final class UnsharedSessions {
   private Optional<CompletableFuture<ActivityReport>> pending = Optional.empty();
   private long askedAt;
 
-  UnsharedSessions(ActivityReader activity, LongSupplier clock) {
+  UnsharedSessions(ActivityReader activity, LongSupplier clock, Scheduler scheduler) {
+    this.elsewhere = task -> scheduler.after(Duration.ZERO, task);
     this.activity = activity;
     this.clock = clock;
   }
@@ -45,7 +49,7 @@ final class UnsharedSessions {
               pending = Optional.empty();
               if (!report.isCompletedExceptionally()) {
                 report
-                    .join()
+                    .getNow(null)
                     .members()
                     .forEach(one -> answers.put(one.getMember(), one.getBgpSessionsList()));
               }
@@ -59,7 +63,8 @@ final class UnsharedSessions {
       // Describing this member may block.
       pending =
           Optional.of(
-              CompletableFuture.completedFuture(activity).thenComposeAsync(ActivityReader::read));
+              CompletableFuture.completedFuture(activity)
+                  .thenComposeAsync(ActivityReader::read, elsewhere));
     }
   }
 

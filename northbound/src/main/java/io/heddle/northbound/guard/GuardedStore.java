@@ -16,9 +16,11 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Outcome.Reason;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.view.AccessView;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Guard;
 import io.heddle.v1.GuardResult;
 import io.heddle.v1.Transaction;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -38,12 +40,18 @@ public final class GuardedStore implements Store {
   private final Store store;
   private final AccessAnalysis analysis;
   private final Turns turns;
-  private final CheckQueue checks = new CheckQueue(GuardLimits.BACKLOG);
+  private final CheckQueue checks;
 
   public GuardedStore(Store store, AccessAnalysis analysis, MemberMessenger messenger) {
+    this(store, analysis, messenger, Scheduler.system());
+  }
+
+  public GuardedStore(
+      Store store, AccessAnalysis analysis, MemberMessenger messenger, Scheduler scheduler) {
     this.store = store;
     this.analysis = analysis;
-    this.turns = new Turns(messenger);
+    this.turns = new Turns(messenger, scheduler);
+    this.checks = new CheckQueue(GuardLimits.BACKLOG, scheduler);
   }
 
   @Override
@@ -112,47 +120,68 @@ public final class GuardedStore implements Store {
     checks.add(
         transaction.getSerializedSize(),
         result,
-        () ->
-            BackgroundTasks.whenComplete(
-                CompletableFuture.supplyAsync(() -> checked(transaction, result), Runnable::run),
-                (outcome, failure) -> complete(result, outcome, failure),
-                answering));
+        () -> {
+          var last =
+              turns
+                  .othersDone()
+                  .thenComposeAsync(turn -> attempt(transaction, result), checks.thread())
+                  .thenComposeAsync(
+                      outcome ->
+                          isStale(outcome)
+                              ? again(transaction, result)
+                              : CompletableFuture.completedFuture(outcome),
+                      checks.thread());
+          checks.continuesUntil(last);
+          BackgroundTasks.whenComplete(
+              last, (outcome, failure) -> complete(result, outcome, failure), answering);
+        });
+  }
+
+  /** Repeats the check of a transaction, for which the other members now wait. */
+  private CompletableFuture<Outcome> again(Transaction transaction, CompletableFuture<?> result) {
+    return again(transaction, result, 1).whenComplete((outcome, failure) -> turns.done());
+  }
+
+  private CompletableFuture<Outcome> again(
+      Transaction transaction, CompletableFuture<?> result, int attempts) {
+    if (attempts == GuardLimits.ATTEMPTS) {
+      return CompletableFuture.failedFuture(
+          UnavailableException.untouched(
+              "the store is busy: other commits came first " + GuardLimits.ATTEMPTS + " times"));
+    }
+    turns.ask();
+    return attempt(transaction, result)
+        .thenCompose(
+            outcome ->
+                isStale(outcome)
+                    ? again(transaction, result, attempts + 1)
+                    : CompletableFuture.completedFuture(outcome));
   }
 
   /**
    * @param result only to notice its cancellation
    */
-  private Outcome checked(Transaction transaction, CompletableFuture<?> result) {
-    int attempts = 0;
-    try {
-      turns.await();
-      while (attempts++ < GuardLimits.ATTEMPTS) {
-        var outcome = attempt(transaction, result);
-        if (!isStale(outcome)) {
-          return outcome;
-        }
-        turns.ask();
-      }
-      throw UnavailableException.untouched(
-          "the store is busy: other commits came first " + GuardLimits.ATTEMPTS + " times");
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw UnavailableException.untouched("the store was closed");
-    } finally {
-      if (attempts > 1) {
-        turns.done();
-      }
-    }
+  private CompletableFuture<Outcome> attempt(Transaction transaction, CompletableFuture<?> result) {
+    return store
+        .fresh()
+        .thenComposeAsync(
+            before -> {
+              requireWanted(result);
+              var applied = StateMachine.preview(before, transaction);
+              return GuardAdmission.needsCheck(before, transaction, applied)
+                  ? analysis
+                      .objections(before, applied.snapshot())
+                      .thenCompose(objections -> decide(transaction, before, objections, result))
+                  : write(transaction, result);
+            },
+            checks.thread());
   }
 
-  private Outcome attempt(Transaction transaction, CompletableFuture<?> result) {
-    var before = store.fresh().join();
-    requireWanted(result);
-    var applied = StateMachine.preview(before, transaction);
-    if (!GuardAdmission.needsCheck(before, transaction, applied)) {
-      return write(transaction, result);
-    }
-    var objections = analysis.objections(before, applied.snapshot()).join();
+  private CompletableFuture<Outcome> decide(
+      Transaction transaction,
+      Snapshot before,
+      List<GuardResult> objections,
+      CompletableFuture<?> result) {
     var refusing = objections.stream().filter(GuardResult::getRefuses).toList();
     if (!refusing.isEmpty()) {
       LOG.info(
@@ -163,11 +192,17 @@ public final class GuardedStore implements Store {
           refusing.stream()
               .map(guard -> new Violation(-1, "", "", AccessView.sentence(guard)))
               .toList();
-      return new Outcome.Refused(Reason.GUARD, violations, refusing);
+      return CompletableFuture.completedFuture(
+          new Outcome.Refused(Reason.GUARD, violations, refusing));
     }
     var checked =
         transaction.toBuilder().setChecked(GuardAdmission.checkedIn(before, transaction)).build();
-    var outcome = write(checked, result);
+    return write(checked, result)
+        .thenApply(outcome -> withWarnings(transaction, outcome, objections));
+  }
+
+  private static Outcome withWarnings(
+      Transaction transaction, Outcome outcome, List<GuardResult> objections) {
     var warnings = objections.stream().map(AccessView::sentence).toList();
     if (!(outcome instanceof Outcome.Refused)) {
       warnings.forEach(
@@ -180,11 +215,11 @@ public final class GuardedStore implements Store {
         : outcome;
   }
 
-  private Outcome write(Transaction transaction, CompletableFuture<?> result) {
+  private CompletableFuture<Outcome> write(Transaction transaction, CompletableFuture<?> result) {
     requireWanted(result);
     var commit = store.commit(transaction, Runnable::run);
     BackgroundTasks.whenCancelled(result, () -> commit.cancel(false));
-    return commit.join();
+    return commit;
   }
 
   private static void requireWanted(CompletableFuture<?> result) {

@@ -1,69 +1,33 @@
 package io.heddle.northbound.osgi;
 
-import io.heddle.model.AccessAnalysis;
 import io.heddle.model.Cluster;
-import io.heddle.model.LogLevels;
 import io.heddle.model.MemberMessenger;
 import io.heddle.model.Membership;
-import io.heddle.model.Progress;
-import io.heddle.model.Reachability;
-import io.heddle.model.Readiness;
 import io.heddle.model.Store;
 import io.heddle.model.activity.ActivityReader;
-import io.heddle.model.activity.OwnActivity;
-import io.heddle.model.bgp.Announcements;
 import io.heddle.model.bgp.BgpState;
 import io.heddle.model.counter.CounterReader;
-import io.heddle.model.counter.SwitchCounters;
 import io.heddle.model.observation.ConnectionReader;
-import io.heddle.model.observation.Observations;
-import io.heddle.model.ovn.OvnDatabase;
-import io.heddle.model.problem.Impact;
-import io.heddle.model.problem.MatchCheck;
-import io.heddle.model.problem.Problem;
-import io.heddle.model.problem.Problems;
+import io.heddle.model.wiring.Boards;
 import io.heddle.northbound.CannotListenException;
 import io.heddle.northbound.ChassisDivider;
-import io.heddle.northbound.ChassisNumbers;
-import io.heddle.northbound.ChassisSwitches;
-import io.heddle.northbound.ClusterActivity;
-import io.heddle.northbound.ClusterConnections;
-import io.heddle.northbound.ClusterCounters;
-import io.heddle.northbound.ClusterProblems;
-import io.heddle.northbound.CommitHistory;
-import io.heddle.northbound.ConfigurationNumbers;
-import io.heddle.northbound.HostingChassis;
-import io.heddle.northbound.OverdueCommits;
-import io.heddle.northbound.ProgressReports;
-import io.heddle.northbound.RollingUpgrade;
-import io.heddle.northbound.SilentMembers;
-import io.heddle.northbound.StoreWatch;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.access.AccessException;
-import io.heddle.northbound.bgp.RouteLearner;
-import io.heddle.northbound.bgp.Speaker;
 import io.heddle.northbound.grpc.ApiLimits;
-import io.heddle.northbound.grpc.GrpcServer;
 import io.heddle.northbound.grpc.GrpcSettings;
-import io.heddle.northbound.guard.GuardedStore;
-import io.heddle.northbound.migration.follower.OvnFollower;
-import io.heddle.northbound.ovsdb.OvsdbServer;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
-import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.MemberList;
 import io.heddle.northbound.raft.settings.StoreOpenException;
 import io.heddle.northbound.raft.settings.StoreOpenException.Reason;
 import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.northbound.wiring.NorthboundParts;
+import io.heddle.runtime.Assembly;
 import io.heddle.tls.ListenerTls;
 import io.heddle.tls.TlsException;
-import io.heddle.v1.MemberActivity;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -124,61 +88,18 @@ public final class Northbound {
 
   private static final Logger LOG = LoggerFactory.getLogger(Northbound.class);
 
-  private final AccessControl access;
-  private final RaftStore store;
-
-  /** The store for all that commit anything but facts. */
-  private final GuardedStore guarded;
-
-  private final CommitHistory history;
-  private final ChassisDivider divider;
-  private final RollingUpgrade upgrade;
-  private final SilentMembers silent;
-  private final OverdueCommits overdue;
-  private final StoreWatch storeWatch;
-  private final ProgressReports reports;
-  private final ConfigurationNumbers numbers;
-  private final ChassisNumbers chassisNumbers;
-  private final HostingChassis hostingChassis;
-  private final OvnFollower follower;
-  private final ChassisSwitches chassisSwitches;
-  private final Speaker speaker;
-  private final RouteLearner learner;
-  private final ClusterCounters counters;
-  private final ClusterActivity activity;
-  private final ClusterConnections connections;
-  private final ClusterProblems clusterProblems;
-  private final GrpcServer server;
-  private final List<OvsdbServer> ovn;
-  private final ServiceRegistration<Store> storeService;
-  private final ServiceRegistration<Membership> membership;
-  private final ServiceRegistration<MemberMessenger> messenger;
-  private final ServiceRegistration<Cluster> cluster;
-  private final ServiceRegistration<CounterReader> counterReader;
-  private final ServiceRegistration<BgpState> bgpState;
-  private final ServiceRegistration<ActivityReader> activityReader;
-  private final ServiceRegistration<ConnectionReader> connectionReader;
-  private final ServiceRegistration<AccessControl> accessService;
+  private final NorthboundParts parts;
+  private final Assembly services = new Assembly();
 
   @Activate
   public Northbound(
       Config config,
       BundleContext context,
-      @Reference Progress progress,
-      @Reference Problems problems,
-      @Reference MatchCheck language,
-      @Reference SwitchCounters switchCounters,
-      @Reference OwnActivity ownActivity,
-      @Reference Observations observations,
-      @Reference Reachability reachability,
-      @Reference AccessAnalysis analysis,
-      @Reference Announcements announcements,
-      @Reference LogLevels logLevels,
-      @Reference Readiness readiness,
+      @Reference Boards boards,
       @Reference ListenerTls listenerTls)
       throws CannotListenException, TlsException, AccessException {
-    this.access = access(config);
-    var settings =
+    var access = access(config);
+    var grpc =
         new GrpcSettings(
             config.grpc_address(),
             config.grpc_port(),
@@ -200,104 +121,30 @@ public final class Northbound {
             .withProbe(config.northbound_probe())
             .withTls(listenerTls.door("southbound.tls", config.southbound_tls()))
             .withAccess(access);
-    this.store = RaftStore.open(store(config, listenerTls));
-    this.guarded = new GuardedStore(store, analysis, store.messenger());
-    this.upgrade = new RollingUpgrade(store, store.membership(), store.cluster());
-    this.speaker = new Speaker(store, store.membership(), announcements, problems);
-    this.counters = new ClusterCounters(switchCounters, store.membership(), store.messenger());
-    this.activity =
-        new ClusterActivity(
-            () -> withCertificate(ownActivity.read(), listenerTls),
-            speaker,
-            store.membership(),
-            store.messenger());
-    this.connections =
-        new ClusterConnections(observations, store, store.membership(), store.messenger());
-    try {
-      this.history = new CommitHistory(store, CommitHistory.DEFAULT_CAPACITY);
-      this.server =
-          new GrpcServer(
-              guarded,
-              Optional.of(store.cluster()),
-              progress,
-              problems,
-              language,
-              counters,
-              activity,
-              connections,
-              reachability,
-              analysis,
-              logLevels,
-              history,
-              readiness::lacking,
-              settings);
-    } catch (CannotListenException | RuntimeException e) {
-      speaker.close();
-      upgrade.close();
-      guarded.close();
-      store.close();
-      throw e;
-    }
-    this.numbers = new ConfigurationNumbers(store, store.membership(), progress, Clock.systemUTC());
-    try {
-      this.ovn = ovn(northbound, southbound);
-    } catch (CannotListenException | RuntimeException e) {
-      numbers.close();
-      server.close();
-      speaker.close();
-      upgrade.close();
-      guarded.close();
-      store.close();
-      throw e;
-    }
-    access.watch(AccessControl.WATCH, fault -> report(fault, problems));
-    this.chassisNumbers = new ChassisNumbers(store, progress, Clock.systemUTC());
-    this.hostingChassis = new HostingChassis(store, store.membership());
-    this.learner =
-        new RouteLearner(store, store.membership(), speaker, problems, store.messenger(), activity);
-    this.follower = new OvnFollower(store, store.membership(), problems);
-    this.chassisSwitches = new ChassisSwitches(guarded, store.membership(), problems);
-    this.divider =
-        new ChassisDivider(
-            store, store.membership(), progress, store.messenger(), ChassisDivider.Pace.DEFAULT);
-    this.silent = new SilentMembers(store.cluster(), problems);
-    this.overdue = new OverdueCommits(store, store.membership(), problems, Clock.systemUTC());
-    this.storeWatch = new StoreWatch(store.membership().view().self(), store::fault, problems);
-    this.clusterProblems = new ClusterProblems(problems, store.membership(), store.messenger());
-    this.reports = new ProgressReports(progress, store.messenger());
-    this.messenger = context.registerService(MemberMessenger.class, store.messenger(), null);
-    this.counterReader = context.registerService(CounterReader.class, counters, null);
-    this.bgpState = context.registerService(BgpState.class, speaker, null);
-    this.activityReader = context.registerService(ActivityReader.class, activity, null);
-    this.connectionReader = context.registerService(ConnectionReader.class, connections, null);
-    this.accessService = context.registerService(AccessControl.class, access, null);
-    this.cluster = context.registerService(Cluster.class, store.cluster(), null);
-    this.membership = context.registerService(Membership.class, store.membership(), null);
-    this.storeService = context.registerService(Store.class, guarded, null);
+    var settings =
+        new NorthboundParts.Settings(
+            store(config, listenerTls),
+            grpc,
+            northbound,
+            southbound,
+            listenerTls.tls(),
+            ChassisDivider.Pace.DEFAULT);
+    this.parts = new NorthboundParts(boards, settings, boards.readiness()::lacking);
+    var store = parts.store();
+    var member = parts.member();
+    offer(context, MemberMessenger.class, store.messenger());
+    offer(context, CounterReader.class, member.counters());
+    offer(context, BgpState.class, member.speaker());
+    offer(context, ActivityReader.class, member.activity());
+    offer(context, ConnectionReader.class, member.connections());
+    offer(context, AccessControl.class, access);
+    offer(context, Cluster.class, store.cluster());
+    offer(context, Membership.class, store.membership());
+    offer(context, Store.class, member.guarded());
   }
 
-  private List<OvsdbServer> ovn(OvsdbServerSettings northbound, OvsdbServerSettings southbound)
-      throws CannotListenException {
-    var first = OvsdbServer.of(OvnDatabase.NORTHBOUND, guarded, store.membership(), northbound);
-    try {
-      return List.of(
-          first, OvsdbServer.of(OvnDatabase.SOUTHBOUND, guarded, store.membership(), southbound));
-    } catch (CannotListenException | RuntimeException e) {
-      first.close();
-      throw e;
-    }
-  }
-
-  private static MemberActivity withCertificate(MemberActivity own, ListenerTls listenerTls) {
-    return listenerTls
-        .tls()
-        .map(
-            tls ->
-                own.toBuilder()
-                    .setCertificate(tls.own().toString())
-                    .setCertificateExpires(tls.expires().getEpochSecond())
-                    .build())
-        .orElse(own);
+  private <T> void offer(BundleContext context, Class<T> type, T service) {
+    services.onClose(context.registerService(type, service, null)::unregister);
   }
 
   private static AccessControl access(Config config) throws AccessException {
@@ -308,15 +155,6 @@ public final class Northbound {
       LOG.warn("No {} is set, so no certificate has a role", AccessControl.SETTING);
     }
     return AccessControl.withoutFile();
-  }
-
-  private static void report(Optional<String> fault, Problems problems) {
-    fault.ifPresent(LOG::warn);
-    problems.replace(
-        "access",
-        fault.stream()
-            .map(f -> new Problem(Impact.DEGRADED, "Access", "file", f + "; correct the file"))
-            .toList());
   }
 
   private static StoreSettings store(Config config, ListenerTls listenerTls) throws TlsException {
@@ -352,37 +190,8 @@ public final class Northbound {
 
   @Deactivate
   void stop() {
-    learner.close();
-    speaker.close();
-    server.close();
-    ovn.forEach(OvsdbServer::close);
-    access.close();
-    storeService.unregister();
-    membership.unregister();
-    messenger.unregister();
-    counterReader.unregister();
-    bgpState.unregister();
-    activityReader.unregister();
-    connectionReader.unregister();
-    accessService.unregister();
-    connections.close();
-    counters.close();
-    activity.close();
-    reports.close();
-    clusterProblems.close();
-    storeWatch.close();
-    silent.close();
-    overdue.close();
-    upgrade.close();
-    divider.close();
-    cluster.unregister();
-    chassisSwitches.close();
-    follower.close();
-    hostingChassis.close();
-    chassisNumbers.close();
-    numbers.close();
-    history.close();
-    guarded.close();
-    store.close();
+    parts.stopServing();
+    services.close();
+    parts.close();
   }
 }

@@ -2,18 +2,16 @@ package io.heddle.openflow.osgi;
 
 import io.heddle.model.Generation;
 import io.heddle.model.Membership;
-import io.heddle.model.Ownership;
-import io.heddle.model.Progress;
 import io.heddle.model.Store;
-import io.heddle.model.counter.SwitchCounters;
-import io.heddle.model.observation.Observations;
-import io.heddle.model.problem.Problems;
+import io.heddle.model.wiring.Boards;
+import io.heddle.openflow.OpenflowParts;
 import io.heddle.openflow.OpenflowSessions;
 import io.heddle.openflow.OpenflowSettings;
-import io.heddle.openflow.OpenflowSouthbound;
 import io.heddle.openflow.wire.ListenException;
+import io.heddle.openflow.wire.SwitchSockets;
 import io.heddle.plan.Plans;
 import io.heddle.punt.PacketInReceiver;
+import io.heddle.runtime.Scheduler;
 import io.heddle.tls.ListenerTls;
 import io.heddle.tls.TlsException;
 import io.heddle.v1.Controller;
@@ -59,7 +57,7 @@ public final class Switches {
 
   private static final Logger LOG = LoggerFactory.getLogger(Switches.class);
 
-  private final OpenflowSouthbound southbound;
+  private final OpenflowParts parts;
   private final ServiceRegistration<OpenflowSessions> offered;
 
   @Activate
@@ -70,10 +68,7 @@ public final class Switches {
       @Reference Membership membership,
       @Reference Plans plans,
       @Reference PacketInReceiver packetInReceiver,
-      @Reference Progress progress,
-      @Reference Problems problems,
-      @Reference SwitchCounters counters,
-      @Reference Observations observations,
+      @Reference Boards boards,
       @Reference ListenerTls listenerTls)
       throws ListenException, TlsException {
     var settings =
@@ -81,19 +76,17 @@ public final class Switches {
             .withListen(new InetSocketAddress(config.openflow_address(), config.openflow_port()))
             .withTls(listenerTls.door("openflow.tls", config.openflow_tls()));
     Generation.begin(store, row(membership.view().self(), config));
-    this.southbound =
-        new OpenflowSouthbound(
+    this.parts =
+        new OpenflowParts(
+            boards,
             store,
+            membership,
             plans,
             packetInReceiver,
-            progress,
-            problems,
-            snapshot -> Ownership.of(snapshot, membership.view()),
-            settings);
-    southbound.start();
-    counters.readBy(southbound);
-    observations.overRateBy(southbound::unsampled);
-    this.offered = context.registerService(OpenflowSessions.class, southbound, null);
+            settings,
+            SwitchSockets.tcp(),
+            Scheduler.system());
+    this.offered = context.registerService(OpenflowSessions.class, parts.southbound(), null);
   }
 
   /**
@@ -142,6 +135,6 @@ public final class Switches {
   @Deactivate
   void stop() {
     offered.unregister();
-    southbound.close();
+    parts.close();
   }
 }

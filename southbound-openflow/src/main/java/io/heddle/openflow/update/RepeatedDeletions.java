@@ -1,8 +1,8 @@
 package io.heddle.openflow.update;
 
+import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
@@ -18,18 +18,17 @@ public final class RepeatedDeletions {
       List.of(Duration.ofMillis(200), Duration.ofSeconds(1), Duration.ofSeconds(4));
 
   /**
-   * @param due by {@link System#nanoTime}
+   * @param due by {@link Scheduler#nanos}
    */
   private record Repetition(long due, EndedConnections connections) {}
 
-  private final long start = System.nanoTime();
   private final PriorityQueue<Repetition> waiting =
-      new PriorityQueue<>(Comparator.comparingLong(repetition -> repetition.due() - start));
+      new PriorityQueue<>((a, b) -> Long.signum(a.due() - b.due()));
 
   /** Schedules the repetitions for a bundle that has just taken effect. */
-  public void add(EndedConnections connections) {
+  public void add(EndedConnections connections, long now) {
     if (!connections.isOver()) {
-      long now = System.nanoTime();
+
       DELAYS.forEach(delay -> waiting.add(new Repetition(now + delay.toNanos(), connections)));
     }
   }

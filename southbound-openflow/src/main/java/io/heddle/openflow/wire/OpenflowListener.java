@@ -1,5 +1,6 @@
 package io.heddle.openflow.wire;
 
+import io.heddle.runtime.Pool;
 import io.heddle.tls.Handshakes;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsFailure;
@@ -15,7 +16,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -37,9 +37,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The listener that switches connect to. Only this package depends on openflowjava and Netty. */
-public final class OpenflowListener implements AutoCloseable {
+final class OpenflowListener implements SwitchSockets.Listening {
   private static final Logger LOG = LoggerFactory.getLogger(OpenflowListener.class);
-  private static final AttributeKey<OpenflowChannel> LINE =
+  private static final AttributeKey<NettyChannel> LINE =
       AttributeKey.valueOf(OpenflowListener.class, "line");
   private static final int SECONDS_TO_BIND = 10;
   private static final int SECONDS_TO_CLOSE = 5;
@@ -54,18 +54,11 @@ public final class OpenflowListener implements AutoCloseable {
   private final DefaultChannelGroup channels =
       new DefaultChannelGroup("openflow", GlobalEventExecutor.INSTANCE);
 
-  /**
-   * Opens the port and serves it until closed.
-   *
-   * @param address port 0 takes any free port
-   * @param tls empty for plain TCP
-   * @param pool runs the connections' executors
-   * @param receiverFactory creates each connection's receiver, on the network thread
-   */
-  public static OpenflowListener open(
+  /** See {@link SwitchSockets#listen}. */
+  static OpenflowListener open(
       InetSocketAddress address,
       Optional<Tls> tls,
-      Executor pool,
+      Pool pool,
       Function<OpenflowChannel, ChannelReceiver> receiverFactory)
       throws ListenException {
     var listening = new OpenflowListener(address, tls, pool, receiverFactory);
@@ -76,7 +69,7 @@ public final class OpenflowListener implements AutoCloseable {
   private OpenflowListener(
       InetSocketAddress address,
       Optional<Tls> tls,
-      Executor pool,
+      Pool pool,
       Function<OpenflowChannel, ChannelReceiver> receiverFactory) {
     server = new TcpHandler(address.getAddress(), address.getPort(), () -> {});
     server.initiateNioEventLoopGroups(new Threads());
@@ -112,12 +105,11 @@ public final class OpenflowListener implements AutoCloseable {
     return new ListenException(address, cause);
   }
 
-  /** Returns the open port. */
+  @Override
   public int port() {
     return server.getPort();
   }
 
-  /** Closes all connections and the port, which is free when this returns. */
   @Override
   public void close() {
     var unused = channels.close();
@@ -150,12 +142,12 @@ public final class OpenflowListener implements AutoCloseable {
     Initializer(
         DefaultChannelGroup channels,
         Optional<Tls> tls,
-        Executor pool,
+        Pool pool,
         Function<OpenflowChannel, ChannelReceiver> receiverFactory) {
       super(
           channels,
           (channel, address, useBarrier, queueSize) -> {
-            var line = new OpenflowChannel(channel, pool, receiverFactory);
+            var line = new NettyChannel(channel, pool.serial(), receiverFactory);
             channel.attr(LINE).set(line);
             return line;
           });
@@ -182,7 +174,7 @@ public final class OpenflowListener implements AutoCloseable {
      * does not report failed handshakes. Messages wait until the handshake is complete, so the time
      * limit of the OpenFlow handshake covers it too.
      */
-    private static void encrypt(SocketChannel channel, Tls tls, OpenflowChannel line) {
+    private static void encrypt(SocketChannel channel, Tls tls, NettyChannel line) {
       var handshake = tls.handshakes().begin(line::failForNow);
       var handler = new SslHandler(tls.accepting(), handshake);
       var counter = new ByteCounter(handshake);

@@ -1,14 +1,13 @@
 package io.heddle.ovsdb.osgi;
 
 import io.heddle.model.Membership;
-import io.heddle.model.Ownership;
-import io.heddle.model.Progress;
 import io.heddle.model.Store;
-import io.heddle.model.observation.Observations;
-import io.heddle.model.problem.Problems;
+import io.heddle.model.wiring.Boards;
 import io.heddle.ovsdb.OvsdbHosts;
 import io.heddle.ovsdb.OvsdbSettings;
 import io.heddle.ovsdb.OvsdbSouthbound;
+import io.heddle.ovsdb.wire.HostSockets;
+import io.heddle.runtime.Scheduler;
 import io.heddle.tls.ListenerTls;
 import io.heddle.tls.TlsException;
 import java.net.InetSocketAddress;
@@ -54,9 +53,7 @@ public final class Hosts {
       BundleContext context,
       @Reference Store store,
       @Reference Membership membership,
-      @Reference Progress progress,
-      @Reference Problems problems,
-      @Reference Observations observations,
+      @Reference Boards boards,
       @Reference ListenerTls listenerTls)
       throws TlsException {
     var advertised =
@@ -71,12 +68,7 @@ public final class Hosts {
             .withTls(listenerTls.door("ovsdb.tls", config.ovsdb_tls()));
     this.southbound =
         new OvsdbSouthbound(
-            store,
-            progress,
-            problems,
-            snapshot -> Ownership.of(snapshot, membership.view()),
-            settings,
-            observations);
+            boards, store, membership, settings, HostSockets.tcp(), Scheduler.system());
     southbound.start();
     this.offered = context.registerService(OvsdbHosts.class, southbound, null);
   }

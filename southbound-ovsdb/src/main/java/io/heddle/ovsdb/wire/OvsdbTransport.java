@@ -31,21 +31,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Opens sockets: listens for hosts and connects to hosts. */
-public final class OvsdbTransport implements AutoCloseable {
-  /** Decides about incoming connections and receives them. Methods must not block. */
-  public interface ConnectionListener {
-    /** Whether the peer may connect; called before memory is allocated for it. */
-    boolean admits(InetSocketAddress peer);
-
-    void accepted(OvsdbConnection connection);
-
-    /**
-     * Called when a TLS handshake failed.
-     *
-     * @param refusal whether the cause is the setup of TLS, and not a slow or broken connection
-     */
-    void failed(InetSocketAddress peer, String why, boolean refusal);
-  }
+public final class OvsdbTransport implements HostSockets {
 
   /** Threads that read and write; messages are handled on other threads. */
   private static final int THREADS = 2;
@@ -67,14 +53,7 @@ public final class OvsdbTransport implements AutoCloseable {
     this.executors = executors;
   }
 
-  /**
-   * Starts to accept connections.
-   *
-   * @param tls empty for plain TCP
-   * @param listener decides about connections and receives them
-   * @return the address that is listened on, with the actual port if port 0 was requested
-   * @throws IOException if the address cannot be listened on
-   */
+  @Override
   public InetSocketAddress listen(
       InetSocketAddress address, Optional<Tls> tls, ConnectionListener listener)
       throws IOException {
@@ -103,12 +82,7 @@ public final class OvsdbTransport implements AutoCloseable {
     return (InetSocketAddress) bound.channel().localAddress();
   }
 
-  /**
-   * Connects to a host. Fails with an {@link IOException} if the host does not answer in time or
-   * its certificate is not accepted.
-   *
-   * @param tls empty for plain TCP
-   */
+  @Override
   public CompletableFuture<OvsdbConnection> connect(
       InetSocketAddress host, Optional<Tls> tls, Duration timeout) {
     var connection = new CompletableFuture<OvsdbConnection>();
@@ -182,12 +156,12 @@ public final class OvsdbTransport implements AutoCloseable {
         });
   }
 
-  /** Number of incoming connections whose TLS handshake is not complete. */
+  @Override
   public int handshakes() {
     return handshakes.size();
   }
 
-  /** The same for one address. */
+  @Override
   public int handshakes(InetAddress peer) {
     return handshakes.count(peer);
   }
@@ -202,7 +176,7 @@ public final class OvsdbTransport implements AutoCloseable {
         .pipeline()
         .addLast(
             new JsonMessageDecoder(maxMessageBytes), new StringEncoder(StandardCharsets.UTF_8));
-    return new OvsdbConnection(channel, peer, executors.get());
+    return new NettyConnection(channel, peer, executors.get());
   }
 
   /** Closes all sockets and ends the threads. */

@@ -2,7 +2,7 @@ package io.heddle.ovsdb.wire;
 
 /** The host's database refused a transaction and applied none of it. */
 public final class TransactionRefusedException extends RuntimeException {
-  TransactionRefusedException(String message) {
+  public TransactionRefusedException(String message) {
     super(message);
   }
 }

@@ -1,0 +1,82 @@
+package io.heddle.compiler.wiring;
+
+import io.heddle.compiler.CheckedPacketIns;
+import io.heddle.compiler.CompileLoop;
+import io.heddle.compiler.EncapsulationChange;
+import io.heddle.compiler.PortStatus;
+import io.heddle.compiler.Reach;
+import io.heddle.expression.Expression;
+import io.heddle.feature.Features;
+import io.heddle.model.MemberMessenger;
+import io.heddle.model.Membership;
+import io.heddle.model.Ownership;
+import io.heddle.model.Store;
+import io.heddle.model.wiring.Boards;
+import io.heddle.punt.PacketInDispatcher;
+import io.heddle.punt.PacketInReceiver;
+import io.heddle.reach.Analyzer;
+import io.heddle.reach.GuardWatch;
+import io.heddle.reach.WarmUp;
+import io.heddle.runtime.Assembly;
+import io.heddle.runtime.Scheduler;
+
+/** The compiler of a member, its analysis of all packets and its packet-in handlers. */
+public final class CompilerParts implements AutoCloseable {
+  private final Assembly parts = new Assembly();
+  private final CompileLoop loop;
+  private final PacketInReceiver packetIns;
+
+  /** Starts the parts; after a failure, none is left running. */
+  public CompilerParts(
+      Boards boards,
+      Store store,
+      Membership membership,
+      MemberMessenger messenger,
+      Scheduler scheduler) {
+    var progress = boards.progress();
+    var problems = boards.problems();
+    var ownership = Ownership.of(membership);
+    try {
+      boards.language().readBy(Expression::fault);
+      loop =
+          parts.add(
+              new CompileLoop(
+                  store, Features.ALL, progress, problems, boards.announcements(), scheduler));
+      boards.reachability().answerBy(new Reach(loop));
+      var analyzer = parts.add(new Analyzer(scheduler));
+      boards.analysis().answerBy(analyzer);
+      parts.add(new GuardWatch(store, analyzer, problems));
+      parts.add(new WarmUp(store, progress, analyzer));
+      var handlers =
+          parts.add(
+              new PacketInDispatcher(
+                  Features.registered(),
+                  store,
+                  problems,
+                  boards.tunnels(),
+                  messenger,
+                  ownership,
+                  scheduler));
+      parts.add(new PortStatus(store, progress, ownership, handlers.trials()::first, scheduler));
+      parts.add(
+          new EncapsulationChange(store, progress, ownership, handlers.trials()::start, scheduler));
+      packetIns = new CheckedPacketIns(loop, handlers);
+    } catch (RuntimeException fault) {
+      parts.close();
+      throw fault;
+    }
+  }
+
+  public CompileLoop loop() {
+    return loop;
+  }
+
+  public PacketInReceiver packetIns() {
+    return packetIns;
+  }
+
+  @Override
+  public void close() {
+    parts.close();
+  }
+}

@@ -1,0 +1,21 @@
+package io.heddle.model.wiring;
+
+import io.heddle.model.Cluster;
+import io.heddle.model.MemberMessenger;
+import io.heddle.model.Membership;
+import io.heddle.model.Store;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * What the log and its transport give the other parts of a member.
+ *
+ * @param store checks no guards
+ * @param fault returns why the log cannot be written, or soon cannot; may take some time
+ */
+public record Replication(
+    Store store,
+    Membership membership,
+    MemberMessenger messenger,
+    Cluster cluster,
+    Supplier<Optional<String>> fault) {}

@@ -1,0 +1,56 @@
+package io.heddle.openflow;
+
+import io.heddle.model.Generation;
+import io.heddle.model.Membership;
+import io.heddle.model.Ownership;
+import io.heddle.model.Store;
+import io.heddle.model.wiring.Boards;
+import io.heddle.openflow.wire.ListenException;
+import io.heddle.openflow.wire.SwitchSockets;
+import io.heddle.plan.Plans;
+import io.heddle.punt.PacketInReceiver;
+import io.heddle.runtime.Scheduler;
+
+/** The OpenFlow side of a member. */
+public final class OpenflowParts implements AutoCloseable {
+  private final OpenflowSouthbound southbound;
+
+  /**
+   * Opens the port. The start of the member must be in the store by now ({@link Generation}),
+   * because the generation IDs of role requests follow from it.
+   */
+  public OpenflowParts(
+      Boards boards,
+      Store store,
+      Membership membership,
+      Plans plans,
+      PacketInReceiver packetIns,
+      OpenflowSettings settings,
+      SwitchSockets sockets,
+      Scheduler scheduler)
+      throws ListenException {
+    southbound =
+        new OpenflowSouthbound(
+            store,
+            plans,
+            packetIns,
+            boards.progress(),
+            boards.problems(),
+            Ownership.of(membership),
+            settings,
+            sockets,
+            scheduler);
+    southbound.start();
+    boards.counters().readBy(southbound);
+    boards.observations().overRateBy(southbound::unsampled);
+  }
+
+  public OpenflowSouthbound southbound() {
+    return southbound;
+  }
+
+  @Override
+  public void close() {
+    southbound.close();
+  }
+}
