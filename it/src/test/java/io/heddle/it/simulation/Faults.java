@@ -1,0 +1,144 @@
+package io.heddle.it.simulation;
+
+import io.heddle.runtime.VirtualScheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/** Chooses and causes faults. */
+final class Faults {
+  /** All but the last four concern one member. */
+  enum Kind {
+    KILL,
+    /** The others see no end of its connections. */
+    POWER_OFF,
+    RESTART,
+    SLOW_START,
+    PAUSE,
+    SLOW,
+    CLOCK,
+    PARTITION,
+    DEAF,
+    MUTE,
+    BAD_LINK,
+    LOST_ANSWERS,
+    NO_HOST,
+    NO_PEER,
+    HOST_RESTART,
+    HOST_AWAY,
+    PEER_AWAY,
+    RESTART_ALL
+  }
+
+  private static final Duration SLOW_START = Duration.ofSeconds(12);
+  private static final Duration SLOW_TASK = Duration.ofMillis(40);
+
+  private final SimulatedCluster cluster;
+  private final Wires wires;
+  private final RandomGenerator random;
+
+  Faults(SimulatedCluster cluster, RandomGenerator random) {
+    this.cluster = cluster;
+    this.wires = cluster.wires();
+    this.random = random;
+  }
+
+  /** Causes one more fault. The leader and the owners of hosts are hit more often than others. */
+  void cause() {
+    var kind = any(List.of(Kind.values()));
+    var host = any(cluster.hosts());
+    var peer = any(cluster.peers());
+    var leader =
+        cluster.members().stream()
+            .filter(one -> one.replica().filter(SimulatedReplica::leads).isPresent())
+            .findFirst();
+    var member =
+        any(List.of(leader, cluster.owner(host), Optional.<SimulatedMember>empty()))
+            .orElseGet(() -> any(cluster.members()));
+    cluster
+        .story()
+        .fault(
+            kind
+                + switch (kind) {
+                  case NO_HOST -> " " + member.name() + " " + host.name();
+                  case NO_PEER -> " " + member.name() + " " + peer.name();
+                  case HOST_RESTART, HOST_AWAY -> " " + host.name();
+                  case PEER_AWAY -> " " + peer.name();
+                  case RESTART_ALL -> "";
+                  default -> " " + member.name();
+                });
+    cause(kind, member, host, peer);
+  }
+
+  /** Ends all faults. A slow start takes its time. */
+  void heal() {
+    cluster.story().fault("all faults end");
+    wires.mend();
+    for (var member : cluster.members()) {
+      member.replica().ifPresent(replica -> replica.loseAnswers(false));
+      member
+          .life()
+          .ifPresent(
+              life -> {
+                life.scheduler.resume();
+                life.scheduler.slowDown(VirtualScheduler.QUICK);
+                life.scheduler.skew(Duration.ZERO);
+              });
+    }
+    cluster.start();
+  }
+
+  private void cause(Kind kind, SimulatedMember member, SimulatedHost host, SimulatedPeer peer) {
+    var own = member.address();
+    var members = cluster.members().stream().map(SimulatedMember::address).toList();
+    var process = member.life().map(life -> life.scheduler);
+    switch (kind) {
+      case KILL -> member.kill();
+      case POWER_OFF -> {
+        separate(own, members);
+        separate(own, cluster.hosts().stream().map(SimulatedHost::address).toList());
+        separate(own, cluster.peers().stream().map(SimulatedPeer::address).toList());
+        member.kill();
+      }
+      case RESTART -> {
+        member.stop();
+        member.start(SimulatedCluster.QUICK_START);
+      }
+      case SLOW_START -> {
+        member.kill();
+        member.start(SLOW_START);
+      }
+      case PAUSE -> process.ifPresent(VirtualScheduler::pause);
+      case SLOW -> process.ifPresent(running -> running.slowDown(SLOW_TASK));
+      case CLOCK ->
+          process.ifPresent(
+              running -> running.skew(Duration.ofHours(random.nextInt(-1_000, 1_000))));
+      case PARTITION -> separate(own, members);
+      case DEAF -> members.forEach(other -> wires.cut(other, own));
+      case MUTE -> members.forEach(other -> wires.cut(own, other));
+      case BAD_LINK -> wires.spoil(own);
+      case LOST_ANSWERS -> member.replica().ifPresent(replica -> replica.loseAnswers(true));
+      case NO_HOST -> separate(own, List.of(host.address()));
+      case NO_PEER -> separate(own, List.of(peer.address()));
+      case HOST_RESTART -> host.stop();
+      case HOST_AWAY -> separate(host.address(), members);
+      case PEER_AWAY -> separate(peer.address(), members);
+      case RESTART_ALL -> {
+        cluster.members().forEach(SimulatedMember::kill);
+        cluster.members().forEach(one -> one.start(SimulatedCluster.QUICK_START));
+      }
+    }
+  }
+
+  private void separate(String machine, List<String> others) {
+    for (var other : others) {
+      wires.cut(machine, other);
+      wires.cut(other, machine);
+    }
+  }
+
+  private <T> T any(List<T> all) {
+    return all.get(random.nextInt(all.size()));
+  }
+}

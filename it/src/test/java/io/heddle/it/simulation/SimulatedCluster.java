@@ -1,0 +1,90 @@
+package io.heddle.it.simulation;
+
+import io.heddle.model.Ownership;
+import io.heddle.runtime.VirtualTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Real members on one thread in virtual time, with hosts and BGP peers. Only the log, the sockets,
+ * the hosts and the peers are simulated.
+ */
+final class SimulatedCluster {
+  /** The longest time between the starts of two bundles on an idle machine. */
+  static final Duration QUICK_START = Duration.ofMillis(300);
+
+  private static final int PEERS = 2;
+
+  private final VirtualTime time;
+  private final Story story;
+  private final Wires wires;
+  private final List<SimulatedMember> members;
+  private final SimulatedLog log;
+  private final List<SimulatedHost> hosts;
+  private final List<SimulatedPeer> peers;
+
+  /** Creates the machines. Members and hosts do not run before {@link #start}. */
+  SimulatedCluster(long seed, int size, int hostCount) {
+    this.time = new VirtualTime(seed);
+    this.story = new Story(time);
+    this.wires = new Wires(time);
+    this.members =
+        IntStream.rangeClosed(1, size).mapToObj(n -> new SimulatedMember(n, this)).toList();
+    this.log = new SimulatedLog(members.stream().map(SimulatedMember::name).toList(), story);
+    this.hosts =
+        IntStream.rangeClosed(1, hostCount)
+            .mapToObj(n -> new SimulatedHost(n, members.get(n % size).address(), this))
+            .toList();
+    this.peers = IntStream.rangeClosed(1, PEERS).mapToObj(n -> new SimulatedPeer(n, this)).toList();
+  }
+
+  /** Starts all members and hosts that do not run. */
+  void start() {
+    members.forEach(member -> member.start(QUICK_START));
+    hosts.forEach(SimulatedHost::start);
+  }
+
+  VirtualTime time() {
+    return time;
+  }
+
+  Story story() {
+    return story;
+  }
+
+  Wires wires() {
+    return wires;
+  }
+
+  SimulatedLog log() {
+    return log;
+  }
+
+  List<SimulatedMember> members() {
+    return members;
+  }
+
+  List<SimulatedHost> hosts() {
+    return hosts;
+  }
+
+  List<SimulatedPeer> peers() {
+    return peers;
+  }
+
+  SimulatedHost hostAt(String address) {
+    return hosts.stream().filter(host -> host.address().equals(address)).findFirst().orElseThrow();
+  }
+
+  SimulatedPeer peerAt(String address) {
+    return peers.stream().filter(peer -> peer.address().equals(address)).findFirst().orElseThrow();
+  }
+
+  /** The member that owns a host in the newest revision. */
+  Optional<SimulatedMember> owner(SimulatedHost host) {
+    var name = Ownership.of(log.newest(), "", false).owner(host.name());
+    return members.stream().filter(member -> name.equals(Optional.of(member.name()))).findFirst();
+  }
+}

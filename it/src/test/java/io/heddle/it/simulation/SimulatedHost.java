@@ -1,0 +1,219 @@
+package io.heddle.it.simulation;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.heddle.ovsdb.OvsdbSettings;
+import io.heddle.ovsdb.wire.RowEdit;
+import io.heddle.ovsdb.wire.RowValues;
+import io.heddle.ovsdb.wire.TableChanges;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.VirtualScheduler;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** The Open vSwitch of one host: its database, its integration bridge, and their connections. */
+final class SimulatedHost {
+  private static final String ROOT = "Open_vSwitch";
+  private static final long LOCAL_PORT = 65_534;
+
+  /** The longest time that ovs-vswitchd takes to apply a change. */
+  private static final Duration RECONFIGURING = Duration.ofMillis(30);
+
+  private final int number;
+  private final SimulatedCluster cluster;
+  private final VirtualScheduler scheduler;
+  private final Loop thread;
+  private final HostDatabase database = new HostDatabase();
+  private final SimulatedSwitch bridge;
+  private final UUID root;
+  private final UUID bridgeRow;
+  private final Map<Wires.End, Consumer<TableChanges>> monitors = new LinkedHashMap<>();
+  private final Map<String, Redial> targets = new TreeMap<>();
+  private long lastPort;
+  private boolean running;
+
+  /**
+   * @param manager the only member that it knows at first
+   */
+  SimulatedHost(int number, String manager, SimulatedCluster cluster) {
+    this.number = number;
+    this.cluster = cluster;
+    this.scheduler = cluster.time().process();
+    this.thread = scheduler.loop("ovs");
+    this.bridge = new SimulatedSwitch(this, number, cluster.story());
+    var local = port("br-int", RowValues.of().with("type", "internal").with("ofport", LOCAL_PORT));
+    this.bridgeRow =
+        database.insert(
+            "Bridge",
+            RowValues.of()
+                .with("name", "br-int")
+                .with("datapath_id", "%016x".formatted(number))
+                .with("ports", Set.of(local)));
+    var uplink = port("br-ex", RowValues.of().with("type", "internal").with("ofport", LOCAL_PORT));
+    database.insert(
+        "Bridge",
+        RowValues.of()
+            .with("name", "br-ex")
+            .with("datapath_id", "f%015x".formatted(number))
+            .with("ports", Set.of(uplink)));
+    var first =
+        database.insert(
+            "Manager",
+            RowValues.of().with("target", "tcp:" + manager + ":" + OvsdbSettings.OVSDB_PORT));
+    var settings =
+        Map.of(
+            "system-id",
+            name(),
+            "ovn-encap-type",
+            "geneve",
+            "ovn-encap-ip",
+            address(),
+            "ovn-bridge-mappings",
+            "phys:br-ex");
+    this.root =
+        database.insert(
+            ROOT,
+            RowValues.of()
+                .with("external_ids", settings)
+                .with("manager_options", Set.of(first))
+                .with("datapaths", Map.of())
+                .with("next_cfg", 0L)
+                .with("cur_cfg", 0L));
+  }
+
+  String name() {
+    return "hv" + number;
+  }
+
+  String address() {
+    return "192.0.2." + (100 + number);
+  }
+
+  SimulatedSwitch bridge() {
+    return bridge;
+  }
+
+  Loop thread() {
+    return thread;
+  }
+
+  boolean runs() {
+    return running;
+  }
+
+  void start() {
+    running = true;
+    thread.execute(this::reconfigure);
+  }
+
+  /** Ends both daemons. The database stays, and the flows are lost. */
+  void stop() {
+    running = false;
+    targets.values().forEach(Redial::stop);
+    targets.clear();
+    bridge.clear();
+  }
+
+  /** Adds the interface of a VM. */
+  void plug(String port) {
+    var row = port(port, RowValues.of().with("external_ids", Map.of("iface-id", port)));
+    transact(List.of(new RowEdit.Include("Bridge", bridgeRow, "ports", Set.of(row))));
+  }
+
+  void unplug(String port) {
+    var rows = Maps.filterValues(database.rows("Port"), row -> row.text("name").equals(port));
+    transact(List.of(new RowEdit.Exclude("Bridge", bridgeRow, "ports", Set.copyOf(rows.keySet()))));
+  }
+
+  /** The ports that its interfaces claim. */
+  List<String> vms() {
+    return database.rows("Interface").values().stream()
+        .flatMap(row -> Optional.ofNullable(row.map("external_ids").get("iface-id")).stream())
+        .toList();
+  }
+
+  /** Notes that a member has accepted a connection. */
+  void established(Wires.End end) {
+    targets.values().forEach(target -> target.established(end));
+  }
+
+  /**
+   * @param listener runs at the other end
+   */
+  void monitor(Wires.End end, Consumer<TableChanges> listener) {
+    publish();
+    var contents = database.contents();
+    end.send(() -> listener.accept(contents));
+    monitors.put(end, listener);
+  }
+
+  void transact(List<RowEdit> edits) {
+    database.transact(edits);
+    publish();
+    thread.after(
+        Duration.ofNanos(scheduler.random().nextLong(RECONFIGURING.toNanos())), this::reconfigure);
+  }
+
+  private UUID port(String name, RowValues columns) {
+    var one = database.insert("Interface", columns.with("name", name));
+    return database.insert(
+        "Port", RowValues.of().with("name", name).with("interfaces", Set.of(one)));
+  }
+
+  private void publish() {
+    monitors.keySet().removeIf(end -> !end.isOpen());
+    var changes = database.update();
+    if (!changes.tables().isEmpty()) {
+      monitors.forEach((end, listener) -> end.send(() -> listener.accept(changes)));
+    }
+  }
+
+  /** Does what ovs-vswitchd and ovsdb-server do after a transaction. */
+  private void reconfigure() {
+    if (!running) {
+      return;
+    }
+    database.rows("Interface").replaceAll((uuid, row) -> numbered(row));
+    database
+        .rows("Datapath")
+        .replaceAll(
+            (uuid, row) ->
+                row.with("capabilities", Map.of("nd_ext", "true", "check_pkt_len", "true")));
+    database.set(
+        ROOT, root, "cur_cfg", database.rows(ROOT).get(root).number("next_cfg").orElseThrow());
+    publish();
+    var wanted = new TreeMap<String, RowValues>();
+    Stream.of("Manager", "Controller")
+        .flatMap(table -> database.rows(table).values().stream())
+        .forEach(row -> wanted.put(row.text("target"), row));
+    Sets.difference(targets.keySet(), wanted.keySet())
+        .immutableCopy()
+        .forEach(target -> targets.remove(target).stop());
+    wanted.forEach(
+        (target, row) -> targets.computeIfAbsent(target, added -> dial(row)).configure(row));
+  }
+
+  private RowValues numbered(RowValues row) {
+    var requested = row.number("ofport_request");
+    if (requested.isPresent()) {
+      return row.with("ofport", requested.getAsLong());
+    }
+    return row.number("ofport").isPresent() ? row : row.with("ofport", ++lastPort);
+  }
+
+  private Redial dial(RowValues row) {
+    var parts = row.text("target").split(":", -1);
+    return new Redial(
+        row,
+        thread,
+        () -> cluster.wires().connect(address(), thread, parts[1], Integer.parseInt(parts[2])));
+  }
+}

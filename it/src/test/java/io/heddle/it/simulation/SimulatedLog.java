@@ -1,0 +1,140 @@
+package io.heddle.it.simulation;
+
+import io.heddle.model.apply.StateMachine;
+import io.heddle.model.state.Change;
+import io.heddle.model.state.Snapshot;
+import io.heddle.model.state.TransactionResult;
+import io.heddle.v1.Division;
+import io.heddle.v1.Transaction;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * The one log that Raft would agree on, with the real state machine. {@link SimulatedReplica}s
+ * learn of it only by messages. It decides what Raft's terms and votes decide: only the newest
+ * leader commits, and a new one commits the entries that have reached it.
+ */
+final class SimulatedLog {
+  /** A transaction on its way into the log. */
+  static final class Proposal {
+    final String member;
+    final Transaction transaction;
+
+    /** The members that have it on disk. */
+    final Set<String> holders = new HashSet<>();
+
+    Proposal(String member, Transaction transaction) {
+      this.member = member;
+      this.transaction = transaction;
+    }
+  }
+
+  record Entry(Proposal proposal, Snapshot before, TransactionResult result) {}
+
+  private final SortedSet<String> members;
+  private final Story story;
+  private final List<Entry> entries = new ArrayList<>();
+  private final List<Proposal> uncommitted = new ArrayList<>();
+  private final List<Consumer<Entry>> observers = new ArrayList<>();
+  private long term;
+
+  SimulatedLog(Collection<String> members, Story story) {
+    this.members = new TreeSet<>(members);
+    this.story = story;
+  }
+
+  SortedSet<String> members() {
+    return members;
+  }
+
+  int size() {
+    return entries.size();
+  }
+
+  Entry entry(int index) {
+    return entries.get(index);
+  }
+
+  /** The state after so many entries. */
+  Snapshot state(int size) {
+    return size == 0 ? Snapshot.empty() : entries.get(size - 1).result().snapshot();
+  }
+
+  Snapshot newest() {
+    return state(size());
+  }
+
+  /** Calls the observer with each committed entry. */
+  void observe(Consumer<Entry> observer) {
+    observers.add(observer);
+  }
+
+  /** Makes a member the leader, and returns its term. */
+  long elect(String member) {
+    story.tell(member + " leads in term " + ++term);
+    var inherited = uncommitted.stream().takeWhile(one -> one.holders.contains(member)).toList();
+    uncommitted.clear();
+    inherited.forEach(this::commit);
+    return term;
+  }
+
+  /** Adds an entry, unless its leader has been replaced. */
+  void append(long inTerm, String leader, Proposal proposal) {
+    if (inTerm == term) {
+      proposal.holders.add(leader);
+      uncommitted.add(proposal);
+    }
+  }
+
+  /** The entries that the leader of a term sends to its followers. */
+  List<Proposal> uncommitted(long inTerm) {
+    return inTerm == term ? List.copyOf(uncommitted) : List.of();
+  }
+
+  /** Commits the entries that a majority has. */
+  void advance(long inTerm) {
+    while (inTerm == term
+        && !uncommitted.isEmpty()
+        && 2 * uncommitted.get(0).holders.size() > members.size()) {
+      commit(uncommitted.remove(0));
+    }
+  }
+
+  private void commit(Proposal proposal) {
+    var before = newest();
+    var entry = new Entry(proposal, before, StateMachine.apply(before, proposal.transaction));
+    entries.add(entry);
+    if (!entry.result().changes().isEmpty()) {
+      story.tell(
+          "revision "
+              + newest().revision()
+              + " by "
+              + proposal.member
+              + ": "
+              + describe(entry.result().changes()));
+    }
+    observers.forEach(observer -> observer.accept(entry));
+  }
+
+  private static String describe(List<Change> changes) {
+    return changes.stream().map(SimulatedLog::describe).sorted().collect(Collectors.joining(", "));
+  }
+
+  private static String describe(Change change) {
+    var row = change.after().or(change::before).orElseThrow();
+    var sign = change.after().isEmpty() ? "-" : change.before().isEmpty() ? "+" : "";
+    var detail =
+        row.value() instanceof Division division
+            ? new TreeMap<>(division.getSharesMap()).toString()
+            : row.name();
+    return (sign + change.kind().name() + " " + detail).strip();
+  }
+}

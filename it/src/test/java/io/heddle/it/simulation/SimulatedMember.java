@@ -1,0 +1,204 @@
+package io.heddle.it.simulation;
+
+import io.heddle.compiler.wiring.CompilerParts;
+import io.heddle.model.BackgroundTasks;
+import io.heddle.model.Generation;
+import io.heddle.model.Store;
+import io.heddle.model.wiring.Boards;
+import io.heddle.northbound.ChassisDivider;
+import io.heddle.northbound.wiring.MemberParts;
+import io.heddle.openflow.OpenflowParts;
+import io.heddle.openflow.OpenflowSettings;
+import io.heddle.openflow.wire.ListenException;
+import io.heddle.ovsdb.OvsdbSettings;
+import io.heddle.ovsdb.OvsdbSouthbound;
+import io.heddle.runtime.Assembly;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.VirtualScheduler;
+import io.heddle.v1.Controller;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A machine that runs the parts of all bundles, in the order in which the container starts them.
+ */
+final class SimulatedMember {
+  private static final Duration RETRY = Duration.ofMillis(200);
+
+  private final String name;
+  private final String address;
+  private final SimulatedCluster cluster;
+  private Optional<Life> life = Optional.empty();
+
+  /** The entries on its disk. */
+  private int applied;
+
+  SimulatedMember(int number, SimulatedCluster cluster) {
+    this.name = "m" + number;
+    this.address = "192.0.2." + number;
+    this.cluster = cluster;
+  }
+
+  String name() {
+    return name;
+  }
+
+  String address() {
+    return address;
+  }
+
+  Optional<Life> life() {
+    return life;
+  }
+
+  Optional<SimulatedReplica> replica() {
+    return life.map(running -> running.replica);
+  }
+
+  /** Whether all its parts have started. */
+  boolean isReady() {
+    return life.filter(running -> running.ready).isPresent();
+  }
+
+  /**
+   * Starts the process unless it runs.
+   *
+   * @param pause the longest time between the starts of two bundles
+   */
+  void start(Duration pause) {
+    if (life.isEmpty()) {
+      life = Optional.of(new Life(pause));
+    }
+  }
+
+  /** Ends the process at once. */
+  void kill() {
+    life.ifPresent(
+        running -> {
+          applied = running.replica.applied();
+          running.replica.close();
+          running.scheduler.kill();
+        });
+    life = Optional.empty();
+    cluster.wires().reset(address);
+  }
+
+  /** Closes the parts as after SIGTERM, while the other machines run on. */
+  void stop() {
+    life.ifPresent(
+        running -> {
+          running.ready = false;
+          running.starting.close();
+          running.scheduler.resume();
+          running.parts.close();
+        });
+    kill();
+  }
+
+  /** One run of the process. */
+  final class Life {
+    final VirtualScheduler scheduler = cluster.time().process();
+    final Boards boards = Boards.empty(scheduler);
+    private final Assembly parts = new Assembly();
+    private final Loop starting = scheduler.loop("start");
+    private final SimulatedReplica replica;
+    private final Duration pause;
+    private Store store;
+    private boolean ready;
+
+    private Life(Duration pause) {
+      this.pause = pause;
+      var links =
+          new SimulatedMessenger(
+              SimulatedMember.this, cluster.members(), cluster.wires(), scheduler);
+      this.replica = new SimulatedReplica(name, cluster.log(), applied, links, scheduler);
+      starting.execute(this::catchUp);
+    }
+
+    /** The store of clients; only while the member is ready. */
+    Store store() {
+      return store;
+    }
+
+    private void catchUp() {
+      BackgroundTasks.whenComplete(
+          replica.fresh(),
+          (snapshot, failure) ->
+              starting.after(
+                  failure == null ? Duration.ZERO : RETRY,
+                  failure == null ? this::northbound : this::catchUp),
+          starting);
+    }
+
+    private void next(Runnable bundle) {
+      starting.after(Duration.ofNanos(scheduler.random().nextLong(pause.toNanos())), bundle);
+    }
+
+    private void northbound() {
+      var member =
+          new MemberParts(
+              boards,
+              replica.replication(),
+              ChassisDivider.Pace.DEFAULT,
+              boards.activity()::read,
+              () -> new SimulatedPeerSockets(address, cluster, scheduler),
+              scheduler);
+      store = parts.add(member).guarded();
+      next(this::compiler);
+    }
+
+    private void compiler() {
+      var log = replica.replication();
+      var compiler =
+          parts.add(new CompilerParts(boards, store, log.membership(), log.messenger(), scheduler));
+      next(() -> begin(compiler));
+    }
+
+    /** A member that gets no majority for a minute ends, and is started again. */
+    private void begin(CompilerParts compiler) {
+      var row =
+          Controller.newBuilder()
+              .setName(name)
+              .setOpenflow("tcp:" + address + ":" + OpenflowSettings.PORT)
+              .setOvsdb("tcp:" + address + ":" + OvsdbSettings.OVSDB_PORT);
+      BackgroundTasks.whenComplete(
+          Generation.record(store, row.build(), scheduler),
+          (revision, failure) ->
+              starting.execute(failure == null ? () -> openflow(compiler) : () -> begin(compiler)));
+    }
+
+    private void openflow(CompilerParts compiler) {
+      try {
+        parts.add(
+            new OpenflowParts(
+                boards,
+                store,
+                replica.replication().membership(),
+                compiler.loop(),
+                compiler.packetIns(),
+                OpenflowSettings.defaults(),
+                SimulatedChannel.sockets(address, cluster, scheduler),
+                scheduler));
+      } catch (ListenException e) {
+        throw new AssertionError(e);
+      }
+      next(this::ovsdb);
+    }
+
+    private void ovsdb() {
+      parts
+          .add(
+              new OvsdbSouthbound(
+                  boards,
+                  store,
+                  replica.replication().membership(),
+                  OvsdbSettings.defaults(),
+                  (limit, executors) ->
+                      new SimulatedHostSockets(address, cluster, scheduler, executors),
+                  scheduler))
+          .start();
+      ready = true;
+      cluster.story().tell(name + " is ready");
+    }
+  }
+}

@@ -1,0 +1,253 @@
+package io.heddle.it.simulation;
+
+import com.google.protobuf.Message;
+import io.heddle.model.BackgroundTasks;
+import io.heddle.model.Edit;
+import io.heddle.model.state.Outcome;
+import io.heddle.runtime.Loop;
+import io.heddle.v1.Acl;
+import io.heddle.v1.BgpPeer;
+import io.heddle.v1.DhcpOptions;
+import io.heddle.v1.GatewayChassis;
+import io.heddle.v1.Guard;
+import io.heddle.v1.LogicalRouter;
+import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Nat;
+import io.heddle.v1.Operation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.ObjLongConsumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * The clients of the cluster. They build a small network, and keep changing it at all members. Two
+ * ACLs protect the port {@code db}; clients try to delete both at the same time, which a guard
+ * forbids.
+ */
+final class Tenant {
+  static final String SWITCH = "blue";
+  static final List<UUID> PROTECTION = List.of(new UUID(7, 1), new UUID(7, 2));
+
+  /** The floating IP 203.0.113.10, as BGP writes it. */
+  static final String ANNOUNCED = "20cb00710a";
+
+  private static final UUID DHCP = new UUID(7, 3);
+  private static final int EXTRA_PORTS = 4;
+  private static final Duration PAUSE = Duration.ofSeconds(4);
+
+  private final SimulatedCluster cluster;
+  private final ObjLongConsumer<SimulatedMember> committed;
+  private final Loop thread;
+  private final RandomGenerator random;
+
+  /** The hosts of the VMs that come, move and go. */
+  private final Map<Integer, SimulatedHost> plugged = new TreeMap<>();
+
+  /**
+   * @param committed gets the member and the revision of each acknowledged commit
+   */
+  Tenant(SimulatedCluster cluster, ObjLongConsumer<SimulatedMember> committed) {
+    var process = cluster.time().process();
+    this.cluster = cluster;
+    this.committed = committed;
+    this.thread = process.loop("tenant");
+    this.random = process.random();
+  }
+
+  /** The port of the VM that a host always has; hosts count from 0. */
+  static String vm(int host) {
+    return "vm" + host;
+  }
+
+  static String mac(int number) {
+    return "0a:00:00:00:00:%02x".formatted(number);
+  }
+
+  /** Commits the network and starts the VMs. */
+  CompletableFuture<Outcome> build() {
+    var rows =
+        new ArrayList<Message>(
+            List.of(
+                LogicalSwitch.newBuilder().setName(SWITCH).build(),
+                LogicalSwitch.newBuilder().setName("outside").build(),
+                LogicalSwitchPort.newBuilder()
+                    .setName("uplink")
+                    .setLogicalSwitch("outside")
+                    .setType("localnet")
+                    .addAddresses("unknown")
+                    .putOptions("network_name", "phys")
+                    .build(),
+                LogicalRouter.newBuilder()
+                    .setName("r")
+                    .putOptions("dynamic-routing", "true")
+                    .putOptions("dynamic-routing-redistribute", "nat")
+                    .build()));
+    rows.addAll(link(SWITCH, 201, "10.0.0.254/24"));
+    rows.addAll(link("outside", 202, "198.51.100.1/24"));
+    rows.add(
+        GatewayChassis.newBuilder()
+            .setName("gateway")
+            .addRouterPorts("r-outside")
+            .setChassisName(cluster.hosts().get(0).name())
+            .build());
+    rows.add(
+        Nat.newBuilder()
+            .addRouters("r")
+            .setType("dnat_and_snat")
+            .setExternalIp("203.0.113.10")
+            .setLogicalIp("10.0.0.1")
+            .build());
+    for (int host = 0; host < cluster.hosts().size(); host++) {
+      rows.add(port(vm(host), host + 1));
+      cluster.hosts().get(host).plug(vm(host));
+    }
+    rows.add(port("db", 100));
+    cluster.hosts().get(0).plug("db");
+    rows.add(
+        Guard.newBuilder()
+            .setName("no-ssh")
+            .setRule("never-reaches")
+            .setFrom("port:" + vm(1))
+            .setTo("port:db")
+            .setMatch("tcp.dst == 22")
+            .build());
+    cluster
+        .peers()
+        .forEach(
+            peer ->
+                rows.add(
+                    BgpPeer.newBuilder()
+                        .setName(peer.name())
+                        .setAddress(peer.address())
+                        .setLocalAs(65_000)
+                        .setPeerAs(SimulatedPeer.AS)
+                        .build()));
+    var leases =
+        DhcpOptions.newBuilder()
+            .setCidr("10.0.0.0/24")
+            .putAllOptions(
+                Map.of("server_id", "10.0.0.254", "server_mac", mac(201), "lease_time", "3600"));
+    var edits = new ArrayList<>(List.of(Edit.put(DHCP, leases.build())));
+    rows.forEach(row -> edits.add(Edit.put(row)));
+    PROTECTION.forEach(acl -> edits.add(protection(acl)));
+    return commit(edits.toArray(Operation[]::new));
+  }
+
+  /** Changes the network from time to time, until {@link #stop}. */
+  void work() {
+    thread.after(
+        Duration.ofNanos(random.nextLong(PAUSE.toNanos())),
+        () -> {
+          change();
+          work();
+        });
+  }
+
+  void stop() {
+    thread.close();
+  }
+
+  private void change() {
+    int number = 50 + random.nextInt(EXTRA_PORTS);
+    switch (random.nextInt(6)) {
+      case 0 -> PROTECTION.forEach(acl -> send(Edit.delete(Acl.class, acl)));
+      case 1 -> send(PROTECTION.stream().map(Tenant::protection).toArray(Operation[]::new));
+      case 2 -> {
+        unplug(number);
+        send(Edit.delete(LogicalSwitchPort.class, "extra" + number));
+      }
+      default -> {
+        send(Edit.put(port("extra" + number, number)));
+        unplug(number);
+        plugged.put(number, cluster.hosts().get(random.nextInt(cluster.hosts().size())));
+        plugged.get(number).plug("extra" + number);
+      }
+    }
+  }
+
+  private void unplug(int number) {
+    Optional.ofNullable(plugged.remove(number)).ifPresent(host -> host.unplug("extra" + number));
+  }
+
+  private void send(Operation... edits) {
+    var unused = commit(edits);
+  }
+
+  /** The future never completes if the member is lost. */
+  private CompletableFuture<Outcome> commit(Operation... edits) {
+    var member = cluster.members().get(random.nextInt(cluster.members().size()));
+    var outcome = new CompletableFuture<Outcome>();
+    member
+        .life()
+        .filter(life -> member.isReady())
+        .ifPresent(
+            life ->
+                life.scheduler.after(
+                    Duration.ZERO,
+                    () ->
+                        BackgroundTasks.whenComplete(
+                            life.store().commit(Edit.transaction(edits)),
+                            (result, failure) -> {
+                              if (result instanceof Outcome.Committed done) {
+                                committed.accept(member, done.receipt().getRevision());
+                              } else {
+                                cluster
+                                    .story()
+                                    .tell(
+                                        "a client of "
+                                            + member.name()
+                                            + " gets "
+                                            + (result instanceof Outcome.Refused refused
+                                                ? refused.reason()
+                                                : "no outcome"));
+                              }
+                              outcome.complete(result);
+                            })));
+    return outcome;
+  }
+
+  private static List<Message> link(String network, int number, String address) {
+    return List.of(
+        LogicalRouterPort.newBuilder()
+            .setName("r-" + network)
+            .setLogicalRouter("r")
+            .setMac(mac(number))
+            .addNetworks(address)
+            .build(),
+        LogicalSwitchPort.newBuilder()
+            .setName(network + "-r")
+            .setLogicalSwitch(network)
+            .setType("router")
+            .addAddresses("router")
+            .putOptions("router-port", "r-" + network)
+            .build());
+  }
+
+  private static LogicalSwitchPort port(String name, int number) {
+    return LogicalSwitchPort.newBuilder()
+        .setName(name)
+        .setLogicalSwitch(SWITCH)
+        .addAddresses(mac(number) + " 10.0.0." + number)
+        .setDhcpv4Options(DHCP.toString())
+        .build();
+  }
+
+  private static Operation protection(UUID acl) {
+    var row =
+        Acl.newBuilder()
+            .addSwitches(SWITCH)
+            .setDirection("to-lport")
+            .setPriority(1_000 + PROTECTION.indexOf(acl))
+            .setMatch("outport == \"db\" && tcp.dst == 22")
+            .setAction("drop");
+    return Edit.put(acl, row.build());
+  }
+}
