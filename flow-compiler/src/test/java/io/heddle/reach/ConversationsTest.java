@@ -145,6 +145,28 @@ class ConversationsTest extends GuardedNetwork {
   }
 
   @Test
+  void aRouterThatResidesOnItsGatewayServesTheVmsOfAVlan() {
+    scene.perform(
+        "row LogicalSwitchPort name=vlan logical_switch=front type=localnet addresses=unknown options.network_name=phys tag=5");
+    scene.perform("set LogicalRouterPort r-front options.reside-on-redirect-chassis=true");
+    assertEquals(Verdict.NOT_DECIDED, guard(OUT).getVerdict());
+  }
+
+  @Test
+  void aBackEndInTheClientsSubnetRepliesPastTheRouter() {
+    scene.perform("row LoadBalancer name=l protocol=udp vips.172.30.0.1:80=10.0.1.12:8080");
+    scene.perform("set LogicalSwitch front load_balancer=l");
+    var sentences =
+        sentences(
+            "row LogicalRouterPolicy logical_router=r priority=1 match=ip4.src==10.0.1.12 action=drop");
+    assertEquals(
+        List.of(),
+        sentences.stream()
+            .filter(one -> one.matches(".* no longer gets .* at 172.30.0.1"))
+            .toList());
+  }
+
+  @Test
   void bothEndsUseTheGatewayOfDhcp() {
     lease();
     holds(WORKS);

@@ -76,6 +76,7 @@ final class Delivery {
     var direct = routes.to(HostRoutes.Next.DIRECT);
     var neighbours = network.ask(new Neighbours.Of(logicalSwitch, field));
     PacketSet back;
+    var past = walk.space.none();
     if (from.type() == PortClass.Type.LINK) {
       // After a service of the switch, a request passes the router and its reply does not.
       var rules = network.ask(new SwitchRules.Of(logicalSwitch));
@@ -86,6 +87,7 @@ final class Delivery {
                   .sure()
                   .minus(neighbours.routers().possible())
               : walk.space.none();
+      past = direct.possible().and(near);
       back =
           routes
               .to(HostRoutes.Next.of(from))
@@ -100,7 +102,7 @@ final class Delivery {
     back = back.or(relayed);
     var astray =
         direct.possible().or(routes.toRouters(Optional.empty()).possible()).or(routes.elsewhere());
-    var both = rest.replied(Estimate.exactly(back), astray.minus(back));
+    var both = rest.replied(Estimate.exactly(back), astray.minus(back).or(past));
     return walk.explains && scope.overlaps(rest.onPath())
         ? both.then(
             routes

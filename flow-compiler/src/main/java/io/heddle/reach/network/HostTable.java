@@ -5,6 +5,7 @@ import io.heddle.feature.ra.RouterAdvertisement;
 import io.heddle.flow.Bits;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
+import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.schema.RowIdentity;
 import io.heddle.reach.network.FirstMatch.Entry;
 import io.heddle.reach.network.HostRoutes.Next;
@@ -165,8 +166,7 @@ final class HostTable {
       link.networks()
           .forEach(own -> add(from.and(from(List.of(own))), own, true, Next.DIRECT, row(link)));
       // In a provider network, the ports of tenants' routers are not the gateways of VMs.
-      boolean tenant =
-          !outside.isEmpty() && network.ask(new RouterModel.IsGateway(link.router().uuid()));
+      boolean tenant = !outside.isEmpty() && leadsOut(link);
       if (!tenant || !key.strict()) {
         boolean withdrawn =
             family == Family.IPV6
@@ -199,6 +199,15 @@ final class HostTable {
         entries.add(new Entry<>(TOP - 1, Estimate.exactly(packets), Next.DIRECT, itself));
       }
     }
+  }
+
+  /** A port that only follows the gateway of another port serves the VMs of its VLAN. */
+  private boolean leadsOut(Link link) {
+    var uuid = link.router().uuid();
+    var row = network.get(LogicalRouterPort.class, uuid).orElseThrow();
+    return network.ask(new RouterModel.IsGateway(uuid))
+        && (GatewayChoice.of(uuid, row, network).isOfPort()
+            || !row.getOptionsOrDefault("reside-on-redirect-chassis", "").equalsIgnoreCase("true"));
   }
 
   /** Of equal prefixes, the VM's own subnet comes first. */
