@@ -280,6 +280,7 @@ public final class Explainer {
       legs.removeIf(leg -> leg.reply() == reply);
       steps.addAll(new TraceWords(places, network, physical).steps(reply, trace));
       legs.add(new Explanation.Leg(reply, trace));
+      assumptions.addAll(hop.failure().get().assumptions());
       throw new Obstacle(hop.failure().get().sentence());
     }
   }

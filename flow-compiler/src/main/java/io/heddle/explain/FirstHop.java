@@ -6,6 +6,7 @@ import io.heddle.explain.NeighbourSearch.Lost;
 import io.heddle.explain.VmRoutes.Origin;
 import io.heddle.explain.VmRoutes.Way;
 import io.heddle.flow.IpAddress;
+import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Punt;
 import io.heddle.model.state.Snapshot;
 import io.heddle.packet.Packet;
@@ -32,7 +33,7 @@ final class FirstHop {
   record Hop(long mac, Optional<Failure> failure, List<String> assumptions) {}
 
   /** A packet that the VM needs first is lost. */
-  record Failure(String sentence, Trace trace) {}
+  record Failure(String sentence, Trace trace, List<String> assumptions) {}
 
   private final Snapshot snapshot;
   private final TracedNetwork network;
@@ -62,6 +63,13 @@ final class FirstHop {
       return new Hop(received.get(), Optional.empty(), List.of(assumption));
     }
     var assumptions = new ArrayList<>(way.assumption().stream().toList());
+    if (destination.family() == Family.IPV4
+        && vm.port().hasDhcpv4Options()
+        && routes.lease().isEmpty()) {
+      assumptions.add(
+          "%s has its address without DHCP, because its DHCP options give it none"
+              .formatted(vm.name()));
+    }
     var known = segment.mac(way.via());
     var result = new NeighbourSearch(snapshot, network, asker, way.via()).run();
     if (result instanceof Found found) {
@@ -78,9 +86,11 @@ final class FirstHop {
     var sentence =
         "%s does not learn the MAC address of %s: %s"
             .formatted(vm.name(), way.via().text(), loss(lost.what(), lost.trace()));
+    // A VM keeps MAC addresses for a while, and also takes them from the requests of others.
+    var unheard = "%s does not know that MAC address from other packets".formatted(vm.name());
     return new Hop(
         known.orElse(NeighbourSearch.UNKNOWN),
-        Optional.of(new Failure(sentence, lost.trace())),
+        Optional.of(new Failure(sentence, lost.trace(), List.of(unheard))),
         assumptions);
   }
 
@@ -109,7 +119,8 @@ final class FirstHop {
             new Failure(
                 "%s does not get its address: %s"
                     .formatted(vm.name(), loss("the DHCP request", trace)),
-                trace));
+                trace,
+                List.of()));
   }
 
   /** No port answers for the next hop. */

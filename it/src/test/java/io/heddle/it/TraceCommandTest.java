@@ -156,6 +156,9 @@ class TraceCommandTest {
         "vm2",
         "tcp",
         "443");
+    assertTrue(
+        trace(1, "vm1", "vm2", "tcp", "443")
+            .contains("assumed: vm2 does not know that MAC address from other packets"));
     scene.perform("set Acl name=all match=ip");
     trace(0, "vm1", "vm2", "tcp", "443");
   }
@@ -171,6 +174,8 @@ class TraceCommandTest {
     scene.perform("set LogicalSwitchPort vm1 dhcpv4_options=cidr=10.0.1.0/24");
     fails("vm1 has no route to 10.0.2.10, because its DHCP options name no router", "vm1", "vm2");
     var set = "set DhcpOptions cidr=10.0.1.0/24 " + options;
+    scene.perform("set DhcpOptions cidr=10.0.1.0/24 options.router=10.0.1.1");
+    assertTrue(trace(0, "vm1", "vm2").contains("assumed: vm1 has its address without DHCP"));
     scene.perform(set + " options.router=10.0.1.2");
     fails("has the address 10.0.1.2, which DHCP names as the gateway of vm1", "vm1", "vm2");
     fails("has the address 10.0.1.2, which DHCP names as the gateway of vm1", "vm2", "vm1");
