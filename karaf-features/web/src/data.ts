@@ -179,6 +179,7 @@ export interface Guard {
   row?: { kind: string; uuid: string };
   example?: { port?: string; packet?: string; receiver?: string };
   refuses?: boolean;
+  assumptions?: string[];
 }
 
 export interface Difference {

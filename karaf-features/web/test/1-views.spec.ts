@@ -68,6 +68,8 @@ test("problems, hosts and guards are shown, also in the dark", async ({ page }) 
   await page.emulateMedia({ colorScheme: "dark" });
   await expect(page.locator("body")).toHaveCSS("background-color", "rgb(14, 17, 24)");
   await page.getByRole("link", { name: "Guards" }).click();
+  const holding = page.getByRole("row").filter({ hasText: /Holds.*api-has-its-data/ });
+  await expect(holding).toContainText("Assumed: hosts and gateways work");
   const broken = page.getByRole("row").filter({ hasText: /Broken.*api-is-internal/ });
   await broken.getByRole("link", { name: "Trace an example" }).click();
   await expect(page.getByRole("region", { name: "Verdict" })).toContainText("from laptop arrives");

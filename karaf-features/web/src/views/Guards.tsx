@@ -10,7 +10,7 @@ const VERDICTS: Record<Guard["verdict"], [string, Tone]> = {
   NOT_DECIDED: ["Not decided", "warn"],
 };
 
-function Line({ guard: { guard, verdict, statement, reason, row, example, refuses } }: { guard: Guard }) {
+function Line({ guard: { guard, verdict, statement, reason, row, example, refuses, assumptions } }: { guard: Guard }) {
   const [text, tone] = VERDICTS[verdict];
   return (
     <tr>
@@ -27,6 +27,7 @@ function Line({ guard: { guard, verdict, statement, reason, row, example, refuse
         <span class="second">
           {reason} {row && <a href={rowHref(row)}>Show the row</a>}
         </span>
+        {assumptions && <span class="second">Assumed: {assumptions.join("; ")}.</span>}
       </td>
       <td>{refuses ? "Refuses" : "Warns"}</td>
       <td>
