@@ -15,8 +15,10 @@ record Attempt(String from, String source, String destination, String protocol, 
    *
    * @param arrivals the machines that got its first packet, with the destination address there
    * @param server the machine whose reply came back; empty if none did
+   * @param overheard whether it connects although one end has got no ARP reply. Linux also takes
+   *     MAC addresses from the requests of others, so that depends on other traffic
    */
-  record Result(Map<String, String> arrivals, String server) {
+  record Result(Map<String, String> arrivals, String server, boolean overheard) {
     boolean connected() {
       return !server.isEmpty();
     }

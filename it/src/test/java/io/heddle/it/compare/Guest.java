@@ -10,7 +10,7 @@ import java.util.List;
  * A real machine: where it is plugged in, and how it configures itself.
  *
  * @param logicalSwitch that of its port, or that of its physical network
- * @param vlan its VLAN in the physical network; 0 for none
+ * @param vlan the VLAN tag of its frames; 0 for none
  * @param listed whether its port's row has its first addresses
  * @param dhcp whether it gets its first IPv4 address and its routes by DHCP
  * @param advertised whether it gets its IPv6 gateway and a further address from advertisements

@@ -35,6 +35,11 @@ import java.util.stream.Stream;
  * other. The machines are those of the program {@code it/lab/guests}.
  */
 final class GuestLab implements AutoCloseable {
+  /** The VM that tags its frames. A bridge does that for it, because kernels may lack VLANs. */
+  static final String TAGGING = "tagging";
+
+  static final String TAGGING_HOST = "hv2";
+
   /** The physical network that has the VLANs of all tenants. */
   private static final String VLANS = "vlans";
 
@@ -67,6 +72,13 @@ final class GuestLab implements AutoCloseable {
       hosts.put(name, lab.host(name, "192.0.2." + (hosts.size() + 1)));
     }
     PHYSICAL.forEach(this::connect);
+    vsctl(
+        TAGGING_HOST,
+        "add-br br-tags -- set Bridge br-tags datapath_type=netdev"
+            + " -- add-port br-tags to-int -- set Interface to-int type=patch options:peer=to-tags"
+            + " -- add-port br-int to-tags -- set Interface to-tags type=patch options:peer=to-int"
+            + " external_ids:iface-id="
+            + TAGGING);
     var line = new ArrayList<>(lab.seat("guests").prefix());
     line.add(lab.program("guests"));
     machines = new ProcessBuilder(line).redirectError(ProcessBuilder.Redirect.INHERIT).start();
@@ -130,9 +142,10 @@ final class GuestLab implements AutoCloseable {
   }
 
   private static String plugging(Guest guest) {
-    return guest.isOutside()
+    return guest.isOutside() || guest.vlan() != 0
         ? " -- add-port br-%s g-%s tag=%d"
-            .formatted(guest.logicalSwitch(), guest.name(), guest.vlan())
+            .formatted(
+                guest.isOutside() ? guest.logicalSwitch() : "tags", guest.name(), guest.vlan())
         : " -- add-port br-int g-%1$s -- set Interface g-%1$s external_ids:iface-id=%1$s"
             .formatted(guest.name());
   }
@@ -215,6 +228,8 @@ final class GuestLab implements AutoCloseable {
    * @param seconds the time without progress after which the remaining attempts have failed
    */
   List<Attempt.Result> connect(List<Attempt> attempts, double seconds) throws IOException {
+    // Earlier attempts may have made routers learn their neighbours.
+    northbound.awaitInstalled();
     return ask(Map.of("attempts", attempts, "seconds", seconds), new TypeToken<>() {});
   }
 

@@ -32,11 +32,7 @@ record GuestTrial(
     var rows = List.copyOf(guests.commands);
     var targets = new LinkedHashSet<>(draft.targets);
     for (int i = draft.between(1, 3); i > 0; i--) {
-      if (draft.chance(15)) {
-        guests.addCarelessAcl(draft.any(draft.tenants));
-      } else {
-        Trial.change(draft);
-      }
+      guests.change();
     }
     var change = guests.take();
     targets.addAll(draft.targets);

@@ -143,7 +143,7 @@ final class Hearing {
   private static Result joined(Result earlier, Result later) {
     var arrivals = new TreeMap<>(earlier.arrivals());
     arrivals.putAll(later.arrivals());
-    return new Result(arrivals, later.server());
+    return new Result(arrivals, later.server(), later.overheard());
   }
 
   /**
@@ -185,7 +185,10 @@ final class Hearing {
                     ? RandomServices.PORT
                     : RandomServices.BACK_END_PORT;
             var protocol = protocols.get(random.nextInt(protocols.size()));
-            all.add(new Attempt(client.name(), source, destination, protocol, port));
+            all.add(
+                protocols.size() > 1 && random.nextInt(6) == 0
+                    ? new Attempt(client.name(), source, destination, "icmp", 0)
+                    : new Attempt(client.name(), source, destination, protocol, port));
           });
     }
     return all;

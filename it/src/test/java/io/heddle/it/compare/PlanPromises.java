@@ -32,7 +32,9 @@ record PlanPromises(GuestTrial trial, AccessReport plan, Snapshot before, Snapsh
                       result ->
                           open
                               ? result.arrivals().keySet().stream().anyMatch(at -> is(at, receiver))
-                              : !result.connected() || !is(result.server(), receiver)))
+                              : !result.connected()
+                                  || result.overheard()
+                                  || !is(result.server(), receiver)))
           .ifPresent(promises::add);
     }
     return promises;
@@ -82,6 +84,8 @@ record PlanPromises(GuestTrial trial, AccessReport plan, Snapshot before, Snapsh
                     "plan: no sentence, although before the change it " + was,
                     is ->
                         is.server().equals(was.server())
+                            || is.overheard()
+                            || was.overheard()
                             || (isTold(client, was.server()) && isTold(client, is.server()))));
           }
         });

@@ -1,6 +1,7 @@
 package io.heddle.it.compare;
 
 import io.heddle.flow.IpAddress.Family;
+import io.heddle.it.compare.Draft.ProviderNetwork;
 import io.heddle.it.compare.Draft.Segment;
 import io.heddle.it.compare.Draft.Target;
 import io.heddle.it.compare.Draft.Vm;
@@ -12,16 +13,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Adds to a random network what matters only to real machines: DHCP, router advertisements, further
- * addresses and subnets, ACLs that also drop ARP, and physical networks without a route back.
+ * addresses and subnets, a VM that tags its frames, ACLs that also drop ARP, and physical networks
+ * without a route back.
  */
 final class RandomGuests {
   private static final Pattern PORT =
       Pattern.compile("port (\\S+) on (\\S+) at (\\S+) addresses \"\\S+( .*)?\"");
   private static final Pattern UPLINK = Pattern.compile(".* name=ln-(\\S+) .* tag=(\\d+)");
+
+  /** The number of an address that no machine in a subnet has. */
+  private static final int NO_MACHINE = 2;
 
   /** The commands so far. */
   final List<String> commands = new ArrayList<>();
@@ -29,10 +35,20 @@ final class RandomGuests {
   private final Draft draft;
   private final Set<String> leased = new HashSet<>();
   private final Set<String> advertising = new HashSet<>();
+  private final List<Subnet> leasing = new ArrayList<>();
+
+  /** The VLANs of switches, and that of the VM that tags its frames. */
+  private final Map<String, Integer> vlans = new HashMap<>();
 
   RandomGuests(Draft draft) {
     this.draft = draft;
     commands.addAll(draft.take());
+    // Guards and plans assume that gateways work.
+    commands.replaceAll(command -> command.replace("chassis_name=gone", "chassis_name=hv3"));
+    commands.stream()
+        .map(UPLINK::matcher)
+        .filter(Matcher::matches)
+        .forEach(uplink -> vlans.put(uplink.group(1), Integer.valueOf(uplink.group(2))));
     for (var provider : draft.providers) {
       lease(provider.name(), provider.subnet(), Draft.UPSTREAM);
     }
@@ -44,12 +60,16 @@ final class RandomGuests {
     if (draft.chance(25)) {
       addTwin(draft.any(draft.any(draft.tenants).vms));
     }
+    var tagged = draft.providers.stream().filter(one -> vlans.containsKey(one.name())).toList();
+    if (!tagged.isEmpty() && draft.chance(60)) {
+      addTagging(draft.any(tagged));
+    }
   }
 
   private void configure(Tenant tenant, Segment segment) {
     if (draft.chance(60)) {
-      // No machine has the address 2.
-      lease(segment.name(), segment.subnet(), draft.chance(12) ? 2 : 1);
+      lease(segment.name(), segment.subnet(), draft.chance(12) ? NO_MACHINE : 1);
+      leasing.add(segment.subnet());
     }
     if (draft.chance(45)) {
       advertising.add(segment.name());
@@ -80,15 +100,22 @@ final class RandomGuests {
 
   private void lease(String logicalSwitch, Subnet subnet, int router) {
     var network = subnet.network(Family.IPV4);
-    draft.add(
-        "row DhcpOptions cidr=%s options.server_id=%s options.server_mac=%s options.lease_time=3600 options.router=%s",
-        network, subnet.address(Family.IPV4, 1), draft.mac(), subnet.address(Family.IPV4, router));
+    draft.add("row DhcpOptions %s", options(subnet, router));
     for (var guest : guests()) {
       if (guest.listed() && guest.logicalSwitch().equals(logicalSwitch)) {
         leased.add(guest.name());
         draft.add("set LogicalSwitchPort %s dhcpv4_options=cidr=%s", guest.name(), network);
       }
     }
+  }
+
+  private String options(Subnet subnet, int router) {
+    return "cidr=%s options.server_id=%s options.server_mac=%s options.lease_time=3600 options.router=%s"
+        .formatted(
+            subnet.network(Family.IPV4),
+            subnet.address(Family.IPV4, 1),
+            draft.mac(),
+            subnet.address(Family.IPV4, router));
   }
 
   /** A second subnet in a switch, with one VM. A policy may keep it from the first one. */
@@ -124,6 +151,20 @@ final class RandomGuests {
     draft.add("switch island");
     int host = Integer.parseInt(of.name().substring(of.name().indexOf('v') + 1));
     addVm("twin", "island", subnet, host, Draft.HOSTS);
+  }
+
+  /** A VM that enters the VLAN of a provider network from a switch that passes its tags. */
+  private void addTagging(ProviderNetwork provider) {
+    var name = GuestLab.TAGGING;
+    var machine = Machine.in(provider.subnet(), 20, name, name, draft.mac());
+    draft.add("row LogicalSwitch name=trunk other_config.vlan-passthru=true");
+    draft.add(
+        "row LogicalSwitchPort name=ln-trunk logical_switch=trunk type=localnet addresses=unknown options.network_name=%s",
+        provider.name());
+    draft.add(
+        "port %s on trunk at %s addresses \"%s\"", name, GuestLab.TAGGING_HOST, machine.mac());
+    draft.machines.add(machine);
+    vlans.put(name, vlans.get(provider.name()));
   }
 
   private Machine addVm(String name, String in, Subnet subnet, int host, List<String> hosts) {
@@ -176,6 +217,28 @@ final class RandomGuests {
     }
   }
 
+  /** Adds a change. Most are of a kind that opens or closes connections. */
+  void change() {
+    var tenant = draft.any(draft.tenants);
+    int kind = draft.between(1, 100);
+    if (kind <= 15) {
+      addCarelessAcl(tenant);
+    } else if (kind <= 25) {
+      RandomAcls.addGroup(draft, tenant);
+    } else if (kind <= 35) {
+      RandomRoutes.addPolicy(draft, tenant);
+    } else if (kind <= 43 && !leasing.isEmpty()) {
+      var subnet = draft.any(leasing);
+      draft.add("set DhcpOptions %s", options(subnet, draft.chance(70) ? NO_MACHINE : 1));
+    } else if (kind <= 65 && !draft.removals.isEmpty()) {
+      draft.removals.remove(draft.between(0, draft.removals.size() - 1)).run();
+    } else if (kind <= 80) {
+      Trial.addFeature(draft, tenant);
+    } else {
+      Trial.change(draft);
+    }
+  }
+
   /** Returns the commands since the last call. */
   List<String> take() {
     var taken = draft.take();
@@ -188,10 +251,8 @@ final class RandomGuests {
     var machines = new HashMap<String, Machine>();
     draft.machines.forEach(machine -> machines.put(machine.name(), machine));
     var guests = new ArrayList<Guest>();
-    Map<String, Integer> vlans = new HashMap<>();
     for (var command : commands) {
       var port = PORT.matcher(command);
-      var uplink = UPLINK.matcher(command);
       if (port.matches()) {
         var name = port.group(1);
         var in = port.group(2);
@@ -201,12 +262,10 @@ final class RandomGuests {
                 machines.get(name),
                 in,
                 port.group(3),
-                0,
+                vlans.getOrDefault(name, 0),
                 listed,
                 leased.contains(name),
                 advertising.contains(in)));
-      } else if (uplink.matches()) {
-        vlans.put(uplink.group(1), Integer.valueOf(uplink.group(2)));
       }
     }
     for (var provider : draft.providers) {

@@ -25,6 +25,7 @@ record TracePromises(GuestTrial trial, Map<String, List<String>> addresses) {
   private static final Pattern RECEIVER = Pattern.compile(".* reaches \\S+ \\(port (\\S+),.*");
   private static final Pattern ROUTE_BACK =
       Pattern.compile(".* physical network (\\S+) .* has a route to ([0-9a-f.:]+).*");
+  private static final String UNHEARD = "\\S+ does not know that MAC address from other packets";
 
   List<Promise> of(Network network, Collection<Attempt> attempts) {
     var fabric = TracedNetwork.of(network.snapshot(), chassis -> network.plan(chassis).toList());
@@ -53,8 +54,13 @@ record TracePromises(GuestTrial trial, Map<String, List<String>> addresses) {
       boolean routed = outside(route.group(1)).machine().nextHop(route.group(2)).isPresent();
       return Optional.of(new Promise(attempt, text, result -> result.connected() == routed));
     } else if (!trace.works()) {
+      boolean unheard = trace.assumptions().stream().anyMatch(one -> one.matches(UNHEARD));
       return Optional.of(
-          new Promise(attempt, text, result -> !result.connected() || lacksRow(result)));
+          new Promise(
+              attempt,
+              text,
+              result ->
+                  !result.connected() || lacksRow(result) || (unheard && result.overheard())));
     }
     var receiver = RECEIVER.matcher(trace.verdict());
     Predicate<Attempt.Result> kept =
@@ -95,7 +101,9 @@ record TracePromises(GuestTrial trial, Map<String, List<String>> addresses) {
             "(\\S+) answers, and the physical network (\\S+) returns .*",
             words -> outside(words.group(2)).machine().addresses().contains(words.group(1)),
             "\\S+ sends its replies back by the way of the packet",
-            words -> false);
+            words -> false,
+            UNHEARD,
+            words -> true);
     for (var entry : known.entrySet()) {
       var words = Pattern.compile(entry.getKey()).matcher(assumption);
       if (words.matches()) {
