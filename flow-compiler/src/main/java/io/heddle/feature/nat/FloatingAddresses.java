@@ -13,6 +13,7 @@ import io.heddle.feature.nat.NatKeys.Entrance;
 import io.heddle.feature.nat.Nats.PlacesOf;
 import io.heddle.feature.nat.Nats.RuleOf;
 import io.heddle.feature.nat.Translations.Scope;
+import io.heddle.feature.neighbour.NeighbourReply;
 import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.flow.Action;
 import io.heddle.flow.ArrivalTables.TunnelInBands;
@@ -291,7 +292,9 @@ final class FloatingAddresses {
     } else {
       var solicitation =
           QuotedPackets.icmp(Family.IPV6.of(exit.frames()), Family.IPV6, SOLICITATION);
-      exit.emit(ExitBands.SPECIAL_FRAMES, solicitation.and(Field.ICMPV6_CODE, 0), changes, out);
+      // A solicitation to one MAC address is the gateway's answer for an address of the router.
+      var question = NeighbourReply.toAll(solicitation.and(Field.ICMPV6_CODE, 0));
+      exit.emit(ExitBands.SPECIAL_FRAMES, question, changes, out);
     }
   }
 
