@@ -15,7 +15,7 @@ import java.util.UUID;
 
 /**
  * The ARP messages that must pass the ACLs of a switch before an IPv4 packet crosses it. Neighbour
- * discovery passes all ACLs, and routers know the MAC addresses of ports without asking.
+ * discovery passes all ACLs, and routers know the MAC addresses in ports' rows without asking.
  */
 public final class ArpExchange {
   private final Crossing crossing;
@@ -62,10 +62,14 @@ public final class ArpExchange {
       addAnswer(asker, owner, silent, conditions);
       return conditions;
     }
-    if (asker.type().isOutside() || owner.type().isOutside()) {
-      addSent(asker, Direction.ARP_REQUEST, ipv4, conditions);
-      addAnswer(asker, owner, ipv4, conditions);
-      addReceived(owner.identity(), asker, Direction.ARP_REPLY, ipv4, conditions);
+    var asked =
+        asker.type().isOutside() || owner.type().isOutside()
+            ? ipv4
+            : ipv4.and(network.ask(new Unlisted(owners, field)));
+    if (!asked.isEmpty()) {
+      addSent(asker, Direction.ARP_REQUEST, asked, conditions);
+      addAnswer(asker, owner, asked, conditions);
+      addReceived(owner.identity(), asker, Direction.ARP_REPLY, asked, conditions);
     }
     // Routers and machines outside may know the address from a static entry or an announcement.
     return conditions.stream().map(this::doubted).toList();
@@ -77,7 +81,21 @@ public final class ArpExchange {
     public PacketSet answer(Reads network) {
       var ips =
           part.ports(network).stream().filter(PortEnd::silent).flatMap(port -> port.ips().stream());
-      return Packets.space(network).addresses(field, ips.toList());
+      return Packets.space(network)
+          .addresses(field, ips.toList())
+          .or(network.ask(new Unlisted(part, field)));
+    }
+  }
+
+  /** The addresses that only the port security of VMs has. Routers too must ask for them. */
+  private record Unlisted(Part part, HeaderField field) implements Query<PacketSet> {
+    @Override
+    public PacketSet answer(Reads network) {
+      var further = part.ports(network).stream().flatMap(port -> port.further().stream()).toList();
+      var packets = Packets.space(network).subnets(field, further);
+      return further.isEmpty()
+          ? packets
+          : packets.and(network.ask(new PartAddresses.Unowned(part.of().logicalSwitch(), field)));
     }
   }
 

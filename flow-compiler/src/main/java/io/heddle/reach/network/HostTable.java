@@ -5,7 +5,6 @@ import io.heddle.feature.ra.RouterAdvertisement;
 import io.heddle.flow.Bits;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
-import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.schema.RowIdentity;
 import io.heddle.reach.network.FirstMatch.Entry;
 import io.heddle.reach.network.HostRoutes.Next;
@@ -22,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The routing tables of all VMs in a switch, as one table whose entries also match the source. */
@@ -66,7 +66,9 @@ final class HostTable {
     var row = Cause.row(DhcpOptions.class, lease.row());
     var subnet = lease.subnet();
     var from =
-        from(List.of(subnet)).minus(space.addresses(key.direction().source(), lease.others()));
+        from(List.of(subnet))
+            .minus(space.addresses(key.direction().source(), lease.others()))
+            .minus(unlisted());
     if (lease.routes().isEmpty()) {
       // DHCPv6 names neither a subnet nor a gateway.
       if (subnet.ip().family() == Family.IPV4 || (advertised.isEmpty() && outside.isEmpty())) {
@@ -85,14 +87,29 @@ final class HostTable {
     for (var route : lease.routes().get().routes()) {
       // Some clients refuse a gateway that is not in their subnet.
       boolean certain = route.certain() && (alone || route.via().stream().allMatch(link::contains));
-      add(
-          from,
-          new Subnet(route.network(), route.length()),
-          certain,
-          route.via().map(this::gateway).orElse(Next.DIRECT),
-          row);
+      var next = route.via().map(this::gateway).orElse(Next.DIRECT);
+      boolean mistaken = next.equals(Next.OUTSIDE) && hasInnerRouter(route.via().orElseThrow());
+      add(from, new Subnet(route.network(), route.length()), certain && !mistaken, next, row);
     }
     return from;
+  }
+
+  /** The packets of VMs whose rows have no address that DHCP could give them. */
+  private PacketSet unlisted() {
+    var listed = vms().collect(Collectors.partitioningBy(port -> !port.ips().isEmpty()));
+    if (listed.get(false).isEmpty()) {
+      return space.none();
+    }
+    return from(listed.get(false).stream().flatMap(port -> port.permitted().stream()).toList())
+        .and(network.ask(new PartAddresses.Unowned(key.logicalSwitch(), key.direction().source())))
+        .minus(from(listed.get(true).stream().flatMap(port -> port.further().stream()).toList()));
+  }
+
+  /** Where a router serves the VMs of a VLAN, another gateway in its subnet may not exist. */
+  private boolean hasInnerRouter(IpAddress gateway) {
+    return model.links().stream()
+        .filter(link -> link.networks().stream().anyMatch(own -> own.contains(gateway)))
+        .anyMatch(link -> !leadsOut(link));
   }
 
   private Next gateway(IpAddress ip) {
@@ -201,13 +218,8 @@ final class HostTable {
     }
   }
 
-  /** A port that only follows the gateway of another port serves the VMs of its VLAN. */
   private boolean leadsOut(Link link) {
-    var uuid = link.router().uuid();
-    var row = network.get(LogicalRouterPort.class, uuid).orElseThrow();
-    return network.ask(new RouterModel.IsGateway(uuid))
-        && (GatewayChoice.of(uuid, row, network).isOfPort()
-            || !row.getOptionsOrDefault("reside-on-redirect-chassis", "").equalsIgnoreCase("true"));
+    return network.ask(new RouterModel.IsOuter(link.router().uuid()));
   }
 
   /** Of equal prefixes, the VM's own subnet comes first. */

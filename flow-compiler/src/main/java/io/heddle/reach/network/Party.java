@@ -5,7 +5,6 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
-import io.heddle.feature.gateway.Gateways;
 import io.heddle.model.KubernetesMarks;
 import io.heddle.model.schema.Row;
 import io.heddle.topology.PortGroups;
@@ -130,9 +129,7 @@ public sealed interface Party {
     @Override
     public Collection<UUID> findSwitches(Reads network) {
       return network.index(LogicalRouterPort.class, "logical_router", router.toString()).stream()
-          .filter(
-              port ->
-                  !network.ask(new Gateways.PlaceOf(port)).isGateway() || !leadsOut(port, network))
+          .filter(port -> !network.ask(new RouterModel.IsOuter(port)) || !leadsOut(port, network))
           .flatMap(port -> Routing.switchBehind(port, network).stream())
           .toList();
     }

@@ -109,6 +109,18 @@ public record RouterModel(
     }
   }
 
+  /** A port that only follows the gateway of another port serves the VMs of its VLAN instead. */
+  record IsOuter(UUID port) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      var row = network.get(LogicalRouterPort.class, port).orElseThrow();
+      return network.ask(new IsGateway(port))
+          && (GatewayChoice.of(port, row, network).isOfPort()
+              || !row.getOptionsOrDefault("reside-on-redirect-chassis", "")
+                  .equalsIgnoreCase("true"));
+    }
+  }
+
   /** The working ports of a router, by name. */
   public record PortsOf(UUID router) implements Query<List<RouterPort>> {
     @Override
