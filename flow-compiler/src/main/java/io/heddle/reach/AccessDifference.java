@@ -1,14 +1,16 @@
 package io.heddle.reach;
 
-import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
 import io.heddle.engine.Reads;
 import io.heddle.model.state.Snapshot;
 import io.heddle.reach.network.AccessModel;
 import io.heddle.reach.network.AnalysisLimits;
 import io.heddle.reach.network.Crossing;
 import io.heddle.reach.network.Direction;
+import io.heddle.reach.network.EndDecisions;
 import io.heddle.reach.network.Mode;
 import io.heddle.reach.network.Packets;
 import io.heddle.reach.network.Party;
@@ -34,6 +36,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * Finds the access that a change opens and closes. It compares only the pairs of parties between
@@ -53,13 +56,13 @@ final class AccessDifference {
    * The sets on both sides of the senders' ACLs.
    *
    * @param sent for each sender, the packets that it passes to each way
-   * @param asking for each sender, the packets that its ARP messages allow
    * @param ways for each target and switch, the packets that get there from each way
+   * @param ends the decisions at the ports of the senders
    */
-  record Halves(
+  private record Halves(
       Map<Party, Map<Object, PacketSet>> sent,
-      Map<Party, Set<Estimate>> asking,
-      Map<Party, Map<UUID, Map<Object, PacketSet>>> ways) {}
+      Map<Party, Map<UUID, Map<Object, PacketSet>>> ways,
+      Map<Party, EndDecisions> ends) {}
 
   private final AccessModel model;
   private final Snapshot before;
@@ -86,21 +89,36 @@ final class AccessDifference {
     var senders = limited(scope.senders, AnalysisLimits.COMPARISONS);
     var later = model.read(after, network -> halves(is, senders, targets, network));
     var earlier = model.read(before, network -> halves(was, senders, targets, network));
-    var pairs = limited(pairs(scope, earlier, later, space), AnalysisLimits.COMPARISONS);
+    var footprint = new Footprint(was, is, scope, earlier.ends(), later.ends());
+    var differing = pairs(scope, earlier, later, space);
+    // Replies take the way of the first packets of the opposite pair.
     var answered =
-        limited(ReplyPairs.of(pairs, scope, earlier, later, space), AnalysisLimits.COMPARISONS);
-    var all = Sets.union(ImmutableSet.copyOf(pairs), ImmutableSet.copyOf(answered));
-    var old = access(before, all, MODE, scope);
-    var now = access(after, all, MODE, scope);
-    var changes = new ArrayList<AccessChange>();
-    describe(Maps.toMap(pairs, ends -> changes(old.get(ends), now.get(ends))), MODE, changes);
-
-    // Replies are compared for the packets that arrive both times.
-    var kept = Maps.toMap(answered, ends -> old.get(ends).sure().and(now.get(ends).sure()));
-    var talking =
         limited(
-            Maps.filterValues(kept, packets -> !packets.isEmpty()).keySet(),
-            AnalysisLimits.REPLY_COMPARISONS);
+            Stream.concat(
+                footprint.pairs(true),
+                differing.stream()
+                    .filter(any -> scope.rerouted)
+                    .flatMap(ends -> Stream.of(ends, new Ends(ends.to(), ends.from())))
+                    .filter(ends -> scope.stays(ends.from()) && scope.stays(ends.to()))));
+    var pairs =
+        limited(Streams.concat(differing.stream(), answered.stream(), footprint.pairs(false)));
+    var old = access(before, pairs, MODE, scope);
+    var now = access(after, pairs, MODE, scope);
+    var first =
+        Maps.toMap(
+            pairs, ends -> changes(old.get(ends), now.get(ends), footprint.between(ends, false)));
+    var changes = new ArrayList<AccessChange>();
+    describe(first, MODE, changes);
+
+    // Replies are compared for the packets that may arrive both times, and have no sentence yet.
+    var kept = new LinkedHashMap<Ends, Estimate>();
+    for (var ends : Iterables.filter(answered, first::containsKey)) {
+      var both = old.get(ends).and(now.get(ends)).and(first.get(ends).unclear().not());
+      if (!both.possible().isEmpty()) {
+        kept.put(ends, both);
+      }
+    }
+    var talking = limited(kept.keySet(), AnalysisLimits.REPLY_COMPARISONS);
     var oldReplies = access(before, talking, Mode.CONVERSATION, scope);
     var newReplies = access(after, talking, Mode.CONVERSATION, scope);
     var replies =
@@ -109,14 +127,9 @@ final class AccessDifference {
             ends ->
                 changes(
                     oldReplies.get(ends).and(kept.get(ends)),
-                    newReplies.get(ends).and(kept.get(ends))));
-    // The first stateful ACL of a switch lets all replies return. That would hide what it opens.
-    boolean gains = changes.isEmpty() || !scope.translated.isEmpty();
-    describe(
-        Maps.transformEntries(
-            replies, (ends, some) -> gains ? some : some.within(oldReplies.get(ends).sure())),
-        Mode.CONVERSATION,
-        changes);
+                    newReplies.get(ends).and(kept.get(ends)),
+                    footprint.between(ends, true)));
+    describe(replies, Mode.CONVERSATION, changes);
     return AccessReport.newBuilder()
         .addAllChanges(limited(changes, AnalysisLimits.CHANGES))
         .setTruncated(truncated)
@@ -134,20 +147,19 @@ final class AccessDifference {
    * @param unclear the other packets whose fate may change
    * @param doubted those of them whose fate is not certain after the change
    */
-  private record Changed(PacketSet gained, PacketSet lost, PacketSet unclear, PacketSet doubted) {
-    Changed within(PacketSet packets) {
-      return new Changed(
-          gained.and(packets), lost.and(packets), unclear.and(packets), doubted.and(packets));
-    }
-  }
+  private record Changed(PacketSet gained, PacketSet lost, PacketSet unclear, PacketSet doubted) {}
 
-  private static Changed changes(Estimate one, Estimate other) {
+  /**
+   * @param marked the packets that may change although their fate is not decided either time
+   */
+  private static Changed changes(Estimate one, Estimate other, PacketSet marked) {
     var gained = other.sure().minus(one.possible());
     var lost = one.sure().minus(other.possible());
     var unclear =
         one.sure()
             .xor(other.sure())
             .or(one.possible().xor(other.possible()))
+            .or(other.possible().minus(other.sure()).and(marked))
             .minus(gained)
             .minus(lost);
     return new Changed(gained, lost, unclear, unclear.and(other.possible().minus(other.sure())));
@@ -187,6 +199,11 @@ final class AccessDifference {
     }
   }
 
+  private List<Ends> limited(Stream<Ends> pairs) {
+    int most = AnalysisLimits.COMPARISONS;
+    return limited(pairs.distinct().limit(most + 1).toList(), most);
+  }
+
   private <T> List<T> limited(Collection<T> all, int most) {
     truncated |= all.size() > most;
     return all.stream().limit(most).toList();
@@ -196,13 +213,13 @@ final class AccessDifference {
       Profile profile, List<Party> senders, List<Party> targets, Reads network) {
     return new Halves(
         Maps.toMap(senders, party -> sent(party, network)),
-        Maps.toMap(senders, party -> ReplyPairs.asking(party, network)),
         Maps.toMap(
             targets,
             target ->
                 Maps.toMap(
                     profile.switches().keySet(),
-                    in -> ways(profile.switches().get(in).senders(), target, network))));
+                    in -> ways(profile.switches().get(in).senders(), target, network))),
+        Maps.toMap(senders, party -> EndDecisions.of(party, network)));
   }
 
   private static Map<Object, PacketSet> sent(Party party, Reads network) {
@@ -225,11 +242,6 @@ final class AccessDifference {
             List.of(SenderWalk.seen(from, MODE, network), model.patches(), model.shared()),
             passing);
         add.accept(in, onward);
-        ReplyPairs.answers(from, network)
-            .forEach(
-                (owner, conditions) ->
-                    conditions.forEach(
-                        one -> add.accept(List.of(owner, "ARP"), passing.minus(one.passing()))));
         model
             .links()
             .forEach(

@@ -30,6 +30,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -50,26 +51,26 @@ final class ChangeScope {
       MultimapBuilder.linkedHashKeys().arrayListValues().build();
   private final ListMultimap<UUID, Member> bySwitch = ArrayListMultimap.create();
 
+  // Many parties ask about the same addresses, and each answer looks at all ports.
+  private final Map<PacketSet, Set<Party>> bySources = new HashMap<>();
+  private final Map<PacketSet, Set<Party>> byDestinations = new HashMap<>();
+
   /** The parties whose packets may fare differently in their own switch. */
   final Set<Party> senders = new LinkedHashSet<>();
 
   /** The parties to which the way may be different, the most likely ones first. */
   final Set<Party> targets = new LinkedHashSet<>();
 
-  /** The parties for which the physical network may gain or lose its way back. */
-  final Set<Party> translated = new LinkedHashSet<>();
+  /** The parties whose ports exist only before the change, or only after it. */
+  private final Set<Party> passing = new HashSet<>();
 
-  /** The switches in which replies may fare differently although requests do not. */
-  private final Set<UUID> answering = new HashSet<>();
-
-  private boolean rerouted;
-  private PacketSet published;
+  /** Whether the links between routers have changed, or a switch between two of them. */
+  boolean rerouted;
 
   ChangeScope(Profile before, Profile after, PacketSpace space) {
     this.before = before;
     this.after = after;
     this.space = space;
-    this.published = space.none();
     findParties();
     var destinations = new ArrayList<PacketSet>();
     var near = new HashSet<UUID>();
@@ -85,15 +86,7 @@ final class ChangeScope {
       if (both.size() == 1 || !both.get(0).equals(both.get(1))) {
         destinations.add(difference(both));
         both.forEach(router -> near.addAll(router.switches()));
-        rerouted = true;
-        if (both.size() == 2) {
-          for (var table : both.get(1).destinations()) {
-            published = published.or(table.targets());
-          }
-          var sources = difference(both.get(0).waysBack(), both.get(1).waysBack(), space);
-          translated.addAll(
-              having(linkedWith(both), HeaderField.SOURCE, sources.only(HeaderField.SOURCE)));
-        }
+        rerouted |= both.size() == 1 || !both.get(0).wiring().equals(both.get(1).wiring());
       }
     }
     var far = receivers(space.union(destinations));
@@ -106,57 +99,18 @@ final class ChangeScope {
     targets.addAll(far);
   }
 
-  /** The ports behind a router; all ports if other routers may lead to it. */
-  private Collection<Member> linkedWith(List<OfRouter> both) {
-    return both.stream().anyMatch(OfRouter::transit)
-        ? byParty.values()
-        : both.stream()
-            .flatMap(router -> router.switches().stream())
-            .distinct()
-            .flatMap(in -> bySwitch.get(in).stream())
-            .toList();
+  /** The parties with VMs in some switches. */
+  Set<Party> parties(Set<UUID> switches) {
+    return switches.stream()
+        .flatMap(in -> bySwitch.get(in).stream())
+        .filter(one -> !one.of().type().isOutside())
+        .map(Member::party)
+        .collect(Collectors.toSet());
   }
 
-  /** The parties in the switches of a party to which routers translate destinations. */
-  Set<Party> published(Party party) {
-    var near =
-        byParty.get(party).stream()
-            .map(one -> one.of().logicalSwitch())
-            .distinct()
-            .flatMap(in -> bySwitch.get(in).stream());
-    return having(near.toList(), HeaderField.DESTINATION, published);
-  }
-
-  /** The parties outside. */
-  List<Party> outside() {
-    return byParty.keySet().stream().filter(this::isOutside).toList();
-  }
-
-  /** Whether the switch may treat the replies to all its packets differently. */
-  boolean answersDifferently(UUID logicalSwitch) {
-    return answering.contains(logicalSwitch);
-  }
-
-  boolean answersDifferently(Party party) {
-    return !answering.isEmpty()
-        && byParty.get(party).stream()
-            .anyMatch(one -> answering.contains(one.of().logicalSwitch()));
-  }
-
-  /** Whether the replies at a party's ports pass whatever the change does to ACLs. */
-  boolean keepsReplies(Party party) {
-    return !rerouted
-        && answering.isEmpty()
-        && byParty.get(party).stream()
-            .allMatch(
-                one ->
-                    one.of().type() == PortClass.Type.VM
-                        && !one.port().silent()
-                        && Stream.of(before, after)
-                            .flatMap(
-                                in ->
-                                    Stream.ofNullable(in.switches().get(one.of().logicalSwitch())))
-                            .allMatch(OfSwitch::tracks));
+  /** Whether the ports of a party exist before and after the change. */
+  boolean stays(Party party) {
+    return !passing.contains(party);
   }
 
   private static Party usual(PortClass of) {
@@ -197,8 +151,12 @@ final class ChangeScope {
             }
           });
     }
-    for (var ports : moved.asMap().values()) {
+    for (var move : moved.asMap().entrySet()) {
+      var ports = move.getValue();
       var party = new Party.Listed(Set.copyOf(ports));
+      if (move.getKey().contains(Optional.<Party>empty())) {
+        passing.add(party);
+      }
       ports.forEach(
           port ->
               Stream.of(was, is)
@@ -266,12 +224,8 @@ final class ChangeScope {
     var was = both.get(0);
     var is = both.get(both.size() - 1);
     boolean services = !was.services().equals(is.services());
-    boolean replies = was.tracks() != is.tracks() || !was.replies().equals(is.replies());
-    if (replies) {
-      answering.add(uuid);
-    }
     if (both.size() == 1
-        || replies
+        || !was.replies().equals(is.replies())
         || !was.setting().equals(is.setting())
         || !was.shared().equals(is.shared())
         || is.shared().stream().anyMatch(owned -> differ(owned, rules -> rules))
@@ -279,6 +233,7 @@ final class ChangeScope {
       bySwitch.get(uuid).forEach(one -> targets.add(one.party()));
       if (was.leadsOn() || is.leadsOn()) {
         destinations.add(space.all());
+        rerouted = true;
       }
     } else if (!services) {
       return;
@@ -308,15 +263,19 @@ final class ChangeScope {
 
   /** The parties at which some packets may end, also after translations. */
   Set<Party> receivers(PacketSet packets) {
-    if (packets.isEmpty()) {
-      return Set.of();
-    }
+    return packets.isEmpty()
+        ? Set.of()
+        : byDestinations.computeIfAbsent(
+            packets.only(HeaderField.DESTINATION), this::findReceivers);
+  }
+
+  private Set<Party> findReceivers(PacketSet addresses) {
     var tables = Sets.<Rewrites>newIdentityHashSet();
     for (var profile : List.of(before, after)) {
       profile.switches().values().forEach(in -> tables.add(in.services()));
       profile.routers().values().forEach(router -> tables.addAll(router.destinations()));
     }
-    var destinations = packets.only(HeaderField.DESTINATION);
+    var destinations = addresses;
     for (int left = -1; left != tables.size(); ) {
       left = tables.size();
       var reached = destinations;
@@ -334,16 +293,37 @@ final class ChangeScope {
         : having(bySwitch.get(logicalSwitch), HeaderField.SOURCE, packets.only(HeaderField.SOURCE));
   }
 
+  /** The parties that may send some packets. */
+  Set<Party> senders(PacketSet packets) {
+    return packets.isEmpty()
+        ? Set.of()
+        : bySources.computeIfAbsent(
+            packets.only(HeaderField.SOURCE),
+            sources -> having(byParty.values(), HeaderField.SOURCE, sources));
+  }
+
+  /** At least the packets with an address of a party. */
+  PacketSet addresses(Party party, HeaderField field) {
+    if (isOutside(party)) {
+      return field == HeaderField.SOURCE ? after.outsideSources() : after.outsideDestinations();
+    }
+    var ports = byParty.get(party).stream().map(Member::port).toList();
+    return ports.stream().anyMatch(ChangeScope::mayHaveOthers)
+        ? space.all()
+        : space.subnets(field, ports.stream().flatMap(port -> port.addresses().stream()).toList());
+  }
+
+  private static boolean mayHaveOthers(PortEnd port) {
+    return port.ips().isEmpty() || port.open() || !port.shared().isEmpty();
+  }
+
   private static Set<Party> having(
       Collection<Member> members, HeaderField field, PacketSet addresses) {
     var parties = new LinkedHashSet<Party>();
     for (var one : members) {
       var port = one.port();
       if (!parties.contains(one.party())
-          && (port.ips().isEmpty()
-              || port.open()
-              || !port.shared().isEmpty()
-              || port.isAmong(addresses, field))) {
+          && (mayHaveOthers(port) || port.isAmong(addresses, field))) {
         parties.add(one.party());
       }
     }

@@ -5,6 +5,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.expression.Member;
 import io.heddle.expression.Value;
+import io.heddle.feature.nat.Nats;
 import io.heddle.flow.IpAddress;
 import io.heddle.reach.network.AclRules;
 import io.heddle.reach.network.AclRules.Owned;
@@ -33,6 +34,7 @@ import io.heddle.reach.network.SwitchRules;
 import io.heddle.reach.sets.Estimate;
 import io.heddle.reach.sets.HeaderField;
 import io.heddle.reach.sets.PacketSet;
+import io.heddle.reach.sets.PacketSpace.Subnet;
 import io.heddle.rule.AddressSets;
 import io.heddle.rule.RuleSet;
 import io.heddle.topology.Addressing;
@@ -65,7 +67,6 @@ record Profile(
    * @param setting what concerns all its ports
    * @param senders its classes as later ACLs see them
    * @param leadsOn whether packets cross it from one router to another
-   * @param tracks whether its ports pass the replies of all their connections
    * @param replies what else only replies depend on
    */
   record OfSwitch(
@@ -75,22 +76,24 @@ record Profile(
       Set<PortClass> senders,
       Rewrites services,
       boolean leadsOn,
-      boolean tracks,
       List<Object> replies) {}
 
   /**
    * @param sets the packets of each of its decisions
    * @param wiring how it is connected with other routers
-   * @param waysBack the sources that it translates, and those that the outside knows
-   * @param transit whether it is connected with another router inside
+   * @param replies the connections of each of its decisions about replies
+   * @param strays the connections whose replies it may translate as if they were first packets
+   * @param inside the router itself, its peers, and its switches other than provider networks
    */
   record OfRouter(
       Map<Object, PacketSet> sets,
       List<Object> wiring,
       List<Rewrites> destinations,
+      List<Rewrites> sources,
       Set<UUID> switches,
-      Map<Object, PacketSet> waysBack,
-      boolean transit) {}
+      Map<Object, PacketSet> replies,
+      Map<Object, PacketSet> strays,
+      Set<UUID> inside) {}
 
   /** The rules of one owner, each with the members of the sets that it names. */
   record OfRules(List<Object> sending, List<Object> receiving) {}
@@ -168,7 +171,6 @@ record Profile(
           senders,
           network.ask(model.services()),
           network.ask(new SwitchModel.LeadsOn(uuid)),
-          (rules.stateful() || model.balances()) && !rules.stateless(),
           List.of(rules.stateful(), rules.stateless()));
     }
   }
@@ -181,17 +183,16 @@ record Profile(
       var sets = new HashMap<Object, PacketSet>();
       var wiring = new ArrayList<Object>(List.of(model.idle(), model.central()));
       var tables = new LinkedHashSet<RouterExits.Of>();
-      var waysBack = new HashMap<Object, PacketSet>();
-      boolean transit = false;
+      var replies = new HashMap<Object, PacketSet>();
+      var inside = new HashSet<>(new Party.BehindRouter(uuid).switches(network));
+      inside.add(uuid);
       for (var port : network.ask(new RouterModel.PortsOf(uuid))) {
-        tables.add(RouterExits.Of.at(port, Direction.REQUEST, network));
+        for (var direction : List.of(Direction.REQUEST, Direction.REPLY)) {
+          tables.add(RouterExits.Of.at(port, direction, network));
+        }
+        network.ask(new Routing.PeerOf(port.uuid())).ifPresent(peer -> inside.add(peer.router()));
         if (wires.onward().contains(port.uuid())) {
-          var exit = exit(port.uuid(), network);
-          exit.ifPresent(
-              link ->
-                  waysBack.put(
-                      link.port(), network.ask(new KnownOutside(link, HeaderField.SOURCE))));
-          transit |= exit.isEmpty();
+          exit(port.uuid(), network).ifPresent(link -> putKnown(link, replies, network));
           wiring.add(
               List.of(
                   port,
@@ -201,7 +202,8 @@ record Profile(
       }
       for (var table : tables) {
         var exits = network.ask(table);
-        sets.put(table, exits.unknown());
+        var decisions = table.direction() == Direction.REPLY ? replies : sets;
+        decisions.put(table, exits.unknown());
         exits
             .byPort()
             .forEach(
@@ -211,15 +213,17 @@ record Profile(
                             put(
                                 List.of(table, port, via, owner(port, via, network)),
                                 packets,
-                                sets)));
+                                decisions)));
       }
+      putStateless(replies, network);
+      var sources = new ArrayList<Rewrites>();
       var destinations = new ArrayList<Rewrites>();
       var forwarded =
           network.ask(new RouterAddresses.Forwarded(uuid, Optional.empty(), Direction.REQUEST));
       put("stopped", forwarded.not().minus(Estimate.exactly(Packets.of(network).martian)), sets);
-      sets.put(
-          "addresses",
-          network.ask(new RouterAddresses.AsSet(uuid, HeaderField.DESTINATION, false)));
+      var own = network.ask(new RouterAddresses.AsSet(uuid, HeaderField.DESTINATION, false));
+      sets.put("addresses", own);
+      var strays = new HashMap<Object, PacketSet>();
       for (var gate : new TreeSet<>(model.gates())) {
         var entering =
             network.ask(
@@ -227,19 +231,70 @@ record Profile(
                     uuid, Optional.of(gate).filter(any -> !model.central())));
         destinations.add(entering);
         entering.may().forEach((rewrite, packets) -> sets.put(List.of(gate, rewrite), packets));
+        // Packets for the router's own addresses may get to a gate without a route.
+        var passing = routed(tables, Direction.REQUEST, gate, network).or(own);
         for (var origin : Origin.values()) {
-          network
-              .ask(new NatRewrites.Sources(uuid, gate, origin))
-              .may()
-              .forEach(
-                  (rewrite, packets) -> {
-                    sets.put(List.of(gate, origin, rewrite), packets);
-                    waysBack.put(List.of(gate, origin, rewrite), packets);
-                  });
+          var leaving = network.ask(new NatRewrites.Sources(uuid, gate, origin)).within(passing);
+          sources.add(leaving);
+          leaving.may().forEach((rewrite, some) -> sets.put(List.of(gate, origin, rewrite), some));
+          replies.put(List.of(gate, origin), passing.minus(leaving.untouched()));
+        }
+        putStrays(gate, routed(tables, Direction.REPLY, gate, network), strays, network);
+      }
+      var switches = Set.copyOf(wires.bySwitch().keySet());
+      return new OfRouter(sets, wiring, destinations, sources, switches, replies, strays, inside);
+    }
+
+    /** The packets that may leave by a port, or whose replies may. */
+    private static PacketSet routed(
+        Set<RouterExits.Of> tables, Direction direction, UUID port, Reads network) {
+      var parts = new ArrayList<PacketSet>();
+      for (var table : tables) {
+        if (table.direction() == direction) {
+          var exits = network.ask(table);
+          parts.add(exits.unknown());
+          exits
+              .byPort()
+              .getOrDefault(port, Map.of())
+              .values()
+              .forEach(to -> parts.add(to.possible()));
         }
       }
-      return new OfRouter(
-          sets, wiring, destinations, Set.copyOf(wires.bySwitch().keySet()), waysBack, transit);
+      return Packets.space(network).union(parts);
+    }
+
+    /** A gate translates the source of a reply whose request has come in by another port. */
+    private void putStrays(
+        UUID gate, PacketSet leaving, Map<Object, PacketSet> sets, Reads network) {
+      var servers =
+          network.ask(new NatRewrites.RulesOf(uuid)).stream()
+              .map(NatRewrites.Placed::rule)
+              .filter(Nats.Rule::ofSources)
+              .map(rule -> new Subnet(rule.logical(), rule.length()))
+              .toList();
+      sets.put(gate, leaving.and(Packets.space(network).subnets(HeaderField.DESTINATION, servers)));
+    }
+
+    private static void putKnown(
+        SwitchModel.Link link, Map<Object, PacketSet> sets, Reads network) {
+      for (var field : List.of(HeaderField.SOURCE, HeaderField.DESTINATION)) {
+        sets.put(List.of(link.port(), field), network.ask(new KnownOutside(link, field)));
+      }
+    }
+
+    /** Stateless rules also translate the replies of connections that they have not translated. */
+    private void putStateless(Map<Object, PacketSet> sets, Reads network) {
+      var space = Packets.space(network);
+      for (var nat : network.ask(new NatRewrites.RulesOf(uuid))) {
+        var rule = nat.rule();
+        if (rule.stateless()) {
+          sets.put(
+              List.of(rule.logical(), rule.external()),
+              space
+                  .address(HeaderField.DESTINATION, rule.logical())
+                  .or(space.address(HeaderField.SOURCE, rule.external())));
+        }
+      }
     }
 
     /** The link of a port that leads into a physical network. */

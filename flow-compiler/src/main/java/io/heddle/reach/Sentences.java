@@ -84,8 +84,12 @@ final class Sentences {
             HeaderField.DESTINATION,
             receivers.stream().flatMap(port -> port.addresses().stream()).toList());
     var open = receivers.stream().filter(port -> port.ips().isEmpty()).toList();
-    var direct =
-        open.isEmpty() && type != AccessChange.Type.NOT_DECIDED ? changed.and(own) : changed;
+    var direct = changed;
+    if (type != AccessChange.Type.NOT_DECIDED && open.size() < receivers.size()) {
+      // A translated packet is for the port with the new address, even beside one without any.
+      var translated = open.isEmpty() ? changed : network.ask(new Obligations.Translated());
+      direct = changed.minus(translated.minus(own));
+    }
     // Further addresses are named like translated ones, if they are single.
     var further =
         packets.space.subnets(
@@ -102,9 +106,13 @@ final class Sentences {
     }
     if (!direct.isEmpty()) {
       var to = having(receivers, HeaderField.DESTINATION, direct);
+      boolean any =
+          to.isEmpty()
+              || (type == AccessChange.Type.NOT_DECIDED
+                  && direct.minus(own).overlaps(network.ask(new Obligations.Translated())));
       add(
           ends,
-          to.isEmpty() ? receivers.stream().map(PortEnd::uuid).collect(Collectors.toSet()) : to,
+          any ? receivers.stream().map(PortEnd::uuid).collect(Collectors.toSet()) : to,
           "",
           direct);
     }

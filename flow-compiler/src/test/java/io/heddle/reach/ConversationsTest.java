@@ -153,6 +153,62 @@ class ConversationsTest extends GuardedNetwork {
   }
 
   @Test
+  void theVmsOfAVlanAreBehindARouterThatResidesOnItsGateway() {
+    scene.perform(
+        "row LogicalSwitchPort name=vlan logical_switch=front type=localnet addresses=unknown options.network_name=phys tag=5");
+    scene.perform("set LogicalRouterPort r-front options.reside-on-redirect-chassis=true");
+    assertEquals(
+        Verdict.BROKEN,
+        guard("rule=never-reaches from=outside to=router:r via=10.0.1.13").getVerdict());
+  }
+
+  @Test
+  void aVlanWithItsOwnRouterMayHaveNoGatewayOutside() {
+    scene.perform(
+        "row LogicalSwitchPort name=vlan logical_switch=front type=localnet addresses=unknown options.network_name=phys tag=5");
+    scene.perform(SNAT);
+    lease();
+    holds(OUT);
+    var wrong = DHCP.replace("row ", "set ").replace("router=10.0.1.1", "router=10.0.1.2");
+    assertEquals(Verdict.NOT_DECIDED, objection(wrong).getVerdict());
+  }
+
+  @Test
+  void aVmWithoutAnAddressInItsRowHasNoLease() {
+    scene.perform(DHCP.replace("router=10.0.1.1", "router=10.0.1.2"));
+    scene.perform("set LogicalSwitchPort app1 dhcpv4_options=cidr=10.0.1.0/24");
+    scene.perform("port static on front at hv1 addresses 0a:14");
+    scene.perform("set LogicalSwitchPort static \"port_security=0a:00:00:00:00:14 10.0.1.14\"");
+    says(
+        "port static can no longer reach group db on all protocols",
+        sentences(
+            "row LogicalRouterPolicy logical_router=r priority=1 match=ip4.src==10.0.1.14 action=drop"));
+  }
+
+  @Test
+  void anAllowedAddressNeedsArpBehindAFloatingAddress() {
+    scene.perform(
+        "set LogicalSwitchPort db1 \"port_security=0a:00:00:00:00:21 10.0.2.21 10.0.2.99\"");
+    scene.perform(
+        "row Acl port_groups=db direction=to-lport priority=1 match=arp.op==1 action=drop");
+    var sentences =
+        sentences("row Nat routers=r type=dnat external_ip=198.51.100.11 logical_ip=10.0.2.99");
+    assertTrue(
+        sentences.stream().anyMatch(one -> one.startsWith("outside may gain or lose access to")),
+        sentences::toString);
+    assertTrue(sentences.stream().noneMatch(one -> one.contains("can now")), sentences::toString);
+  }
+
+  @Test
+  void aPlanReportsRepliesThatAreGained() {
+    scene.perform(
+        "row LogicalRouterPolicy logical_router=r priority=1 match=ip4.dst==10.0.1.13 action=drop");
+    var sentences = sentences("delete LogicalRouterPolicy priority=1");
+    says("group db can now reach port app1 on all protocols", sentences);
+    says("port app1 now gets replies from group db on TCP, UDP, SCTP, ping", sentences);
+  }
+
+  @Test
   void aBackEndInTheClientsSubnetRepliesPastTheRouter() {
     scene.perform("row LoadBalancer name=l protocol=udp vips.172.30.0.1:80=10.0.1.12:8080");
     scene.perform("set LogicalSwitch front load_balancer=l");

@@ -14,9 +14,17 @@ import org.junit.jupiter.api.Test;
 
 /** The results and sentences of the analysis. */
 class GuardsTest extends GuardedNetwork {
+  /** The first stateful ACL of a switch also lets in the replies to its own connections. */
+  private static List<String> withReplies(String sentence) {
+    return List.of(
+        sentence,
+        "group db now gets replies from switch front on TCP, UDP, SCTP, ping",
+        "group db may gain or lose the replies of outside on TCP, UDP, SCTP, ping, because router port r-pub has neither NAT nor BGP for its source, so the physical network may have no route there");
+  }
+
   @Test
   void aPlanNamesGroupsAndServices() {
-    assertEquals(List.of("group web can now reach group db on TCP 5432"), sentences(SQL));
+    assertEquals(withReplies("group web can now reach group db on TCP 5432"), sentences(SQL));
     assertEquals(
         List.of("port app1 can now reach group db on TCP 5432"),
         sentences("set LogicalSwitchPort app1 port_groups=web"));
@@ -26,7 +34,9 @@ class GuardsTest extends GuardedNetwork {
         sentences(
             "row LogicalRouterPolicy logical_router=r priority=1 match=tcp.dst==5432&&outport==\"r-back\" action=drop"));
     assertEquals(
-        List.of("group web can no longer reach outside on all protocols except TCP 80, 443"),
+        List.of(
+            "group web can no longer reach outside on all protocols except TCP 80, 443",
+            "outside may gain or lose the replies of group web on TCP, UDP, SCTP, ping, because router port r-pub has neither NAT nor BGP for its destination, so the physical network may have no route there"),
         sentences(
             "row Acl port_groups=web direction=from-lport priority=1 action=drop match=inport==@web&&ip4&&ip4.dst!=10.0.0.0/8&&(!tcp||tcp.dst!={80,443})"));
   }
@@ -34,7 +44,7 @@ class GuardsTest extends GuardedNetwork {
   @Test
   void aPlanNamesNetworksOutside() {
     assertEquals(
-        List.of("outside can now reach group db on TCP 22 from 192.0.2.0/25, 203.0.113.5"),
+        withReplies("outside can now reach group db on TCP 22 from 192.0.2.0/25, 203.0.113.5"),
         sentences(
             "row Acl port_groups=db direction=to-lport priority=1001 action=allow-related match=outport==@db&&tcp.dst==22&&ip4.src=={192.0.2.0/25,203.0.113.5}"));
     assertEquals(

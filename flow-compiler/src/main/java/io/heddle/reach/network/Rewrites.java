@@ -7,6 +7,7 @@ import io.heddle.reach.sets.HeaderField;
 import io.heddle.reach.sets.PacketSet;
 import io.heddle.reach.sets.PacketSpace;
 import io.heddle.topology.Endpoint;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +75,38 @@ public record Rewrites(
         table.ambiguous(),
         space.union(List.copyOf(may.values())),
         space.addresses(field, targets));
+  }
+
+  /** The same table, whose translations take only some packets. */
+  public Rewrites within(PacketSet packets) {
+    var some = new LinkedHashMap<Rewrite, PacketSet>();
+    may.forEach((rewrite, all) -> some.put(rewrite, all.and(packets)));
+    return new Rewrites(field, some, untouched, ambiguous, selected, targets);
+  }
+
+  /** At least the packets that a translation turns into some others. */
+  public PacketSet leadingTo(PacketSet translated) {
+    var space = translated.space();
+    var addresses = translated.only(field);
+    var parts = new ArrayList<PacketSet>();
+    may.forEach(
+        (rewrite, packets) -> {
+          for (var target : rewrite.targets()) {
+            if (addresses.has(field, target.ip())) {
+              var some = translated.after(field, space.address(field, target.ip()));
+              if (field == HeaderField.SOURCE) {
+                some = some.withSome(HeaderField.SOURCE_PORT);
+              } else if (rewrite.anyPort()) {
+                some = some.withSome(HeaderField.DESTINATION_PORT);
+              } else if (target.port() != 0) {
+                var port = HeaderField.DESTINATION_PORT;
+                some = some.after(port, space.number(port, target.port()));
+              }
+              parts.add(some.and(packets));
+            }
+          }
+        });
+    return space.union(parts);
   }
 
   boolean isEmpty() {
