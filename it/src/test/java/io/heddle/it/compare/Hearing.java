@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Tries connections between all machines of a network, before and after its change, and compares
@@ -31,7 +32,6 @@ final class Hearing {
 
   private final GuestLab lab;
   private final GuestTrial trial;
-  private final Analyzer analyzer;
   private final boolean patient;
   private final List<String> disagreements = new ArrayList<>();
   private final Map<String, Integer> counts = new TreeMap<>();
@@ -42,10 +42,9 @@ final class Hearing {
    */
   record Outcome(List<String> disagreements, Map<String, Integer> counts) {}
 
-  private Hearing(GuestLab lab, GuestTrial trial, Analyzer analyzer, boolean patient) {
+  private Hearing(GuestLab lab, GuestTrial trial, boolean patient) {
     this.lab = lab;
     this.trial = trial;
-    this.analyzer = analyzer;
     this.patient = patient;
   }
 
@@ -54,19 +53,17 @@ final class Hearing {
    * it. So a network with disagreements is built again, and everything gets the longest time.
    */
   static Outcome of(GuestLab lab, GuestTrial trial) throws IOException {
-    try (var analyzer = new Analyzer()) {
-      var quick = new Hearing(lab, trial, analyzer, false).hold();
-      return quick.disagreements().isEmpty()
-          ? quick
-          : new Hearing(lab, trial, analyzer, true).hold();
-    }
+    var quick = new Hearing(lab, trial, false).hold();
+    return quick.disagreements().isEmpty() ? quick : new Hearing(lab, trial, true).hold();
   }
 
   private Outcome hold() throws IOException {
     lab.build(trial);
     var before = lab.snapshot();
     var after = GuestLab.preview(before, trial.change());
-    var plan = new PlanPromises(trial, analyzer.compare(before, after).join(), before, after);
+    var report = analyse(analyzer -> analyzer.compare(before, after).join());
+    var plan = new PlanPromises(trial, report, before, after);
+    count("truncated plans", report.getTruncated() ? 1 : 0);
     count("examples of plans", plan.examples(false).size());
     var earlier = round(Map.of(), plan.examples(false));
     lab.change(trial.change());
@@ -106,7 +103,7 @@ final class Hearing {
                         .of(network, traced.subList(0, Math.min(TRACES, traced.size()))))
             .join();
     var promises = new ArrayList<>(ofPlan);
-    promises.addAll(guards.holding(analyzer));
+    promises.addAll(analyse(guards::holding));
     promises.addAll(traces);
     for (double seconds : LONGER_SECONDS) {
       var doubted =
@@ -128,6 +125,13 @@ final class Hearing {
     count("guards", guards.count());
     count("traces", traces.size());
     return results;
+  }
+
+  /** Each question has an analyzer of its own, because the first one gets the most time. */
+  private static <V> V analyse(Function<Analyzer, V> question) {
+    try (var analyzer = new Analyzer()) {
+      return question.apply(analyzer);
+    }
   }
 
   private void connect(Collection<Attempt> some, double seconds, Map<Attempt, Result> results)

@@ -19,7 +19,6 @@ record PlanPromises(GuestTrial trial, AccessReport plan, Snapshot before, Snapsh
   List<Promise> examples(boolean changed) {
     var promises = new ArrayList<Promise>();
     for (var change : plan.getChangesList()) {
-      var receiver = change.getExample().getReceiver();
       boolean open = changed == (change.getType() == AccessChange.Type.GAINED);
       var text =
           "plan, %s the change: %s".formatted(changed ? "after" : "before", change.getSentence());
@@ -31,17 +30,20 @@ record PlanPromises(GuestTrial trial, AccessReport plan, Snapshot before, Snapsh
                       text,
                       result ->
                           open
-                              ? result.arrivals().keySet().stream().anyMatch(at -> is(at, receiver))
+                              ? result.arrivals().keySet().stream().anyMatch(at -> is(at, change))
                               : !result.connected()
                                   || result.overheard()
-                                  || !is(result.server(), receiver)))
+                                  || !is(result.server(), change)))
           .ifPresent(promises::add);
     }
     return promises;
   }
 
-  private boolean is(String guest, String port) {
-    return trial.guest(guest).machine().port().equals(port);
+  /** A sentence does not say which physical network gets a packet for the outside. */
+  private boolean is(String guest, AccessChange change) {
+    var machine = trial.guest(guest).machine();
+    return machine.port().equals(change.getExample().getReceiver())
+        || (change.getTo().equals("outside") && machine.isOutside());
   }
 
   /** Empty also if no machine has the destination address. */

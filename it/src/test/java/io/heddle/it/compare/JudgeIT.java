@@ -18,9 +18,14 @@ import org.junit.jupiter.api.io.TempDir;
  * Guards, traces and plans agree with the connections of real Linux machines, in random networks on
  * real switches. {@code make judge} sets the properties for more networks.
  */
-class JudgeSoak {
-  private static final long FIRST = Long.getLong("judge.seed", 1);
-  private static final int NETWORKS = Integer.getInteger("judge.networks", 3);
+class JudgeIT {
+  /**
+   * The networks without the properties. They do not rotate, because an untried one may show a
+   * disagreement that the change under test has not caused.
+   */
+  private static final long[] TRIED = {2006, 4024, 4030, 4133};
+
+  private static final int NETWORKS = Integer.getInteger("judge.networks", 1);
   private static final Path FILES = Path.of("target", "judge").toAbsolutePath();
 
   private static GuestLab lab;
@@ -37,8 +42,9 @@ class JudgeSoak {
 
   @TestFactory
   Stream<DynamicTest> networks() {
-    return LongStream.range(FIRST, FIRST + NETWORKS)
-        .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> judge(seed)));
+    var first = Long.getLong("judge.seed");
+    var seeds = first == null ? LongStream.of(TRIED) : LongStream.range(first, first + NETWORKS);
+    return seeds.mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> judge(seed)));
   }
 
   private static void judge(long seed) throws Exception {
