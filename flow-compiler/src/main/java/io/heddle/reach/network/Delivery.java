@@ -4,6 +4,7 @@ import io.heddle.engine.Reads;
 import io.heddle.flow.IpAddress;
 import io.heddle.reach.network.Cause.Role;
 import io.heddle.reach.network.PhysicalSegment.KnownOutside;
+import io.heddle.reach.network.Walk.Mode;
 import io.heddle.reach.sets.Estimate;
 import io.heddle.reach.sets.HeaderField;
 import io.heddle.reach.sets.PacketSet;

@@ -2,6 +2,7 @@ package io.heddle.reach.network;
 
 import com.google.common.collect.Maps;
 import io.heddle.engine.Reads;
+import io.heddle.reach.network.Walk.Mode;
 import io.heddle.reach.sets.Estimate;
 import io.heddle.reach.sets.HeaderField;
 import io.heddle.reach.sets.PacketSet;

@@ -5,6 +5,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.flow.IpAddress;
 import io.heddle.model.KubernetesMarks;
+import io.heddle.reach.network.Walk.Mode;
 import io.heddle.reach.sets.Estimate;
 import io.heddle.reach.sets.HeaderField;
 import io.heddle.reach.sets.PacketSet;

@@ -3,6 +3,7 @@ package io.heddle.reach.network;
 import io.heddle.reach.network.Cause.Role;
 import io.heddle.reach.network.Rewrites.Origin;
 import io.heddle.reach.network.Rewrites.Rewrite;
+import io.heddle.reach.network.Walk.Mode;
 import io.heddle.reach.sets.Estimate;
 import io.heddle.reach.sets.HeaderField;
 import io.heddle.reach.sets.PacketSet;

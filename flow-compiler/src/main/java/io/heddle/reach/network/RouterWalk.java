@@ -7,6 +7,7 @@ import io.heddle.flow.IpAddress;
 import io.heddle.model.schema.RowIdentity;
 import io.heddle.reach.network.Cause.Role;
 import io.heddle.reach.network.Rewrites.Origin;
+import io.heddle.reach.network.Walk.Mode;
 import io.heddle.reach.sets.Estimate;
 import io.heddle.reach.sets.HeaderField;
 import io.heddle.reach.sets.PacketSet;

@@ -6,6 +6,7 @@ import io.heddle.reach.network.Cause.Role;
 import io.heddle.reach.network.Rewrites.Origin;
 import io.heddle.reach.network.SwitchWalk.Ways;
 import io.heddle.reach.network.SwitchWalk.WaysOf;
+import io.heddle.reach.network.Walk.Mode;
 import io.heddle.reach.sets.Estimate;
 import io.heddle.reach.sets.HeaderField;
 import io.heddle.reach.sets.PacketSet;

@@ -8,6 +8,7 @@ import io.heddle.reach.network.HostRoutes.Next;
 import io.heddle.reach.network.PhysicalSegment.KnownOutside;
 import io.heddle.reach.network.RouterWalk.Path;
 import io.heddle.reach.network.SwitchModel.Link;
+import io.heddle.reach.network.Walk.Mode;
 import io.heddle.reach.sets.Estimate;
 import io.heddle.reach.sets.HeaderField;
 import io.heddle.reach.sets.PacketSet;
