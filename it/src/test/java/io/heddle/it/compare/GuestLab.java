@@ -86,19 +86,34 @@ final class GuestLab implements AutoCloseable {
     answers = machines.inputReader(StandardCharsets.UTF_8);
   }
 
-  /** The bridge of the first host is the physical switch, with a tunnel to each other host. */
+  /**
+   * The bridge of the first host is the physical switch, with a cable to each other host. A tunnel
+   * would use up one of the recirculations that the userspace datapath allows a packet.
+   */
   private void connect(String network) {
     var mappings =
         PHYSICAL.stream().map(one -> one + ":br-" + one).collect(Collectors.joining(","));
-    for (int i = 0; i < hosts.size(); i++) {
-      var words = new StringBuilder("add-br br-N -- set Bridge br-N datapath_type=netdev");
-      for (int other : i == 0 ? List.of(2, 3) : List.of(1)) {
-        words.append(
-            " -- add-port br-N N-%1$d -- set Interface N-%1$d type=vxlan options:dst_port=4799 options:key=%2$d options:remote_ip=192.0.2.%1$d"
-                .formatted(other, PHYSICAL.indexOf(network) + 1));
+    var bridge = "br-" + network;
+    for (var host : Draft.HOSTS) {
+      vsctl(
+          host,
+          "add-br %1$s -- set Bridge %1$s datapath_type=netdev -- set Open_vSwitch . external_ids:ovn-bridge-mappings=\"%2$s\""
+              .formatted(bridge, mappings));
+    }
+    var first = Draft.HOSTS.get(0);
+    for (var other : Draft.HOSTS.subList(1, hosts.size())) {
+      var cable = network + "-" + other;
+      var namespace = lab.environment().get("LAB_PREFIX") + "-" + other;
+      hosts
+          .get(first)
+          .run(
+              "ip", "link", "add", cable, "type", "veth", "peer", "name", cable, "netns",
+              namespace);
+      for (var host : List.of(first, other)) {
+        hosts.get(host).run("ip", "link", "set", cable, "addrgenmode", "none");
+        hosts.get(host).run("ip", "link", "set", cable, "arp", "off", "up");
+        vsctl(host, "add-port " + bridge + " " + cable);
       }
-      words.append(" -- set Open_vSwitch . external_ids:ovn-bridge-mappings=\"" + mappings + "\"");
-      vsctl(Draft.HOSTS.get(i), words.toString().replace("N", network));
     }
   }
 
