@@ -213,10 +213,13 @@ final class Site implements AutoCloseable {
     return "192.168.%d.1%c".formatted(subnet(vm), vm.charAt(1));
   }
 
-  /** Copies the logs of Open vSwitch into the folder. */
+  /** Copies the logs of Open vSwitch into the folder, with the counters that explain drops. */
   void keepLogs() {
+    var script =
+        "cp -r \"$OVS_LOGDIR\" \"$0\"; { ovs-appctl coverage/show; ovs-appctl dpctl/show -s;"
+            + " ss -0 -m -p; } >\"$0/counters\" 2>&1 || true";
     for (var name : HOSTS) {
-      host(name).run("sh", "-c", "cp -r \"$OVS_LOGDIR\" \"$0\"", folder.resolve(name).toString());
+      host(name).run("sh", "-c", script, folder.resolve(name).toString());
     }
   }
 
