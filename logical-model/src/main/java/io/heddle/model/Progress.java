@@ -276,11 +276,6 @@ public final class Progress {
     return connected.isEmpty() ? flows : work.configured(counts, flows);
   }
 
-  /** Returns whether there are members that need the report. */
-  public synchronized boolean hasOthers() {
-    return !others.isEmpty();
-  }
-
   /** Calls the observer with every chassis and revision that is confirmed from now on. */
   public void onInstalled(BiConsumer<UUID, Long> observer) {
     observers.add(observer);

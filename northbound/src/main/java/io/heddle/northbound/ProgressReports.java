@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Reports to the other members which revision this member's chassis have installed, and receives
  * their reports. A change is sent within a few milliseconds. The current report is also sent twice
- * a second, because messages may be lost.
+ * a second, because messages may be lost. Members without chassis need the reports too.
  */
 public final class ProgressReports implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ProgressReports.class);
@@ -63,7 +63,7 @@ public final class ProgressReports implements AutoCloseable {
 
   /** Schedules a check, at once or after the pause. Calls before that check have no effect. */
   private void sendSoon() {
-    if (progress.hasOthers() && due.compareAndSet(false, true)) {
+    if (due.compareAndSet(false, true)) {
       long pause = Math.max(0, updatedAt + PAUSE_NANOS - scheduler.nanos());
       thread.after(Duration.ofNanos(pause), () -> update(false));
     }
@@ -73,9 +73,7 @@ public final class ProgressReports implements AutoCloseable {
     updatedAt = scheduler.nanos();
     due.set(false);
     try {
-      if (progress.hasOthers()) {
-        send(again);
-      }
+      send(again);
     } catch (RuntimeException fault) {
       LOG.error("Cannot report the progress of this member to the others", fault);
     }

@@ -88,6 +88,16 @@ class ProgressReportsTest {
   }
 
   @Test
+  void theOwnerOfAllChassisReportsToMembersWithoutAny() throws Exception {
+    there.divided(6, Set.of("m1"), Set.of(), Set.of());
+    here.divided(6, Set.of(), Set.of(HV1), Set.of());
+    here.compiled(1);
+    there.compiled(1);
+    here.installed(HV1, 1);
+    there.whenInstalled(1).get(120, TimeUnit.SECONDS);
+  }
+
+  @Test
   void manyConfirmationsNeedFewMessages() throws Exception {
     here.compiled(10_000);
     there.compiled(10_000);
