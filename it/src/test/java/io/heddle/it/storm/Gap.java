@@ -1,5 +1,6 @@
 package io.heddle.it.storm;
 
+import java.time.Duration;
 import java.util.Locale;
 
 /**
@@ -34,6 +35,12 @@ record Gap(Kind kind, long begin, long end, int lost, String flow) {
     boolean isService() {
       return this == DHCP || this == DNS || this == ND;
     }
+  }
+
+  /** A gap begins with the last answer, and its cause comes before the next one is due. */
+  long latestCause() {
+    var due = kind == Kind.COMMITS ? Writers.LONGEST_PAUSE : Duration.ofMillis(400);
+    return Math.min(end, begin + due.toNanos());
   }
 
   double seconds() {

@@ -13,9 +13,6 @@ import java.util.stream.Collectors;
 
 /** Prints what happens, and judges the gaps that begin during each fault or its aftermath. */
 final class Story {
-  /** A gap begins with the last answer, which precedes its cause by up to this time. */
-  private static final long LEAD_NANOS = 400_000_000;
-
   /** The time of day, as in the members' logs. */
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.S");
 
@@ -79,6 +76,9 @@ final class Story {
       faults(i, gaps).forEach(fault -> failures.add(fault + " after: " + chapter.what()));
     }
     System.out.println();
+    gaps.stream()
+        .filter(gap -> gap.lost() > 0 && !gap.isTooLong())
+        .forEach(gap -> System.out.println(time(gap.begin()) + "  " + gap));
     failures.stream().sorted().forEach(failure -> System.out.println("FAILED " + failure));
     return failures.isEmpty();
   }
@@ -100,7 +100,7 @@ final class Story {
     return gaps.stream()
         .filter(
             gap -> {
-              long cause = Math.min(gap.end(), gap.begin() + LEAD_NANOS);
+              long cause = gap.latestCause();
               return begin <= cause && cause < end;
             })
         .toList();

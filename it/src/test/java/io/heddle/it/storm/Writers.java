@@ -21,7 +21,7 @@ import java.util.function.IntConsumer;
  * member, and clients of both kinds that try to break the guards.
  */
 final class Writers implements AutoCloseable {
-  private static final Duration LONGEST_PAUSE = Duration.ofMillis(1_500);
+  static final Duration LONGEST_PAUSE = Duration.ofMillis(1_500);
   private static final Duration INTERVAL = Duration.ofSeconds(4);
   private static final String TIMEOUT = "--timeout=8";
 
