@@ -14,19 +14,17 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leadership transfer. A leader that is about to stop asks another member to start an election at
- * once, so the cluster does not wait until it detects the loss of the leader (Ongaro, Consensus:
- * Bridging Theory and Practice, section 3.10). The library's own transfer does not work over its
- * transport, which does not know that request.
+ * Leadership transfer. A leader that is about to stop, or is slow, asks another member to start an
+ * election at once, so the cluster does not wait until it detects the loss of the leader (Ongaro,
+ * Consensus: Bridging Theory and Practice, section 3.10). The library's own transfer does not work
+ * over its transport, which does not know that request.
  */
 final class LeadershipTransfer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
@@ -56,30 +54,37 @@ final class LeadershipTransfer implements AutoCloseable {
   }
 
   /**
-   * Returns when another member leads or the time is over; at once if this member does not lead.
+   * Completes normally when another member leads or the time is over; at once if this member does
+   * not lead.
    *
    * @param others the possible successors and their addresses; at least one
    */
-  void transfer(Map<String, Address> others) throws InterruptedException {
+  CompletableFuture<Void> transfer(Map<String, Address> others) {
     if (raft.getRole() != Role.LEADER) {
-      return;
+      return CompletableFuture.completedFuture(null);
     }
     var elected = new CompletableFuture<RaftMember>();
     Consumer<RaftMember> listener = elected::complete;
     raft.addLeaderElectionListener(listener);
-    try {
-      stepDown(others.keySet())
-          .thenCompose(
-              successor ->
-                  messaging.sendAndReceive(others.get(successor), SUBJECT, NOTHING, true, patience))
-          .thenCompose(sent -> elected)
-          .thenAccept(leader -> LOG.info("{} is the new leader", leader.memberId()))
-          .get(patience.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      LOG.info("Cannot transfer the leadership to one of {}: {}", others.keySet(), e.toString());
-    } finally {
-      raft.removeLeaderElectionListener(listener);
-    }
+    return stepDown(others.keySet())
+        .thenCompose(
+            successor ->
+                messaging.sendAndReceive(others.get(successor), SUBJECT, NOTHING, true, patience))
+        .thenCompose(sent -> elected)
+        .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
+        .handle(
+            (leader, failure) -> {
+              raft.removeLeaderElectionListener(listener);
+              if (failure == null) {
+                LOG.info("{} is the new leader", leader.memberId());
+              } else {
+                LOG.info(
+                    "The leadership has not passed to one of {} yet: {}",
+                    others.keySet(),
+                    failure.toString());
+              }
+              return null;
+            });
   }
 
   /**

@@ -9,6 +9,7 @@ import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.storage.RaftStorage;
 import io.atomix.storage.StorageLevel;
 import io.atomix.utils.concurrent.ThreadModel;
+import io.heddle.model.BackgroundTasks;
 import io.heddle.northbound.raft.cluster.Bootstrap;
 import io.heddle.northbound.raft.cluster.ClusterIdentity;
 import io.heddle.northbound.raft.cluster.FailureDetector;
@@ -52,6 +53,7 @@ public final class RaftNode implements AutoCloseable {
   private final MembershipChanges membershipChanges;
   private final CallerThreadContext clientThreads = new CallerThreadContext();
   private final LeadershipTransfer leadershipTransfer;
+  private final SlowLeader slowLeader = new SlowLeader(System.nanoTime());
   private final FailureDetector failureDetector;
   private final RaftClient client;
   private final LeaderSession writing;
@@ -123,6 +125,11 @@ public final class RaftNode implements AutoCloseable {
         progress.await(node.server.listen(members(settings)));
       }
       progress.await(node.client.connect());
+      if (settings.address().isPresent()) {
+        long tick = SlowLeader.TICK.toMillis();
+        BackgroundTasks.repeat(
+            peers.heartbeats(), node::handOverIfSlow, 0, tick, TimeUnit.MILLISECONDS);
+      }
       return node;
     } catch (ExecutionException | TimeoutException | InterruptedException | RuntimeException e) {
       node.close();
@@ -240,7 +247,8 @@ public final class RaftNode implements AutoCloseable {
     return report
         .addAllKnown(members.all())
         .setLeader(view.leader().orElse(""))
-        .setTerm(view.term());
+        .setTerm(view.term())
+        .setLagMillis(slowLeader.lagMillis());
   }
 
   /** Gives this member, which joined without a vote, a vote. */
@@ -262,11 +270,31 @@ public final class RaftNode implements AutoCloseable {
       var others = failureDetector.reachable();
       others.keySet().retainAll(members.view().members());
       if (!others.isEmpty()) {
-        leadershipTransfer.transfer(others);
+        leadershipTransfer.transfer(others).join();
       }
       failureDetector.leave();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  private void handOverIfSlow() {
+    slowLeader.tick(System.nanoTime());
+    var view = members.view();
+    if (!view.leads()) {
+      return;
+    }
+    var voters = failureDetector.reports();
+    voters.keySet().retainAll(view.members());
+    var successors = failureDetector.reachable();
+    successors.keySet().retainAll(slowLeader.successors(voters.values(), System.nanoTime()));
+    if (!successors.isEmpty()) {
+      LOG.warn(
+          "This member is short of processor time: its timers are {} ms late. It hands over the"
+              + " leadership to one of {}",
+          slowLeader.lagMillis(),
+          successors.keySet());
+      var unused = leadershipTransfer.transfer(successors);
     }
   }
 
