@@ -163,6 +163,17 @@ class ConversationsTest extends GuardedNetwork {
   }
 
   @Test
+  void aBackEndMayNotReplyToItsOwnVip() {
+    scene.perform("delete GatewayChassis name=g");
+    scene.perform("set LogicalRouter r options.chassis=hv1");
+    scene.perform(SNAT);
+    scene.perform("row LoadBalancer name=l protocol=tcp vips.198.51.100.1:80=10.0.2.21:22");
+    holds(WORKS);
+    var result = objection("set LogicalSwitch back load_balancer=l");
+    assertTrue(result.getReason().contains("the source is a VIP"), result::getReason);
+  }
+
+  @Test
   void aVlanWithItsOwnRouterMayHaveNoGatewayOutside() {
     scene.perform(
         "row LogicalSwitchPort name=vlan logical_switch=front type=localnet addresses=unknown options.network_name=phys tag=5");
