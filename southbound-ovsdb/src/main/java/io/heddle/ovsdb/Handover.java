@@ -1,5 +1,6 @@
 package io.heddle.ovsdb;
 
+import io.heddle.model.BackgroundTasks;
 import io.heddle.model.RemoteChassis;
 import io.heddle.model.migration.HostController;
 import io.heddle.model.migration.Migrations;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /**
  * Passes one host between ovn-controller and Heddle. Each step follows from the row {@code
@@ -42,6 +44,9 @@ final class Handover {
 
   /** The longest wait for ovn-controller to report its flows. */
   private static final Duration REPORTING = Duration.ofMinutes(1);
+
+  /** How long the cluster's confirmation of this member's rows counts. */
+  private static final Duration CONFIRMED = Duration.ofSeconds(1);
 
   private static final String STILL_RUNS =
       "ovn-controller still runs there, so Heddle does not take the host over; run on the host:"
@@ -67,6 +72,7 @@ final class Handover {
   private final Configurator configurator;
   private final FactWriter facts;
   private final Runnable reevaluate;
+  private final Executor executor;
 
   /** The manager by which the host has reached this member. */
   private final String reached;
@@ -85,6 +91,11 @@ final class Handover {
   /** Whether this session has seen the host during a migration. */
   private boolean migrating;
 
+  /** When the cluster last confirmed that this member has the newest rows. */
+  private Optional<Long> confirmed = Optional.empty();
+
+  private boolean confirming;
+
   Handover(
       SessionContext context,
       OvsdbConnection connection,
@@ -98,6 +109,7 @@ final class Handover {
     this.configurator = configurator;
     this.facts = facts;
     this.reevaluate = reevaluate;
+    this.executor = connection.executor();
   }
 
   /** Whether the host should be connected to the member that owns its chassis. */
@@ -140,11 +152,15 @@ final class Handover {
       case MOVING -> takeOver(chassis, host, snapshot, problems);
       case HEDDLE -> {
         boolean wanted = host.isMarked() && host.hasRemote();
-        if (!wanted || (!host.disconnect().isEmpty() && host.guard().isPresent())) {
+        if (!wanted && host.hasRemote() && host.disconnect().isEmpty() && !isConfirmed()) {
+          return false;
+        } else if (!wanted || (!host.disconnect().isEmpty() && host.guard().isPresent())) {
           problems.add(Impact.DEGRADED, wanted ? List.of(REMOTE_IS_BACK) : List.of());
           watchGuard(host, problems);
           return true;
         }
+        // ovn-controller runs, so this must not wait for a majority.
+        configure(host.disconnect());
         facts.write(KeptRows.assign(chassis, HostController.RETURNING, snapshot));
       }
       case RETURNING -> {
@@ -235,12 +251,38 @@ final class Handover {
     if (!host.hasTraces()) {
       problems.add(Impact.NOTICE, List.of(NOT_MOVING));
     } else if (!host.disconnect().isEmpty()) {
-      configure(host.disconnect());
-    } else if (host.hasFlowsOfOvn() || hasLasted("flows of OVN", patience(host, snapshot))) {
+      if (isConfirmed()) {
+        configure(host.disconnect());
+      }
+    } else if ((host.hasFlowsOfOvn() || hasLasted("flows of OVN", patience(host, snapshot)))
+        && isConfirmed()) {
       var managers = new ArrayList<>(members.managers().values());
       managers.add(reached);
       configure(host.cleanUp(managers));
     }
+  }
+
+  /**
+   * Whether this member has the newest rows. If that is unknown, the host is compared again later.
+   * A member that is cut off may have missed a move of the host, and would leave it with two
+   * controllers or without any.
+   */
+  private boolean isConfirmed() {
+    if (confirmed.filter(at -> context.nanos() - at < CONFIRMED.toNanos()).isPresent()) {
+      return true;
+    }
+    if (!confirming) {
+      confirming = true;
+      BackgroundTasks.whenComplete(
+          context.store().fresh(),
+          (snapshot, failure) -> {
+            confirming = false;
+            confirmed = Optional.of(context.nanos()).filter(now -> failure == null);
+            context.later(failure == null ? Duration.ZERO : RETRY, reevaluate);
+          },
+          executor);
+    }
+    return false;
   }
 
   /** ovn-controller reports its flows only if a client has ever set nb_cfg. */
