@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 
 /** Chooses and causes faults. */
 final class Faults {
-  /** All but the last four concern one member. */
+  /** All but the last five concern one member. */
   enum Kind {
     KILL,
     /** The others see no end of its connections. */
@@ -28,10 +28,14 @@ final class Faults {
     HOST_RESTART,
     HOST_AWAY,
     PEER_AWAY,
-    RESTART_ALL
+    RESTART_ALL,
+    /** One member after the other, and switches need several attempts to reach each. */
+    ROLLING_RESTART
   }
 
   private static final Duration SLOW_START = Duration.ofSeconds(12);
+  private static final Duration DOWN = Duration.ofSeconds(8);
+  private static final Duration BUSY = Duration.ofSeconds(18);
   private static final Duration SLOW_TASK = Duration.ofMillis(40);
 
   private final SimulatedCluster cluster;
@@ -65,7 +69,7 @@ final class Faults {
                   case NO_PEER -> " " + member.name() + " " + peer.name();
                   case HOST_RESTART, HOST_AWAY -> " " + host.name();
                   case PEER_AWAY -> " " + peer.name();
-                  case RESTART_ALL -> "";
+                  case RESTART_ALL, ROLLING_RESTART -> "";
                   default -> " " + member.name();
                 });
     cause(kind, member, host, peer);
@@ -128,7 +132,18 @@ final class Faults {
         cluster.members().forEach(SimulatedMember::kill);
         cluster.members().forEach(one -> one.start(SimulatedCluster.QUICK_START));
       }
+      case ROLLING_RESTART -> cluster.members().forEach(this::replace);
     }
+  }
+
+  /** The next member may stop while switches have not reached this one yet. */
+  private void replace(SimulatedMember member) {
+    cluster.story().fault("restart of " + member.name());
+    member.stop();
+    cluster.time().runFor(Duration.ofMillis(random.nextLong(DOWN.toMillis())));
+    member.beBusy(BUSY);
+    member.start(SimulatedCluster.QUICK_START);
+    cluster.time().runFor(Duration.ofMillis(random.nextLong(BUSY.toMillis())));
   }
 
   private void separate(String machine, List<String> others) {

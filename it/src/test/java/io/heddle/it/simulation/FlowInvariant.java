@@ -7,6 +7,7 @@ import io.heddle.model.BackgroundTasks;
 import io.heddle.v1.Chassis;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +21,9 @@ final class FlowInvariant {
   /** The time that a host may need to reach its owner after a fault between them. */
   private static final Duration RETURNING = Duration.ofSeconds(12);
 
+  /** The time that an owner waits for a host that has not reached it yet, less a margin. */
+  private static final Duration AWAITED = Duration.ofSeconds(9);
+
   private record Way(SimulatedHost host, SimulatedMember member) {}
 
   private final SimulatedCluster cluster;
@@ -29,6 +33,9 @@ final class FlowInvariant {
   private final Map<String, Map<Long, Long>> plans = new HashMap<>();
 
   private final Map<Way, Duration> broken = new HashMap<>();
+
+  /** The last time at which the owner of a host did not own it, or did not run. */
+  private final Map<Way, Duration> unowned = new HashMap<>();
 
   /** The last time at which a host could count as gone. */
   private final Map<SimulatedHost, Duration> excused = new HashMap<>();
@@ -42,18 +49,33 @@ final class FlowInvariant {
   void watch() {
     var now = cluster.time().elapsed();
     for (var host : cluster.hosts()) {
+      var owner = cluster.owner(host);
       for (var member : cluster.members()) {
+        var way = new Way(host, member);
         if (!host.runs() || !cluster.wires().isGood(host.address(), member.address())) {
-          broken.put(new Way(host, member), now);
+          broken.put(way, now);
+        }
+        if (!owner.equals(Optional.of(member)) || member.life().isEmpty()) {
+          unowned.put(way, now);
+        } else if (mayBeGone(way, now)) {
+          excused.put(host, now);
         }
       }
     }
-    if (broken.values().removeIf(at -> now.minus(at).compareTo(RETURNING) > 0)
-        || !broken.isEmpty()) {
-      broken.keySet().stream()
-          .filter(way -> cluster.owner(way.host()).equals(Optional.of(way.member())))
-          .forEach(way -> excused.put(way.host(), now));
-    }
+  }
+
+  private boolean mayBeGone(Way way, Duration now) {
+    var owned = now.minus(unowned.getOrDefault(way, Duration.ZERO));
+    return (broken.containsKey(way) && now.minus(broken.get(way)).compareTo(RETURNING) <= 0)
+        || (way.member().wasBusyLately() && owned.compareTo(AWAITED) > 0);
+  }
+
+  /** The hosts among these that lack the flows of the newest revision, in words. */
+  List<String> lacking(List<SimulatedHost> hosts) {
+    return hosts.stream()
+        .filter(host -> revision(host) != cluster.log().newest().revision())
+        .map(host -> host.name() + " has the flows of revision " + revision(host))
+        .toList();
   }
 
   /** Waits at a member until a revision is installed, as a client does, and checks it then. */
@@ -90,7 +112,7 @@ final class FlowInvariant {
   }
 
   /** The newest revision whose plan the host's switch has; 0 if there is none. */
-  long revision(SimulatedHost host) {
+  private long revision(SimulatedHost host) {
     return plans
         .getOrDefault(host.name(), Map.of())
         .getOrDefault(hash(host.bridge().cookies()), 0L);

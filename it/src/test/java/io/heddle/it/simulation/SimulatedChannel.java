@@ -39,7 +39,9 @@ final class SimulatedChannel implements OpenflowChannel {
     this.opened = opened;
   }
 
-  static SwitchSockets sockets(String machine, SimulatedCluster cluster, Scheduler scheduler) {
+  static SwitchSockets sockets(
+      SimulatedMember member, SimulatedCluster cluster, Scheduler scheduler) {
+    var machine = member.address();
     return (address, tls, pool, receivers) -> {
       var network = scheduler.loop("openflow");
       cluster
@@ -49,6 +51,10 @@ final class SimulatedChannel implements OpenflowChannel {
               address.getPort(),
               network,
               end -> {
+                if (member.isBusy()) {
+                  end.close();
+                  return;
+                }
                 var channel = new SimulatedChannel(end, network, pool.serial(), scheduler.nanos());
                 channel.begin(cluster.hostAt(end.peer().machine()).bridge(), receivers);
               });

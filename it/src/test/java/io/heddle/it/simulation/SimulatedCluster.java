@@ -34,9 +34,7 @@ final class SimulatedCluster {
         IntStream.rangeClosed(1, size).mapToObj(n -> new SimulatedMember(n, this)).toList();
     this.log = new SimulatedLog(members.stream().map(SimulatedMember::name).toList(), story);
     this.hosts =
-        IntStream.rangeClosed(1, hostCount)
-            .mapToObj(n -> new SimulatedHost(n, members.get(n % size).address(), this))
-            .toList();
+        IntStream.rangeClosed(1, hostCount).mapToObj(n -> new SimulatedHost(n, this)).toList();
     this.peers = IntStream.rangeClosed(1, PEERS).mapToObj(n -> new SimulatedPeer(n, this)).toList();
   }
 

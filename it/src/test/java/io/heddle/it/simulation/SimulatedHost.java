@@ -9,6 +9,7 @@ import io.heddle.ovsdb.wire.TableChanges;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.VirtualScheduler;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,10 +41,7 @@ final class SimulatedHost {
   private long lastPort;
   private boolean running;
 
-  /**
-   * @param manager the only member that it knows at first
-   */
-  SimulatedHost(int number, String manager, SimulatedCluster cluster) {
+  SimulatedHost(int number, SimulatedCluster cluster) {
     this.number = number;
     this.cluster = cluster;
     this.scheduler = cluster.time().process();
@@ -64,10 +62,6 @@ final class SimulatedHost {
             .with("name", "br-ex")
             .with("datapath_id", "f%015x".formatted(number))
             .with("ports", Set.of(uplink)));
-    var first =
-        database.insert(
-            "Manager",
-            RowValues.of().with("target", "tcp:" + manager + ":" + OvsdbSettings.OVSDB_PORT));
     var settings =
         Map.of(
             "system-id",
@@ -83,10 +77,14 @@ final class SimulatedHost {
             ROOT,
             RowValues.of()
                 .with("external_ids", settings)
-                .with("manager_options", Set.of(first))
+                .with("manager_options", Set.of())
                 .with("datapaths", Map.of())
                 .with("next_cfg", 0L)
                 .with("cur_cfg", 0L));
+  }
+
+  int number() {
+    return number;
   }
 
   String name() {
@@ -99,6 +97,36 @@ final class SimulatedHost {
 
   SimulatedSwitch bridge() {
     return bridge;
+  }
+
+  UUID bridgeRow() {
+    return bridgeRow;
+  }
+
+  Map<UUID, RowValues> rows(String table) {
+    return database.rows(table);
+  }
+
+  /** A value in the {@code external_ids} of the host. */
+  Optional<String> key(String name) {
+    return Optional.ofNullable(database.rows(ROOT).get(root).map("external_ids").get(name));
+  }
+
+  /** Sets such a value, in one transaction with the other edits. */
+  void setKey(String name, String value, RowEdit... others) {
+    var edits = new ArrayList<>(List.of(others));
+    edits.add(new RowEdit.Exclude(ROOT, root, "external_ids", Set.of(name)));
+    edits.add(new RowEdit.Put(ROOT, root, "external_ids", Map.of(name, value)));
+    transact(edits);
+  }
+
+  /** Connects the database with a member, unless it has that manager. */
+  void addManager(SimulatedMember member) {
+    var target = "tcp:" + member.address() + ":" + OvsdbSettings.OVSDB_PORT;
+    if (rows("Manager").values().stream().noneMatch(row -> row.text("target").equals(target))) {
+      var row = database.insert("Manager", RowValues.of().with("target", target));
+      transact(List.of(new RowEdit.Include(ROOT, root, "manager_options", Set.of(row))));
+    }
   }
 
   Loop thread() {
@@ -124,7 +152,13 @@ final class SimulatedHost {
 
   /** Adds the interface of a VM. */
   void plug(String port) {
-    var row = port(port, RowValues.of().with("external_ids", Map.of("iface-id", port)));
+    addPort(port, RowValues.of(), RowValues.of().with("external_ids", Map.of("iface-id", port)));
+  }
+
+  /** Adds a port with one interface to the integration bridge. */
+  void addPort(String name, RowValues ofPort, RowValues ofInterface) {
+    var row = port(name, ofInterface);
+    ofPort.columns().forEach((column, value) -> database.set("Port", row, column, value));
     transact(List.of(new RowEdit.Include("Bridge", bridgeRow, "ports", Set.of(row))));
   }
 

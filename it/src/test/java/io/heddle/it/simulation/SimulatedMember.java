@@ -24,11 +24,15 @@ import java.util.Optional;
  */
 final class SimulatedMember {
   private static final Duration RETRY = Duration.ofMillis(200);
+  private static final Duration REDIAL = Duration.ofSeconds(2);
 
   private final String name;
   private final String address;
   private final SimulatedCluster cluster;
   private Optional<Life> life = Optional.empty();
+
+  /** Until when the handshakes of switches with it fail. */
+  private Duration busyUntil = Duration.ZERO;
 
   /** The entries on its disk. */
   private int applied;
@@ -69,6 +73,20 @@ final class SimulatedMember {
     if (life.isEmpty()) {
       life = Optional.of(new Life(pause));
     }
+  }
+
+  /** Lets the handshakes of switches fail for some time, as in a member that warms up. */
+  void beBusy(Duration time) {
+    busyUntil = cluster.time().elapsed().plus(time);
+  }
+
+  boolean isBusy() {
+    return cluster.time().elapsed().compareTo(busyUntil) < 0;
+  }
+
+  /** Whether switches may not have tried again since it was busy. */
+  boolean wasBusyLately() {
+    return cluster.time().elapsed().compareTo(busyUntil.plus(REDIAL)) < 0;
   }
 
   /** Ends the process at once. */
@@ -177,7 +195,7 @@ final class SimulatedMember {
                 compiler.loop(),
                 compiler.packetIns(),
                 OpenflowSettings.defaults(),
-                SimulatedChannel.sockets(address, cluster, scheduler),
+                SimulatedChannel.sockets(SimulatedMember.this, cluster, scheduler),
                 scheduler));
       } catch (ListenException e) {
         throw new AssertionError(e);

@@ -33,12 +33,15 @@ final class SimulatedSwitch {
 
   private static final int PIECE = 50_000;
   private static final int RECEIPT = 0x88b5;
+  private static final long FOREIGN_COOKIE = 0x6f76_6e00;
 
   private final SimulatedHost host;
   private final long datapathId;
   private final Story story;
   private final List<Connection> connections = new ArrayList<>();
   private final List<Consumer<Packet>> vms = new ArrayList<>();
+
+  private final List<Consumer<String>> observers = new ArrayList<>();
 
   /** Flow-mods by cookie. */
   private final Map<Long, ByteBuf> flows = new HashMap<>();
@@ -79,6 +82,19 @@ final class SimulatedSwitch {
     meters.clear();
     tunnelOptions.clear();
     generation = OptionalLong.empty();
+  }
+
+  /** Replaces all flows by one that drops everything, as another controller would. */
+  void takeForeignFlows() {
+    var mod = Unpooled.buffer().writeZero(HEAD).setLong(8, FOREIGN_COOKIE);
+    flows.clear();
+    // An empty match.
+    flows.put(FOREIGN_COOKIE, mod.writeShort(1).writeShort(4).writeZero(4));
+  }
+
+  /** Calls the observer with the address of each member that changes flows. */
+  void onChange(Consumer<String> observer) {
+    observers.add(observer);
   }
 
   /** Gives the packets that controllers send to a receiver. */
@@ -257,6 +273,7 @@ final class SimulatedSwitch {
         if (role != Protocol.ROLE_MASTER) {
           story.fail(host.name() + " obeys " + member() + ", which is not its master");
         }
+        observers.forEach(observer -> observer.accept(member()));
         bundle.forEach(this::apply);
       }
       bundle.clear();

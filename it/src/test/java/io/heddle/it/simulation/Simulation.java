@@ -1,18 +1,13 @@
 package io.heddle.it.simulation;
 
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-
-import io.heddle.model.state.Outcome;
 import io.heddle.northbound.ChassisDivider;
 import io.heddle.runtime.VirtualTime;
-import io.heddle.v1.LogicalSwitchPort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The life of one cluster: it starts, suffers the faults of a seed, and must then come to rest. */
@@ -21,7 +16,13 @@ final class Simulation {
   record Trace(long tasks, long fingerprint, List<String> story) {}
 
   private static final int HOSTS = 3;
-  private static final int EPISODES = 4;
+
+  /** One seed in so many moves hosts from OVN. */
+  private static final int MOVES = 5;
+
+  /** Most lives have one episode of faults, because short lives find more in the same time. */
+  private static final int MOST_EPISODES = 4;
+
   private static final Duration WATCHING = Duration.ofMillis(200);
   private static final Duration LONGEST_FAULT = Duration.ofSeconds(40);
 
@@ -37,18 +38,20 @@ final class Simulation {
   private final RandomGenerator random;
   private final SimulatedCluster cluster;
   private final VirtualTime time;
-  private final FlowInvariant flows;
-  private final RouteInvariant routes;
-  private final List<Runnable> watches = new ArrayList<>();
+  private final Scenario scenario;
+  private final RowInvariants rows;
 
   private Simulation(long seed) {
     this.seed = seed;
     this.random = new SplittableRandom(~seed);
     this.cluster = new SimulatedCluster(seed, random.nextInt(4) == 0 ? 5 : 3, HOSTS);
     this.time = cluster.time();
-    this.flows = new FlowInvariant(cluster);
-    this.routes = new RouteInvariant(cluster);
-    watches.addAll(List.of(flows::watch, routes::watch, new RowInvariants(cluster)::watch));
+    var flows = new FlowInvariant(cluster);
+    this.scenario =
+        seed % MOVES == 0
+            ? new MigrationScenario(cluster, flows)
+            : new CloudScenario(cluster, flows);
+    this.rows = new RowInvariants(cluster);
     time.process().loop("watch").every(WATCHING, this::watch);
   }
 
@@ -73,29 +76,20 @@ final class Simulation {
   private void live() {
     cluster.start();
     within(RECOVERY, this::unserved);
-    var tenant = new Tenant(cluster, flows::await);
-    var built = tenant.build();
-    time.runUntil(built::isDone, RECOVERY);
-    assertInstanceOf(Outcome.Committed.class, built.getNow(null), () -> "" + built.getNow(null));
-    within(RECOVERY, () -> concat(unserved(), routes.lacking()));
-    var dhcp = new DhcpInvariant(cluster);
-    watches.add(dhcp::watch);
-    tenant.work();
+    scenario.prepare();
+    within(RECOVERY, this::lacking);
+    scenario.work();
     suffer(new Faults(cluster, random));
-    tenant.stop();
-    within(
-        RECOVERY,
-        () ->
-            concat(
-                concat(unserved(), routes.lacking()),
-                dhcp.areServed() ? List.of() : List.of("DHCP")));
-    within(SETTLING, () -> concat(unserved(), unsettled()));
+    scenario.stop();
+    within(RECOVERY, this::lacking);
+    within(SETTLING, () -> concat(lacking(), unsettled()));
     rest();
   }
 
   /** Faults overlap, and the next ones often begin before the cluster has recovered. */
   private void suffer(Faults faults) {
-    for (int episode = 0; episode < EPISODES; episode++) {
+    int episodes = random.nextInt(10) == 0 ? MOST_EPISODES : 1;
+    for (int episode = 0; episode < episodes; episode++) {
       for (int left = 1 + random.nextInt(3); left > 0; left--) {
         watch();
         faults.cause();
@@ -114,7 +108,8 @@ final class Simulation {
   }
 
   private void watch() {
-    watches.forEach(Runnable::run);
+    scenario.watch();
+    rows.watch();
   }
 
   private void within(Duration limit, Supplier<List<String>> lacking) {
@@ -128,26 +123,16 @@ final class Simulation {
     }
   }
 
+  private List<String> lacking() {
+    return concat(unserved(), scenario.lacking());
+  }
+
   private List<String> unserved() {
     var lacking = new ArrayList<String>();
-    var rows = cluster.log().newest();
+    long revision = cluster.log().newest().revision();
     for (var member : cluster.members()) {
-      if (!member.isReady() || !isInstalled(member, rows.revision())) {
-        lacking.add(
-            member.name() + " does not report revision " + rows.revision() + " as installed");
-      }
-    }
-    for (var host : cluster.hosts()) {
-      if (flows.revision(host) != rows.revision()) {
-        lacking.add(host.name() + " has the flows of revision " + flows.revision(host));
-      }
-    }
-    var plugged =
-        cluster.hosts().stream().flatMap(host -> host.vms().stream()).collect(Collectors.toSet());
-    for (var row : rows.rows(LogicalSwitchPort.class).values()) {
-      var port = row.as(LogicalSwitchPort.class);
-      if (port.getUp() != (plugged.contains(port.getName()) || !port.getType().isEmpty())) {
-        lacking.add("port " + port.getName() + " is " + (port.getUp() ? "up" : "down"));
+      if (!member.isReady() || !isInstalled(member, revision)) {
+        lacking.add(member.name() + " does not report revision " + revision + " as installed");
       }
     }
     return lacking;

@@ -18,6 +18,7 @@ import io.heddle.v1.Nat;
 import io.heddle.v1.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +51,9 @@ final class Tenant {
 
   /** The hosts of the VMs that come, move and go. */
   private final Map<Integer, SimulatedHost> plugged = new TreeMap<>();
+
+  /** The commits without an answer, and the members that have them. */
+  private final Map<CompletableFuture<Outcome>, SimulatedMember.Life> pending = new HashMap<>();
 
   /**
    * @param committed gets the member and the revision of each acknowledged commit
@@ -155,6 +159,12 @@ final class Tenant {
     thread.close();
   }
 
+  /** Whether a running member still owes the answer to a commit. */
+  boolean waits() {
+    pending.keySet().removeIf(CompletableFuture::isDone);
+    return pending.values().stream().anyMatch(life -> !life.scheduler.isDead());
+  }
+
   private void change() {
     int number = 50 + random.nextInt(EXTRA_PORTS);
     switch (random.nextInt(6)) {
@@ -185,33 +195,29 @@ final class Tenant {
   private CompletableFuture<Outcome> commit(Operation... edits) {
     var member = cluster.members().get(random.nextInt(cluster.members().size()));
     var outcome = new CompletableFuture<Outcome>();
-    member
-        .life()
-        .filter(life -> member.isReady())
-        .ifPresent(
-            life ->
-                life.scheduler.after(
-                    Duration.ZERO,
-                    () ->
-                        BackgroundTasks.whenComplete(
-                            life.store().commit(Edit.transaction(edits)),
-                            (result, failure) -> {
-                              if (result instanceof Outcome.Committed done) {
-                                committed.accept(member, done.receipt().getRevision());
-                              } else {
-                                cluster
-                                    .story()
-                                    .tell(
-                                        "a client of "
-                                            + member.name()
-                                            + " gets "
-                                            + (result instanceof Outcome.Refused refused
-                                                ? refused.reason()
-                                                : "no outcome"));
-                              }
-                              outcome.complete(result);
-                            })));
+    if (member.isReady()) {
+      var life = member.life().orElseThrow();
+      pending.put(outcome, life);
+      life.scheduler.after(
+          Duration.ZERO,
+          () ->
+              BackgroundTasks.whenComplete(
+                  life.store().commit(Edit.transaction(edits)),
+                  (result, failure) -> {
+                    answered(member, result);
+                    outcome.complete(result);
+                  }));
+    }
     return outcome;
+  }
+
+  private void answered(SimulatedMember member, Outcome result) {
+    if (result instanceof Outcome.Committed done) {
+      committed.accept(member, done.receipt().getRevision());
+    } else {
+      var answer = result instanceof Outcome.Refused refused ? refused.reason() : "no outcome";
+      cluster.story().tell("a client of " + member.name() + " gets " + answer);
+    }
   }
 
   private static List<Message> link(String network, int number, String address) {

@@ -1,0 +1,84 @@
+package io.heddle.it.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.heddle.model.state.Outcome;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.LogicalSwitchPort;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** A {@link Tenant} changes its network, while VMs use DHCP and peers exchange routes. */
+final class CloudScenario implements Scenario {
+  private static final Duration BUILDING = Duration.ofSeconds(30);
+
+  private final SimulatedCluster cluster;
+  private final FlowInvariant flows;
+  private final RouteInvariant routes;
+  private final Tenant tenant;
+  private Optional<DhcpInvariant> dhcp = Optional.empty();
+
+  CloudScenario(SimulatedCluster cluster, FlowInvariant flows) {
+    this.cluster = cluster;
+    this.flows = flows;
+    this.routes = new RouteInvariant(cluster);
+    this.tenant = new Tenant(cluster, flows::await);
+    for (var host : cluster.hosts()) {
+      host.addManager(cluster.members().get(host.number() % cluster.members().size()));
+    }
+  }
+
+  @Override
+  public void prepare() {
+    var log = cluster.log();
+    cluster
+        .time()
+        .runUntil(
+            () -> log.newest().rows(Chassis.class).size() == cluster.hosts().size(), BUILDING);
+    var built = tenant.build();
+    cluster.time().runUntil(built::isDone, BUILDING);
+    assertInstanceOf(Outcome.Committed.class, built.getNow(null), () -> "" + built.getNow(null));
+  }
+
+  @Override
+  public void work() {
+    dhcp = Optional.of(new DhcpInvariant(cluster));
+    tenant.work();
+  }
+
+  @Override
+  public void stop() {
+    tenant.stop();
+  }
+
+  @Override
+  public void watch() {
+    flows.watch();
+    routes.watch();
+    dhcp.ifPresent(DhcpInvariant::watch);
+  }
+
+  @Override
+  public List<String> lacking() {
+    var lacking = new ArrayList<>(flows.lacking(cluster.hosts()));
+    var plugged =
+        cluster.hosts().stream().flatMap(host -> host.vms().stream()).collect(Collectors.toSet());
+    for (var row : cluster.log().newest().rows(LogicalSwitchPort.class).values()) {
+      var port = row.as(LogicalSwitchPort.class);
+      if (port.getUp() != (plugged.contains(port.getName()) || !port.getType().isEmpty())) {
+        lacking.add("port " + port.getName() + " is " + (port.getUp() ? "up" : "down"));
+      }
+    }
+    lacking.addAll(routes.lacking());
+    if (!dhcp.map(DhcpInvariant::areServed).orElse(true)) {
+      lacking.add("a VM gets no DHCP");
+    }
+    if (tenant.waits()) {
+      lacking.add("a client waits for its commit");
+    }
+    return lacking;
+  }
+}
