@@ -17,6 +17,15 @@ public record Community(List<Long> parts) {
   private static final Map<String, Community> WELL_KNOWN =
       Map.of("no-export", of(0xffffff01), "no-advertise", of(0xffffff02));
 
+  /** The route's sender is in maintenance (RFC 8326). */
+  public static final Community GRACEFUL_SHUTDOWN = of(0xffff0000);
+
+  /** The route has outlasted its session (RFC 9494). */
+  public static final Community LLGR_STALE = of(0xffff0006);
+
+  /** The route must not outlast a graceful restart (RFC 9494). */
+  public static final Community NO_LLGR = of(0xffff0007);
+
   public Community {
     parts = List.copyOf(parts);
   }

@@ -38,11 +38,7 @@ final class Connection implements PeerSockets.Receiver {
     /** The connection accepts more messages. */
     void writable();
 
-    /**
-     * @param notified whether a notification has ended the session, which rules out a graceful
-     *     restart
-     */
-    void ended(String why, boolean notified);
+    void ended(SessionFault why);
   }
 
   /**
@@ -156,13 +152,13 @@ final class Connection implements PeerSockets.Receiver {
     if (state != State.IDLE && state != State.CONNECT) {
       send(List.of(Messages.notification(notification)));
     }
-    end(why, true);
+    end(SessionFault.found(notification, why));
   }
 
   /** Ends the connection as a restart does. */
   @Override
   public void close(String why) {
-    end(why, false);
+    end(SessionFault.ofSocket(why));
   }
 
   @Override
@@ -222,7 +218,7 @@ final class Connection implements PeerSockets.Receiver {
 
   private void received(Message message) throws MalformedException {
     if (message instanceof Notification notification) {
-      end("the peer reported: " + notification, true);
+      end(SessionFault.reported(notification));
     } else if (state == State.OPEN_SENT && message instanceof Message.Open open) {
       opened(open);
     } else if (state == State.OPEN_CONFIRM && message instanceof Message.Keepalive) {
@@ -296,12 +292,12 @@ final class Connection implements PeerSockets.Receiver {
     }
   }
 
-  private void end(String why, boolean notified) {
+  private void end(SessionFault why) {
     if (state != State.IDLE) {
       state = State.IDLE;
       timer.cancel();
       socket.ifPresent(PeerSockets.Socket::close);
-      events.ended(why, notified);
+      events.ended(why);
     }
   }
 }

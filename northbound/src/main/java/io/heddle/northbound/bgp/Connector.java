@@ -13,6 +13,7 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.SocketProtocolFamily;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.unix.IntegerUnixChannelOption;
 import io.heddle.model.BackgroundTasks;
 import io.heddle.runtime.ExecutorLoop;
 import io.heddle.runtime.Loop;
@@ -38,6 +39,19 @@ final class Connector implements PeerSockets {
 
   /** The most TCP keepalive probes that Linux sends before it ends a connection. */
   private static final int PROBES = 127;
+
+  /** Peers with TTL security accept only this one, and others do not mind (RFC 5082). */
+  private static final int TTL = 255;
+
+  // Linux's socket options for the TTL of sent segments, and for the least one of received
+  // segments.
+  private static final ChannelOption<Integer> IP_TTL = new IntegerUnixChannelOption("IP_TTL", 0, 2);
+  private static final ChannelOption<Integer> IP_MINTTL =
+      new IntegerUnixChannelOption("IP_MINTTL", 0, 21);
+  private static final ChannelOption<Integer> IPV6_HOPS =
+      new IntegerUnixChannelOption("IPV6_UNICAST_HOPS", 41, 16);
+  private static final ChannelOption<Integer> IPV6_MINHOPS =
+      new IntegerUnixChannelOption("IPV6_MINHOPCOUNT", 41, 73);
 
   private final boolean nativeSockets = Epoll.isAvailable();
   private final EventLoopGroup group =
@@ -72,6 +86,7 @@ final class Connector implements PeerSockets {
             .channelFactory(sockets)
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
             .option(ChannelOption.TCP_NODELAY, true)
+            .option(ChannelOption.AUTO_CLOSE, false)
             .option(ChannelOption.IP_TOS, NETWORK_CONTROL)
             .handler(socket);
     if (nativeSockets) {
@@ -81,7 +96,13 @@ final class Connector implements PeerSockets {
           .option(ChannelOption.SO_KEEPALIVE, true)
           .option(EpollChannelOption.TCP_KEEPIDLE, 1)
           .option(EpollChannelOption.TCP_KEEPINTVL, pause)
-          .option(EpollChannelOption.TCP_KEEPCNT, PROBES);
+          .option(EpollChannelOption.TCP_KEEPCNT, PROBES)
+          .option(to.address().isIpv4() ? IP_TTL : IPV6_HOPS, TTL);
+    }
+    if (to.ttlSecurityHops() > 0) {
+      requireNativeSockets("ttl_security_hops");
+      bootstrap.option(
+          to.address().isIpv4() ? IP_MINTTL : IPV6_MINHOPS, TTL + 1 - to.ttlSecurityHops());
     }
     if (!to.password().isEmpty()) {
       bootstrap.option(EpollChannelOption.TCP_MD5SIG, Map.of(remote, key(to.password())));
@@ -107,12 +128,17 @@ final class Connector implements PeerSockets {
     group.terminationFuture().awaitUninterruptibly(2, TimeUnit.SECONDS);
   }
 
-  private byte[] key(String password) throws IOException {
+  private void requireNativeSockets(String field) throws IOException {
     if (!nativeSockets) {
       throw new IOException(
-          "passwords need a native library, which cannot be loaded: "
+          field
+              + " needs a native library, which cannot be loaded: "
               + Epoll.unavailabilityCause());
     }
+  }
+
+  private byte[] key(String password) throws IOException {
+    requireNativeSockets("password");
     var key = password.getBytes(StandardCharsets.UTF_8);
     if (key.length > LONGEST_KEY) {
       throw new IOException("the password has more than " + LONGEST_KEY + " bytes");

@@ -5,6 +5,7 @@ import io.heddle.model.bgp.Announcements;
 import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.bgp.Destination;
 import io.heddle.model.bgp.Nlri;
+import io.heddle.model.net.Community;
 import io.heddle.northbound.bgp.wire.Message;
 import io.heddle.northbound.bgp.wire.Message.Entry;
 import io.heddle.northbound.bgp.wire.Path;
@@ -103,6 +104,30 @@ final class InboundRoutes {
     if (!stale.isEmpty()) {
       removeIf(entry -> families.contains(entry.nlri().family()) && stale.contains(entry));
     }
+  }
+
+  /**
+   * Makes the stale routes of a family the last resort, unless they forbid it (RFC 9494 section
+   * 4.2).
+   */
+  void demote(AddressFamily family) {
+    for (var key : stale.stream().filter(key -> key.nlri().family() == family).toList()) {
+      var destination = destination(key);
+      for (var route : all.of(destination)) {
+        if (!route.peer().equals(peer) || route.pathId() != key.pathId()) {
+          continue;
+        }
+        if (route.path().has(Community.NO_LLGR)) {
+          remove(key);
+        } else {
+          all.put(
+              destination,
+              new ReceivedRoutes.Received(
+                  peer, key.pathId(), route.nlri(), route.path().with(Community.LLGR_STALE)));
+        }
+      }
+    }
+    all.publish();
   }
 
   void clear() {

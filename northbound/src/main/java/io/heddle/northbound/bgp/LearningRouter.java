@@ -89,7 +89,7 @@ record LearningRouter(
         routes.stream()
             .flatMap(
                 route ->
-                    towards(route)
+                    towards(route.path().attributes().nextHop())
                         .map(
                             port ->
                                 new Offer(
@@ -114,8 +114,8 @@ record LearningRouter(
     return hops;
   }
 
-  private Optional<String> towards(ReceivedRoutes.Received route) {
-    var hop = route.path().attributes().nextHop();
+  /** The port by which the router reaches a next hop. */
+  Optional<String> towards(Address hop) {
     return own.contains(hop)
         ? Optional.empty()
         : links.stream().filter(link -> link.network().contains(hop)).findFirst().map(Link::port);

@@ -4,11 +4,13 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ConnectTimeoutException;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.codec.ByteToMessageDecoder;
 import io.heddle.model.bgp.BgpLimits;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,10 +28,19 @@ final class NettySocket extends ByteToMessageDecoder implements PeerSockets.Sock
     this.receiver = receiver;
   }
 
-  /** The message of a fault, without the system call that the native transport puts first. */
+  /** Words a fault alike for both transports. The native one leaves some without a message. */
   static String reason(Throwable fault) {
-    return Objects.toString(fault.getMessage(), fault.toString())
-        .replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "");
+    var text = Objects.toString(fault.getMessage(), fault.toString());
+    if (fault instanceof ConnectTimeoutException) {
+      return SessionFault.UNANSWERED;
+    } else if (fault instanceof NoRouteToHostException || text.contains("is unreachable")) {
+      return SessionFault.UNREACHABLE;
+    } else if (text.contains("Connection refused")) {
+      return SessionFault.REFUSED;
+    } else if (text.contains("Connection reset") || text.contains("Broken pipe")) {
+      return SessionFault.CLOSED;
+    }
+    return text.replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "");
   }
 
   @Override
@@ -53,9 +64,9 @@ final class NettySocket extends ByteToMessageDecoder implements PeerSockets.Sock
   @Override
   public void send(List<byte[]> messages) {
     var all = Unpooled.wrappedBuffer(messages.toArray(byte[][]::new));
-    var open = channel.orElseThrow();
-    // Failures reach exceptionCaught.
-    var unused = open.writeAndFlush(all, open.voidPromise());
+    // After a failure, reading goes on to the end: the peer may have sent its reason before it
+    // closed.
+    var unused = channel.orElseThrow().writeAndFlush(all);
   }
 
   @Override
@@ -94,7 +105,7 @@ final class NettySocket extends ByteToMessageDecoder implements PeerSockets.Sock
   @Override
   public void channelInactive(ChannelHandlerContext context) throws Exception {
     super.channelInactive(context);
-    receiver.close("the peer closed the connection");
+    receiver.close(SessionFault.CLOSED);
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.heddle.model.bgp.Attributes;
 import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.bgp.Destination;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Community;
 import io.heddle.northbound.bgp.wire.Encoding;
 import io.heddle.northbound.bgp.wire.Message.Entry;
 import io.heddle.northbound.bgp.wire.Path;
@@ -190,8 +191,10 @@ final class OutboundRoutes {
   }
 
   private Path path(Attributes attributes) {
+    // Peers need no policy to honour a shutdown in internal BGP (RFC 8326 section 4.2).
+    boolean shutdown = attributes.communities().contains(Community.GRACEFUL_SHUTDOWN);
     return transport.internal()
-        ? Path.internal(attributes, export.localPreference())
+        ? Path.internal(attributes, shutdown ? 0 : export.localPreference())
         : Path.external(attributes, transport.localAs());
   }
 }

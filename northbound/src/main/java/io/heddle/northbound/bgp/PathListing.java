@@ -115,10 +115,10 @@ final class PathListing {
     var path = path(to, route.nlri(), route.path().attributes());
     snapshot.row(BgpPeer.class, route.peer()).ifPresent(peer -> path.addPeers(peer.name()));
     route.path().asPath().forEach(as -> path.addAsPath(as.intValue()));
-    route
-        .path()
-        .localPreference()
-        .ifPresent(preference -> path.setLocalPreference((int) preference));
+    if (route.path().localPreference().isPresent()
+        || route.path().has(Community.GRACEFUL_SHUTDOWN)) {
+      path.setLocalPreference((int) route.path().preference());
+    }
     routers.stream()
         .filter(router -> uses(router, to, path.getNextHop()))
         .map(Row::name)

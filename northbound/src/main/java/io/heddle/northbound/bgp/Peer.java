@@ -1,6 +1,5 @@
 package io.heddle.northbound.bgp;
 
-import com.google.common.collect.Sets;
 import com.google.protobuf.Timestamp;
 import io.heddle.model.bgp.AddressFamily;
 import io.heddle.model.bgp.Announcements;
@@ -8,7 +7,6 @@ import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.bgp.Destination;
 import io.heddle.northbound.bgp.Connection.Agreement;
 import io.heddle.northbound.bgp.message.PeerSession;
-import io.heddle.northbound.bgp.wire.Capabilities;
 import io.heddle.northbound.bgp.wire.Message;
 import io.heddle.northbound.bgp.wire.Message.Notification;
 import io.heddle.northbound.bgp.wire.Messages;
@@ -53,6 +51,8 @@ final class Peer implements Connection.Events {
   private final UUID uuid;
   private final Context context;
   private final InboundRoutes inbound;
+  private final StaleRoutes stale;
+  private final SessionFaults faults = new SessionFaults();
   private final BgpSession.Builder status = BgpSession.newBuilder();
 
   /** Families in which the peer has yet to send all its routes. */
@@ -86,6 +86,7 @@ final class Peer implements Connection.Events {
     this.settings = settings;
     this.context = context;
     this.inbound = new InboundRoutes(uuid, settings, context.received(), context.announcements());
+    this.stale = new StaleRoutes(inbound, context.sockets().thread());
     status.setSince(now());
     var restart = Duration.ofSeconds(settings.transport().restartTime());
     expireAfter(Collections.max(List.of(restart, BgpLimits.FIRST_ROUTES)));
@@ -156,7 +157,7 @@ final class Peer implements Connection.Events {
   BgpSession status() {
     return status
         .clone()
-        .setLastError(fault())
+        .setLastError(fault().text())
         .setPeer(settings.name())
         .setAddress(settings.transport().address().toString())
         .setPeerAs((int) settings.transport().peerAs())
@@ -170,23 +171,23 @@ final class Peer implements Connection.Events {
   PeerSession shared() {
     var shared = PeerSession.newBuilder().setPeer(uuid.toString()).setSettled(isSettled());
     return session.isEmpty() || isSilent()
-        ? shared.setFault(fault()).build()
+        ? shared.setFault(fault().text()).setAdvice(fault().advice()).build()
         : shared.setPhase(loading ? PeerSession.Phase.LOADING : PeerSession.Phase.CURRENT).build();
   }
 
   /** The faults of this member's routes, each with its remedy. */
   List<String> faults() {
-    var faults = new ArrayList<String>();
+    var found = new ArrayList<String>();
     if (inbound.hasOverflowed()) {
-      faults.add(
+      found.add(
           "ignores routes beyond the first "
               + settings.maxRoutes()
               + "; raise max_routes, or set learn_filter to the routes that routers need");
     }
     malformed.ifPresent(
         why ->
-            faults.add("ignored the routes of an update: " + why + "; check the peer's software"));
-    return faults;
+            found.add("ignored the routes of an update: " + why + "; check the peer's software"));
+    return found;
   }
 
   @Override
@@ -206,9 +207,8 @@ final class Peer implements Connection.Events {
     awaited.clear();
     awaited.addAll(families);
     inbound.expectAll();
-    inbound.retain(
-        Sets.intersection(
-            families, agreement.restart().map(Capabilities.Restart::forwarding).orElse(Set.of())));
+    stale.established(agreement);
+    faults.established();
     expireAfter(BgpLimits.FIRST_ROUTES);
     if (agreement.restart().isEmpty()) {
       awaitSilence(session.get());
@@ -233,7 +233,7 @@ final class Peer implements Connection.Events {
       }
     } else if (message instanceof Message.EndOfRib end) {
       context.received().publish();
-      inbound.dropStale(Set.of(end.family()));
+      stale.drop(Set.of(end.family()));
       if (awaited.remove(end.family()) && awaited.isEmpty()) {
         expire();
       }
@@ -263,40 +263,37 @@ final class Peer implements Connection.Events {
   }
 
   @Override
-  public void ended(String why, boolean notified) {
+  public void ended(SessionFault why) {
     connection = Optional.empty();
     if (closed) {
       session = Optional.empty();
       return;
     }
     context.received().publish();
-    if (session.isPresent() || !why.equals(status.getLastError())) {
-      LOG.warn("No BGP session with {}: {}", settings.name(), why);
+    if (faults.add(why, session.isPresent())) {
+      LOG.warn("No BGP session with {}: {}", settings.name(), why.text());
     }
-    status.setLastError(why).clearCapabilities();
+    status.clearCapabilities();
     var former = session;
     session = Optional.empty();
     // Before the routes go, which would otherwise look withdrawn by the peer.
     context.changed().run();
-    connectAfter(former.map(open -> lost(open, notified)).orElse(settings.connectRetry()));
+    connectAfter(former.map(open -> lost(open, why.notified())).orElse(settings.connectRetry()));
   }
 
   private boolean isSilent() {
     return connection.filter(Connection::isSilent).isPresent();
   }
 
-  private String fault() {
-    return isSilent() ? "the peer has stopped answering" : status.getLastError();
+  private SessionFault fault() {
+    return isSilent() ? SessionFault.SILENCE : faults.summary();
   }
 
   /** Keeps or drops the routes of a session, and returns the pause before the next one. */
   private Duration lost(Session open, boolean notified) {
     status.setSince(now());
     var restart = open.agreement().restart().filter(offered -> !notified);
-    // Routes that were stale already do not outlast a second restart (RFC 4724 section 4.2).
-    inbound.dropStale(settings.transport().families());
-    inbound.markStale(restart.map(Capabilities.Restart::families).orElse(Set.of()));
-    expireAfter(Duration.ofSeconds(restart.map(Capabilities.Restart::seconds).orElse(0)));
+    expireAfter(stale.lost(restart, settings.transport().staleTime()));
     boolean brief = context.scheduler().nanos() - open.begun() < BgpLimits.FLAP_PAUSE.toNanos();
     flaps = brief ? Math.min(flaps + 1, Byte.SIZE) : 0;
     return Collections.min(List.of(Duration.ofMillis(500L << flaps), BgpLimits.FLAP_PAUSE));
@@ -342,7 +339,7 @@ final class Peer implements Connection.Events {
   private void reconnect() {
     connection.ifPresent(open -> open.close("its settings have changed"));
     flaps = 0;
-    status.clearLastError();
+    faults.clear();
     connectAfter(Duration.ofMillis(100));
   }
 
@@ -351,7 +348,7 @@ final class Peer implements Connection.Events {
         open ->
             open.abort(new Notification(Notification.CEASE, reason), "it is disabled or deleted"));
     retry.cancel();
-    inbound.clear();
+    stale.clear();
     inbound.expectAll();
     malformed = Optional.empty();
     expire();
@@ -403,7 +400,7 @@ final class Peer implements Connection.Events {
   /** Stops waiting for the peer's routes. */
   private void expire() {
     expiry.cancel();
-    inbound.dropStale(Set.of(AddressFamily.values()));
+    stale.expire();
     settled = true;
     loading = false;
     context.changed().run();

@@ -1,5 +1,6 @@
 package io.heddle.northbound.bgp;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.heddle.model.bgp.AddressFamily;
 import io.heddle.model.bgp.BgpLimits;
@@ -42,6 +43,7 @@ public record PeerProfile(
       int port,
       List<Address> localAddresses,
       String password,
+      int ttlSecurityHops,
       long localAs,
       long peerAs,
       String vrf,
@@ -59,6 +61,7 @@ public record PeerProfile(
           && localAddresses.isEmpty() == before.localAddresses.isEmpty()
           && localAddresses.containsAll(before.localAddresses)
           && password.equals(before.password)
+          && ttlSecurityHops == before.ttlSecurityHops
           && localAs == before.localAs
           && peerAs == before.peerAs
           && vrf.equals(before.vrf)
@@ -74,7 +77,15 @@ public record PeerProfile(
      */
     Capabilities capabilities(boolean restarted) {
       // Hosts forward without the speaker, so the routes always work during a restart.
-      var restart = new Capabilities.Restart(restarted, restartTime, families, families, staleTime);
+      var longLived = staleTime > 0 ? families : Set.<AddressFamily>of();
+      var restart =
+          new Capabilities.Restart(
+              restarted,
+              restartTime,
+              families,
+              families,
+              Maps.toMap(longLived, family -> staleTime),
+              longLived);
       // Other families tell the routes of several hosts apart by themselves.
       var unicast =
           Set.copyOf(Sets.intersection(families, Set.of(AddressFamily.IPV4, AddressFamily.IPV6)));
@@ -113,6 +124,7 @@ public record PeerProfile(
                 .flatMap(text -> AddressText.address(text).stream())
                 .toList(),
             row.getPassword(),
+            row.getTtlSecurityHops(),
             Integer.toUnsignedLong(row.getLocalAs()),
             Integer.toUnsignedLong(row.getPeerAs() == 0 ? row.getLocalAs() : row.getPeerAs()),
             row.getVrf(),

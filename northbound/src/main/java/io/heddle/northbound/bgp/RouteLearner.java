@@ -26,6 +26,7 @@ import io.heddle.v1.LearnedRoute;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.Operation;
+import io.heddle.v1.StaticRoute;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -52,6 +53,11 @@ public final class RouteLearner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RouteLearner.class);
   private static final String SOURCE = "learned routes";
   private static final String EVPN_SOURCE = "routes of EVPN";
+  private static final String UNUSABLE_SOURCE = "unusable routes";
+
+  /** The time from a change until all routes are searched for unusable ones. */
+  private static final Duration REVIEW = Duration.ofSeconds(1);
+
   private static final Duration RETRY = Duration.ofMillis(500);
 
   /** The time from a deletion until routes that had no room are compared again. */
@@ -93,6 +99,7 @@ public final class RouteLearner implements AutoCloseable {
   private boolean full;
 
   private boolean retrying;
+  private boolean reviewing;
 
   /** For a member that is alone. */
   public RouteLearner(Store store, Membership membership, Speaker speaker, Problems problems) {
@@ -164,8 +171,8 @@ public final class RouteLearner implements AutoCloseable {
     commits.close();
     views.close();
     thread.close();
-    problems.replace(EVPN_SOURCE, List.of());
-    problems.replace(SOURCE, List.of());
+    Stream.of(EVPN_SOURCE, UNUSABLE_SOURCE, SOURCE)
+        .forEach(one -> problems.replace(one, List.of()));
   }
 
   private void committed(Snapshot after, List<Change> changes) {
@@ -180,6 +187,7 @@ public final class RouteLearner implements AutoCloseable {
         changedRows.add(Route.of(change.after().or(change::before).orElseThrow()));
       } else if (type == LogicalRouter.class
           || type == LogicalRouterPort.class
+          || type == StaticRoute.class
           || type == GatewayChassis.class) {
         Stream.concat(change.before().stream(), change.after().stream())
             .flatMap(row -> routersOf(row, after))
@@ -198,6 +206,12 @@ public final class RouteLearner implements AutoCloseable {
     }
     if (row.value() instanceof LogicalRouterPort port) {
       return snapshot.row(LogicalRouter.class, UUID.fromString(port.getLogicalRouter())).stream()
+          .flatMap(router -> routersOf(router, snapshot));
+    }
+    if (row.value() instanceof StaticRoute route) {
+      // A default route decides how much an unusable one of a peer matters.
+      return snapshot.row(LogicalRouter.class, UUID.fromString(route.getLogicalRouter())).stream()
+          .filter(router -> route.getIpPrefix().endsWith("/0"))
           .flatMap(router -> routersOf(router, snapshot));
     }
     return row.as(GatewayChassis.class).getRouterPortsList().stream()
@@ -238,6 +252,10 @@ public final class RouteLearner implements AutoCloseable {
   /** Waits for the next change. */
   private void rest() {
     scheduled.set(false);
+    if (!reviewing) {
+      reviewing = true;
+      thread.after(REVIEW, this::review);
+    }
     if (membership.view().leads()
         && (everything.get()
             || evpn.hasNews()
@@ -246,6 +264,15 @@ public final class RouteLearner implements AutoCloseable {
             || !changedRows.isEmpty())) {
       wake();
     }
+  }
+
+  private void review() {
+    reviewing = false;
+    problems.replace(
+        UNUSABLE_SOURCE,
+        routers.isEmpty()
+            ? List.of()
+            : UnusableRoutes.find(received, announcements, routers.values(), store.snapshot()));
   }
 
   private void forget() {

@@ -3,11 +3,15 @@ package io.heddle.northbound.bgp;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.northbound.bgp.message.PeerSession;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * Makes one problem for each peer with which members have no session. All members word it alike, so
@@ -22,26 +26,51 @@ record SessionProblems(
   }
 
   private Optional<Problem> of(UUID peer) {
-    var faults = new TreeMap<String, String>();
+    var down = new TreeMap<String, PeerSession>();
     members.stream()
         .filter(one -> !one.session(peer).getFault().isEmpty())
-        .forEach(one -> faults.put(one.member(), one.session(peer).getFault()));
-    if (faults.isEmpty()) {
+        .forEach(one -> down.put(one.member(), one.session(peer)));
+    if (down.isEmpty()) {
       return Optional.empty();
     }
-    var subject = faults.size() == 1 ? "member %s has" : "members %s have";
-    var advice =
-        isReached(peer)
-            ? "other members still have one; check the network between member and peer, and that the peer accepts the member's address"
-            : "check the address, AS numbers and password here and at the peer";
+    var subject = down.size() == 1 ? "member %s has" : "members %s have";
     var message =
         "%s no session: %s; %s"
             .formatted(
-                subject.formatted(String.join(", ", faults.keySet())),
-                faults.firstEntry().getValue(),
-                advice);
+                subject.formatted(String.join(", ", down.keySet())),
+                causes(down),
+                advice(peer, down.values()));
     return Optional.of(
         new Problem("BgpPeer", peers.get(peer).name(), message, impact(peer), Optional.of(peer)));
+  }
+
+  /** Names the members only if their causes differ. */
+  private static String causes(Map<String, PeerSession> down) {
+    var byCause = new LinkedHashMap<String, List<String>>();
+    down.forEach(
+        (member, session) ->
+            byCause.computeIfAbsent(session.getFault(), same -> new ArrayList<>()).add(member));
+    return byCause.entrySet().stream()
+        .map(cause -> cause.getKey() + (byCause.size() == 1 ? "" : " " + cause.getValue()))
+        .collect(Collectors.joining(", "));
+  }
+
+  private String advice(UUID peer, Collection<PeerSession> down) {
+    var known =
+        down.stream()
+            .map(PeerSession::getAdvice)
+            .filter(text -> !text.isEmpty())
+            .distinct()
+            .collect(Collectors.joining("; "));
+    if (isReached(peer)) {
+      return "other members still have one; "
+          + (known.isEmpty()
+              ? "check the network between member and peer, and that the peer accepts the member's address"
+              : known);
+    }
+    return known.isEmpty()
+        ? "check the address, AS numbers and password here and at the peer"
+        : known;
   }
 
   private Impact impact(UUID peer) {

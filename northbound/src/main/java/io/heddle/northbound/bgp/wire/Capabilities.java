@@ -2,6 +2,7 @@ package io.heddle.northbound.bgp.wire;
 
 import com.google.common.collect.Sets;
 import io.heddle.model.bgp.AddressFamily;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -28,14 +29,17 @@ public record Capabilities(
    * @param seconds how long the other end should keep its routes
    * @param families the families of these routes
    * @param forwarding those in which its routes have worked since the last session
-   * @param staleSeconds further time for routes of last resort (RFC 9494); only sent
+   * @param staleSeconds the further time for which the routes of each family are a last resort (RFC
+   *     9494)
+   * @param staleForwarding the families in which such routes have worked since the last session
    */
   public record Restart(
       boolean restarted,
       int seconds,
       Set<AddressFamily> families,
       Set<AddressFamily> forwarding,
-      int staleSeconds) {}
+      Map<AddressFamily, Integer> staleSeconds,
+      Set<AddressFamily> staleForwarding) {}
 
   /** The encoding of updates from this speaker to the other one. */
   public Encoding towards(Capabilities other, boolean internal) {

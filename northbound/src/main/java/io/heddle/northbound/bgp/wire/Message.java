@@ -2,6 +2,8 @@ package io.heddle.northbound.bgp.wire;
 
 import io.heddle.model.bgp.AddressFamily;
 import io.heddle.model.bgp.Nlri;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,38 +62,53 @@ public sealed interface Message {
             "cease");
 
     private static final Map<String, String> SUBCODES =
-        Map.of(
-            "2/2",
-            "bad peer AS",
-            "2/3",
-            "bad BGP identifier",
-            "2/6",
-            "unacceptable hold time",
-            "2/7",
-            "unsupported capability",
-            "6/1",
-            "maximum number of prefixes reached",
-            "6/2",
-            "administrative shutdown",
-            "6/3",
-            "peer de-configured",
-            "6/4",
-            "administrative reset",
-            "6/5",
-            "connection rejected",
-            "6/6",
-            "other configuration change");
+        Map.ofEntries(
+            Map.entry("2/1", "unsupported version"),
+            Map.entry("2/2", "bad peer AS"),
+            Map.entry("2/3", "bad BGP identifier"),
+            Map.entry("2/6", "unacceptable hold time"),
+            Map.entry("2/7", "unsupported capability"),
+            Map.entry("2/11", "role mismatch"),
+            Map.entry("3/8", "invalid next hop"),
+            Map.entry("3/11", "malformed AS path"),
+            Map.entry("6/1", "maximum number of prefixes reached"),
+            Map.entry("6/2", "administrative shutdown"),
+            Map.entry("6/3", "peer de-configured"),
+            Map.entry("6/4", "administrative reset"),
+            Map.entry("6/5", "connection rejected"),
+            Map.entry("6/6", "other configuration change"),
+            Map.entry("6/7", "connection collision"),
+            Map.entry("6/8", "out of resources"),
+            Map.entry("6/9", "hard reset"),
+            Map.entry("6/10", "BFD down"));
 
     public Notification(int code, int subcode) {
       this(code, subcode, new byte[0]);
     }
 
+    /** Such as "2/2". */
+    public String numbers() {
+      return code + "/" + subcode;
+    }
+
     /** Such as "bad peer AS (2/2)". */
     @Override
     public String toString() {
-      var numbers = code + "/" + subcode;
       var general = code >= 1 && code <= CODES.size() ? CODES.get(code - 1) : "unknown error";
-      return SUBCODES.getOrDefault(numbers, general) + " (" + numbers + ")";
+      return SUBCODES.getOrDefault(numbers(), general) + " (" + numbers() + ")" + details();
+    }
+
+    /** The peer's limit (RFC 4486 section 4), or the words of its operator (RFC 9003). */
+    private String details() {
+      if (code == CEASE && subcode == 1 && data.length == 7) {
+        return ", with a limit of " + Integer.toUnsignedString(ByteBuffer.wrap(data).getInt(3));
+      }
+      int length = data.length == 0 ? 0 : data[0] & 0xff;
+      if (code != CEASE || (subcode != 2 && subcode != 4) || length == 0 || length >= data.length) {
+        return "";
+      }
+      var words = new String(data, 1, length, StandardCharsets.UTF_8);
+      return ", with the message \"" + words.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", " ") + "\"";
     }
   }
 }

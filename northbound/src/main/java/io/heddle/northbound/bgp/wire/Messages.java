@@ -54,7 +54,7 @@ public final class Messages {
     return switch (type) {
       case OPEN -> OpenCodec.read(body);
       case UPDATE -> new UpdateReader(encoding).read(body);
-      case NOTIFICATION -> new Notification(Bytes.u8(body), Bytes.u8(body));
+      case NOTIFICATION -> readNotification(body);
       case REFRESH -> refresh(body, encoding);
       default -> new Message.Keepalive();
     };
@@ -100,5 +100,13 @@ public final class Messages {
         "a message has the length " + length,
         (byte) (length >> 8),
         (byte) length);
+  }
+
+  private static Notification readNotification(ByteBuffer body) {
+    int code = Bytes.u8(body);
+    int subcode = Bytes.u8(body);
+    var data = new byte[body.remaining()];
+    body.get(data);
+    return new Notification(code, subcode, data);
   }
 }

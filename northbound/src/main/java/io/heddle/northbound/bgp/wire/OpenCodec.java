@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
@@ -33,6 +34,7 @@ final class OpenCodec {
   private static final int ADD_PATH = 69;
   private static final int LONG_LIVED = 71;
 
+  private static final int LONG_LIVED_FAMILY = 7;
   private static final int RESTARTED = 0x8000;
   private static final int FORWARDING = 0x80;
   private static final int RECEIVE = 1;
@@ -43,6 +45,8 @@ final class OpenCodec {
   private final Set<AddressFamily> receives = EnumSet.noneOf(AddressFamily.class);
   private OptionalLong longAs = OptionalLong.empty();
   private Optional<Capabilities.Restart> restart = Optional.empty();
+  private final Map<AddressFamily, Integer> staleSeconds = new EnumMap<>(AddressFamily.class);
+  private final Set<AddressFamily> staleForwarding = EnumSet.noneOf(AddressFamily.class);
   private boolean multiprotocol;
   private boolean refresh;
   private boolean ipv6NextHops;
@@ -109,15 +113,20 @@ final class OpenCodec {
           out.putShort((short) ((restart.restarted() ? RESTARTED : 0) | restart.seconds()));
           kept.forEach(family -> put(out, family, flags.applyAsInt(family)));
         });
-    if (restart.staleSeconds() > 0) {
+    if (!restart.staleSeconds().isEmpty()) {
       put(
           all,
           LONG_LIVED,
           out ->
-              kept.forEach(
-                  family ->
-                      Bytes.put24(
-                          put(out, family, flags.applyAsInt(family)), restart.staleSeconds())));
+              new TreeMap<>(restart.staleSeconds())
+                  .forEach(
+                      (family, seconds) ->
+                          Bytes.put24(
+                              put(
+                                  out,
+                                  family,
+                                  restart.staleForwarding().contains(family) ? FORWARDING : 0),
+                              seconds)));
     }
   }
 
@@ -205,9 +214,27 @@ final class OpenCodec {
                     first & 0xfff,
                     kept.keySet(),
                     with(kept, FORWARDING),
-                    0));
+                    // The capabilities come in any order, so these may be filled later.
+                    staleSeconds,
+                    staleForwarding));
       }
+      case LONG_LIVED -> longLived(in);
       default -> {}
+    }
+  }
+
+  private void longLived(ByteBuffer in) {
+    // An incomplete family is skipped, as a speaker without this capability would do.
+    while (in.remaining() >= LONG_LIVED_FAMILY) {
+      var family = AddressFamily.of(Bytes.u16(in), Bytes.u8(in));
+      boolean forwarding = (Bytes.u8(in) & FORWARDING) != 0;
+      int seconds = Bytes.u24(in);
+      if (family.isPresent() && seconds > 0) {
+        staleSeconds.put(family.get(), seconds);
+        if (forwarding) {
+          staleForwarding.add(family.get());
+        }
+      }
     }
   }
 
