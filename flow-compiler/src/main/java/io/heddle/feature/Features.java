@@ -17,6 +17,7 @@ import io.heddle.feature.direct.DirectRouting;
 import io.heddle.feature.dns.DnsQueries;
 import io.heddle.feature.dns.MachineQueries;
 import io.heddle.feature.dns.RoutedQueries;
+import io.heddle.feature.drain.DrainedHosts;
 import io.heddle.feature.evpn.EvpnAnnouncements;
 import io.heddle.feature.evpn.EvpnBridging;
 import io.heddle.feature.evpn.EvpnRouting;
@@ -179,6 +180,7 @@ public final class Features {
           new StaticRoutes(),
           new LearnedRoutes(),
           new RouteAnnouncements(),
+          new DrainedHosts(),
           new SymmetricReplies(),
           new WatchedNextHops(),
           new RouterPolicies(),

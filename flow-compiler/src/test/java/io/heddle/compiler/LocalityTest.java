@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.engine.Query;
+import io.heddle.feature.gateway.Gateways.Drained;
 import io.heddle.feature.gateway.LocalRouting.MacsOf;
 import io.heddle.model.Edit;
 import io.heddle.plan.Layer;
@@ -288,7 +289,7 @@ class LocalityTest {
     world.network().observe(ran::add);
     var step = world.commit(Edit.observation(TestNetwork.chassis("new", chassis, "geneve")));
     assertEquals(1, step.placements().size(), "the tunnels of others are one layer");
-    assertTrue(ran.size() < 32, () -> "one chassis ran " + ran.size() + " queries: " + ran);
+    assertTrue(ran.size() < 34, () -> "one chassis ran " + ran.size() + " queries: " + ran);
     return ran.size();
   }
 
@@ -315,6 +316,7 @@ class LocalityTest {
             new ChassisName(chassis),
             new AbilitiesOf(chassis),
             new MacsOf(chassis),
+            new Drained(chassis),
             new SpeaksOvn(chassis)),
         Set.copyOf(ran),
         "what reads the row and nothing else");

@@ -14,8 +14,6 @@ import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Vm;
 import io.heddle.v1.LearnedNextHops;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -158,12 +156,12 @@ class BgpIT extends LabTest {
     client.awaitReaches(FLOATING, PATIENCE);
     vm1.assertReaches(CLIENT);
 
-    var trace = heddlectl("trace p1 " + CLIENT);
+    var trace = ctl("trace p1 " + CLIENT);
     assertTrue(trace.contains("route to 0.0.0.0/0, learned by BGP"), trace);
-    var sessions = heddlectl("bgp");
+    var sessions = ctl("bgp");
     assertTrue(
         sessions.matches(
-            "(?s).*leaf .* 65000 .* Established .* 2 +1 +ipv4, add-path, graceful-restart.*"),
+            "(?s).*leaf .* 65000 .* Established .* 1 +1 +ipv4, add-path, graceful-restart.*"),
         sessions);
   }
 
@@ -297,14 +295,7 @@ class BgpIT extends LabTest {
   private void console(String block) {
     for (var command : Splitter.on("$ heddlectl ").omitEmptyStrings().split(block)) {
       var parts = command.split("\n", 2);
-      becomes(parts[1].strip(), () -> heddlectl(parts[0]).strip());
+      becomes(parts[1].strip(), () -> ctl(parts[0]).strip());
     }
-  }
-
-  private String heddlectl(String line) {
-    var out = new StringWriter();
-    var words = "--server 127.0.0.1:" + controller.ports().grpc() + " " + line;
-    Heddlectl.run(new PrintWriter(out), new PrintWriter(out), words.split(" ", -1));
-    return out.toString();
   }
 }

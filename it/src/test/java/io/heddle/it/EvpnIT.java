@@ -54,6 +54,8 @@ class EvpnIT extends LabTest {
       vm1.moveTo(other);
       awaitVm1At("192.0.2.201");
       server.awaitReaches("10.0.1.1", PATIENCE);
+      routes = frr.vtysh("show bgp l2vpn evpn route type macip");
+      assertTrue(routes.contains("MM:1"), routes);
 
       northbound.commit(Edit.delete(BgpPeer.class, "leaf"));
       Northbound.await("no routes", PATIENCE, () -> northbound.rows(EvpnRoute.class).isEmpty());

@@ -1,6 +1,7 @@
 package io.heddle.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.it.lab.Host;
@@ -72,6 +73,24 @@ class GatewayFailoverIT extends TwoGateways {
       gateway("second", gw2, 10);
       awaitSessions(hv1, gw1, gw2);
       TimeUnit.SECONDS.sleep(5);
+      assertEquals(List.of(), ping.stop().missing());
+    }
+  }
+
+  @Test
+  void aDrainLosesNoPacket() throws InterruptedException {
+    var first = learnedPort();
+    try (var ping = inside.startPing(OUTSIDE, Duration.ofMillis(20))) {
+      assertTrue(ctl("drain " + gw1.name()).endsWith(" can be switched off.\n"));
+      assertNotEquals(first, learnedPort());
+      gw1.unplug(Host.Cable.UNDERLAY);
+      TimeUnit.SECONDS.sleep(1);
+      gw1.plug(Host.Cable.UNDERLAY);
+      awaitSessions(hv1, gw1, gw2);
+      assertTrue(ctl("undrain " + gw1.name()).endsWith(" is in service.\n"));
+      Northbound.await(
+          "the first gateway", Duration.ofSeconds(20), () -> learnedPort().equals(first));
+      TimeUnit.SECONDS.sleep(2);
       assertEquals(List.of(), ping.stop().missing());
     }
   }

@@ -4,6 +4,8 @@ import io.heddle.it.lab.Command;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import io.heddle.it.lab.Vm;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -75,6 +77,14 @@ abstract class LabTest {
     var database = "--db=tcp:127.0.0.1:" + controller.ports().northbound();
     var line = Stream.concat(Stream.of("ovn-nbctl", database), Stream.of(words)).toList();
     return Command.run(line, Map.of(), Duration.ofSeconds(60)).strip();
+  }
+
+  /** Runs heddlectl with the words of a line, and returns its output and errors. */
+  String ctl(String line) {
+    var out = new StringWriter();
+    var words = "--server 127.0.0.1:" + controller.ports().grpc() + " " + line;
+    Heddlectl.run(new PrintWriter(out), new PrintWriter(out), words.split(" ", -1));
+    return out.toString();
   }
 
   static String mac(int number) {

@@ -2,11 +2,17 @@ package io.heddle.feature.bfd;
 
 import io.heddle.feature.neighbour.Links;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
+import io.heddle.model.gateway.Drain;
+import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.gateway.PhysicalNetworks;
+import io.heddle.model.gateway.WatchedExits;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Bfd;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.LogicalRouterPort;
@@ -43,6 +49,16 @@ final class DesiredSessions {
     links.follow(change);
     peers.follow(after, change).forEach(this::markDependents);
     var type = change.kind().type();
+    if (type == ClusterVersion.class || Drain.isToggledBy(change)) {
+      outdated.addAll(sessions.keySet());
+    } else if (!sessions.isEmpty()) {
+      // A port can have the gateway of another port of its router.
+      GatewayChoice.affected(after, change).stream()
+          .flatMap(port -> after.get(LogicalRouterPort.class, port).stream())
+          .map(LogicalRouterPort::getLogicalRouter)
+          .distinct()
+          .forEach(router -> markRouter(after, router));
+    }
     if (type == Bfd.class) {
       outdated.add(change.uuid());
     } else if (type == Chassis.class) {
@@ -57,9 +73,7 @@ final class DesiredSessions {
           .flatMap(row -> row.as(LogicalRouterPolicy.class).getBfdSessionsList().stream())
           .forEach(session -> outdated.add(UUID.fromString(session)));
     } else if (type == LogicalRouter.class) {
-      after.index(LogicalRouterPort.class, "logical_router", change.uuid().toString()).stream()
-          .flatMap(port -> after.row(LogicalRouterPort.class, port).stream())
-          .forEach(port -> markPort(after, port.name()));
+      markRouter(after, change.uuid().toString());
     } else {
       change.before().flatMap(Links::routerPort).ifPresent(port -> markPort(after, port));
       change.after().flatMap(Links::routerPort).ifPresent(port -> markPort(after, port));
@@ -72,6 +86,12 @@ final class DesiredSessions {
 
   private void markDependents(SessionDependency sessionDependency) {
     outdated.addAll(dependencyIndex.dependents(sessionDependency));
+  }
+
+  private void markRouter(Snapshot after, String router) {
+    after.index(LogicalRouterPort.class, "logical_router", router).stream()
+        .flatMap(port -> after.row(LogicalRouterPort.class, port).stream())
+        .forEach(port -> markPort(after, port.name()));
   }
 
   private void markPort(Snapshot after, String routerPort) {
@@ -120,7 +140,11 @@ final class DesiredSessions {
 
   private DesiredSession session(Snapshot snapshot, UUID uuid, Bfd row) {
     dependencyIndex.put(uuid, Set.of());
-    if (!Monitoring.used(snapshot, uuid, row)) {
+    // Older members would keep writing that no route needs the session.
+    boolean ofExit =
+        FormatVersion.of(snapshot) >= FormatVersion.WATCHED_EXITS
+            && WatchedExits.includes(row, snapshot);
+    if (!ofExit && !Monitoring.used(snapshot, uuid, row)) {
       return new DesiredSession.Unused();
     }
     var peer = Neighbour.of(row.getLogicalPort(), row.getDstIp()).ip();
@@ -129,7 +153,8 @@ final class DesiredSessions {
     if (source.isEmpty()) {
       return new DesiredSession.Impossible();
     }
-    var place = peers.place(snapshot, link.get().logicalSwitch(), peer);
+    var place =
+        peers.place(snapshot, link.get().logicalSwitch(), peer, uplink(snapshot, link.get()));
     var dependencies = new HashSet<>(place.dependencies());
     place.chassis().map(SessionDependency.Host::new).ifPresent(dependencies::add);
     dependencyIndex.put(uuid, dependencies);
@@ -139,5 +164,20 @@ final class DesiredSessions {
         .<DesiredSession>map(
             chassis -> new DesiredSession.Watch(link.get(), source.get(), peer, chassis, timing))
         .orElseGet(DesiredSession.Impossible::new);
+  }
+
+  /** The chassis by which a router's port reaches the physical network of its switch, if any. */
+  private static Optional<UUID> uplink(Snapshot snapshot, Links.Link link) {
+    var designated = PhysicalNetworks.designated(link.logicalSwitch().toString(), snapshot);
+    return snapshot.index(LogicalRouterPort.class, "name", link.name()).stream()
+        .flatMap(port -> snapshot.row(LogicalRouterPort.class, port).stream())
+        .findFirst()
+        .filter(port -> designated.isPresent())
+        .map(port -> GatewayChoice.of(port.uuid(), port.as(LogicalRouterPort.class), snapshot))
+        .flatMap(
+            choice ->
+                choice.origin() == GatewayChoice.Origin.NONE
+                    ? designated
+                    : choice.active(snapshot));
   }
 }

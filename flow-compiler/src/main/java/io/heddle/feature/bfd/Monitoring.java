@@ -7,6 +7,7 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
+import io.heddle.model.gateway.WatchedExits;
 import io.heddle.model.schema.RowSource;
 import io.heddle.v1.Bfd;
 import io.heddle.v1.LogicalRouterPolicy;
@@ -47,11 +48,12 @@ public final class Monitoring {
         .map(row -> row.as(type));
   }
 
-  /** The same as a query. */
+  /** Whether routes, policies or BGP depend on a session. */
   public record Used(UUID session) implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {
-      return used(network, session, network.get(Bfd.class, session).orElseThrow());
+      var row = network.get(Bfd.class, session).orElseThrow();
+      return used(network, session, row) || WatchedExits.includes(row, network);
     }
   }
 

@@ -3,6 +3,7 @@ package io.heddle.feature.bfd;
 import io.heddle.feature.bfd.HostPorts.Claim;
 import io.heddle.flow.IpAddress;
 import io.heddle.model.PortClaims;
+import io.heddle.model.ProviderPort;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
@@ -21,8 +22,8 @@ import java.util.stream.Stream;
 /**
  * Finds the chassis of hosts that routers watch. A host is where the port with its address is
  * bound, in the router's switch or in a linked one; the oldest port wins. If no port has the
- * address, the oldest bound port that accepts frames for unknown addresses wins. For one thread at
- * a time.
+ * address, the uplink to a physical network wins, and then the oldest bound port that accepts
+ * frames for unknown addresses wins. For one thread at a time.
  */
 final class PeerChassis {
   /**
@@ -89,6 +90,9 @@ final class PeerChassis {
       touched.add(new SessionDependency.Segment(owner));
       named(after, port.getPeer())
           .forEach(peer -> touched.add(new SessionDependency.Segment(owner(peer))));
+    } else if (port.getType().equals(ProviderPort.LOCALNET)
+        || port.getType().equals(ProviderPort.L2GATEWAY)) {
+      touched.add(new SessionDependency.Segment(owner));
     } else if (HostPorts.isHost(port) && hostPorts.containsKey(owner)) {
       HostPorts.ips(port).forEach(ip -> touched.add(new SessionDependency.Address(owner, ip)));
       if (PortAddresses.takesUnknown(port)) {
@@ -102,8 +106,12 @@ final class PeerChassis {
         .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream());
   }
 
-  /** Finds the host with an address in a switch. */
-  Place place(Snapshot snapshot, UUID logicalSwitch, IpAddress ip) {
+  /**
+   * Finds the host with an address in a switch.
+   *
+   * @param uplink the chassis by which the router reaches the switch's physical network
+   */
+  Place place(Snapshot snapshot, UUID logicalSwitch, IpAddress ip, Optional<UUID> uplink) {
     var segment = segments.computeIfAbsent(logicalSwitch, s -> LinkedSwitches.with(snapshot, s));
     var dependencies = new HashSet<SessionDependency>();
     for (var member : segment) {
@@ -115,6 +123,9 @@ final class PeerChassis {
         segment.stream().flatMap(m -> hostPorts.get(m).first(ip).stream()).sorted().findFirst();
     if (owner.isPresent()) {
       return new Place(chassis(snapshot, owner.get()), dependencies);
+    }
+    if (uplink.isPresent()) {
+      return new Place(uplink, dependencies);
     }
     segment.forEach(member -> dependencies.add(new SessionDependency.Unknown(member)));
     var first =

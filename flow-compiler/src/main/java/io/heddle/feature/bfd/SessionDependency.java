@@ -5,7 +5,7 @@ import java.util.UUID;
 
 /** A fact on which the owner of a session depends. */
 sealed interface SessionDependency {
-  /** The switches that a switch is linked with. */
+  /** The switches that a switch is linked with, and the chassis with its physical network. */
   record Segment(UUID logicalSwitch) implements SessionDependency {}
 
   /** The ports of a switch that have an address, and their chassis. */

@@ -91,10 +91,8 @@ final class AddressRoutes {
       if (!atExit || atAllPorts) {
         held(route, scope, port, network)
             .through(through.router(), through.localOnly(), network, out);
-      } else if (isOwnNextHop(route, scope, port)
-          ? !(through.localOnly() && scope instanceof Scope.Nowhere)
-          : network.ask(new DynamicRouters.EntrancesOf(router)).stream()
-              .anyMatch(one -> one.port().equals(port))) {
+      } else if (network.ask(new DynamicRouters.EntrancesOf(router)).stream()
+          .anyMatch(one -> one.port().equals(port))) {
         // The router's other exits do not translate the address.
         direct(route, scope, port, dynamic.options().vrf(), network, out);
       }
@@ -111,11 +109,10 @@ final class AddressRoutes {
         : route.behind(port.uuid(), network);
   }
 
-  /** The host of a distributed floating IP replies for it, so packets need not pass the gateway. */
-  private static boolean isOwnNextHop(OfferedRoute route, Scope scope, RouterPort port) {
-    return !(scope instanceof Scope.Gateways) && route.isAt(port);
-  }
-
+  /**
+   * Leaves out a distributed floating IP from the port's own network. Its host replies to ARP
+   * requests, and a route would lead the packets to the gateway.
+   */
   private static void direct(
       OfferedRoute route,
       Scope scope,
@@ -123,12 +120,9 @@ final class AddressRoutes {
       String vrf,
       Reads network,
       Emission.Sink out) {
-    var nextHop =
-        isOwnNextHop(route, scope, port)
-            ? Optional.of(route.subnet().network())
-            : route.address(port);
-    nextHop.ifPresent(
-        hop -> route.via(hop, vrf, network.ask(new Routing.RouterName(port.router())), out));
+    if (scope instanceof Scope.Gateways || !route.isAt(port)) {
+      route.via(port, vrf, network, out);
+    }
   }
 
   private static void emitServices(UUID balancer, Reads network, Emission.Sink out) {
@@ -177,8 +171,7 @@ final class AddressRoutes {
       OfferedRoute route, UUID balancer, Announcer announcer, Reads network, Emission.Sink out) {
     var port = announcer.port();
     if (announcer.way() instanceof Beside beside) {
-      var name = network.ask(new Routing.RouterName(port.orElseThrow().router()));
-      route.address(port.get()).ifPresent(hop -> route.via(hop, beside.vrf(), name, out));
+      route.via(port.orElseThrow(), beside.vrf(), network, out);
     } else if (announcer.way() instanceof Through through) {
       var held = route;
       if (port.isPresent()) {

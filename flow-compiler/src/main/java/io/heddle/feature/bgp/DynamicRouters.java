@@ -8,6 +8,7 @@ import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.gateway.Gateways;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.gateway.WatchedExits;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.topology.Routing;
@@ -150,19 +151,26 @@ final class DynamicRouters {
   /** An exit with the chassis that packets pass it on. */
   record Entrance(RouterPort port, UUID chassis) {}
 
-  /** The exits on working chassis that have the physical network. */
+  /**
+   * The exits on working chassis that have the physical network. Those that BFD finds cut off are
+   * left out, unless all are: the sessions also end when controllers fail.
+   */
   record EntrancesOf(UUID router) implements Query<List<Entrance>> {
     @Override
     public List<Entrance> answer(Reads network) {
-      return network.ask(new ExitsOf(router)).stream()
-          .flatMap(
-              port ->
-                  network
-                      .ask(new Gateways.Active(port.uuid()))
-                      .map(at -> new Entrance(port, at))
-                      .stream())
-          .filter(entrance -> works(entrance, network))
-          .toList();
+      var all =
+          network.ask(new ExitsOf(router)).stream()
+              .flatMap(
+                  port ->
+                      network
+                          .ask(new Gateways.Active(port.uuid()))
+                          .map(at -> new Entrance(port, at))
+                          .stream())
+              .filter(entrance -> works(entrance, network))
+              .toList();
+      var connected =
+          all.stream().filter(one -> !WatchedExits.isCutOff(one.port().name(), network)).toList();
+      return connected.isEmpty() ? all : connected;
     }
 
     /** Several gateways of one port replace each other, and its address stays. */

@@ -13,6 +13,7 @@ import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Community;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.net.Subnet;
+import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.topology.Addressing;
@@ -41,6 +42,7 @@ final class NetworkRoutes {
           (port, network) ->
               Routing.switchBehind(port, network).stream()
                   .filter(to -> options(port, RouteKind.CONNECTED_AS_HOST, network).isPresent())
+                  .filter(to -> !network.ask(new DynamicRouters.IsExit(port)))
                   .flatMap(
                       to ->
                           network
@@ -106,20 +108,10 @@ final class NetworkRoutes {
     for (var held : network.ask(new Addressing.AddressesOf(member.port())).held()) {
       for (var ip : held.ips()) {
         var route = OfferedRoute.of(ip, RouteKind.CONNECTED_AS_HOST);
-        if (!network.ask(new DynamicRouters.IsExit(port.uuid()))) {
-          router
-              .map(behind -> route.behind(behind.uuid(), network))
-              .orElseGet(() -> route.heldBy(host.stream().toList()))
-              .through(port.router(), options.localOnly(), network, out);
-        } else if (own.behind().ofVms()
-            && route.isAt(port)
-            && (host.isPresent() || !options.localOnly())) {
-          route.via(
-              route.subnet().network(),
-              options.vrf(),
-              network.ask(new Routing.RouterName(port.router())),
-              out);
-        }
+        router
+            .map(behind -> route.behind(behind.uuid(), network))
+            .orElseGet(() -> route.heldBy(host.stream().toList()))
+            .through(port.router(), options.localOnly(), network, out);
       }
     }
   }
@@ -155,17 +147,25 @@ final class NetworkRoutes {
             ("BgpRoute " + row.getName()).strip(),
             Optional.empty(),
             Community.all(row.getCommunitiesList()));
+    var name = row.getName().isEmpty() ? row.getIpPrefix() : row.getName();
+    var hops =
+        row.getNexthopsList().stream().flatMap(text -> AddressText.address(text).stream()).toList();
     if (row.getNexthopsCount() == 0) {
       route.through(router, false, network, out);
     }
-    for (var hop :
-        row.getNexthopsList().stream()
-            .flatMap(text -> AddressText.address(text).stream())
-            .toList()) {
+    if (route.hidesNextHop(router, hops, network)) {
+      out.problem(
+          Impact.NOTICE,
+          "BgpRoute",
+          name,
+          "it is not announced, because peers would resolve a next hop through it; they reach that address by its own network, so delete the row, or set a prefix without the address");
+      return;
+    }
+    for (var hop : hops) {
       if (hop.isIpv4() && subnet.network().isIpv6()) {
         out.problem(
             "BgpRoute",
-            row.getName().isEmpty() ? row.getIpPrefix() : row.getName(),
+            name,
             "next hop " + hop + " is not used for an IPv6 network; set an IPv6 address");
       } else {
         route.via(hop, dynamic.get().options().vrf(), dynamic.get().name(), out);

@@ -13,13 +13,17 @@ import io.heddle.model.net.Address;
 import io.heddle.model.net.Community;
 import io.heddle.model.net.Subnet;
 import io.heddle.plan.Emission;
+import io.heddle.topology.Addressing;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterPort;
+import io.heddle.topology.Topology;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * A network that is to be announced, before its next hops are chosen.
@@ -33,6 +37,9 @@ record OfferedRoute(
   private static final int HOLDER = 100;
 
   private static final int OTHERS = 1000;
+
+  /** For peers that ignore the community of RFC 8326. */
+  private static final int DRAINED = 10_000;
 
   static OfferedRoute of(Subnet subnet, RouteKind kind) {
     return new OfferedRoute(subnet, kind.text(), Optional.empty(), List.of());
@@ -64,6 +71,9 @@ record OfferedRoute(
     var dynamic = network.ask(new DynamicRouters.DynamicOf(router)).orElseThrow();
     var vrf = dynamic.options().vrf();
     throughVteps(router, dynamic.name(), localOnly, network, out);
+    if (hidesNextHop(router, List.of(), network)) {
+      return;
+    }
     var fixed = dynamic.nextHop(subnet.network());
     if (fixed.isPresent()) {
       if (!localOnly || holders.filter(Set::isEmpty).isEmpty()) {
@@ -74,8 +84,10 @@ record OfferedRoute(
     for (Entrance entrance : network.ask(new DynamicRouters.EntrancesOf(router))) {
       boolean local = holders.filter(all -> all.contains(entrance.chassis())).isPresent();
       if (local || !localOnly || holders.isEmpty()) {
+        var route = at(entrance.chassis(), network);
+        int metric = metric(entrance.chassis(), local, network);
         address(entrance.port())
-            .ifPresent(hop -> announce(vrf, hop, local ? HOLDER : OTHERS, dynamic.name(), out));
+            .ifPresent(hop -> route.announce(vrf, hop, metric, dynamic.name(), out));
       }
     }
   }
@@ -91,8 +103,8 @@ record OfferedRoute(
               exit.route(
                   subnet,
                   chassis,
-                  local ? HOLDER : OTHERS,
-                  communities,
+                  metric(chassis, local, network),
+                  at(chassis, network).communities,
                   source + " of " + name,
                   network));
         }
@@ -100,13 +112,78 @@ record OfferedRoute(
     }
   }
 
+  private static int metric(UUID chassis, boolean local, Reads network) {
+    if (network.ask(new Gateways.Drained(chassis))) {
+      return DRAINED;
+    }
+    return local ? HOLDER : OTHERS;
+  }
+
+  /** The same with the communities for a next hop on a chassis. */
+  private OfferedRoute at(UUID chassis, Reads network) {
+    return network.ask(new Gateways.Drained(chassis))
+        ? new OfferedRoute(
+            subnet,
+            source,
+            holders,
+            Stream.concat(communities.stream(), Stream.of(Community.GRACEFUL_SHUTDOWN))
+                .distinct()
+                .toList())
+        : this;
+  }
+
+  /**
+   * Whether peers would resolve a next hop through this route instead of through the next hop's own
+   * network. BIRD then holds all routes with that next hop unreachable, and the address itself too.
+   *
+   * @param named further next hops, besides the router's own
+   */
+  boolean hidesNextHop(UUID router, List<Address> named, Reads network) {
+    var dynamic = network.ask(new DynamicRouters.DynamicOf(router)).orElseThrow();
+    return network.ask(new DynamicRouters.ExitsOf(router)).stream()
+            .anyMatch(exit -> hidesRouterAt(exit, network))
+        || Stream.concat(named.stream(), dynamic.nextHop(subnet.network()).stream())
+            .filter(subnet::contains)
+            .anyMatch(
+                hop ->
+                    isHost()
+                        || DynamicRouters.ports(router, network).stream()
+                            .flatMap(port -> network.ask(new Routing.RouterPortOf(port)).stream())
+                            .anyMatch(this::isWithin));
+  }
+
+  /** The same for the addresses of a port, and of the other routers in its switch. */
+  private boolean hidesRouterAt(RouterPort port, Reads network) {
+    if (!isWithin(port)) {
+      return false;
+    }
+    return port.networks().stream().anyMatch(own -> subnet.contains(Address.of(own.address())))
+        || Routing.switchBehind(port.uuid(), network)
+            .filter(to -> isHost())
+            .flatMap(
+                to ->
+                    Addressing.owner(
+                        network,
+                        Addressing.PORTS_WITH_IP,
+                        new Addressing.Address(to, Addressing.ip(subnet.network()))))
+            .filter(Topology.Port::router)
+            .isPresent();
+  }
+
   /** Announces it with a next hop in the physical network that needs no further host. */
   void via(Address nextHop, String vrf, String router, Emission.Sink out) {
     announce(vrf, nextHop, HOLDER, router, out);
   }
 
+  /** The same with a router's port as next hop. */
+  void via(RouterPort port, String vrf, Reads network, Emission.Sink out) {
+    address(port)
+        .filter(hop -> !hidesRouterAt(port, network))
+        .ifPresent(hop -> via(hop, vrf, network.ask(new Routing.RouterName(port.router())), out));
+  }
+
   /** The address of a port that can be the next hop; for IPv4 one of either version (RFC 8950). */
-  Optional<Address> address(RouterPort port) {
+  private Optional<Address> address(RouterPort port) {
     return port.networks().stream()
         .map(own -> Address.of(own.address()))
         .filter(own -> subnet.network().isIpv4() || own.isIpv6())
@@ -115,8 +192,15 @@ record OfferedRoute(
 
   /** Whether it is a single address in a network of the port, so that neighbours can ask for it. */
   boolean isAt(RouterPort port) {
-    return subnet.length() == subnet.network().bits()
-        && port.networks().stream().anyMatch(own -> Subnet.of(own).contains(subnet));
+    return isHost() && isWithin(port);
+  }
+
+  private boolean isHost() {
+    return subnet.length() == subnet.network().bits();
+  }
+
+  private boolean isWithin(RouterPort port) {
+    return port.networks().stream().anyMatch(own -> Subnet.of(own).contains(subnet));
   }
 
   private void announce(String vrf, Address nextHop, int metric, String router, Emission.Sink out) {

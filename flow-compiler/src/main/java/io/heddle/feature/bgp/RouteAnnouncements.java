@@ -9,6 +9,7 @@ import io.heddle.feature.evpn.EvpnRouting;
 import io.heddle.feature.gateway.Gateways;
 import io.heddle.model.bgp.RouteKind;
 import io.heddle.model.bgp.RoutingOptions;
+import io.heddle.model.gateway.WatchedExits;
 import io.heddle.model.net.Address;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.Coverage;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * Makes the routes that routers with {@code options:dynamic-routing} announce by BGP; it has no
@@ -129,6 +131,17 @@ public final class RouteAnnouncements implements Feature {
         .ask(new DynamicRouters.OptionsAt(uuid))
         .filter(options -> row.containsOptions(RoutingOptions.REDISTRIBUTE))
         .ifPresent(options -> reportWords("LogicalRouterPort", row.getName(), options, out));
+    var lost = WatchedExits.lostNeighbours(row.getName(), network);
+    if (!lost.isEmpty()) {
+      out.problem(
+          Impact.DEGRADED,
+          "LogicalRouterPort",
+          row.getName(),
+          "BFD gets no answer from %s, so routes avoid %s while they have another way; check the link, and that BFD runs there"
+              .formatted(
+                  lost.stream().map(Object::toString).sorted().collect(Collectors.joining(", ")),
+                  WatchedExits.isCutOff(row.getName(), network) ? "this port" : "that next hop"));
+    }
   }
 
   private static void reportWords(

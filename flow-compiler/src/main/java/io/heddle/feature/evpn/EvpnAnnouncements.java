@@ -4,6 +4,7 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.evpn.OwnVteps.Own;
 import io.heddle.feature.evpn.OwnVteps.OwnAt;
+import io.heddle.feature.gateway.Gateways;
 import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.flow.IpAddress;
 import io.heddle.model.bgp.Announcement;
@@ -24,10 +25,15 @@ import io.heddle.topology.Routing;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.Site;
+import io.heddle.v1.AnnouncedMac;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * Announces each host of a switch as a VTEP (type 3), and the addresses of the switch's VMs at
@@ -51,12 +57,14 @@ public final class EvpnAnnouncements implements Feature {
     var own = network.ask(new OwnAt(site)).orElseThrow();
     var tunnel =
         new Attributes.PmsiTunnel(EvpnNlri.Floods.INGRESS_REPLICATION, own.vni(), own.address());
-    out.announce(
-        new Announcement(
-            "",
-            new EvpnNlri.Floods(own.distinguisher(), 0, own.address()),
-            own.attributes(List.of()).withTunnel(tunnel),
-            "host " + network.ask(new Topology.ChassisName(site.chassis()))));
+    for (long tag : tags(site.logicalSwitch(), own, network)) {
+      out.announce(
+          new Announcement(
+              "",
+              new EvpnNlri.Floods(own.distinguisher(), tag, own.address()),
+              own.attributes(List.of()).withTunnel(tunnel),
+              "host " + network.ask(new Topology.ChassisName(site.chassis()))));
+    }
     var settings = EvpnSwitches.of(site.logicalSwitch(), network).orElseThrow();
     if (settings.isRouted()) {
       return;
@@ -64,7 +72,7 @@ public final class EvpnAnnouncements implements Feature {
     for (var uuid : network.related(Topology.PORTS_AT, site)) {
       var placed = network.ask(new Topology.WhereaboutsOf(uuid)).placed().orElseThrow();
       if (placed.binding().chassis().equals(site.chassis())) {
-        emitPort(placed.port(), own, settings, network, out);
+        emitPort(placed.port(), own, true, settings, network, out);
       }
     }
   }
@@ -74,54 +82,81 @@ public final class EvpnAnnouncements implements Feature {
     for (var link : network.related(Nodes.ROUTER_PORTS_OF, uuid)) {
       var port = network.ask(new Topology.PortOf(link)).orElseThrow();
       var behind = network.ask(new Routing.RouterPortBehind(link)).orElseThrow();
+      boolean moves = !network.ask(new Gateways.PlaceOf(behind.uuid())).everywhere();
       for (var chassis : network.ask(new OwnVteps.EntrancesOf(behind.uuid(), uuid))) {
         network
             .ask(new OwnAt(new Site(uuid, chassis)))
-            .ifPresent(own -> emitPort(port, own, settings, network, out));
+            .ifPresent(own -> emitPort(port, own, moves, settings, network, out));
       }
     }
   }
 
+  /**
+   * @param moves whether one host at a time has the port
+   */
   private static void emitPort(
-      Port port, Own own, EvpnSwitch settings, Reads network, Emission.Sink out) {
+      Port port, Own own, boolean moves, EvpnSwitch settings, Reads network, Emission.Sink out) {
+    BiConsumer<Long, Optional<IpAddress>> announce =
+        (mac, ip) -> {
+          var communities = new ArrayList<Long>();
+          if (port.router()) {
+            communities.add(EvpnCommunities.DEFAULT_GATEWAY);
+          }
+          long sequence = moves ? sequence(port, own, mac, network) : 0;
+          if (sequence > 0) {
+            communities.add(EvpnCommunities.mobility(sequence));
+          }
+          for (long tag : tags(port.logicalSwitch(), own, network)) {
+            out.announce(own.route(machine(own, tag, mac, ip), communities, "port " + port.name()));
+          }
+        };
     for (var held : network.ask(new Addressing.AddressesOf(port.uuid())).held()) {
       if (!Addressing.owns(port, held.mac(), network)) {
         continue;
       }
-      var communities = communities(port, held.mac(), network);
       if (settings.announcesMacs() || port.router()) {
-        out.announce(route(port, own, held.mac(), Optional.empty(), communities));
+        announce.accept(held.mac(), Optional.empty());
       }
       for (var ip : settings.announcesIps() ? held.ips() : List.<IpAddress>of()) {
         var address = new Addressing.Address(port.logicalSwitch(), ip);
         if (Addressing.owner(network, Addressing.PORTS_WITH_IP, address)
             .equals(Optional.of(port))) {
-          out.announce(route(port, own, held.mac(), Optional.of(ip), communities));
+          announce.accept(held.mac(), Optional.of(ip));
         }
       }
       if (port.router()) {
-        out.announce(route(port, own, SecondMac.of(held.mac()), Optional.empty(), communities));
+        announce.accept(SecondMac.of(held.mac()), Optional.empty());
       }
     }
   }
 
-  /** A VM that has come from the fabric outbids the route of its former VTEP. */
-  private static List<Long> communities(Port port, long mac, Reads network) {
-    if (port.router()) {
-      return List.of(EvpnCommunities.DEFAULT_GATEWAY);
-    }
-    return network.first(Vteps.WITH_MAC, new Mac(port.logicalSwitch(), mac)).stream()
-        .map(former -> EvpnCommunities.mobility(former.sequence() + 1))
-        .toList();
+  /**
+   * An address outbids the route of its former place, which is another host or a VTEP of the fabric
+   * (RFC 7432 section 15). The leader then stores the new place and number, which changes no route.
+   */
+  private static long sequence(Port port, Own own, long mac, Reads network) {
+    var ofHosts =
+        network.index(AnnouncedMac.class, "vni,mac", own.vni() + "," + Address.mac(mac)).stream()
+            .flatMap(uuid -> network.get(AnnouncedMac.class, uuid).stream())
+            .map(
+                last ->
+                    Integer.toUnsignedLong(last.getSequence())
+                        + (last.getVtep().equals(own.address().toString()) ? 0 : 1));
+    var ofFabric =
+        network.first(Vteps.WITH_MAC, new Mac(port.logicalSwitch(), mac)).stream()
+            .filter(former -> !port.router())
+            .map(former -> former.sequence() + 1);
+    return Stream.concat(ofHosts, ofFabric).max(Comparator.naturalOrder()).orElse(0L);
   }
 
-  private static Announcement route(
-      Port port, Own own, long mac, Optional<IpAddress> ip, List<Long> communities) {
+  private static List<Long> tags(UUID logicalSwitch, Own own, Reads network) {
+    return network.ask(new Vteps.DialectOf(logicalSwitch)).tags(own.vni());
+  }
+
+  private static EvpnNlri machine(Own own, long tag, long mac, Optional<IpAddress> ip) {
     var address =
         ip.map(one -> new Address(one.family().width(), one.bits().high(), one.bits().low()));
-    var nlri =
-        new EvpnNlri.Machine(
-            own.distinguisher(), 0, Address.mac(mac), address, own.vni(), OptionalInt.empty());
-    return own.route(nlri, communities, "port " + port.name());
+    return new EvpnNlri.Machine(
+        own.distinguisher(), tag, Address.mac(mac), address, own.vni(), OptionalInt.empty());
   }
 }

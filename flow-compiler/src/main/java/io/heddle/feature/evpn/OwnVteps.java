@@ -150,6 +150,9 @@ final class OwnVteps {
       var address =
           network.ask(new SettingsOf(site.chassis())).address(OptionalInt.of(vni), tunnels);
       var communities = new ArrayList<>(settings.targets(network.ask(new LocalAs()).orElse(0L)));
+      if (settings.targets().isEmpty()) {
+        communities.addAll(network.ask(new Vteps.DialectOf(site.logicalSwitch())).targets());
+      }
       communities.add(EvpnCommunities.VXLAN);
       int key = network.ask(new Topology.ChassisKey(site.chassis()));
       return new Own(
@@ -176,11 +179,15 @@ final class OwnVteps {
   private record FirstHosts(UUID logicalSwitch) implements Query<List<UUID>> {
     @Override
     public List<UUID> answer(Reads network) {
-      return network.related(HOSTS, logicalSwitch).stream()
-          .filter(chassis -> !network.ask(new Gateways.Failed(chassis)))
-          .sorted(Comparator.comparingInt(chassis -> network.ask(new Topology.ChassisKey(chassis))))
-          .limit(EvpnLimits.ENTRANCES)
-          .toList();
+      var hosts =
+          network.related(HOSTS, logicalSwitch).stream()
+              .filter(chassis -> !network.ask(new Gateways.Failed(chassis)))
+              .sorted(
+                  Comparator.comparingInt(chassis -> network.ask(new Topology.ChassisKey(chassis))))
+              .toList();
+      var staying =
+          hosts.stream().filter(chassis -> !network.ask(new Gateways.Drained(chassis))).toList();
+      return (staying.isEmpty() ? hosts : staying).stream().limit(EvpnLimits.ENTRANCES).toList();
     }
   }
 }

@@ -9,7 +9,9 @@ import io.heddle.engine.Relation.Pair;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.IpAddress;
+import io.heddle.model.bgp.EvpnCommunities;
 import io.heddle.model.bgp.EvpnHost;
+import io.heddle.model.bgp.EvpnSwitch;
 import io.heddle.model.net.AddressText;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Mac;
@@ -35,10 +37,18 @@ final class Vteps {
    * @param mac empty for flooded frames
    */
   record Route(
-      UUID row, Vtep vtep, int vni, Optional<Long> mac, Optional<IpAddress> ip, long sequence)
+      UUID row,
+      Vtep vtep,
+      int vni,
+      Optional<Long> mac,
+      Optional<IpAddress> ip,
+      long sequence,
+      boolean lastResort,
+      Dialect dialect)
       implements Comparable<Route> {
     private static final Comparator<Route> ORDER =
         Comparator.<Route>comparingLong(route -> -route.sequence)
+            .thenComparing(Route::lastResort)
             .thenComparing(route -> route.vtep.address().bits().high(), Long::compareUnsigned)
             .thenComparing(route -> route.vtep.address().bits().low(), Long::compareUnsigned)
             .thenComparing(Route::row);
@@ -57,6 +67,33 @@ final class Vteps {
     }
   }
 
+  /**
+   * What VTEPs expect of routes, as their own routes show. Junos and others take only routes with
+   * the VNI as Ethernet tag, and derive other route targets than FRR.
+   */
+  record Dialect(boolean tagged, List<Long> targets) {
+    /** The Ethernet tags, for each of which a route is announced. */
+    List<Long> tags(int vni) {
+      return tagged && vni != 0 ? List.of(0L, (long) vni) : List.of(0L);
+    }
+  }
+
+  /** The dialect that serves all VTEPs of a switch. */
+  record DialectOf(UUID logicalSwitch) implements Query<Dialect> {
+    @Override
+    public Dialect answer(Reads network) {
+      var all = network.related(FLOODED, logicalSwitch).stream().map(Route::dialect).toList();
+      return new Dialect(
+          all.stream().anyMatch(Dialect::tagged),
+          all.stream()
+              .flatMap(one -> one.targets().stream())
+              .distinct()
+              .sorted()
+              .limit(EvpnSwitch.MOST_TARGETS)
+              .toList());
+    }
+  }
+
   private record RouteOf(UUID uuid) implements Query<Route> {
     @Override
     public Route answer(Reads network) {
@@ -67,7 +104,10 @@ final class Vteps {
           row.getVni(),
           AddressText.mac(row.getMac()).map(mac -> mac.low()),
           ip(row.getIp()),
-          Integer.toUnsignedLong(row.getSequence()));
+          Integer.toUnsignedLong(row.getSequence()),
+          row.getLastResort(),
+          new Dialect(
+              row.getTagged(), EvpnCommunities.target(row.getDerivedTarget()).stream().toList()));
     }
 
     private static Optional<IpAddress> ip(String text) {

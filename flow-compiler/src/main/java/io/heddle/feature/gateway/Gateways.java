@@ -6,6 +6,8 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.gateway.Passages.Passage;
+import io.heddle.model.gateway.Drain;
+import io.heddle.model.gateway.ExitState;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.GatewayChoice.Origin;
 import io.heddle.model.gateway.PhysicalNetworks;
@@ -18,15 +20,11 @@ import io.heddle.topology.Topology.ChassisName;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Uplinks;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.GatewayChassis;
-import io.heddle.v1.HaChassis;
 import io.heddle.v1.LogicalRouterPort;
-import io.heddle.v1.LostGateway;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -143,32 +141,36 @@ public final class Gateways {
     @Override
     public Boolean answer(Reads network) {
       var name = network.ask(new ChassisName(chassis));
-      boolean named =
-          !network.index(GatewayChassis.class, "chassis_name", name).isEmpty()
-              || !network.index(HaChassis.class, "chassis_name", name).isEmpty();
-      return named && network.ask(new ChassisKey(chassis)) <= WatchPort.MOST;
+      return GatewayChoice.isCandidate(name, network)
+          && network.ask(new ChassisKey(chassis)) <= WatchPort.MOST;
     }
   }
 
-  /**
-   * Whether a gateway has failed, so that routes avoid it: another gateway does not reach it, and
-   * more chassis miss it than miss that one. So a host that is cut off itself condemns no other.
-   */
+  /** Whether a gateway has failed, so that routes avoid it. */
   public record Failed(UUID chassis) implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {
-      var reports = reports(chassis, network);
-      return reports.stream()
-          .flatMap(uuid -> network.get(LostGateway.class, uuid).stream())
-          .map(report -> UUID.fromString(report.getChassis()))
-          .anyMatch(
-              other ->
-                  network.ask(new Watched(other))
-                      && reports(other, network).size() < reports.size());
+      return GatewayChoice.hasFailed(chassis, other -> network.ask(new Watched(other)), network);
     }
+  }
 
-    private static Set<UUID> reports(UUID lost, Reads network) {
-      return network.index(LostGateway.class, "gateway", lost.toString());
+  /** Whether a chassis is in a {@link Drain}. */
+  public record Drained(UUID chassis) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      return Drain.is(chassis, network);
+    }
+  }
+
+  /** The reasons to avoid the next hops behind a router's port. */
+  public record StateOf(UUID routerPort) implements Query<ExitState> {
+    @Override
+    public ExitState answer(Reads network) {
+      return ExitState.of(
+          network.get(LogicalRouterPort.class, routerPort).orElseThrow().getName(),
+          network.ask(new Active(routerPort)),
+          chassis -> network.ask(new Failed(chassis)),
+          network);
     }
   }
 
@@ -188,8 +190,8 @@ public final class Gateways {
   }
 
   /**
-   * The chassis with the least key among those that are connected to a switch's network; remote
-   * ones come last.
+   * The chassis with the least key among those that are connected to a switch's network; drained
+   * and then remote ones come last.
    */
   private record Designated(UUID logicalSwitch) implements Query<Optional<UUID>> {
     @Override
@@ -197,6 +199,7 @@ public final class Gateways {
       return network.related(Uplinks.CONNECTED_CHASSIS, logicalSwitch).stream()
           .min(
               Comparator.comparing((UUID chassis) -> Remotes.isRemote(chassis, network))
+                  .thenComparing(chassis -> network.ask(new Drained(chassis)))
                   .thenComparingInt(chassis -> network.ask(new ChassisKey(chassis))));
     }
   }
@@ -218,7 +221,7 @@ public final class Gateways {
   }
 
   /** Switches that a chassis is a gateway to, or from. */
-  static final Relation<UUID, UUID> SWITCHES_BY_GATEWAY =
+  public static final Relation<UUID, UUID> SWITCHES_BY_GATEWAY =
       new Relation<>(
           "SWITCHES_BY_GATEWAY",
           Domain.keys(PASSAGES),

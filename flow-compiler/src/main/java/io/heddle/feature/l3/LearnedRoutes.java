@@ -17,6 +17,8 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Register;
 import io.heddle.flow.RoutingTables.RouteBands;
 import io.heddle.flow.Table;
+import io.heddle.model.gateway.ExitState;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Subnet;
 import io.heddle.pipeline.MixedHops;
@@ -38,11 +40,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * Emits the flows of routes that a router has learned by BGP. They are in the main route table, and
  * a static route with the same prefix takes precedence. Several next hops share the packets, but a
- * host that is the gateway towards some of them uses only these, and none uses a failed gateway.
+ * host that is the gateway towards some of them uses only these, and all avoid failed and drained
+ * ones ({@link ExitState}).
  *
  * <p>A route's flow names only its set of next hops, so a failure changes few flows however many
  * routes there are.
@@ -154,16 +158,13 @@ public final class LearnedRoutes implements Feature {
       return;
     }
     var row = network.get(LearnedNextHops.class, uuid).orElseThrow();
-    var all = hops(row, network);
-    var working =
-        all.stream()
-            .filter(
-                hop ->
-                    gateway(hop, network)
-                        .filter(at -> network.ask(new Gateways.Failed(at)))
-                        .isEmpty())
-            .toList();
-    var hops = working.isEmpty() ? all : working;
+    var hops =
+        hops(row, network).stream()
+            .collect(
+                Collectors.groupingBy(
+                    hop -> hindrance(hop, network), TreeMap::new, Collectors.toList()))
+            .firstEntry()
+            .getValue();
     var to = target.get();
     var match =
         family(row).of(Match.of(Field.DATAPATH, to.datapath())).and(Field.ECMP_GROUP, to.key());
@@ -183,6 +184,13 @@ public final class LearnedRoutes implements Feature {
             CHOICE.emit(local, OWN_GATEWAY, match, new Layer.Host(chassis), out);
           }
         });
+  }
+
+  private static ExitState.Hindrance hindrance(Hop.Out hop, Reads network) {
+    var ip = hop.nexthop().orElseThrow();
+    return network
+        .ask(new Gateways.StateOf(hop.port().uuid()))
+        .towards(new Address(ip.family().width(), ip.bits().high(), ip.bits().low()));
   }
 
   private static Optional<UUID> gateway(Hop.Out hop, Reads network) {

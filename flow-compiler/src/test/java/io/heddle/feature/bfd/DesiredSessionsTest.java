@@ -6,12 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Message;
 import io.heddle.model.Edit;
 import io.heddle.model.Store;
+import io.heddle.model.gateway.Drain;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.punt.RoutedHost;
 import io.heddle.v1.Bfd;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -262,6 +266,50 @@ class DesiredSessionsTest {
         .setLogicalSwitch("s1")
         .addAddresses(addresses)
         .build();
+  }
+
+  @Test
+  void theSessionOfAnExitNeedsNoRouteAndFollowsTheGateway() {
+    commit(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
+    commit(
+        Edit.put(
+            port("phys", "unknown").toBuilder()
+                .setType("localnet")
+                .putOptions("network_name", "phys")
+                .build()));
+    bind("phys", 2);
+    var session = new UUID(7, 7);
+    commit(
+        Edit.put(session, Bfd.newBuilder().setLogicalPort("r1-s1").setDstIp("10.0.0.254").build()));
+    desiredSessions.update(snapshot);
+    assertEquals(new DesiredSession.Unused(), desiredSessions.of(session).orElseThrow());
+    commit(
+        Edit.put(
+            LogicalRouter.newBuilder()
+                .setName("r1")
+                .putOptions("dynamic-routing", "true")
+                .build()));
+    assertEquals(host.chassis(), chassisOf(session));
+
+    for (int n = 1; n <= 2; n++) {
+      commit(Edit.put(new UUID(8, n), Chassis.newBuilder().setName("gw" + n).build()));
+      commit(
+          Edit.put(
+              GatewayChassis.newBuilder()
+                  .setName("g" + n)
+                  .addRouterPorts("r1-s1")
+                  .setChassisName("gw" + n)
+                  .setPriority(n)
+                  .build()));
+    }
+    assertEquals(new UUID(8, 2), chassisOf(session));
+    commit(Edit.put(Chassis.newBuilder().setName("gw2").putExternalIds(Drain.KEY, "true").build()));
+    assertEquals(new UUID(8, 1), chassisOf(session));
+  }
+
+  private UUID chassisOf(UUID session) {
+    desiredSessions.update(snapshot);
+    return ((DesiredSession.Watch) desiredSessions.of(session).orElseThrow()).chassis();
   }
 
   @Test

@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.compiler.Network;
 import io.heddle.feature.Features;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.net.Community;
 import io.heddle.model.problem.Problem;
 import io.heddle.packets.TestScene;
 import io.heddle.v1.Chassis;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
@@ -185,7 +187,6 @@ class RouteAnnouncementsTest {
         set LogicalRouter r options.dynamic-routing=true options.dynamic-routing-redistribute=nat,lb load_balancer=web
         """);
     assertRoutes(
-        "100.64.1.10/32 100.64.1.10 100",
         "203.0.113.10/32 100.64.2.2 100",
         "203.0.113.30/32 100.64.1.2 1000",
         "203.0.113.30/32 100.64.2.2 1000");
@@ -203,6 +204,117 @@ class RouteAnnouncementsTest {
         row Nat routers=t type=dnat external_ip=203.0.113.11 logical_ip=10.0.2.10 gateway_port=t-s1
         """);
     assertRoutes("203.0.113.10/32 100.64.1.7 100");
+  }
+
+  /**
+   * BIRD holds all routes unreachable whose next hop resolves through a route of BGP via itself.
+   */
+  @Test
+  void noRouteHidesANextHop() {
+    options("-=redistribute=nat,lb,static");
+    perform(
+        """
+        row Nat routers=r type=snat external_ip=100.64.1.2 logical_ip=10.0.1.0/24
+        row Nat routers=r type=snat external_ip=fd64:1::2 logical_ip=fd00:1::/64
+        row Nat routers=r type=dnat external_ip=100.64.1.9 logical_ip=10.0.1.10
+        row LoadBalancer name=web vips.100.64.2.2:80=10.0.1.10:80
+        set LogicalRouter r options.dynamic-routing=true options.dynamic-routing-redistribute=nat,lb,static load_balancer=web
+        row StaticRoute logical_router=r ip_prefix=100.64.1.0/25 nexthop=10.0.1.2
+        """);
+    assertRoutes("100.64.1.9/32 100.64.1.2 100");
+
+    perform(
+        """
+        set LogicalRouterPort r-1 options.dynamic-routing-redistribute=nat,connected-as-host
+        row LogicalRouterPort name=t-1 logical_router=t mac=0e:04 networks=100.64.1.7/24
+        row LogicalSwitchPort name=link1-t logical_switch=link1 type=router addresses=router options.router-port=t-1
+        row GatewayChassis name=t1 router_ports=t-1 chassis_name=hv1
+        row Nat routers=t type=snat external_ip=100.64.1.7 logical_ip=10.0.2.0/24
+        port c on link1 at hv1 addresses "0a:0c 100.64.1.20"
+        """);
+    assertRoutes("100.64.1.9/32 100.64.1.2 100");
+    assertEquals(List.of(), problems());
+  }
+
+  @Test
+  void aRowThatHidesItsNextHopIsAProblem() {
+    perform(
+        """
+        row BgpRoute logical_router=r ip_prefix=192.0.2.7/32 nexthops=192.0.2.7 nexthops=192.0.2.8
+        row BgpRoute logical_router=r ip_prefix=100.64.2.0/24
+        row BgpRoute logical_router=r ip_prefix=100.64.0.0/16 nexthops=100.64.1.2
+        """);
+    assertRoutes("100.64.0.0/16 100.64.1.2 100");
+    assertEquals(
+        2,
+        problems().stream().filter(text -> text.contains("resolve a next hop through it")).count(),
+        problems()::toString);
+  }
+
+  @Test
+  void exitsWithoutAnAnsweringNeighbourAreLeftOutUnlessAllAre() {
+    perform(
+        """
+        row BgpRoute logical_router=r ip_prefix=203.0.113.0/24
+        row Bfd logical_port=r-1 dst_ip=100.64.1.1 status=down
+        row Bfd logical_port=r-2 dst_ip=100.64.2.1 status=up
+        """);
+    var first = "203.0.113.0/24 100.64.1.2 1000";
+    var second = "203.0.113.0/24 100.64.2.2 1000";
+    assertRoutes(second);
+    assertEquals(
+        List.of(
+            "BFD gets no answer from 100.64.1.1, so routes avoid this port while they have another way; check the link, and that BFD runs there"),
+        problems());
+    perform("row Bfd logical_port=r-1 dst_ip=100.64.1.3 status=up");
+    assertRoutes(first, second);
+    perform("delete Bfd dst_ip=100.64.1.3\ndelete Bfd dst_ip=100.64.2.1");
+    assertRoutes(second);
+    perform("row Bfd logical_port=r-2 dst_ip=100.64.2.1 status=down");
+    assertRoutes(first, second);
+  }
+
+  @Test
+  void theExitOfADrainedHostIsMarkedAsInMaintenance() {
+    perform(
+        """
+        row BgpRoute logical_router=r ip_prefix=203.0.113.0/24
+        set Chassis hv1 external_ids.drained=true
+        """);
+    assertRoutes("203.0.113.0/24 100.64.1.2 10000", "203.0.113.0/24 100.64.2.2 1000");
+    assertEquals(
+        List.of("100.64.1.2"),
+        scene.network().announcements().stream()
+            .filter(one -> one.attributes().communities().contains(Community.GRACEFUL_SHUTDOWN))
+            .map(one -> one.attributes().nextHop().toString())
+            .toList());
+    // A standby takes the port with its address.
+    perform("bind ln1 at hv2\nrow GatewayChassis name=spare router_ports=r-1 chassis_name=hv2");
+    perform("row GatewayChassis name=g1 router_ports=r-1 chassis_name=hv1 priority=9");
+    assertRoutes("203.0.113.0/24 100.64.1.2 1000", "203.0.113.0/24 100.64.2.2 1000");
+  }
+
+  @Test
+  void aDrainedHostHasProblemsUntilNoPortNeedsIt() {
+    perform("set Chassis hv1 external_ids.drained=true");
+    assertEquals(List.of("is drained, but still has a, b; move or stop the VMs"), problems());
+    perform("move a to hv3\nmove b to hv3");
+    assertEquals(List.of(), problems());
+    var needed =
+        List.of("is drained, but still is the gateway of r-1; add a gateway chassis that works");
+    Map.of(
+            "Nat", "routers=r type=snat external_ip=100.64.1.9 logical_ip=10.0.1.0/24",
+            "StaticRoute", "logical_router=r ip_prefix=0.0.0.0/0 nexthop=100.64.1.1",
+            "LearnedNextHops", "logical_router=r ports.100.64.1.1=r-1 route_key=1")
+        .forEach(
+            (kind, fields) -> {
+              perform("row " + kind + " " + fields);
+              assertEquals(needed, problems(), kind);
+              perform("delete " + kind + fields.substring(fields.lastIndexOf(' ')));
+              assertEquals(List.of(), problems(), kind);
+            });
+    perform("set Chassis hv2 external_ids.drained=true");
+    assertTrue(problems().containsAll(needed), problems()::toString);
   }
 
   @Test

@@ -19,7 +19,7 @@ class EvpnAnnouncementsTest {
   void build() {
     perform(
         """
-        row ClusterVersion version=7
+        row ClusterVersion version=8
         row BgpPeer name=spine address=192.0.2.254 local_as=125441 families=evpn
         host hv1 geneve 192.0.2.1
         host hv2 geneve 192.0.2.2
@@ -54,6 +54,41 @@ class EvpnAnnouncementsTest {
         routes(""));
     perform("row NbGlobal ipsec=true");
     assertEquals(List.of(), routes(""));
+  }
+
+  /** RFC 7432 section 15. */
+  @Test
+  void aMoveBetweenHostsRaisesTheSequenceNumber() {
+    perform(
+        """
+        switch blue dynamic-routing-vni=100 dynamic-routing-redistribute=fdb
+        row AnnouncedMac vni=100 mac=0a:0a vtep=192.0.2.1 sequence=4
+        """);
+    var route = "type 2 0a:00:00:00:00:0a vni 100 rd %1$s:100 via %1$s target:59905:100 moves:%2$d";
+    assertEquals(List.of(route.formatted("192.0.2.1", 4)), routes("type 2"));
+    perform("move a to hv2");
+    assertEquals(List.of(route.formatted("192.0.2.2", 5)), routes("type 2"));
+    perform(
+        "delete AnnouncedMac vni=100\nrow AnnouncedMac vni=100 mac=0a:0a vtep=192.0.2.2 sequence=5");
+    assertEquals(List.of(route.formatted("192.0.2.2", 5)), routes("type 2"));
+  }
+
+  /** 268435556 is the VNI 100 with the service type VXLAN (RFC 8365 section 5.1.2.1). */
+  @Test
+  void routesAlsoGetTheTagAndTargetThatAVtepUses() {
+    perform(
+        """
+        switch blue dynamic-routing-vni=100 dynamic-routing-redistribute=fdb
+        row EvpnRoute logical_switch=blue vtep=192.0.2.9 vni=100 tagged=true derived_target=65000:268435556
+        """);
+    var rest = " rd 192.0.2.1:100 via 192.0.2.1 target:59905:100 target:65000:268435556";
+    assertEquals(
+        List.of(
+            "type 2 0a:00:00:00:00:0a vni 100" + rest,
+            "type 2 0a:00:00:00:00:0a vni 100 tag 100" + rest,
+            "type 3 192.0.2.1" + rest,
+            "type 3 192.0.2.1 tag 100" + rest),
+        routes(""));
   }
 
   @Test

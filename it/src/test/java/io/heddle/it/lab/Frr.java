@@ -27,22 +27,28 @@ public final class Frr implements AutoCloseable {
   private final List<RunningProgram> daemons = new ArrayList<>();
 
   /**
-   * @param configuration that of bgpd
+   * @param configuration that of bgpd, and from a line "bfd" on that of bfdd
    */
   public Frr(Vm machine, String configuration) {
     this.machine = machine;
+    var parts = configuration.split("(?m)(?=^bfd$)", 2);
     try {
       // The daemons run as the user frr.
       this.folder = Files.createTempDirectory("heddle-frr-");
       Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwxrwx"));
-      Files.writeString(folder.resolve("zebra.conf"), "");
-      Files.writeString(folder.resolve("bgpd.conf"), configuration);
+      // FRR 8.4 does not restore the members of a group of next hops after a link has flapped.
+      Files.writeString(folder.resolve("zebra.conf"), "no zebra nexthop kernel enable\n");
+      Files.writeString(folder.resolve("bgpd.conf"), parts[0]);
+      Files.writeString(folder.resolve("bfdd.conf"), parts.length > 1 ? parts[1] : "");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     machine.run("sysctl", "-q", "net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1");
     start("zebra");
     start("bgpd");
+    if (parts.length > 1) {
+      start("bfdd", "--bfdctl", file("bfdd.sock"));
+    }
   }
 
   /** What bgpd has logged. */
@@ -93,9 +99,9 @@ public final class Frr implements AutoCloseable {
     MoreFiles.deleteRecursively(folder);
   }
 
-  private void start(String daemon) {
-    var program =
-        machine.start(
+  private void start(String daemon, String... options) {
+    var words =
+        Stream.of(
             "/usr/lib/frr/" + daemon,
             "-f",
             file(daemon + ".conf"),
@@ -109,6 +115,7 @@ public final class Frr implements AutoCloseable {
             "0",
             "--log",
             "stdout");
+    var program = machine.start(Stream.concat(words, Stream.of(options)).toArray(String[]::new));
     daemons.add(program);
     program.await(output -> Files.exists(folder.resolve(daemon + ".vty")), PATIENCE);
   }

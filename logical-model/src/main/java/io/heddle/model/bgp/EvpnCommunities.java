@@ -13,6 +13,7 @@ public final class EvpnCommunities {
   private static final int ROUTER_MAC = 0x0603;
   private static final long VALUE = 0xffff_ffff_ffffL;
   private static final long WORD = 0xffff_ffffL;
+  private static final long VNI = 0xff_ffff;
 
   /** The route's tunnel is VXLAN (RFC 8365 section 5.1.3). */
   public static final long VXLAN = of(ENCAPSULATION, 8);
@@ -48,11 +49,33 @@ public final class EvpnCommunities {
         : Optional.empty();
   }
 
-  /** Returns a route target of the form "AS:NUMBER" with the AS number 0. */
+  /**
+   * Returns the route target "0:VNI" for one that names a VNI in any of the usual ways: after an AS
+   * number of either length or an address, or {@link #derived}.
+   */
   public static Optional<Long> ofAnyAs(long community) {
-    return community >>> 48 == ROUTE_TARGET
-        ? Optional.of(of(ROUTE_TARGET, community & WORD))
-        : Optional.empty();
+    if (!isTarget(community)) {
+      return Optional.empty();
+    }
+    long number = community & (community >>> 56 == 0 ? WORD : 0xffff);
+    return Optional.of(of(ROUTE_TARGET, isDerived(community) ? number & VNI : number));
+  }
+
+  /** The route's target for a VNI as RFC 8365 section 5.1.2.1 derives it, as text. */
+  public static Optional<String> derived(Attributes route, int vni) {
+    return route.extendedCommunities().stream()
+        .filter(community -> isDerived(community) && (community & VNI) == vni)
+        .findFirst()
+        .map(community -> text(0, community));
+  }
+
+  /** Its number has the service type VXLAN and any domain above the VNI. */
+  private static boolean isDerived(long community) {
+    return community >>> 48 == ROUTE_TARGET && (community & WORD) >>> 28 == 1;
+  }
+
+  private static boolean isTarget(long community) {
+    return (community >>> 48 & 0xff) == ROUTE_TARGET && community >>> 56 <= 2;
   }
 
   /** Counts the moves of a MAC address; the route with the highest number is right. */
@@ -83,7 +106,7 @@ public final class EvpnCommunities {
   public static Stream<String> texts(Attributes route) {
     var targets =
         route.extendedCommunities().stream()
-            .filter(community -> (community >>> 48 & 0xff) == ROUTE_TARGET && community >>> 56 <= 2)
+            .filter(EvpnCommunities::isTarget)
             .map(community -> "target:" + text((int) (community >>> 56), community));
     var mac = routerMac(route).map(address -> "router-mac:" + address).stream();
     var moves = values(route, MOBILITY).map(value -> "moves:" + (value & WORD));

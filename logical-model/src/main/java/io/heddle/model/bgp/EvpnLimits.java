@@ -1,5 +1,7 @@
 package io.heddle.model.bgp;
 
+import java.time.Duration;
+
 /** Limits of EVPN. */
 public final class EvpnLimits {
   /** {@code EvpnRoute} rows of all switches together. */
@@ -10,6 +12,9 @@ public final class EvpnLimits {
 
   /** Hosts at which the fabric may enter a router port that each host has. */
   public static final int ENTRANCES = 4;
+
+  /** How long the sequence number of a MAC address is kept after its last route. */
+  public static final Duration SEQUENCE_MEMORY = Duration.ofHours(1);
 
   private EvpnLimits() {}
 }

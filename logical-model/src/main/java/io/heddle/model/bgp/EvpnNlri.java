@@ -48,7 +48,7 @@ public sealed interface EvpnNlri extends Nlri {
 
     @Override
     public String toString() {
-      return text(2, mac + ip.map(address -> " " + address).orElse(""), vni, distinguisher);
+      return text(2, mac + ip.map(address -> " " + address).orElse(""), vni, distinguisher, tag);
     }
   }
 
@@ -64,7 +64,7 @@ public sealed interface EvpnNlri extends Nlri {
 
     @Override
     public String toString() {
-      return text(3, origin.toString(), 0, distinguisher);
+      return text(3, origin.toString(), 0, distinguisher, tag);
     }
   }
 
@@ -87,7 +87,7 @@ public sealed interface EvpnNlri extends Nlri {
 
     @Override
     public String toString() {
-      return text(5, prefix.toString(), vni, distinguisher);
+      return text(5, prefix.toString(), vni, distinguisher, tag);
     }
   }
 
@@ -101,8 +101,10 @@ public sealed interface EvpnNlri extends Nlri {
         : (long) chassisKey << 32 | vni;
   }
 
-  private static String text(int type, String what, int vni, long distinguisher) {
+  private static String text(int type, String what, int vni, long distinguisher, long tag) {
     var sender = EvpnCommunities.text((int) (distinguisher >>> 48), distinguisher);
-    return "type %d %s%s rd %s".formatted(type, what, vni == 0 ? "" : " vni " + vni, sender);
+    return "type %d %s%s%s rd %s"
+        .formatted(
+            type, what, vni == 0 ? "" : " vni " + vni, tag == 0 ? "" : " tag " + tag, sender);
   }
 }

@@ -33,6 +33,13 @@ public record AnnouncingPorts(Snapshot before, Snapshot after) {
     if (type == LogicalSwitch.class) {
       return ofSwitch(change);
     }
+    if (Drain.isToggledBy(change)) {
+      return Stream.concat(
+          ofGateways(GatewayChoice.all(after)),
+          after.index(LogicalSwitchPort.class, "type", ProviderPort.LOCALNET).stream()
+              .flatMap(port -> after.row(LogicalSwitchPort.class, port).stream())
+              .flatMap(this::inNetwork));
+    }
     return Stream.concat(
         ofGateways(GatewayChoice.affected(after, change)),
         ServiceAddresses.routers(after, change).flatMap(this::depending));

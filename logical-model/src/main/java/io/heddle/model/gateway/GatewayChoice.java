@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
  * The chassis that can be the gateway of a router's port, that is, the only chassis on which
  * packets pass the port (ovn-nb(5), Logical_Router_Port).
  *
- * @param candidates names of chassis, the preferred one first
+ * @param candidates names of chassis, the preferred one first, and those in a {@link Drain} last
  */
 public record GatewayChoice(Origin origin, List<String> candidates) {
   /** The row that names the gateway. */
@@ -72,18 +73,24 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
     if (port.hasHaChassisGroup()) {
       return ofGroup(port.getHaChassisGroup(), rows);
     }
-    var own = among(ofPort(uuid, rows));
+    var own = among(ofPort(uuid, rows), rows);
     return own.candidates().isEmpty() ? NONE : own;
   }
 
   /** The choice among the chassis of a group. */
   public static GatewayChoice ofGroup(String group, RowSource rows) {
-    return among(members(group, rows));
+    return among(members(group, rows), rows);
   }
 
-  private static GatewayChoice among(Stream<Candidate> candidates) {
+  private static GatewayChoice among(Stream<Candidate> candidates, RowSource rows) {
     var names = candidates.sorted(PREFERRED_FIRST).map(Candidate::chassis).distinct().toList();
-    return new GatewayChoice(Origin.PORT, names);
+    // The sort is stable, so drained chassis keep their order at the end.
+    var drainedLast =
+        Comparator.<String, Boolean>comparing(
+            name ->
+                rows.index(Chassis.class, "name", name).stream()
+                    .anyMatch(chassis -> Drain.is(chassis, rows)));
+    return new GatewayChoice(Origin.PORT, names.stream().sorted(drainedLast).toList());
   }
 
   private static GatewayChoice ofOtherPort(LogicalRouterPort port, RowSource rows) {
@@ -168,6 +175,26 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
         && reports(preferred, rows) > reports(candidate, rows);
   }
 
+  /**
+   * Whether a gateway has failed, so that routes avoid it: another gateway does not reach it, and
+   * more chassis miss it than miss that one. So a host that is cut off itself condemns no other.
+   *
+   * @param watched tests whether hosts watch a chassis
+   */
+  public static boolean hasFailed(UUID chassis, Predicate<UUID> watched, RowSource rows) {
+    var reports = rows.index(LostGateway.class, "gateway", chassis.toString());
+    return reports.stream()
+        .flatMap(uuid -> rows.row(LostGateway.class, uuid).stream())
+        .map(report -> UUID.fromString(report.as(LostGateway.class).getChassis()))
+        .anyMatch(other -> watched.test(other) && reports(other, rows) < reports.size());
+  }
+
+  /** Whether rows name the chassis as one of the gateways of a port. */
+  public static boolean isCandidate(String chassis, RowSource rows) {
+    return !rows.index(GatewayChassis.class, "chassis_name", chassis).isEmpty()
+        || !rows.index(HaChassis.class, "chassis_name", chassis).isEmpty();
+  }
+
   private static int reports(UUID lost, RowSource rows) {
     return rows.index(LostGateway.class, "gateway", lost.toString()).size();
   }
@@ -195,6 +222,7 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
               .flatMap(row -> row.as(HaChassis.class).getGroupsList().stream())
               .flatMap(group -> ports(after, GROUP, group));
     } else if (type == LostGateway.class
+        || Drain.isToggledBy(change)
         || (type == Chassis.class
             && isRenamed(change)
             && sides(change).anyMatch(row -> isNamed(row.name(), after)))) {
@@ -214,8 +242,7 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
 
   /** Whether rows name the chassis as a gateway. */
   private static boolean isNamed(String chassis, Snapshot snapshot) {
-    return !snapshot.index(GatewayChassis.class, "chassis_name", chassis).isEmpty()
-        || !snapshot.index(HaChassis.class, "chassis_name", chassis).isEmpty()
+    return isCandidate(chassis, snapshot)
         || snapshot.rows(LogicalRouter.class).values().stream()
             .map(row -> row.as(LogicalRouter.class).getOptionsOrDefault("chassis", ""))
             .anyMatch(chassis::equals);

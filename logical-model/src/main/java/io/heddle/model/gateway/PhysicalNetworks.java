@@ -43,8 +43,9 @@ public final class PhysicalNetworks {
   public static Optional<UUID> designated(String logicalSwitch, Snapshot snapshot) {
     return chassis(logicalSwitch, snapshot).stream()
         .min(
-            Comparator.comparingInt(
-                chassis -> snapshot.get(Chassis.class, chassis).orElseThrow().getChassisKey()));
+            Comparator.comparing((UUID chassis) -> Drain.is(chassis, snapshot))
+                .thenComparingInt(
+                    chassis -> snapshot.get(Chassis.class, chassis).orElseThrow().getChassisKey()));
   }
 
   /**

@@ -51,6 +51,7 @@ public final class ServedMachines {
     }
     boolean any =
         type == LostGateway.class
+            || Drain.isToggledBy(change)
             || (type == Chassis.class
                 && !change.before().map(Row::name).equals(change.after().map(Row::name)));
     return any ? all(after) : Set.of();

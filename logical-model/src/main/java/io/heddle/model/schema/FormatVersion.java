@@ -147,6 +147,12 @@ public record FormatVersion(int version, String schema) {
    */
   public static final int DEPUTIES = 8;
 
+  /** From this version on, BFD watches the exits of routers with BGP, and hosts can be drained. */
+  public static final int WATCHED_EXITS = 8;
+
+  /** From this version on, EVPN counts moves between hosts, and adapts its routes to each VTEP. */
+  public static final int EVPN_MOVES = 8;
+
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
 

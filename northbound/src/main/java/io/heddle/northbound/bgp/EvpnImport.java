@@ -12,21 +12,28 @@ import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Subnet;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.bgp.ReceivedRoutes.Received;
+import io.heddle.northbound.bgp.wire.Path;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.EvpnRoute;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,10 +44,16 @@ import java.util.stream.Stream;
  *
  * @param byTarget the switches by their route targets
  * @param byVni those without any, by {@link EvpnCommunities#ofAnyAs}
+ * @param switches the switches by their VNIs
  * @param own the addresses of the hosts, whose routes return from route reflectors
+ * @param detailed whether all members know the fields of {@link FormatVersion#EVPN_MOVES}
  */
 record EvpnImport(
-    SetMultimap<Long, Importer> byTarget, SetMultimap<Long, Importer> byVni, Set<Address> own) {
+    SetMultimap<Long, Importer> byTarget,
+    SetMultimap<Long, Importer> byVni,
+    Map<Integer, UUID> switches,
+    Set<Address> own,
+    boolean detailed) {
   /**
    * A switch.
    *
@@ -61,7 +74,13 @@ record EvpnImport(
   }
 
   static EvpnImport of(Snapshot snapshot) {
-    var result = new EvpnImport(HashMultimap.create(), HashMultimap.create(), new HashSet<>());
+    var result =
+        new EvpnImport(
+            HashMultimap.create(),
+            HashMultimap.create(),
+            new HashMap<>(),
+            new HashSet<>(),
+            FormatVersion.of(snapshot) >= FormatVersion.EVPN_MOVES);
     for (var row : snapshot.rows(LogicalSwitch.class).values()) {
       EvpnSwitch.of(row.as(LogicalSwitch.class))
           .ifPresent(
@@ -70,6 +89,8 @@ record EvpnImport(
                 var ports =
                     settings.isRouted() ? routerPorts(row.uuid(), snapshot) : Set.<String>of();
                 var importer = new Importer(row.uuid(), settings.vni(), ports);
+                result.switches.merge(
+                    settings.vni(), row.uuid(), BinaryOperator.minBy(Comparator.naturalOrder()));
                 settings.targets(0).forEach(target -> index.put(target, importer));
               });
     }
@@ -109,14 +130,17 @@ record EvpnImport(
         && !change.before().flatMap(settings).equals(change.after().flatMap(settings));
   }
 
-  /** Whether a change may alter the routers of switches, or the addresses of hosts. */
+  /**
+   * Whether a change may alter the routers of switches, the addresses of hosts, or the fields of
+   * rows.
+   */
   static boolean changesEnds(Change change) {
     var type = change.kind().type();
     if (type == LogicalSwitchPort.class) {
       return Stream.concat(change.before().stream(), change.after().stream())
           .anyMatch(row -> isLink(row.as(LogicalSwitchPort.class)));
     }
-    return type == Encap.class || type == Chassis.class;
+    return type == Encap.class || type == Chassis.class || type == ClusterVersion.class;
   }
 
   boolean hasSwitches() {
@@ -124,16 +148,36 @@ record EvpnImport(
   }
 
   boolean hasSwitchesOf(EvpnImport other) {
-    return byTarget.equals(other.byTarget) && byVni.equals(other.byVni);
+    return byTarget.equals(other.byTarget)
+        && byVni.equals(other.byVni)
+        && detailed == other.detailed;
   }
 
   List<Imported> of(Received route) {
     var nlri = (EvpnNlri) route.nlri();
+    return importers(nlri, route.path().attributes())
+        .flatMap(importer -> of(nlri, route.path(), importer).stream())
+        .toList();
+  }
+
+  /** The switch that has the VNI of a VTEP or network, but not its route target or Ethernet tag. */
+  Optional<UUID> mismatched(Received route) {
+    var nlri = (EvpnNlri) route.nlri();
     var attributes = route.path().attributes();
-    if (!EvpnCommunities.allowsVxlan(attributes)) {
-      return List.of();
-    }
+    var vni =
+        nlri instanceof EvpnNlri.Network network
+            ? Optional.of(network.vni())
+            : attributes.tunnel().map(Attributes.PmsiTunnel::label);
+    return vni.filter(
+            any ->
+                !own.contains(attributes.nextHop())
+                    && importers(nlri, attributes).findAny().isEmpty())
+        .map(switches::get);
+  }
+
+  private Stream<Importer> importers(EvpnNlri nlri, Attributes attributes) {
     return attributes.extendedCommunities().stream()
+        .filter(any -> EvpnCommunities.allowsVxlan(attributes))
         .flatMap(
             target ->
                 Stream.concat(
@@ -141,12 +185,11 @@ record EvpnImport(
                     EvpnCommunities.ofAnyAs(target).stream()
                         .flatMap(any -> byVni.get(any).stream())))
         .distinct()
-        .filter(importer -> nlri.tag() == 0 || nlri.tag() == importer.vni())
-        .flatMap(importer -> of(nlri, attributes, importer).stream())
-        .toList();
+        .filter(importer -> nlri.tag() == 0 || nlri.tag() == importer.vni());
   }
 
-  private Optional<Imported> of(EvpnNlri nlri, Attributes attributes, Importer importer) {
+  private Optional<Imported> of(EvpnNlri nlri, Path path, Importer importer) {
+    var attributes = path.attributes();
     if (nlri instanceof EvpnNlri.Network network) {
       return routed(network.prefix(), network.vni(), attributes, importer)
           .filter(any -> !network.indirect());
@@ -163,13 +206,21 @@ record EvpnImport(
               row ->
                   row.setMac(machine.mac().toString())
                       .setIp(machine.ip().map(Address::toString).orElse(""))
-                      .setSequence((int) EvpnCommunities.sequence(attributes)))
+                      .setSequence((int) EvpnCommunities.sequence(attributes))
+                      .setLastResort(detailed && path.isLastResort()))
           .map(Imported::new);
     }
     return attributes
         .tunnel()
         .filter(tunnel -> tunnel.type() == EvpnNlri.Floods.INGRESS_REPLICATION)
         .flatMap(tunnel -> row(importer, tunnel.endpoint(), tunnel.label()))
+        .map(
+            row ->
+                detailed
+                    ? row.setTagged(nlri.tag() != 0)
+                        .setDerivedTarget(
+                            EvpnCommunities.derived(attributes, importer.vni()).orElse(""))
+                    : row)
         .map(Imported::new);
   }
 

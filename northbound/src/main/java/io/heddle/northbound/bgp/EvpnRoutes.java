@@ -1,17 +1,22 @@
 package io.heddle.northbound.bgp;
 
 import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.Table;
 import io.heddle.model.Edit;
 import io.heddle.model.Store;
 import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.bgp.Destination;
+import io.heddle.model.bgp.EvpnCommunities;
 import io.heddle.model.bgp.EvpnNlri;
 import io.heddle.model.net.Subnet;
+import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
+import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.bgp.EvpnImport.Imported;
@@ -38,6 +43,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -59,7 +65,10 @@ final class EvpnRoutes {
 
   private static final Comparator<EvpnRoute> NEWEST =
       Comparator.<EvpnRoute>comparingLong(row -> Integer.toUnsignedLong(row.getSequence()))
-          .thenComparingInt(EvpnRoute::getVni);
+          .thenComparing(row -> !row.getLastResort())
+          .thenComparingInt(EvpnRoute::getVni)
+          .thenComparing(EvpnRoute::getTagged)
+          .thenComparing(EvpnRoute::getDerivedTarget);
 
   private final ReceivedRoutes received;
   private final int limit;
@@ -82,6 +91,13 @@ final class EvpnRoutes {
   private final Map<UUID, Multiset<EvpnRoute>> wanted = new HashMap<>();
 
   private final Map<String, ListMultimap<Subnet, Offer>> offers = new HashMap<>();
+
+  /** The routes that each switch ignores although they have its VNI, each with a description. */
+  private final Table<Destination, UUID, String> mismatched = HashBasedTable.create();
+
+  /** The problems about these; empty after a change. */
+  private Optional<List<Problem>> mismatches = Optional.empty();
+
   private final Set<UUID> unchecked = new LinkedHashSet<>();
   private final Set<UUID> withoutRoom = new LinkedHashSet<>();
 
@@ -115,6 +131,29 @@ final class EvpnRoutes {
     return hasNews() || !unchecked.isEmpty();
   }
 
+  List<Problem> problems(Snapshot snapshot) {
+    if (mismatches.isEmpty()) {
+      mismatches =
+          Optional.of(
+              mismatched.columnKeySet().stream()
+                  .flatMap(uuid -> snapshot.row(LogicalSwitch.class, uuid).stream())
+                  .map(this::mismatch)
+                  .toList());
+    }
+    return Stream.concat(mismatches.get().stream(), problems().stream()).toList();
+  }
+
+  private Problem mismatch(Row logicalSwitch) {
+    return new Problem(
+        "LogicalSwitch",
+        logicalSwitch.name(),
+        "ignores routes with its VNI, such as %s; add their target to other_config:evpn-route-targets, and let the VTEP use VXLAN with the Ethernet tag 0 or the VNI"
+            .formatted(Collections.min(mismatched.column(logicalSwitch.uuid()).values())),
+        Impact.NOTICE,
+        Optional.of(logicalSwitch.uuid()));
+  }
+
+  /** The problems about limits. */
   List<Problem> problems() {
     var fault =
         "some routes of EVPN are not used: all switches together may have %d; remove VNIs that are not in use, or let the peers send fewer routes"
@@ -128,6 +167,8 @@ final class EvpnRoutes {
     reconfigured.set(false);
     Stream.of(changed, written, unchecked, withoutRoom).forEach(Collection::clear);
     Stream.of(meanings, wanted, offers).forEach(Map::clear);
+    mismatched.clear();
+    mismatches = Optional.empty();
   }
 
   /** Takes in what has changed, and returns the networks whose offers may differ now. */
@@ -214,8 +255,22 @@ final class EvpnRoutes {
 
   private void follow(Destination destination, Set<Target> targets) {
     var now = new ArrayList<Meaning>(1);
+    if (mismatched.rowMap().remove(destination) != null) {
+      mismatches = Optional.empty();
+    }
     for (Received route : ReceivedRoutes.best(received.of(destination))) {
       rules.orElseThrow().of(route).forEach(one -> now.add(new Meaning(one, route.path())));
+      rules
+          .get()
+          .mismatched(route)
+          .ifPresent(
+              uuid -> {
+                var marks =
+                    EvpnCommunities.texts(route.path().attributes())
+                        .collect(Collectors.joining(" "));
+                mismatched.put(destination, uuid, route.nlri() + " with " + marks);
+                mismatches = Optional.empty();
+              });
     }
     var before = meanings.getOrDefault(destination, List.of());
     if (before.equals(now)) {

@@ -2,23 +2,33 @@ package io.heddle.northbound.bgp;
 
 import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.bgp.RoutingOptions;
+import io.heddle.model.gateway.ExitState;
+import io.heddle.model.gateway.ExitState.Hindrance;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.net.Subnet;
 import io.heddle.model.schema.Row;
+import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.bgp.wire.Path;
+import io.heddle.v1.Bfd;
+import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.StaticRoute;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,9 +38,15 @@ import java.util.stream.Stream;
  * @param links the networks in which it accepts next hops, the longest prefix first
  * @param own its addresses
  * @param ports the names of its ports that take the networks of EVPN, if they lead to any
+ * @param hindered the states of the ports that routes should avoid, by their names
  */
 record LearningRouter(
-    UUID uuid, String vrf, List<Link> links, Set<Address> own, Set<String> ports) {
+    UUID uuid,
+    String vrf,
+    List<Link> links,
+    Set<Address> own,
+    Set<String> ports,
+    Map<String, ExitState> hindered) {
   /** A network of a port. */
   record Link(Subnet network, String port) {}
 
@@ -75,14 +91,19 @@ record LearningRouter(
             .filter(port -> learns(port, options.get()))
             .map(LogicalRouterPort::getName)
             .collect(Collectors.toUnmodifiableSet());
+    var hindered = new HashMap<String, ExitState>();
+    ports.forEach(port -> hindered.put(port.name(), state(port, snapshot)));
+    hindered.values().removeIf(ExitState.WORKING::equals);
     return names.isEmpty()
         ? Optional.empty()
-        : Optional.of(new LearningRouter(uuid, options.get().vrf(), links, own, names));
+        : Optional.of(new LearningRouter(uuid, options.get().vrf(), links, own, names, hindered));
   }
 
   /**
    * Returns the ports towards the best of the next hops that the router can reach, by the next
-   * hop's address; empty if it reaches none.
+   * hop's address; empty if it reaches none. Hindered next hops cannot make a path the best one.
+   * They stay beside equal ones, because the compiler leaves them out without a change to each
+   * route's row.
    */
   SortedMap<String, String> nextHops(List<ReceivedRoutes.Received> routes, Stream<Offer> byEvpn) {
     var direct =
@@ -98,7 +119,10 @@ record LearningRouter(
                                     route.path()))
                         .stream());
     var offers = Stream.concat(direct, byEvpn).toList();
-    var best = offers.stream().map(Offer::path).min(Path.PREFERRED);
+    var best =
+        offers.stream()
+            .min(Comparator.comparing(this::hindrance).thenComparing(Offer::path, Path.PREFERRED))
+            .map(Offer::path);
     var hops = new TreeMap<String, String>();
     offers.stream()
         .filter(offer -> Path.PREFERRED.compare(offer.path(), best.get()) == 0)
@@ -112,6 +136,57 @@ record LearningRouter(
       hops.pollLastEntry();
     }
     return hops;
+  }
+
+  private Hindrance hindrance(Offer offer) {
+    var found =
+        Optional.ofNullable(hindered.get(offer.port()))
+            .flatMap(state -> AddressText.address(offer.nextHop()).map(state::towards))
+            .orElse(Hindrance.NONE);
+    return found == Hindrance.NONE && offer.path().isLastResort() ? Hindrance.DRAINED : found;
+  }
+
+  private static ExitState state(Row port, Snapshot snapshot) {
+    Predicate<UUID> watched =
+        chassis ->
+            snapshot
+                .row(Chassis.class, chassis)
+                .filter(row -> GatewayChoice.isCandidate(row.name(), snapshot))
+                .isPresent();
+    return ExitState.of(
+        port.name(),
+        GatewayChoice.of(port.uuid(), port.as(LogicalRouterPort.class), snapshot).active(snapshot),
+        chassis -> GatewayChoice.hasFailed(chassis, watched, snapshot),
+        snapshot);
+  }
+
+  /** The routers that take part in BGP and may learn in another way after a change. */
+  static Stream<UUID> affected(Snapshot after, Change change) {
+    var sides = Stream.concat(change.before().stream(), change.after().stream());
+    var ofGateways =
+        GatewayChoice.affected(after, change).stream()
+            .flatMap(port -> after.row(LogicalRouterPort.class, port).stream());
+    return Stream.concat(sides, ofGateways).flatMap(row -> routersOf(row, after));
+  }
+
+  /** Includes a router that took part before a change of its own row. */
+  private static Stream<UUID> routersOf(Row row, Snapshot snapshot) {
+    if (row.value() instanceof LogicalRouter router) {
+      return RoutingOptions.of(router).map(options -> row.uuid()).stream();
+    }
+    Stream<Row> owners = Stream.of();
+    if (row.value() instanceof LogicalRouterPort port) {
+      owners = snapshot.row(LogicalRouter.class, UUID.fromString(port.getLogicalRouter())).stream();
+    } else if (row.value() instanceof StaticRoute route
+        && (route.getIpPrefix().endsWith("/0") || !route.getBfd().isEmpty())) {
+      owners =
+          snapshot.row(LogicalRouter.class, UUID.fromString(route.getLogicalRouter())).stream();
+    } else if (row.value() instanceof Bfd session) {
+      owners =
+          snapshot.index(LogicalRouterPort.class, "name", session.getLogicalPort()).stream()
+              .flatMap(port -> snapshot.row(LogicalRouterPort.class, port).stream());
+    }
+    return owners.flatMap(owner -> routersOf(owner, snapshot));
   }
 
   /** The port by which the router reaches a next hop. */

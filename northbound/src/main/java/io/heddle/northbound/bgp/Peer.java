@@ -154,9 +154,18 @@ final class Peer implements Connection.Events {
     writable();
   }
 
-  BgpSession status() {
+  String name() {
+    return settings.name();
+  }
+
+  /**
+   * @param revision the last one whose changes {@link #announce} has got
+   */
+  BgpSession status(long revision) {
+    boolean sent = session.filter(open -> !open.outbound().hasPending() && !isSilent()).isPresent();
     return status
         .clone()
+        .setRevision(sent ? revision : 0)
         .setLastError(fault().text())
         .setPeer(settings.name())
         .setAddress(settings.transport().address().toString())

@@ -11,22 +11,18 @@ import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.bgp.Destination;
 import io.heddle.model.bgp.EvpnLimits;
 import io.heddle.model.bgp.Nlri;
-import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
-import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.bgp.RouteQueue.Route;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
-import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LearnedRoute;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.Operation;
-import io.heddle.v1.StaticRoute;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -74,6 +70,7 @@ public final class RouteLearner implements AutoCloseable {
   private final int limit;
   private final EvpnRoutes evpn;
   private final ClusterRoutes cluster;
+  private final AnnouncedMacs macs;
   private final Scheduler scheduler;
   private final Loop thread;
   private final Store.Subscription commits;
@@ -160,6 +157,7 @@ public final class RouteLearner implements AutoCloseable {
           }
         });
     this.cluster = new ClusterRoutes(this.store, membership, speaker, problems, links);
+    this.macs = new AnnouncedMacs(this.store, membership, speaker, thread);
     this.commits = this.store.subscribe(this::committed);
     this.views = membership.subscribe(view -> startOver());
     wake();
@@ -168,6 +166,7 @@ public final class RouteLearner implements AutoCloseable {
   @Override
   public void close() {
     cluster.close();
+    macs.close();
     commits.close();
     views.close();
     thread.close();
@@ -185,38 +184,13 @@ public final class RouteLearner implements AutoCloseable {
       if (type == LearnedRoute.class) {
         // A restored backup or a former leader may have written it.
         changedRows.add(Route.of(change.after().or(change::before).orElseThrow()));
-      } else if (type == LogicalRouter.class
-          || type == LogicalRouterPort.class
-          || type == StaticRoute.class
-          || type == GatewayChassis.class) {
-        Stream.concat(change.before().stream(), change.after().stream())
-            .flatMap(row -> routersOf(row, after))
-            .forEach(changedRouters::add);
+      } else {
+        LearningRouter.affected(after, change).forEach(changedRouters::add);
       }
     }
     if (!changedRows.isEmpty() || !changedRouters.isEmpty() || evpn.hasNews()) {
       wake();
     }
-  }
-
-  /** The routers of a row that take part in BGP, or did so before a change of their own row. */
-  private static Stream<UUID> routersOf(Row row, Snapshot snapshot) {
-    if (row.value() instanceof LogicalRouter router) {
-      return RoutingOptions.of(router).map(options -> row.uuid()).stream();
-    }
-    if (row.value() instanceof LogicalRouterPort port) {
-      return snapshot.row(LogicalRouter.class, UUID.fromString(port.getLogicalRouter())).stream()
-          .flatMap(router -> routersOf(router, snapshot));
-    }
-    if (row.value() instanceof StaticRoute route) {
-      // A default route decides how much an unusable one of a peer matters.
-      return snapshot.row(LogicalRouter.class, UUID.fromString(route.getLogicalRouter())).stream()
-          .filter(router -> route.getIpPrefix().endsWith("/0"))
-          .flatMap(router -> routersOf(router, snapshot));
-    }
-    return row.as(GatewayChassis.class).getRouterPortsList().stream()
-        .flatMap(port -> snapshot.row(LogicalRouterPort.class, UUID.fromString(port)).stream())
-        .flatMap(port -> routersOf(port, snapshot));
   }
 
   private void startOver() {
@@ -289,7 +263,7 @@ public final class RouteLearner implements AutoCloseable {
   private void step() {
     var operations = new ArrayList<>(next().operations());
     operations.addAll(evpn.edits(store.snapshot()));
-    problems.replace(EVPN_SOURCE, evpn.problems());
+    problems.replace(EVPN_SOURCE, evpn.problems(store.snapshot()));
     if (!operations.isEmpty()) {
       long begun = scheduler.nanos();
       BackgroundTasks.whenComplete(

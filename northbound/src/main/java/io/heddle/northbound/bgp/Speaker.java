@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,7 +63,11 @@ public final class Speaker implements BgpState, AutoCloseable {
    */
   private volatile long needed = Long.MAX_VALUE;
 
+  /** The last revision whose changes of routes are with the peers, or queued for the thread. */
+  private volatile long compiled;
+
   private volatile List<PeerSession> peerSessions = List.of();
+  private volatile Consumer<Set<Destination>> announced = changed -> {};
 
   // Guarded by this.
   private Optional<PeerSockets> connector = Optional.empty();
@@ -98,6 +103,7 @@ public final class Speaker implements BgpState, AutoCloseable {
     this.announcements = announcements;
     this.problems = problems;
     announcements.listen(this::compiled);
+    this.compiled = Math.max(0, announcements.revision());
     this.commits = this.store.subscribe(this::committed);
     this.views = membership.subscribe(view -> run(() -> peers.values().forEach(Peer::reconsider)));
     catchUp();
@@ -121,11 +127,13 @@ public final class Speaker implements BgpState, AutoCloseable {
   @Override
   public List<BgpSession> sessions() {
     var answer = new CompletableFuture<List<BgpSession>>();
+    // Read first, so that the task below runs after the changes of this revision.
+    long revision = compiled;
     Runnable reading =
         () ->
             answer.complete(
                 peers.values().stream()
-                    .map(Peer::status)
+                    .map(peer -> peer.status(revision))
                     .sorted(Comparator.comparing(BgpSession::getPeer))
                     .toList());
     return run(reading) && scheduler.await(answer, PATIENCE) ? answer.getNow(List.of()) : List.of();
@@ -155,6 +163,11 @@ public final class Speaker implements BgpState, AutoCloseable {
 
   Scheduler scheduler() {
     return scheduler;
+  }
+
+  /** Passes on the calls of {@link Announcements#listen}, which has one listener. */
+  void onAnnounced(Consumer<Set<Destination>> listener) {
+    announced = listener;
   }
 
   /** The routes of this member's sessions. */
@@ -202,7 +215,9 @@ public final class Speaker implements BgpState, AutoCloseable {
     start();
     if (!changed.isEmpty()) {
       run(() -> peers.values().forEach(peer -> peer.announce(changed)));
+      announced.accept(changed);
     }
+    compiled = announcements.revision();
   }
 
   private void committed(Snapshot after, List<Change> changes) {
@@ -310,7 +325,7 @@ public final class Speaker implements BgpState, AutoCloseable {
                         found.add(
                             new Problem(
                                 "BgpPeer",
-                                peer.status().getPeer(),
+                                peer.name(),
                                 member + fault,
                                 Impact.FAILURE,
                                 Optional.of(uuid)))));

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
+import io.heddle.northbound.client.text.ListedRows;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.ChassisView;
 import io.heddle.northbound.view.Terminal;

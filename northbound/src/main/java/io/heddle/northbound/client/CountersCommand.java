@@ -3,6 +3,7 @@ package io.heddle.northbound.client;
 import io.heddle.model.counter.RowCount;
 import io.heddle.northbound.client.argument.KindParameter;
 import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.text.ListedRows;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.CountersView;
 import io.heddle.northbound.view.RowJson;

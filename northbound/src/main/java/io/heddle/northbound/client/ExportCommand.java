@@ -7,6 +7,7 @@ import io.heddle.model.schema.Secrets;
 import io.heddle.northbound.client.Heddlectl.FailedException;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ErrorMessages;
+import io.heddle.northbound.client.text.ListedRows;
 import io.heddle.northbound.client.text.MigrationText;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.migration.follower.OvnNetwork;

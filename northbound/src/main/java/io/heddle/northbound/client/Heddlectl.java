@@ -72,6 +72,8 @@ public final class Heddlectl {
     COMMANDS.put("wait", WaitCommand.class);
     COMMANDS.put("problems", ProblemsCommand.class);
     COMMANDS.put("chassis", ChassisCommand.class);
+    COMMANDS.put("drain", DrainCommand.class);
+    COMMANDS.put("undrain", DrainCommand.Undo.class);
     COMMANDS.put("bgp", BgpCommand.class);
     COMMANDS.put("top", TopCommand.class);
     COMMANDS.put("trace", TraceCommand.class);

@@ -1,6 +1,7 @@
 package io.heddle.northbound.client;
 
 import io.heddle.northbound.client.text.ErrorMessages;
+import io.heddle.northbound.client.text.ListedRows;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.RowJson;
 import io.heddle.northbound.view.SwitchesView;

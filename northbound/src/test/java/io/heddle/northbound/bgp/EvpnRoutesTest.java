@@ -23,6 +23,7 @@ import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -34,7 +35,7 @@ class EvpnRoutesTest {
   private static final UUID PEER = new UUID(1, 1);
   private static final long ROUTER_MAC = EvpnCommunities.routerMac(Address.mac(0x0c00_0000_0009L));
   private static final LearningRouter ROUTER =
-      new LearningRouter(PEER, "", List.of(), Set.of(), Set.of("r-red"));
+      new LearningRouter(PEER, "", List.of(), Set.of(), Set.of("r-red"), Map.of());
 
   private final MemoryStore store = new MemoryStore();
   private final ReceivedRoutes received = new ReceivedRoutes();
@@ -67,6 +68,37 @@ class EvpnRoutesTest {
     assertEquals(List.of("blue 192.0.2.8 100 0c:00:00:00:00:01  3"), rows());
     commit(Edit.put(vni("blue", 100).putOtherConfig("evpn-route-targets", "4200000000:7").build()));
     assertEquals(List.of("blue 192.0.2.9 100 0c:00:00:00:00:02  0"), rows());
+  }
+
+  @Test
+  void aTargetMayNameTheVniInAnyForm() {
+    var targets = List.of("4200000001:100", "192.0.2.8:100", "65000:268435556");
+    for (int i = 0; i < targets.size(); i++) {
+      receive(machine(i), "192.0.2.8", target(targets.get(i)));
+      assertEquals(i + 1, rows().size(), targets.get(i));
+    }
+  }
+
+  @Test
+  void theRowOfAVtepHasItsTagAndDerivedTarget() {
+    receiveFloods(100, target("65000:268435556"));
+    assertEquals(List.of("blue 192.0.2.8 100   0"), rows());
+    var row = store.snapshot().rows(EvpnRoute.class).values().iterator().next().as(EvpnRoute.class);
+    assertTrue(row.getTagged());
+    assertEquals("65000:268435556", row.getDerivedTarget());
+    assertEquals(List.of(), routes.problems(store.snapshot()));
+  }
+
+  @Test
+  void aVtepWithTheVniButAnotherTargetIsAProblem() {
+    receiveFloods(0, target("65000:7"));
+    assertEquals(List.of(), rows());
+    var problem = routes.problems(store.snapshot()).get(0);
+    assertEquals("blue", problem.name());
+    assertTrue(problem.message().contains("target:65000:7; add their target"), problem.message());
+    commit(Edit.put(vni("blue", 100).putOtherConfig("evpn-route-targets", "65000:7").build()));
+    assertEquals(1, rows().size());
+    assertEquals(List.of(), routes.problems(store.snapshot()));
   }
 
   @Test
@@ -154,9 +186,20 @@ class EvpnRoutesTest {
   }
 
   private void receive(EvpnNlri route, String nextHop, Long... communities) {
-    var path =
-        Path.internal(
-            Attributes.via(address(nextHop)).withExtendedCommunities(List.of(communities)), 100);
+    receive(route, Attributes.via(address(nextHop)).withExtendedCommunities(List.of(communities)));
+  }
+
+  private void receiveFloods(long tag, long target) {
+    var vtep = address("192.0.2.8");
+    receive(
+        new EvpnNlri.Floods(1, tag, vtep),
+        Attributes.via(vtep)
+            .withExtendedCommunities(List.of(target))
+            .withTunnel(new Attributes.PmsiTunnel(EvpnNlri.Floods.INGRESS_REPLICATION, 100, vtep)));
+  }
+
+  private void receive(EvpnNlri route, Attributes attributes) {
+    var path = Path.internal(attributes, 100);
     received.put(Destination.of("", route), new ReceivedRoutes.Received(PEER, 0, route, path));
     routes.changed(Set.of(Destination.of("", route)));
   }

@@ -12,7 +12,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Edit;
 import io.heddle.model.Membership.View;
+import io.heddle.model.bgp.Announcement;
+import io.heddle.model.bgp.Attributes;
 import io.heddle.model.bgp.BgpLimits;
+import io.heddle.model.bgp.EvpnCommunities;
+import io.heddle.model.bgp.EvpnNlri;
+import io.heddle.model.net.Address;
+import io.heddle.v1.AnnouncedMac;
+import io.heddle.v1.Bfd;
 import io.heddle.v1.LearnedNextHops;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.Operation;
@@ -22,8 +29,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -83,6 +92,54 @@ class RouteLearnerTest extends SpeakerTestBase {
         Edit.put(
             router.clone().setName("t").putOptions("dynamic-routing-vrf-name", "red").build()));
     becomes(Set.of(), this::nextHops);
+  }
+
+  @Test
+  void aWorsePathReplacesOneWhoseNextHopIsDown() throws IOException {
+    start(peer.row("a"));
+    peer.accept(90, PLAIN + " 45 04 00010102");
+    var path = "40 01 01 00  40 02 06 02 01 0000fde9  40 03 04 ";
+    peer.send(
+        update("", path + "c6336402", "00000001" + FIRST)
+            + update("", path + "c6336403 80 04 04 00000005", "00000002" + FIRST)
+            + END_OF_RIB);
+    var session = Bfd.newBuilder().setLogicalPort("r-pub").setDstIp("198.51.100.2");
+    var uuid = new UUID(7, 7);
+    for (var status : List.of("up", "down", "up")) {
+      store.commit(Edit.observation(Edit.put(uuid, session.setStatus(status).build()))).join();
+      becomes(
+          Set.of(Map.of(status.equals("up") ? "198.51.100.2" : "198.51.100.3", "r-pub")),
+          this::nextHops);
+    }
+  }
+
+  @Test
+  void theLeaderStoresWhereAMacAddressWasLastAnnounced() {
+    start(peer.row("a").setEnabled(false));
+    announcements.replace(List.of(machine(1, 0)), store.snapshot().revision());
+    becomes(List.of("192.0.2.1 0"), this::places);
+    // Between two hosts, the VM has no route.
+    announcements.replace(List.of(), store.snapshot().revision());
+    stays("the row", Duration.ofMillis(200), () -> places().size() == 1);
+    announcements.replace(List.of(machine(2, 1)), store.snapshot().revision());
+    becomes(List.of("192.0.2.2 1"), this::places);
+  }
+
+  private static Announcement machine(int host, long sequence) {
+    return new Announcement(
+        "",
+        new EvpnNlri.Machine(
+            host, 0, Address.mac(0x0a00_0000_000aL), Optional.empty(), 100, OptionalInt.empty()),
+        Attributes.via(Address.ipv4(0xc0000200L + host))
+            .withExtendedCommunities(List.of(EvpnCommunities.mobility(sequence))),
+        "test");
+  }
+
+  private List<String> places() {
+    return store.snapshot().rows(AnnouncedMac.class).values().stream()
+        .map(row -> row.as(AnnouncedMac.class))
+        .map(row -> row.getVtep() + " " + row.getSequence())
+        .toList();
   }
 
   private Set<Map<String, String>> nextHops() {

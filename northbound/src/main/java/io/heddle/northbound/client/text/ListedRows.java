@@ -1,11 +1,10 @@
-package io.heddle.northbound.client;
+package io.heddle.northbound.client.text;
 
 import com.google.protobuf.Message;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
 import io.heddle.model.schema.Schema;
 import io.heddle.northbound.client.connection.HeddleClient;
-import io.heddle.northbound.client.text.RowText;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +14,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** Rows as listed by the server, which views read like a snapshot. */
-final class ListedRows implements RowSource {
+public final class ListedRows implements RowSource {
   private record Index(Class<? extends Message> type, String field) {}
 
   private final Map<UUID, Row> rows = new HashMap<>();
@@ -24,14 +23,14 @@ final class ListedRows implements RowSource {
   private ListedRows() {}
 
   /** Reads all rows of these kinds. */
-  static ListedRows of(HeddleClient client, List<Class<? extends Message>> kinds) {
+  public static ListedRows of(HeddleClient client, List<Class<? extends Message>> kinds) {
     var listed = new ListedRows();
     kinds.forEach(kind -> list(client, kind).forEach(row -> listed.rows.put(row.uuid(), row)));
     return listed;
   }
 
   /** Reads all rows of a kind, in the server's order. */
-  static List<Row> list(HeddleClient client, Class<? extends Message> kind) {
+  public static List<Row> list(HeddleClient client, Class<? extends Message> kind) {
     return client.list(kind.getSimpleName(), List.of()).stream().map(RowText::row).toList();
   }
 

@@ -1,0 +1,91 @@
+package io.heddle.feature.drain;
+
+import io.heddle.engine.Domain;
+import io.heddle.engine.Reads;
+import io.heddle.feature.bgp.SpareExits;
+import io.heddle.feature.gateway.Gateways;
+import io.heddle.model.gateway.Drain;
+import io.heddle.model.problem.Impact;
+import io.heddle.plan.Coverage;
+import io.heddle.plan.Emission;
+import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
+import io.heddle.topology.Nodes;
+import io.heddle.topology.Routing;
+import io.heddle.topology.Routing.RouterPort;
+import io.heddle.topology.Topology;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.PortBinding;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * Reports the ports that stop working when a host in a {@link Drain} is switched off. It has no
+ * flows: each topic moves its own roles away.
+ */
+public final class DrainedHosts implements Feature {
+  private static final int EXAMPLES = 3;
+
+  /** Types of ports that each host has for itself. */
+  private static final Set<String> ON_ALL_HOSTS = Set.of("localnet", "localport");
+
+  @Override
+  public Coverage coverage() {
+    return Coverage.NO_WAY;
+  }
+
+  @Override
+  public List<Rule<?>> rules() {
+    return List.of(Rule.forEach(Domain.rows(Chassis.class), DrainedHosts::report));
+  }
+
+  private static void report(UUID chassis, Reads network, Emission.Sink out) {
+    if (!network.ask(new Gateways.Drained(chassis))) {
+      return;
+    }
+    var host = network.ask(new Topology.ChassisName(chassis));
+    report(host, "has %s; move or stop the VMs", switchPorts(chassis, network), out);
+    report(
+        host,
+        "is the gateway of %s; add a gateway chassis that works",
+        routerPorts(chassis, network),
+        out);
+  }
+
+  private static void report(String host, String fault, Stream<String> ports, Emission.Sink out) {
+    var names = ports.distinct().sorted().toList();
+    if (!names.isEmpty()) {
+      var text =
+          String.join(", ", names.subList(0, Math.min(EXAMPLES, names.size())))
+              + (names.size() > EXAMPLES
+                  ? " and " + (names.size() - EXAMPLES) + " more ports"
+                  : "");
+      out.problem(
+          Impact.NOTICE, "Chassis", host, Drain.INCOMPLETE + " still " + fault.formatted(text));
+    }
+  }
+
+  private static Stream<String> switchPorts(UUID chassis, Reads network) {
+    return network.index(PortBinding.class, "chassis", chassis.toString()).stream()
+        .flatMap(claim -> network.get(PortBinding.class, claim).stream())
+        .flatMap(
+            claim ->
+                network.index(LogicalSwitchPort.class, "name", claim.getLogicalPort()).stream())
+        .flatMap(port -> network.get(LogicalSwitchPort.class, port).stream())
+        .filter(port -> !ON_ALL_HOSTS.contains(port.getType()))
+        .map(LogicalSwitchPort::getName);
+  }
+
+  private static Stream<String> routerPorts(UUID chassis, Reads network) {
+    return network.related(Gateways.SWITCHES_BY_GATEWAY, chassis).stream()
+        .flatMap(logicalSwitch -> network.related(Nodes.ROUTER_PORTS_OF, logicalSwitch).stream())
+        .flatMap(link -> network.ask(new Routing.RouterPortBehind(link)).stream())
+        .filter(port -> network.ask(new Gateways.Active(port.uuid())).equals(Optional.of(chassis)))
+        .filter(port -> !SpareExits.contain(port, network))
+        .map(RouterPort::name);
+  }
+}

@@ -1,0 +1,72 @@
+package io.heddle.model.gateway;
+
+import com.google.protobuf.Message;
+import io.heddle.model.bgp.RoutingOptions;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.AddressText;
+import io.heddle.model.schema.RowSource;
+import io.heddle.v1.Bfd;
+import io.heddle.v1.LogicalRouter;
+import io.heddle.v1.LogicalRouterPolicy;
+import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.StaticRoute;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The {@code Bfd} rows at ports of routers with {@code options:dynamic-routing}. They run without a
+ * route that names them, and BGP avoids the neighbours and exits that they find down.
+ */
+public final class WatchedExits {
+  /** Sessions that do not run have another status, or none. */
+  private static final Set<String> FAILED = Set.of("down", "init");
+
+  private WatchedExits() {}
+
+  /** Whether the session's router takes part in BGP. */
+  public static boolean includes(Bfd session, RowSource rows) {
+    return rows(LogicalRouterPort.class, "name", session.getLogicalPort(), rows)
+        .flatMap(
+            port ->
+                rows.row(LogicalRouter.class, UUID.fromString(port.getLogicalRouter())).stream())
+        .anyMatch(router -> RoutingOptions.of(router.as(LogicalRouter.class)).isPresent());
+  }
+
+  /** The neighbours of the router port with this name that do not answer. */
+  public static Set<Address> lostNeighbours(String routerPort, RowSource rows) {
+    return rows(Bfd.class, "logical_port", routerPort, rows)
+        .filter(session -> FAILED.contains(session.getStatus()))
+        .flatMap(session -> AddressText.address(session.getDstIp()).stream())
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /**
+   * Whether the router port with this name watches routers of the data centre, and none answers.
+   */
+  public static boolean isCutOff(String routerPort, RowSource rows) {
+    var states =
+        rows.index(Bfd.class, "logical_port", routerPort).stream()
+            .filter(session -> leadsOut(session.toString(), rows))
+            .flatMap(session -> rows.row(Bfd.class, session).stream())
+            .map(session -> session.as(Bfd.class).getStatus())
+            .toList();
+    return !states.contains("up") && states.stream().anyMatch(FAILED::contains);
+  }
+
+  /** The next hop of only some networks or of a policy says nothing about the way out. */
+  private static boolean leadsOut(String session, RowSource rows) {
+    var routes = rows(StaticRoute.class, "bfd", session, rows).toList();
+    return routes.stream().anyMatch(route -> route.getIpPrefix().endsWith("/0"))
+        || (routes.isEmpty()
+            && rows.index(LogicalRouterPolicy.class, "bfd_sessions", session).isEmpty());
+  }
+
+  private static <M extends Message> Stream<M> rows(
+      Class<M> type, String index, String value, RowSource rows) {
+    return rows.index(type, index, value).stream()
+        .flatMap(uuid -> rows.row(type, uuid).stream())
+        .map(row -> row.as(type));
+  }
+}
