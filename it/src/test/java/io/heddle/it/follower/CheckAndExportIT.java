@@ -83,10 +83,50 @@ class CheckAndExportIT extends FollowerTestBase {
         "ovsdb-client backup %s >nb.backup; ovsdb-client backup %s >sb.backup"
             .formatted(ovn.northbound(), ovn.southbound()));
     assertEquals(live, check(1, ovn.file("nb.backup"), ovn.file("sb.backup")));
+    ovn.run("gzip <nb.backup >nb.packed");
+    assertEquals(live, check(1, ovn.file("nb.packed"), ovn.file("sb.backup")));
     var json = JsonParser.parseString(check(1, "--json", ovn.file("nb.backup"))).getAsJsonObject();
     assertEquals(
         "ipsec",
         json.getAsJsonArray("obstacles").get(0).getAsJsonObject().get("name").getAsString());
+  }
+
+  @Test
+  void checkReportsOnlyWhatTheValuesChange() throws Exception {
+    ovn = new RunningOvn(Version.INSTALLED, folder);
+    ovn.run(
+        """
+        nb ls-add s -- set Logical_Switch s other_config:mcast_snoop=false other_config:vlan-passthru=false
+        nb --id=@d create DHCP_Options cidr=10.0.0.0/24 options:mtu=8942 options:lease_time=60 \\
+          options:server_id=10.0.0.1 'options:server_mac="00:00:00:00:ff:01"' -- lsp-add s a -- lsp-add s b \\
+          -- set Logical_Switch_Port a dhcpv4_options=@d
+        nb lsp-set-options a requested-chassis=hv1 -- lsp-set-options b requested-chassis=hv2 \\
+          -- lsp-set-addresses a '00:00:00:00:00:0a 10.0.0.10' -- lsp-set-port-security a '00:00:00:00:00:0a 10.0.0.10'
+        nb pg-add all a b; nb acl-add all to-lport 1001 'outport == @all && ip4' drop; nb lb-add web 10.96.0.1:80 10.0.0.10:80
+        """);
+    assertEquals(List.of("dhcpv4_options", "options"), subjects());
+    ovn.run(
+        """
+        nb set Logical_Switch s other_config:mcast_snoop=true -- lsp-set-options a requested-chassis=hv1,hv2
+        nb lsp-set-type b external
+        """);
+    assertEquals(
+        List.of(
+            "dhcpv4_options",
+            "options",
+            "options:requested-chassis",
+            "other_config:mcast_snoop",
+            "ports"),
+        subjects().stream().filter(subject -> !subject.contains(" ")).toList());
+  }
+
+  /** The beginnings of the differences that a check without hosts reports. */
+  private List<String> subjects() {
+    var report = JsonParser.parseString(check(0, "--json", ovn.northbound())).getAsJsonObject();
+    return report.getAsJsonArray("differences").asList().stream()
+        .map(one -> one.getAsJsonObject().get("message").getAsString().replaceFirst(": .*", ""))
+        .sorted()
+        .toList();
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.heddle.northbound.migration;
 import com.google.protobuf.Message;
 import io.heddle.model.Edit;
 import io.heddle.model.Encryption;
+import io.heddle.model.Mtu;
 import io.heddle.model.ProviderPort;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.net.BridgeMappings;
@@ -60,8 +61,8 @@ final class AssumedHosts {
   }
 
   /**
-   * Adds the bindings of the patch ports to the physical networks that each chassis has, and its
-   * certificate for IPsec, of which OVN's databases know nothing.
+   * Adds the facts that OVN's databases lack, such that they cause no problem: for each chassis the
+   * patch ports to its physical networks, its certificate for IPsec, and the MTU of its underlay.
    */
   static Snapshot connect(Snapshot snapshot) {
     var ports = ProviderPort.all(snapshot.valid());
@@ -79,6 +80,12 @@ final class AssumedHosts {
                   .setOfport(facts.size() + 1);
           facts.add(Edit.put(binding.build()));
         }
+      }
+      for (var uuid : snapshot.index(Encap.class, "chassis", chassis.uuid().toString())) {
+        var wide =
+            snapshot.get(Encap.class, uuid).orElseThrow().toBuilder()
+                .putOptions(Mtu.OPTION, "" + Mtu.LARGEST);
+        facts.add(Edit.update(uuid, wide.build(), "options"));
       }
       var certified =
           chassis.as(Chassis.class).toBuilder().putOtherConfig(Encryption.CERTIFICATE, "true");

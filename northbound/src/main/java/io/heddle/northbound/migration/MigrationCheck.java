@@ -7,7 +7,6 @@ import io.heddle.model.problem.CompilerCheck;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.RowProblems;
-import io.heddle.model.relation.Atom;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Difference;
 import io.heddle.model.state.Snapshot;
@@ -53,7 +52,8 @@ public final class MigrationCheck {
     check.hosts();
     check.dynamicRouting();
     check.unknownParts();
-    OvnCaveats.read().forEach(check::caveat);
+    var conditions = new CaveatConditions(network);
+    OvnCaveats.read().forEach((subject, note) -> check.caveat(subject, note, conditions));
     var differences = new ArrayList<>(check.findings.list());
     try {
       var imported = TrialImport.of(network);
@@ -124,7 +124,7 @@ public final class MigrationCheck {
           continue;
         }
         for (var column : table.columns().keySet()) {
-          if (known.get().column(column).isEmpty() && isSet(row, column)) {
+          if (known.get().column(column).isEmpty() && CaveatConditions.isSet(row, column)) {
             findings.add(
                 Impact.FAILURE,
                 kind(table.name()),
@@ -139,9 +139,9 @@ public final class MigrationCheck {
   /**
    * @param subject as in {@link OvnCaveats#read}
    */
-  private void caveat(String subject, String note) {
+  private void caveat(String subject, String note, CaveatConditions conditions) {
     var words = subject.split("[ :]", 3);
-    if (words.length == 1) {
+    if (words.length == 1 || note.endsWith(", as in OVN")) {
       return;
     }
     var pages =
@@ -150,19 +150,10 @@ public final class MigrationCheck {
     var message =
         "%s: %s; see %s".formatted(subject.split(" ", 2)[1], text, String.join(", ", pages));
     for (var row : network.northbound().rows(words[0])) {
-      if (words.length == 2
-          ? isSet(row, words[1])
-          : row.get(words[1]).containsKey(Atom.of(words[2]))) {
+      if (conditions.apply(subject, row)) {
         findings.add(Impact.NOTICE, kind(words[0]), name(row), message);
       }
     }
-  }
-
-  private static boolean isSet(DatabaseRow row, String column) {
-    return row.table()
-        .column(column)
-        .filter(c -> !c.type().initial().equals(row.get(column)))
-        .isPresent();
   }
 
   private static String kind(String table) {

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.zip.GZIPInputStream;
 
 /**
  * Database files of ovsdb-server (ovsdb(5)): standalone ones, which is also the format of backups,
@@ -46,12 +47,14 @@ public final class DatabaseFile {
   }
 
   /**
-   * Reads the chosen rows as they are after the file's last transaction.
+   * Reads the chosen rows as they are after the file's last transaction. The file may be packed
+   * with gzip.
    *
    * @throws IOException if the file is no database, is damaged or is incomplete
    */
   public static DatabaseRows read(Path file, DatabaseRows.Choice choice) throws IOException {
-    try (var in = new BufferedInputStream(Files.newInputStream(file))) {
+    try (var stored = new BufferedInputStream(Files.newInputStream(file));
+        var in = unpacked(stored)) {
       var reader = new DatabaseFile(in, choice);
       var first = reader.next().orElseThrow(() -> new IOException("it is empty"));
       return reader.clustered ? reader.clustered(first) : reader.standalone(first);
@@ -84,6 +87,13 @@ public final class DatabaseFile {
       file.writeBytes(bytes);
     }
     return file.toByteArray();
+  }
+
+  private static InputStream unpacked(BufferedInputStream in) throws IOException {
+    in.mark(2);
+    boolean packed = (in.read() | in.read() << 8) == GZIPInputStream.GZIP_MAGIC;
+    in.reset();
+    return packed ? new BufferedInputStream(new GZIPInputStream(in)) : in;
   }
 
   private DatabaseRows standalone(JsonObject schema) throws IOException {
@@ -139,7 +149,10 @@ public final class DatabaseFile {
     }
     var header = HEADER.matcher(line);
     if (!header.matches()) {
-      throw records == 0 ? new IOException("it is not a database file or a backup") : damaged();
+      throw records == 0
+          ? new IOException(
+              "it is not a database file or a backup; unpack archives, and formats other than gzip")
+          : damaged();
     }
     var bytes = in.readNBytes(Integer.parseInt(header.group(2)));
     if (!checksum(bytes).equals(header.group(3))) {
