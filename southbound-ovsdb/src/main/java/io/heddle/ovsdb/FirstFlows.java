@@ -12,7 +12,8 @@ import java.util.function.BooleanSupplier;
 /**
  * Orders the edits of a host that still forwards by OVN's flows. The bridge gets its controllers
  * only when the first bundle will be complete. VLAN tags, which OVN's flows add themselves, follow
- * this bundle. Methods are called on the host's executor.
+ * this bundle. On any host, a mark that promises flows follows them. Methods are called on the
+ * host's executor.
  */
 final class FirstFlows {
   private static final Duration POLL = Duration.ofMillis(20);
@@ -21,6 +22,12 @@ final class FirstFlows {
   private final BooleanSupplier open;
   private final Runnable reevaluate;
   private final AtomicBoolean polling = new AtomicBoolean();
+
+  /**
+   * Separate, because the flows that a mark waits for may need the edits that the other wait
+   * releases.
+   */
+  private final AtomicBoolean pollingForMarks = new AtomicBoolean();
 
   /** A revision with all facts about the host; 0 while some are missing. */
   private long complete;
@@ -39,7 +46,22 @@ final class FirstFlows {
    *
    * @param applied whether Open vSwitch has applied all earlier edits
    */
-  List<HostEdit> due(List<HostEdit> edits, Row chassis, boolean applied, Snapshot snapshot) {
+  List<HostEdit> due(List<HostEdit> all, Row chassis, boolean applied, Snapshot snapshot) {
+    var progress = context.progress();
+    long reached = progress.installed(chassis.uuid()).orElse(0);
+    var edits =
+        all.stream()
+            .filter(
+                edit -> !(edit instanceof HostEdit.MarkInterface mark && mark.after() > reached))
+            .toList();
+    if (edits.size() < all.size()) {
+      await(pollingForMarks, () -> progress.installed(chassis.uuid()).orElse(0) > reached);
+    }
+    return ordered(edits, chassis, applied, snapshot);
+  }
+
+  private List<HostEdit> ordered(
+      List<HostEdit> edits, Row chassis, boolean applied, Snapshot snapshot) {
     var progress = context.progress();
     BooleanSupplier installed = () -> progress.installed(chassis.uuid()).orElse(0) > 0;
     var others = edits.stream().filter(edit -> !isController(edit) && !isTag(edit)).toList();
@@ -53,13 +75,13 @@ final class FirstFlows {
       return others;
     }
     if (edits.stream().noneMatch(FirstFlows::isController)) {
-      await(installed);
+      await(polling, installed);
       return others;
     }
     long needed = complete == 0 ? snapshot.revision() : complete;
     complete = needed;
     if (progress.compiled() < needed) {
-      await(() -> progress.compiled() >= needed);
+      await(polling, () -> progress.compiled() >= needed);
       return others;
     }
     return edits.stream().filter(edit -> !isTag(edit)).toList();
@@ -73,18 +95,18 @@ final class FirstFlows {
     return edit instanceof HostEdit.TagPort;
   }
 
-  private void await(BooleanSupplier condition) {
-    if (polling.compareAndSet(false, true)) {
-      poll(condition);
+  private void await(AtomicBoolean running, BooleanSupplier condition) {
+    if (running.compareAndSet(false, true)) {
+      poll(running, condition);
     }
   }
 
-  private void poll(BooleanSupplier condition) {
+  private void poll(AtomicBoolean running, BooleanSupplier condition) {
     if (condition.getAsBoolean() || !open.getAsBoolean()) {
-      polling.set(false);
+      running.set(false);
       reevaluate.run();
     } else {
-      context.later(POLL, () -> poll(condition));
+      context.later(POLL, () -> poll(running, condition));
     }
   }
 }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -155,6 +156,33 @@ class HostJoinTest {
     becomes("\"true\"", () -> hv1.get("Interface", "tap1", "external_ids:ovn-installed"));
     hv1.vsctl("set", "Interface", "tap1", "external_ids:iface-id=p2");
     becomes("{a=b, iface-id=p2}", () -> hv1.get("Interface", "tap1", "external_ids"));
+  }
+
+  @Test
+  void marksAnAdditionalInterfaceOnceItsHostHasTheFlows() {
+    hv1.join(control.port(), "geneve", "192.0.2.1");
+    eventually("there is a bridge", () -> !hv1.get("Bridge", "br-int", "datapath_id").isEmpty());
+    control.commit(
+        Edit.put(LogicalSwitch.newBuilder().setName("s1").build()),
+        Edit.put(Chassis.newBuilder().setName("old").build()));
+    request("old,hv1");
+    var claim =
+        PortBinding.newBuilder()
+            .setLogicalPort("p1")
+            .setChassis("old")
+            .setInterface("tap")
+            .setOfport(1);
+    control.store.commit(Edit.observation(Edit.put(claim.build()))).join();
+    isUp(true);
+    hv1.plug("tap1", "p1");
+    becomes(List.of("p1 tap1"), () -> control.bindings("hv1"));
+    Supplier<String> marks = () -> hv1.get("Interface", "tap1", "external_ids");
+    stays("no mark", Duration.ofMillis(300), () -> marks.get().equals("{iface-id=p1}"));
+    control.progress.installed(
+        control.chassisRow("hv1").orElseThrow().uuid(), control.store.snapshot().revision() + 100);
+    becomes("{iface-id=p1, ovn-installed=\"true\"}", marks);
+    request("old");
+    becomes("{iface-id=p1}", marks);
   }
 
   private void request(String chassis) {

@@ -215,8 +215,10 @@ public sealed interface HostEdit {
    * Replaces some keys of an interface's external_ids; the others stay.
    *
    * @param values for those of the keys that remain
+   * @param after the revision whose flows the switch must have first; 0 for none
    */
-  record MarkInterface(UUID row, Set<String> keys, Map<String, String> values) implements OfPorts {
+  record MarkInterface(UUID row, Set<String> keys, Map<String, String> values, long after)
+      implements OfPorts {
     @Override
     public List<RowEdit> operations(int number) {
       return new SetKeys("Interface", row, keys, values).operations(number);

@@ -214,7 +214,8 @@ public record OvnHost(HostState host, OpenVSwitch root, Bridge bridge) {
           .filter(row -> !row.logicalPort().isEmpty())
           .forEach(
               row ->
-                  edits.add(new HostEdit.MarkInterface(row.uuid(), Set.of("iface-id"), Map.of())));
+                  edits.add(
+                      new HostEdit.MarkInterface(row.uuid(), Set.of("iface-id"), Map.of(), 0)));
     }
   }
 

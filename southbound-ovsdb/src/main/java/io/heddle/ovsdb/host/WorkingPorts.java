@@ -1,5 +1,6 @@
 package io.heddle.ovsdb.host;
 
+import io.heddle.model.AdditionalClaim;
 import io.heddle.model.HostNotes;
 import io.heddle.model.PortClaims;
 import io.heddle.model.ProviderPort;
@@ -17,7 +18,8 @@ import java.util.TreeSet;
 /**
  * Informs the programs that attach VMs and containers, through the {@code external_ids} of the
  * host's interfaces. An interface that has its port gets the port's {@link HostNotes}. While the
- * port is up, it also gets {@code ovn-installed}, as with OVN.
+ * port is up, it also gets {@code ovn-installed}, as with OVN. So does an {@link AdditionalClaim},
+ * once its own host has the flows.
  */
 final class WorkingPorts {
   static final String MARK = "ovn-installed";
@@ -36,6 +38,8 @@ final class WorkingPorts {
                 wanted.put(MARK, WORKS);
               }
             });
+    var additional = additional(chassis, one, snapshot);
+    additional.ifPresent(revision -> wanted.put(MARK, WORKS));
     var keys = new TreeSet<>(wanted.keySet());
     keys.addAll(HostNotes.in(one.externalIds()).keySet());
     keys.add(MARK);
@@ -43,7 +47,7 @@ final class WorkingPorts {
     wanted.keySet().retainAll(keys);
     return keys.isEmpty()
         ? List.of()
-        : List.of(new HostEdit.MarkInterface(one.uuid(), keys, wanted));
+        : List.of(new HostEdit.MarkInterface(one.uuid(), keys, wanted, additional.orElse(0L)));
   }
 
   /** Returns the port that the interface has. No single host has that of a physical network. */
@@ -56,9 +60,35 @@ final class WorkingPorts {
                 PortClaims.of(port, snapshot)
                     .holder()
                     .map(row -> row.as(PortBinding.class))
-                    .filter(binding -> binding.getChassis().equals(chassis.uuid().toString()))
-                    .filter(binding -> binding.getInterface().equals(one.name()))
+                    .filter(binding -> isOf(chassis, one, binding))
                     .isPresent())
         .findFirst();
+  }
+
+  /**
+   * Returns the revision with the flows for the interface, if it is an additional one of a port
+   * that is up.
+   */
+  private static Optional<Long> additional(Row chassis, Interface one, Snapshot snapshot) {
+    for (var uuid : snapshot.index(LogicalSwitchPort.class, "name", one.logicalPort())) {
+      var row = snapshot.row(LogicalSwitchPort.class, uuid).orElseThrow();
+      var port = row.as(LogicalSwitchPort.class);
+      if (port.getUp() && !ProviderPort.is(port)) {
+        var holder = PortClaims.of(port, snapshot).holder();
+        return PortClaims.locations(port, snapshot).stream()
+            .filter(
+                claim ->
+                    !holder.equals(Optional.of(claim))
+                        && isOf(chassis, one, claim.as(PortBinding.class)))
+            .findFirst()
+            .map(claim -> Math.max(claim.version(), row.version()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isOf(Row chassis, Interface one, PortBinding claim) {
+    return claim.getChassis().equals(chassis.uuid().toString())
+        && claim.getInterface().equals(one.name());
   }
 }
