@@ -9,6 +9,7 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.flow.Action;
+import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress.Family;
@@ -44,13 +45,15 @@ import java.util.stream.Stream;
  * Lets a routing daemon use the addresses of a router's port ({@code
  * options:routing-protocol-redirect}). The switch gives the daemon's port the packets of BGP and
  * BFD for these addresses, and copies of ARP replies and neighbour advertisements. Only the router
- * answers for the addresses, so the daemon's own replies and router advertisements are dropped.
+ * answers for the addresses, so the daemon's own replies, router advertisements and probes for
+ * duplicates are dropped.
  */
 public final class RoutingDaemons implements Feature {
   private static final String PORT = "routing-protocol-redirect";
   private static final String PROTOCOLS = "routing-protocols";
   private static final int ARP_REPLY = 2;
   private static final int ROUTER_ADVERTISEMENT = 134;
+  private static final int NEIGHBOUR_SOLICITATION = 135;
   private static final int NEIGHBOUR_ADVERTISEMENT = 136;
 
   private enum Protocol {
@@ -206,6 +209,13 @@ public final class RoutingDaemons implements Feature {
               : discovery(here, NEIGHBOUR_ADVERTISEMENT).and(Field.IPV6_DST, ip.bits());
       out.flow(layer, redirected(replies, toBoth));
       if (ip.family() == Family.IPV6) {
+        // The daemon's kernel would give the address up if the router answered (RFC 4862 section
+        // 5.4).
+        var probe =
+            discovery(here.and(Field.INPORT, redirect.daemon().key()), NEIGHBOUR_SOLICITATION)
+                .and(Field.IPV6_SRC, Bits.ZERO)
+                .and(Field.ND_TARGET, ip.bits());
+        out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.ROUTING_DAEMONS, probe));
         out.flow(
             layer, Flow.of(Table.SWITCH_IN_NEIGHBOURS, ReplyBands.FOR_DAEMONS, replies).proceed());
       }
