@@ -171,7 +171,8 @@ public final class Topology {
                     found.created(),
                     !row.hasEnabled() || row.getEnabled(),
                     unknown,
-                    behind == Behind.VM && (unknown || silent),
+                    behind == Behind.VM
+                        && (unknown || silent || network.ask(new PortVlans.Passes(owner))),
                     !function && !row.getOptionsOrDefault(FLOODED, "").equalsIgnoreCase("false"),
                     behind == Behind.ROUTER || row.getAddressesList().contains("router"),
                     function,

@@ -41,8 +41,8 @@ import java.util.List;
  * <p>VMs answer some requests themselves, as in OVN. Those to a VM's own MAC address show whether
  * the VM still works. A VM whose port has the address "unknown" may use its IP address with another
  * MAC address than that of the row. So may one whose port has the option {@code
- * disable_arp_nd_rsp}. With {@code ignore_lsp_down=false} there is no reply for a VM that no host
- * has.
+ * disable_arp_nd_rsp}, or whose switch has {@code vlan-passthru}. With {@code
+ * ignore_lsp_down=false} there is no reply for a VM that no host has.
  */
 public final class NeighbourAnswers implements Feature {
 
