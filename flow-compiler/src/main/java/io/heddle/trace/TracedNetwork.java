@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -186,25 +187,25 @@ public final class TracedNetwork {
   }
 
   /**
-   * Whether a host drops packets that come back from its datapath too often. Linux does not, which
-   * shows by the capability that it lacks.
+   * Whether a host drops packets that come back from its datapath too often. Linux does not. A host
+   * has Linux's datapath if it reports no other, and lacks a capability that Linux lacks.
    */
   boolean limitsRecirculations(UUID chassis) {
-    return row(chassis)
-        .map(Row::value)
-        .filter(
-            row -> row instanceof Chassis host && DatapathCapability.ND_EXT.reportedMissing(host))
-        .isEmpty();
+    return is(chassis, UserspaceDatapath::isUsedBy)
+        || !is(chassis, DatapathCapability.ND_EXT::reportedMissing);
   }
 
   /** The behaviour of a host's connection tracking. */
   TrackingDatapath tracking(UUID chassis) {
-    boolean userspace =
-        row(chassis)
-            .map(Row::value)
-            .filter(row -> row instanceof Chassis host && UserspaceDatapath.isUsedBy(host))
-            .isPresent();
-    return new TrackingDatapath(userspace, userspace || limitsRecirculations(chassis));
+    return new TrackingDatapath(
+        is(chassis, UserspaceDatapath::isUsedBy), limitsRecirculations(chassis));
+  }
+
+  private boolean is(UUID chassis, Predicate<Chassis> condition) {
+    return row(chassis)
+        .map(Row::value)
+        .filter(row -> row instanceof Chassis host && condition.test(host))
+        .isPresent();
   }
 
   FlowTables rules(UUID chassis) {

@@ -61,11 +61,12 @@ class RecirculationTest {
           track(Table.SWITCH_IN_SERVICE_TRACK, Table.SWITCH_IN_CHOOSE),
           Flow.of(Table.SWITCH_IN_CHOOSE, 1, Match.ALL, Action.output(2)));
 
-  private static Trace send(boolean linux) {
+  private static Trace send(String datapath, boolean capable) {
     var row =
         Chassis.newBuilder()
             .setName("hv1")
-            .putDatapathCapabilities(DatapathCapability.ND_EXT.key(), "" + !linux)
+            .putDatapathCapabilities(DatapathCapability.ND_EXT.key(), "" + capable)
+            .putOtherConfig("datapath-type", datapath)
             .build();
     var network =
         new TracedNetwork(
@@ -78,12 +79,13 @@ class RecirculationTest {
 
   @Test
   void onlyTheUserspaceDatapathHasALimit() {
-    var linux = send(true);
+    var linux = send("system", false);
     assertEquals(7, linux.hops().get(0).effort().recirculations());
     assertEquals(1, linux.deliveries().size());
-    var userspace = send(false);
+    var userspace = send("", true);
     assertEquals(List.of(), userspace.deliveries());
     var why = userspace.drops().get(0).why();
     assertTrue(why.startsWith("more than 6 connection look-ups"), why);
+    assertEquals(List.of(), send("netdev", false).deliveries());
   }
 }
