@@ -159,7 +159,7 @@ public sealed interface FilterTables permits Table {
   /** Returns such replies to the port that they came by. */
   Table SWITCH_IN_OWN_REPLY =
       Table.at(Stage.BALANCING, 3)
-          .matching(ETH_TYPE, CT_STATE)
+          .matching(FieldSets.ENDS, CT_STATE)
           .recirculating()
           .dropping(DropCause.NONE);
 

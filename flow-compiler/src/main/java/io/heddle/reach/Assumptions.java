@@ -8,6 +8,10 @@ import io.heddle.reach.network.Party;
 import io.heddle.reach.network.SwitchModel;
 import io.heddle.reach.network.Walk;
 import io.heddle.topology.PortVlans;
+import io.heddle.topology.UserspaceDatapath;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.LoadBalancer;
+import io.heddle.v1.Nat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -60,6 +64,9 @@ record Assumptions(Claim claim) implements Query<List<String>> {
     if (switches.stream().anyMatch(in -> network.ask(new SwitchModel.Of(in)).resolves())) {
       all.add("DNS queries are for names that no switch answers itself");
     }
+    if (network.ask(new LimitedLookUps())) {
+      all.add("no path needs too many connection look-ups on a host with the userspace datapath");
+    }
     if (claim.relay() == Claim.Relay.RECEIVER) {
       all.add("nodes forward the packets of pods");
     } else if (!Obligations.outside(claim.from(), network).isEmpty()
@@ -67,5 +74,15 @@ record Assumptions(Claim claim) implements Query<List<String>> {
       all.add("the physical network routes its own subnets and those that BGP announces");
     }
     return all;
+  }
+
+  /** Whether translations may exceed {@link io.heddle.flow.Bounds#RECIRCULATIONS} on some host. */
+  private record LimitedLookUps() implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      return !(network.all(Nat.class).isEmpty() && network.all(LoadBalancer.class).isEmpty())
+          && network.all(Chassis.class).stream()
+              .anyMatch(host -> UserspaceDatapath.isUsedBy(host, network));
+    }
   }
 }

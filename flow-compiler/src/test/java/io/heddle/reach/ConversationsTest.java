@@ -163,17 +163,6 @@ class ConversationsTest extends GuardedNetwork {
   }
 
   @Test
-  void aBackEndMayNotReplyToItsOwnVip() {
-    scene.perform("delete GatewayChassis name=g");
-    scene.perform("set LogicalRouter r options.chassis=hv1");
-    scene.perform(SNAT);
-    scene.perform("row LoadBalancer name=l protocol=tcp vips.198.51.100.1:80=10.0.2.21:22");
-    holds(WORKS);
-    var result = objection("set LogicalSwitch back load_balancer=l");
-    assertTrue(result.getReason().contains("the source is a VIP"), result::getReason);
-  }
-
-  @Test
   void aVlanWithItsOwnRouterMayHaveNoGatewayOutside() {
     scene.perform(
         "row LogicalSwitchPort name=vlan logical_switch=front type=localnet addresses=unknown options.network_name=phys tag=5");
@@ -333,5 +322,11 @@ class ConversationsTest extends GuardedNetwork {
     assertEquals(
         List.of("no machine outside forwards the packets"),
         guard("rule=never-reaches from=port:app1 to=port:db1 via=10.9.9.9").getAssumptionsList());
+    scene.perform(SNAT);
+    var ofLinux = guard(WORKS).getAssumptionsList();
+    scene.perform("set Chassis hv2 other_config.datapath-type=netdev");
+    assertEquals(
+        List.of("no path needs too many connection look-ups on a host with the userspace datapath"),
+        guard(WORKS).getAssumptionsList().stream().filter(one -> !ofLinux.contains(one)).toList());
   }
 }

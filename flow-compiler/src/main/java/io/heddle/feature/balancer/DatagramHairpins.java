@@ -28,6 +28,9 @@ final class DatagramHairpins {
 
   private static final int REPLIES = 151;
 
+  /** Above the flow that returns replies to their sender. */
+  private static final int OTHER_CLIENTS = 110;
+
   private static final Bits REPLY =
       Bits.of(
           ConnectionState.TRACKED.bit()
@@ -81,6 +84,11 @@ final class DatagramHairpins {
       var toClient = replies(datagrams.and(family.destination(), client.bits()));
       flows.add(Flow.of(Table.SWITCH_IN_SERVICE_TRACK, REPLIES, toClient, reply));
     }
+    // A router's SNAT can give other clients this address too. Replies to them stay untranslated.
+    var untranslated = replies(here.and(family.destination(), client.bits()));
+    flows.add(
+        Flow.of(Table.SWITCH_IN_OWN_REPLY, OTHER_CLIENTS, untranslated)
+            .then(Table.SWITCH_IN_CHOOSE));
     return flows;
   }
 

@@ -60,17 +60,6 @@ final class Delivery {
     if (server.type() == PortClass.Type.VM) {
       var routes = network.ask(new HostRoutes.Of(logicalSwitch, Direction.REPLY, true));
       conditions.addAll(routes.served(server, network));
-      var services = SwitchModel.of(server, network).services();
-      var mistaken = network.ask(new ServiceRewrites.LikeHairpins(services));
-      if (!mistaken.isEmpty()) {
-        conditions.add(
-            Condition.of(
-                Estimate.exactly(walk.space.all()).doubting(mistaken),
-                Cause.row(LogicalSwitch.class, logicalSwitch),
-                "",
-                "may take the reply for that of a back end to itself, because the source is a VIP",
-                network));
-      }
       sent = sentBack(routes, PartAddresses.relayed(server, network), rest, scope);
     } else if (server.type().isOutside()) {
       SwitchModel.of(from, network).links().stream()

@@ -48,12 +48,7 @@ public record RouterAddresses(List<IpAddress> own, List<Held> held) {
 
   /** The addresses that a router's options name as sources of translated connections. */
   static List<IpAddress> forced(Map<String, String> options) {
-    return named(options, "dnat_force_snat_ip", "lb_force_snat_ip");
-  }
-
-  /** The addresses in the values of some options. */
-  static List<IpAddress> named(Map<String, String> options, String... keys) {
-    return Stream.of(keys)
+    return Stream.of("dnat_force_snat_ip", "lb_force_snat_ip")
         .flatMap(
             option -> Splitter.onPattern("[\\s,]+").splitToStream(options.getOrDefault(option, "")))
         .flatMap(word -> Prefix.parse(word).stream())

@@ -10,7 +10,6 @@ import io.heddle.reach.network.FirstMatch.Entry;
 import io.heddle.reach.network.Rewrites.Rewrite;
 import io.heddle.reach.sets.Estimate;
 import io.heddle.reach.sets.HeaderField;
-import io.heddle.reach.sets.PacketSet;
 import io.heddle.rule.Templates;
 import io.heddle.v1.ChassisTemplateVar;
 import io.heddle.v1.LoadBalancer;
@@ -82,37 +81,6 @@ public record ServiceRewrites(Optional<RowIdentity> owner, List<String> groups)
     @Override
     public Boolean answer(Reads network) {
       return !network.ask(services).isEmpty();
-    }
-  }
-
-  /**
-   * The requests that look like those of a back end to its own service, as after SNAT to a VIP. The
-   * switch takes their replies for those of such a connection.
-   */
-  record LikeHairpins(ServiceRewrites services) implements Query<PacketSet> {
-    @Override
-    public PacketSet answer(Reads network) {
-      var space = Packets.space(network);
-      var parts = new ArrayList<PacketSet>();
-      for (var uuid : services.loadBalancers(network)) {
-        var row = network.get(LoadBalancer.class, uuid).orElseThrow();
-        var named = RouterAddresses.named(row.getOptionsMap(), "hairpin_snat_ip");
-        for (var service : network.ask(new ServicesOf(uuid))) {
-          var frontend = service.frontend();
-          var clients =
-              space
-                  .address(HeaderField.SOURCE, frontend.endpoint().ip())
-                  .or(space.addresses(HeaderField.SOURCE, named));
-          for (var backend : service.rewrite().targets()) {
-            var packets = clients.and(space.address(HeaderField.DESTINATION, backend.ip()));
-            parts.add(
-                frontend.protocol() == 0
-                    ? packets
-                    : packets.and(space.number(HeaderField.PROTOCOL, frontend.protocol())));
-          }
-        }
-      }
-      return space.union(parts);
     }
   }
 
