@@ -162,6 +162,23 @@ class ConversationsTest extends GuardedNetwork {
         guard("rule=never-reaches from=outside to=router:r via=10.0.1.13").getVerdict());
   }
 
+  /** Without SNAT, the back end answers its neighbour directly and from its own address. */
+  @Test
+  void aReplyMustPassTheRouterThatHasTheService() {
+    scene.perform("delete GatewayChassis name=g");
+    scene.perform("row LoadBalancer name=other vips.172.30.0.1:80=10.0.2.21:80");
+    scene.perform("set LogicalSwitch front load_balancer=other");
+    scene.perform(
+        "row LoadBalancer name=l vips.203.0.113.1:80=10.0.1.11:8080 options.skip_snat=true");
+    scene.perform("set LogicalRouter r load_balancer=l options.chassis=hv1");
+    var service = "rule=always-reaches to=port:web1 via=203.0.113.1 match=tcp.dst==80 from=";
+    holds(service + "port:db1");
+    expect(
+        Verdict.NOT_DECIDED,
+        "app1 may not reach web1 at 203.0.113.1 on TCP 80, because router r may send the reply another way than its request came",
+        guard(service + "port:app1"));
+  }
+
   @Test
   void aVlanWithItsOwnRouterMayHaveNoGatewayOutside() {
     scene.perform(

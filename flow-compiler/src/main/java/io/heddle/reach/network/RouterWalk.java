@@ -274,15 +274,8 @@ final class RouterWalk {
         model.plainReplies()
             && !(entrance.gate().isPresent() && model.gates().contains(out.uuid()));
     var returning = known ? network.ask(new Returning(exits, back)) : walk.space.none();
-    if (origin == Origin.NAT
-        && out.uuid().equals(back.port())
-        && back.previous().filter(port -> SwitchModel.of(port, network).balances()).isPresent()) {
-      // Delivery lets such a switch return replies past the router, which then cannot translate
-      // them.
-      returning =
-          returning.minus(
-              walk.space.subnets(
-                  HeaderField.SOURCE, out.networks().stream().map(Packets::subnet).toList()));
+    if (origin != Origin.NOTHING) {
+      returning = returning.minus(answeredDirectly(out, origin));
     }
     var leaving = known ? network.ask(new Leaving(exits)) : walk.space.all();
     var both =
@@ -297,6 +290,32 @@ final class RouterWalk {
             ? Cause.of(
                 Role.DOUBTS, row, "may send the reply another way than its request came", network)
             : exits.cause(Role.DROPS, scope, network));
+  }
+
+  /**
+   * The packets whose replies may stay in the server's switch, so that this router cannot translate
+   * them back. {@link Delivery} accepts such replies, because the switch's own services have them.
+   */
+  private PacketSet answeredDirectly(RouterPort out, Origin origin) {
+    var clients = network.ask(new BesideServices(walk.target));
+    return model.gates().contains(out.uuid())
+        ? clients.and(
+            network.ask(new NatRewrites.Sources(out.router(), out.uuid(), origin)).untouched())
+        : clients;
+  }
+
+  /** The packets from the switches of a party that have services. */
+  private record BesideServices(Party servers) implements Query<PacketSet> {
+    @Override
+    public PacketSet answer(Reads network) {
+      return Packets.space(network)
+          .union(
+              servers.switches(network).stream()
+                  .filter(in -> network.ask(new SwitchModel.Of(in)).balances())
+                  .map(
+                      in -> network.ask(new PhysicalSegment.TakenIn(in, HeaderField.SOURCE)).sure())
+                  .toList());
+    }
   }
 
   /** The packets whose replies certainly go back. */
