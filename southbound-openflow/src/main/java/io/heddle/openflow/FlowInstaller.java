@@ -1,24 +1,28 @@
 package io.heddle.openflow;
 
 import io.heddle.openflow.SwitchProblems.MissingFunction;
+import io.heddle.openflow.message.ChecksumGroup;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.message.SwitchError;
 import io.heddle.openflow.message.UnitEncoder;
 import io.heddle.openflow.update.Bundle;
 import io.heddle.openflow.update.BundleDelivery;
+import io.heddle.openflow.update.FlowSummary;
 import io.heddle.openflow.update.Meters;
 import io.heddle.openflow.update.Reconciler;
 import io.heddle.plan.Plans.PlanChange;
+import io.heddle.plan.Unit;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the flows of one switch equal to its plan: reads them back, sends the difference and then
- * every change of the plan. At most one bundle is in progress; changes that arrive meanwhile are
- * merged into the next one. Runs on the connection's executor.
+ * Keeps the flows of one switch equal to its plan: finds out which it has, sends the difference and
+ * then every change of the plan. At most one bundle is in progress; changes that arrive meanwhile
+ * are merged into the next one. Runs on the connection's executor.
  */
 final class FlowInstaller {
   private static final Logger LOG = LoggerFactory.getLogger(FlowInstaller.class);
@@ -92,12 +96,17 @@ final class FlowInstaller {
     }
   }
 
-  /** Leaves the zones in use to the chassis' next session. */
-  void end() {
+  /**
+   * Leaves what is known about the switch to the chassis' next session.
+   *
+   * @param disconnected whether the switch may return with the flows that it has now
+   */
+  void end(boolean disconnected) {
     if (dialogue.isIn(SessionStage.CURRENT)) {
-      board.remember(chassis, reconciler.zones());
+      Iterable<Unit> installed = disconnected ? reconciler.desired() : List.of();
+      board.remember(chassis, new LastSession(reconciler.zones(), installed));
     } else if (dialogue.isIn(SessionStage.BUNDLE) || dialogue.isIn(SessionStage.ENDED)) {
-      board.remember(chassis, update.ended().interrupted());
+      board.remember(chassis, new LastSession(update.ended().interrupted(), List.of()));
     }
   }
 
@@ -116,7 +125,10 @@ final class FlowInstaller {
 
   /** Takes the expected multipart reply; returns false if no read-back is in progress. */
   boolean takes(ByteBuffer reply) {
-    boolean reads = dialogue.isIn(SessionStage.METERS) || dialogue.isIn(SessionStage.FLOWS);
+    boolean reads =
+        dialogue.isIn(SessionStage.SUMMARY)
+            || dialogue.isIn(SessionStage.METERS)
+            || dialogue.isIn(SessionStage.FLOWS);
     if (reads) {
       read(reply);
     }
@@ -159,6 +171,13 @@ final class FlowInstaller {
     proceed();
   }
 
+  /** Reads the summary and the meters of the switch, and its flows only if they are in doubt. */
+  void readSummary() {
+    inventory.forget();
+    inventory.expectSummary();
+    dialogue.ask(SessionStage.SUMMARY, Requests.summary(dialogue.nextXid(), FlowSummary.HIGH_BITS));
+  }
+
   /** Reads the meters and flows of the switch, to compare them with the plan. */
   void readBack() {
     inventory.forget();
@@ -168,26 +187,43 @@ final class FlowInstaller {
   private void read(ByteBuffer reply) {
     boolean last = inventory.take(reply, dialogue.stage());
     dialogue.extend();
-    if (last && dialogue.isIn(SessionStage.FLOWS)) {
+    if (!last) {
+      return;
+    }
+    if (dialogue.isIn(SessionStage.METERS) && !inventory.meters().possible()) {
+      switchProblems.lacks(
+          MissingFunction.METERS,
+          "its datapath has no meters (Linux has them since 4.18); update its kernel");
+    }
+    if (dialogue.isIn(SessionStage.SUMMARY)) {
+      dialogue.ask(SessionStage.METERS, Requests.meters(dialogue.nextXid()));
+    } else if (dialogue.isIn(SessionStage.METERS) && !inventory.hasSummary()) {
+      readFlows();
+    } else {
       dialogue.enter(SessionStage.PLAN);
       proceed();
-    } else if (last) {
-      if (!inventory.meters().possible()) {
-        switchProblems.lacks(
-            MissingFunction.METERS,
-            "its datapath has no meters (Linux has them since 4.18); update its kernel");
-      }
-      dialogue.ask(SessionStage.FLOWS, Requests.flows(dialogue.nextXid()));
     }
+  }
+
+  private void readFlows() {
+    dialogue.ask(SessionStage.FLOWS, Requests.flows(dialogue.nextXid()));
   }
 
   /** Sends the next changes unless a request is in progress. */
   private void proceed() {
     if (dialogue.isIn(SessionStage.PLAN) && reconciler.planned()) {
-      var bundle = compare();
-      inventory.meters().exactly(setupXid, bundle.meters()).ifPresent(outbox::send);
-      inventory.groups().also(setupXid, bundle.groups()).ifPresent(outbox::send);
-      send(bundle);
+      if (!inventory.hasSummary()) {
+        var bundle = compare();
+        if (bundle.isEmpty()) {
+          outbox.send(ChecksumGroup.write(setupXid, bundle.checksum()));
+        }
+        sendAll(bundle);
+      } else if (inventory.recognise(
+          List.of(reconciler.desired(), board.lastSession(chassis).installed()))) {
+        sendAll(compare());
+      } else {
+        readFlows();
+      }
     } else if (dialogue.isIn(SessionStage.CURRENT) && reconciler.due()) {
       var bundle = reconciler.next();
       if (bundle.isEmpty()) {
@@ -203,9 +239,19 @@ final class FlowInstaller {
     }
   }
 
-  /** Compares the flows just read back with the plan. */
+  /** Sends the result of a comparison, with all meters and groups that the switch lacks. */
+  private void sendAll(Bundle bundle) {
+    inventory.meters().exactly(setupXid, bundle.meters()).ifPresent(outbox::send);
+    inventory.groups().also(setupXid, bundle.groups()).ifPresent(outbox::send);
+    send(bundle);
+  }
+
+  /** Compares the flows of the switch with the plan. */
   private Bundle compare() {
-    var bundle = reconciler.resync(inventory.flows(), inventory.meters(), board.lastZones(chassis));
+    var zones = board.lastSession(chassis).zones();
+    // The switch may miss changes sent after this, so what the last session has left counts once.
+    board.remember(chassis, LastSession.NONE);
+    var bundle = reconciler.resync(inventory.flows(), inventory.meters(), zones);
     if (inventory.flows().areForeign() && board.directory().comesFromOvn(chassis)) {
       bundle.keepConnections();
       inventory.meters().none(setupXid).ifPresent(outbox::send);

@@ -1,6 +1,7 @@
 package io.heddle.openflow;
 
 import com.google.common.collect.Iterators;
+import io.heddle.openflow.message.ChecksumGroup;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.message.UnitEncoder;
@@ -88,11 +89,13 @@ final class FlowUpdate {
     int open = dialogue.nextXid();
     delivery = new BundleDelivery(revision, bundle, open, dialogue.nextXid());
     var first = ByteSlice.of(Requests.bundle(open, Protocol.BUNDLE_OPEN));
+    // First, because a bundle that expires loses its first messages.
+    var checksum = ByteSlice.of(ChecksumGroup.writeInBundle(open, bundle.checksum()));
     var barrier = ByteSlice.of(Requests.barrier(dialogue.nextXid()));
     dialogue.expectReply(SessionStage.BUNDLE);
     outbox.send(
         Iterators.concat(
-            Iterators.singletonIterator(first),
+            List.of(first, checksum).iterator(),
             bundle.messages(encoder),
             ending(delivery),
             afterFlows.get().stream().map(p -> ByteSlice.of(Requests.packetOut(p))).iterator(),

@@ -50,6 +50,9 @@ final class MeterDrops {
   /** Counts in the last complete reading. */
   private Map<Meter, Long> last = Map.of();
 
+  /** Whether there was a complete reading. The first has what was dropped before this session. */
+  private boolean begun;
+
   private Map<Meter, Long> total = Map.of();
 
   /**
@@ -119,14 +122,17 @@ final class MeterDrops {
 
   /** Meters come and go with their flows, so only increases count. */
   private void complete() {
-    var sum = new EnumMap<Meter, Long>(Meter.class);
-    sum.putAll(total);
-    reading.forEach(
-        (meter, count) ->
-            sum.merge(meter, Math.max(0, count - last.getOrDefault(meter, 0L)), Long::sum));
-    total = Map.copyOf(sum);
+    if (begun) {
+      var sum = new EnumMap<Meter, Long>(Meter.class);
+      sum.putAll(total);
+      reading.forEach(
+          (meter, count) ->
+              sum.merge(meter, Math.max(0, count - last.getOrDefault(meter, 0L)), Long::sum));
+      total = Map.copyOf(sum);
+      unsampled.accept(Math.max(0, samples - lastSamples));
+    }
+    begun = true;
     last = Map.copyOf(reading);
-    unsampled.accept(Math.max(0, samples - lastSamples));
     lastSamples = samples;
   }
 
@@ -137,7 +143,7 @@ final class MeterDrops {
     return own;
   }
 
-  /** The dropped packet-ins since the meters exist, by kind. */
+  /** The dropped packet-ins since the first reading, by kind. */
   Map<Meter, Long> counts() {
     return total;
   }

@@ -178,7 +178,7 @@ final class OpenflowConnection implements ChannelReceiver {
 
   private void giveUp(SwitchSession driving) {
     packets().demoted();
-    xid = driving.end();
+    xid = driving.end(false);
     board.losesControl(driving, channel);
   }
 
@@ -353,7 +353,7 @@ final class OpenflowConnection implements ChannelReceiver {
   @Override
   public void closed(ChannelEnd ending) {
 
-    session.ifPresent(SwitchSession::end);
+    session.ifPresent(driving -> driving.end(true));
     publish(false);
     packets.ifPresent(PacketDuty::end);
     board.ended(this, ending);

@@ -8,11 +8,13 @@ enum SessionStage {
   OPTIONS,
   /** Waiting until fewer switches are being read. */
   QUEUED,
+  /** Reading the summary of the switch's flows. */
+  SUMMARY,
   /** Reading the switch's meters. */
   METERS,
   /** Reading the switch's flows. */
   FLOWS,
-  /** The flows are read; waiting for the plan. */
+  /** The flows or their summary are read; waiting for the plan. */
   PLAN,
   /** Deleting the connections of conntrack zones that get other owners with the next bundle. */
   ZONES,

@@ -2,19 +2,26 @@ package io.heddle.openflow;
 
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.update.FlowDump;
+import io.heddle.openflow.update.FlowSummary;
 import io.heddle.openflow.update.Groups;
 import io.heddle.openflow.update.Meters;
+import io.heddle.plan.Unit;
 import io.heddle.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
-/** The meters and flows that a switch reports, read in this order. */
+/**
+ * What a switch reports, read in this order: on a new connection a summary of its flows; its
+ * meters; its flows, unless the summary proves which they are.
+ */
 final class SwitchInventory {
   private final Meters meters = new Meters();
   private final Groups groups = new Groups();
   private FlowDump flows = new FlowDump();
+  private Optional<FlowSummary> summary = Optional.empty();
   private long comparedNanos;
   private Optional<Instant> lastCompared = Optional.empty();
 
@@ -36,6 +43,30 @@ final class SwitchInventory {
     meters.forget();
     groups.forget();
     flows = new FlowDump();
+    summary = Optional.empty();
+  }
+
+  /** Prepares for the replies with a summary. */
+  void expectSummary() {
+    summary = Optional.of(new FlowSummary());
+  }
+
+  /** Whether there is a summary that may prove which flows the switch has. */
+  boolean hasSummary() {
+    return summary.filter(FlowSummary::hasChecksum).isPresent();
+  }
+
+  /**
+   * Uses the summary up. If it proves that the switch has the flows of one of the plans, these
+   * count as read, and this returns true.
+   */
+  boolean recognise(List<Iterable<Unit>> plans) {
+    var used = summary.orElseThrow();
+    summary = Optional.empty();
+    var proved =
+        plans.stream().flatMap(plan -> used.proves(FlowDump.of(plan)).stream()).findFirst();
+    proved.ifPresent(known -> flows = known);
+    return proved.isPresent();
   }
 
   /** Records the time of the comparison and frees the flows, of which there may be millions. */
@@ -62,14 +93,19 @@ final class SwitchInventory {
   /**
    * Takes the body of one multipart reply (OpenFlow 1.3 section 7.3.5).
    *
-   * @param stage whether meters or flows were asked for
-   * @return whether this was the last reply; meter features precede the meters and are never last
+   * @param stage what was asked for
+   * @return whether this was the last reply of the stage
    * @throws IllegalArgumentException if the reply is of another type
    */
   boolean take(ByteBuffer reply, SessionStage stage) {
     int type = reply.getShort();
     int flags = reply.getShort();
     reply.getInt();
+    boolean last = (flags & Protocol.REPLY_MORE) == 0;
+    if (stage == SessionStage.SUMMARY) {
+      summary.orElseThrow().read(type, reply.slice());
+      return last && type == Protocol.MULTIPART_AGGREGATE;
+    }
     boolean ofFlows = stage == SessionStage.FLOWS;
     if (!ofFlows && type == Protocol.MULTIPART_METER_FEATURES) {
       meters.limit(reply.getInt());
@@ -83,6 +119,6 @@ final class SwitchInventory {
     } else {
       meters.read(reply.slice());
     }
-    return (flags & Protocol.REPLY_MORE) == 0;
+    return last;
   }
 }

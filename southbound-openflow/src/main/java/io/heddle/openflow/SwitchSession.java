@@ -107,14 +107,15 @@ final class SwitchSession {
   /**
    * Ends the session; no method may be called afterwards.
    *
+   * @param disconnected whether the connection has ended, and not just this member's ownership
    * @return last transaction ID used
    */
-  int end() {
+  int end(boolean disconnected) {
     following.close();
     endTurn();
     outranked = false;
     counters.end();
-    flows.end();
+    flows.end(disconnected);
     return dialogue.lastXid();
   }
 
@@ -160,6 +161,10 @@ final class SwitchSession {
     } else if (dialogue.isOverdue(now)) {
       overdue();
     }
+    countDrops(now);
+  }
+
+  private void countDrops(long now) {
     if (dialogue.isIn(SessionStage.CURRENT) && flows.meters().possible() && meterDrops.isDue(now)) {
       meterDrops.ask(dialogue.nextXid(), now);
     }
@@ -167,7 +172,7 @@ final class SwitchSession {
 
   private void overdue() {
     switch (dialogue.stage()) {
-      case OPTIONS, METERS, FLOWS, ZONES, BUNDLE, ENDED -> unanswered();
+      case OPTIONS, SUMMARY, METERS, FLOWS, ZONES, BUNDLE, ENDED -> unanswered();
       case RESTING -> flows.readBack();
       case HELD -> channel.close("to try again");
       case ROLE, QUEUED, PLAN, CURRENT -> {}
@@ -212,7 +217,7 @@ final class SwitchSession {
 
   private void join(JoinQueue.Turn given) {
     if (turn.equals(Optional.of(given)) && dialogue.isIn(SessionStage.QUEUED)) {
-      flows.readBack();
+      flows.readSummary();
     }
     channel.later(JoinQueue.TURN_TIME, given::end);
   }
@@ -225,6 +230,7 @@ final class SwitchSession {
   /** Reports that the switch has the flows of a revision. */
   void installed(long revision) {
     endTurn();
+    countDrops(board.scheduler().nanos());
     board.installed(this, channel, revision);
   }
 

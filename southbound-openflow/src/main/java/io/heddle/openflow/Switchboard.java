@@ -10,7 +10,6 @@ import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.openflow.message.UnitEncoder;
-import io.heddle.openflow.update.ZoneUses;
 import io.heddle.openflow.wire.ChannelEnd;
 import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.plan.Plans;
@@ -62,10 +61,7 @@ final class Switchboard {
   /** Last state of each disconnected chassis. */
   private final Map<UUID, SwitchState> disconnected = new ConcurrentHashMap<>();
 
-  /**
-   * Conntrack zones that were in use when the chassis' last session ended with all flows installed.
-   */
-  private final Map<UUID, ZoneUses> zones = new ConcurrentHashMap<>();
+  private final Map<UUID, LastSession> lastSessions = new ConcurrentHashMap<>();
 
   /** Changed only on {@link #executor}. */
   private final Map<UUID, OpenflowConnection> assigned = new ConcurrentHashMap<>();
@@ -229,7 +225,7 @@ final class Switchboard {
       }
       if (!directory.contains(chassis)) {
         disconnected.remove(chassis);
-        zones.remove(chassis);
+        lastSessions.remove(chassis);
       }
     }
     waiting.identified().forEach(this::assign);
@@ -337,7 +333,7 @@ final class Switchboard {
     if (directory.contains(chassis)) {
       disconnected.put(chassis, last(chassis, connection.state(), ending));
     } else {
-      zones.remove(chassis);
+      lastSessions.remove(chassis);
     }
   }
 
@@ -399,15 +395,12 @@ final class Switchboard {
         });
   }
 
-  /**
-   * Returns and removes the zones: the switch may miss changes sent after this, so they count once.
-   */
-  ZoneUses lastZones(UUID chassis) {
-    return Optional.ofNullable(zones.remove(chassis)).orElse(ZoneUses.NONE);
+  LastSession lastSession(UUID chassis) {
+    return lastSessions.getOrDefault(chassis, LastSession.NONE);
   }
 
-  void remember(UUID chassis, ZoneUses inUse) {
-    zones.put(chassis, inUse);
+  void remember(UUID chassis, LastSession last) {
+    lastSessions.put(chassis, last);
   }
 
   /** Does periodic work. To be called several times a second. */

@@ -8,6 +8,8 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
@@ -19,6 +21,8 @@ final class ChangingRelay implements AutoCloseable {
   private final int controller;
   private final Consumer<ByteBuffer> toSwitch;
   private final Consumer<ByteBuffer> toController;
+  private final Queue<Socket> accepted = new ArrayDeque<>();
+  private boolean refuses;
 
   /**
    * @param controller the port that the controller listens on
@@ -41,13 +45,33 @@ final class ChangingRelay implements AutoCloseable {
     return listening.getLocalPort();
   }
 
+  /** While it refuses, the relay has no connections. */
+  synchronized void refuse(boolean now) {
+    refuses = now;
+    try {
+      while (refuses && !accepted.isEmpty()) {
+        accepted.remove().close();
+      }
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+
   private void accept() throws IOException {
     while (true) {
-      var ofSwitch = listening.accept();
-      var ofController = new Socket(InetAddress.getLoopbackAddress(), controller);
-      daemon(() -> copy(ofSwitch, ofController, toController));
-      daemon(() -> copy(ofController, ofSwitch, toSwitch));
+      relay(listening.accept());
     }
+  }
+
+  private synchronized void relay(Socket ofSwitch) throws IOException {
+    if (refuses) {
+      ofSwitch.close();
+      return;
+    }
+    accepted.add(ofSwitch);
+    var ofController = new Socket(InetAddress.getLoopbackAddress(), controller);
+    daemon(() -> copy(ofSwitch, ofController, toController));
+    daemon(() -> copy(ofController, ofSwitch, toSwitch));
   }
 
   private static void copy(Socket from, Socket to, Consumer<ByteBuffer> change) throws IOException {

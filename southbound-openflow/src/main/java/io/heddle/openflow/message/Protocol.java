@@ -92,6 +92,9 @@ public final class Protocol {
 
   // ofp_multipart_types, section 7.3.5.
   public static final int MULTIPART_FLOW = 1;
+  public static final int MULTIPART_AGGREGATE = 2;
+  public static final int MULTIPART_TABLE = 3;
+  public static final int MULTIPART_GROUP_DESCRIPTION = 7;
   public static final int MULTIPART_METER = 9;
   public static final int MULTIPART_METER_CONFIG = 10;
   public static final int MULTIPART_METER_FEATURES = 11;

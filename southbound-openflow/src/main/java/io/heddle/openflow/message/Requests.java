@@ -15,6 +15,9 @@ import java.util.function.Consumer;
 
 /** Encodes all messages to a switch other than flows. */
 public final class Requests {
+  /** Size of a multipart request before its body, in bytes. */
+  private static final int MULTIPART = 16;
+
   private Requests() {}
 
   /** Announces only OpenFlow 1.3 (section 7.5.1). */
@@ -192,20 +195,32 @@ public final class Requests {
    * @param match only flows that match nothing else
    */
   public static byte[] flows(int xid, int table, long cookie, long mask, Match match) {
-    var out =
-        message(Protocol.MULTIPART_REQUEST, xid, 56)
-            .u16(Protocol.MULTIPART_FLOW)
-            .u16(0)
-            .u32(0)
-            .u8(table)
-            .zeros(3)
-            .u32(Protocol.ANY)
-            .u32(Protocol.ANY)
-            .u32(0)
-            .u64(cookie)
-            .u64(mask);
+    var out = multipart(new MessageBuffer(64), xid, Protocol.MULTIPART_FLOW);
+    return chooseFlows(out, table, cookie, mask, match);
+  }
+
+  /**
+   * Three messages with one ID: requests for the groups, for the number of flows in each table, and
+   * for the number of flows whose cookies have none of the bits.
+   */
+  public static byte[] summary(int xid, long bits) {
+    var out = multipart(new MessageBuffer(96), xid, Protocol.MULTIPART_GROUP_DESCRIPTION);
+    multipart(out, xid, Protocol.MULTIPART_TABLE);
+    multipart(out, xid, Protocol.MULTIPART_AGGREGATE);
+    return chooseFlows(out, Protocol.ALL_TABLES, 0, bits, Match.ALL);
+  }
+
+  private static MessageBuffer multipart(MessageBuffer out, int xid, int type) {
+    return header(out, Protocol.MULTIPART_REQUEST, xid, MULTIPART).u16(type).zeros(6);
+  }
+
+  /** Completes the multipart request that the buffer ends with. */
+  private static byte[] chooseFlows(
+      MessageBuffer out, int table, long cookie, long mask, Match match) {
+    int start = out.size() - MULTIPART;
+    out.u8(table).zeros(3).u32(Protocol.ANY).u32(Protocol.ANY).u32(0).u64(cookie).u64(mask);
     FlowBytes.match(out, match);
-    out.setU16(2, out.size());
+    out.setU16(start + 2, out.size() - start);
     return out.toArray();
   }
 
@@ -257,7 +272,7 @@ public final class Requests {
     return header(new MessageBuffer(Math.max(length, 64)), type, xid, length);
   }
 
-  private static MessageBuffer header(MessageBuffer out, int type, int xid, int length) {
+  static MessageBuffer header(MessageBuffer out, int type, int xid, int length) {
     return out.u8(Protocol.VERSION).u8(type).u16(length).u32(xid);
   }
 }

@@ -37,6 +37,7 @@ public final class Bundle {
   private final Set<BackendUse> ended = new LinkedHashSet<>();
   private final List<Unit> before = new ArrayList<>();
   private int count;
+  private long checksum;
 
   void delete(Flow flow) {
     delete(flow.table().number(), flow.cookie());
@@ -120,6 +121,16 @@ public final class Bundle {
   /** Back ends passed to {@link #end}. */
   Set<BackendUse> ended() {
     return ended;
+  }
+
+  /** Sets the sum of the cookies that the switch has after these changes. */
+  void leadsTo(long sum) {
+    checksum = sum;
+  }
+
+  /** See {@link #leadsTo}. */
+  public long checksum() {
+    return checksum;
   }
 
   public boolean isEmpty() {

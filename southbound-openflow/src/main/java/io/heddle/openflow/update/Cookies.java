@@ -24,6 +24,9 @@ final class Cookies {
   /** Number of distinct cookies. */
   private int size;
 
+  /** Sum of the distinct cookies. */
+  private long sum;
+
   private Cookies(long[] ordered, int size) {
     this.ordered = ordered;
     this.size = size;
@@ -38,6 +41,7 @@ final class Cookies {
     var cookies = none();
     cookies.changes = counts;
     cookies.size = counts.size();
+    counts.forEach((cookie, count) -> cookies.sum += cookie);
     cookies.order();
     return cookies;
   }
@@ -45,6 +49,11 @@ final class Cookies {
   /** Number of distinct cookies. */
   int size() {
     return size;
+  }
+
+  /** Sum of the distinct cookies. */
+  long sum() {
+    return sum;
   }
 
   int count(long cookie) {
@@ -56,8 +65,10 @@ final class Cookies {
     int now = inOrder(cookie) + changes.add(cookie, amount);
     if (now == 0) {
       size--;
+      sum -= cookie;
     } else if (now == amount) {
       size++;
+      sum += cookie;
     }
     return now;
   }

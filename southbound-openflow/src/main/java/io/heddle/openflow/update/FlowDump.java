@@ -3,6 +3,7 @@ package io.heddle.openflow.update;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Table;
 import io.heddle.openflow.message.Multipart;
+import io.heddle.plan.Unit;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -33,6 +34,23 @@ public final class FlowDump {
 
   /** The flows of a learned table that have the cookie of one flow, which has learned them. */
   record Learned(int table, long cookie) {}
+
+  /** Returns what a switch with the flows of these units would report. */
+  public static FlowDump of(Iterable<Unit> units) {
+    var dump = new FlowDump();
+    var seen = new LongHashMap();
+    for (var unit : units) {
+      for (int i = 0; i < unit.flows().size(); i++) {
+        var flow = unit.flows().get(i);
+        if (seen.add(flow.cookie(), 1) == 1) {
+          dump.add(flow.cookie(), place(flow.table().number(), flow.priority()));
+          ZoneUses.forEach(flow, dump.zones::add);
+          BackendUses.forEach(flow, dump.zones.backends()::add);
+        }
+      }
+    }
+    return dump;
+  }
 
   Set<Learned> learned() {
     return learned;
@@ -89,11 +107,15 @@ public final class FlowDump {
       learned.add(new Learned(table, flows.getLong(at + COOKIE_AT)));
       return;
     }
+    add(flows.getLong(at + COOKIE_AT), place(table, flows.getShort(at + PRIORITY_AT) & 0xffff));
+  }
+
+  private void add(long cookie, int place) {
     if (size == cookies.length) {
       cookies = Arrays.copyOf(cookies, 2 * size);
       places = Arrays.copyOf(places, 2 * size);
     }
-    cookies[size] = flows.getLong(at + COOKIE_AT);
-    places[size++] = place(table, flows.getShort(at + PRIORITY_AT) & 0xffff);
+    cookies[size] = cookie;
+    places[size++] = place;
   }
 }

@@ -51,7 +51,10 @@ public final class Meters {
     }
   }
 
-  /** By ID; without a limit if another connection installed the meter. */
+  /** Size of a band that drops, in bytes. */
+  private static final int BAND = 16;
+
+  /** By ID; without a limit if the meter is unlike any that Heddle writes. */
   private final Map<Integer, Optional<Limit>> installed = new HashMap<>();
 
   /** See {@link Needed#kinds}. */
@@ -98,9 +101,26 @@ public final class Meters {
   public void read(ByteBuffer configs) {
     while (configs.hasRemaining()) {
       int length = Multipart.entry(configs, CONFIG);
-      installed.put(configs.getInt(configs.position() + 4), Optional.empty());
+      var config = configs.slice(configs.position(), length);
+      installed.put(config.getInt(4), limitOf(config));
       configs.position(configs.position() + length);
     }
+  }
+
+  private static Optional<Limit> limitOf(ByteBuffer config) {
+    int flags = config.getShort(2);
+    boolean kilobits = flags == Protocol.METER_KILOBITS_AND_BURST;
+    if (config.limit() != CONFIG + BAND
+        || config.getShort(CONFIG) != Protocol.METER_BAND_DROP
+        || !(kilobits || flags == Protocol.METER_PACKETS_AND_BURST)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Limit(
+            config.getInt(4),
+            kilobits ? Limit.Unit.KILOBITS : Limit.Unit.PACKETS,
+            Integer.toUnsignedLong(config.getInt(CONFIG + 4)),
+            Integer.toUnsignedLong(config.getInt(CONFIG + 8))));
   }
 
   /**
@@ -129,11 +149,10 @@ public final class Meters {
         Requests.deleteMeter(out, xid, id);
       }
     }
-    var before = Set.copyOf(installed.keySet());
-    installed.clear();
+    installed.keySet().retainAll(all.keySet());
     kinds.clear();
     kinds.putAll(needed.kinds);
-    all.forEach((id, limit) -> install(out, xid, limit, before.contains(id)));
+    all.values().forEach(limit -> install(out, xid, limit));
     return written(out);
   }
 
@@ -148,22 +167,21 @@ public final class Meters {
     return written(out);
   }
 
-  private void install(MessageBuffer out, int xid, Limit limit, boolean exists) {
-    Requests.meter(out, xid, exists ? Protocol.METER_MODIFY : Protocol.METER_ADD, limit);
-    installed.put(limit.id(), Optional.of(limit));
+  /** Adds the meter, or changes it if it has another limit. */
+  private void install(MessageBuffer out, int xid, Limit limit) {
+    var before = installed.put(limit.id(), Optional.of(limit));
+    if (!Optional.of(limit).equals(before)) {
+      Requests.meter(out, xid, before == null ? Protocol.METER_ADD : Protocol.METER_MODIFY, limit);
+    }
   }
 
   /** Returns messages that add missing meters and update those whose limits have changed. */
   public Optional<byte[]> also(int xid, Needed needed) {
     kinds.putAll(needed.kinds);
     var out = new MessageBuffer(64);
-    needed.byId.forEach(
-        (id, limit) -> {
-          var before = installed.get(id);
-          if (wanted(id) && !Optional.of(limit).equals(before)) {
-            install(out, xid, limit, before != null);
-          }
-        });
+    needed.byId.values().stream()
+        .filter(limit -> wanted(limit.id()))
+        .forEach(limit -> install(out, xid, limit));
     return written(out);
   }
 

@@ -169,6 +169,7 @@ public final class Reconciler {
     // Clearing would take as long as the largest change so far.
     dirty = new LinkedHashMap<>();
     sent.compact();
+    bundle.leadsTo(sent.sum());
     return bundle;
   }
 
@@ -268,6 +269,7 @@ public final class Reconciler {
     used.backends().all().forEach(use -> end(bundle, use));
     last.backends().all().forEach(use -> end(bundle, use));
     sent = Cookies.of(counts);
+    bundle.leadsTo(sent.sum());
     refused.keySet().removeIf(cookie -> sent.count(cookie) == 0);
     for (int i = kept.nextClearBit(0); i < dump.size(); i = kept.nextClearBit(i + 1)) {
       bundle.delete(dump.table(i), dump.cookie(i));
