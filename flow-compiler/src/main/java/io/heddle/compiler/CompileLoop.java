@@ -72,19 +72,6 @@ public final class CompileLoop implements Plans, AutoCloseable {
   /** Whether {@link #announcements} has the routes of {@link #network}. */
   private boolean announced;
 
-  public CompileLoop(Store store, List<Feature> features, Progress progress, Problems problems) {
-    this(store, features, progress, problems, new Announcements());
-  }
-
-  public CompileLoop(
-      Store store,
-      List<Feature> features,
-      Progress progress,
-      Problems problems,
-      Announcements announcements) {
-    this(store, features, progress, problems, announcements, Scheduler.system());
-  }
-
   public CompileLoop(
       Store store,
       List<Feature> features,

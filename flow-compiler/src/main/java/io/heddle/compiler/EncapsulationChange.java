@@ -56,7 +56,6 @@ public final class EncapsulationChange implements AutoCloseable {
   private final Progress progress;
   private final Function<Snapshot, Ownership> ownership;
   private final Function<Trial, CompletableFuture<Void>> start;
-  private final Duration grace;
   private final Scheduler scheduler;
   private final PeriodicWriter writer;
 
@@ -80,47 +79,17 @@ public final class EncapsulationChange implements AutoCloseable {
       Store store,
       Progress progress,
       Function<Snapshot, Ownership> ownership,
-      Function<Trial, CompletableFuture<Void>> start) {
-    this(store, progress, ownership, start, Scheduler.system());
-  }
-
-  public EncapsulationChange(
-      Store store,
-      Progress progress,
-      Function<Snapshot, Ownership> ownership,
       Function<Trial, CompletableFuture<Void>> start,
-      Scheduler scheduler) {
-    this(store, progress, ownership, start, TURN, GRACE, scheduler);
-  }
-
-  EncapsulationChange(
-      Store store,
-      Progress progress,
-      Function<Snapshot, Ownership> ownership,
-      Function<Trial, CompletableFuture<Void>> start,
-      Duration turn,
-      Duration grace) {
-    this(store, progress, ownership, start, turn, grace, Scheduler.system());
-  }
-
-  private EncapsulationChange(
-      Store store,
-      Progress progress,
-      Function<Snapshot, Ownership> ownership,
-      Function<Trial, CompletableFuture<Void>> start,
-      Duration turn,
-      Duration grace,
       Scheduler scheduler) {
     this.scheduler = scheduler;
     this.start = start;
     this.store = store;
     this.progress = progress;
     this.ownership = ownership;
-    this.grace = grace;
     this.writer =
         new PeriodicWriter(
             scheduler.loop("heddle-encapsulation"),
-            turn,
+            TURN,
             () -> write(store.snapshot()),
             fault -> LOG.warn("Cannot write the use of tunnels yet", fault));
   }
@@ -227,7 +196,7 @@ public final class EncapsulationChange implements AutoCloseable {
     if (confirmed) {
       waiting.add(begun);
     }
-    boolean done = confirmed && now - installed.computeIfAbsent(begun, b -> now) >= grace.toNanos();
+    boolean done = confirmed && now - installed.computeIfAbsent(begun, b -> now) >= GRACE.toNanos();
     waits |= !done;
     return done;
   }

@@ -105,22 +105,9 @@ public final class PortStatus implements AutoCloseable {
 
   private boolean writing;
 
-  /** For chassis whose tunnels need no probes. */
-  public PortStatus(Store store, Progress progress, Function<Snapshot, Ownership> ownership) {
-    this(store, progress, ownership, chassis -> CompletableFuture.completedFuture(null));
-  }
-
   /**
    * @param probed completes when the tunnels of a chassis have carried their first packets
    */
-  public PortStatus(
-      Store store,
-      Progress progress,
-      Function<Snapshot, Ownership> ownership,
-      Function<UUID, CompletableFuture<Void>> probed) {
-    this(store, progress, ownership, probed, Scheduler.system());
-  }
-
   public PortStatus(
       Store store,
       Progress progress,

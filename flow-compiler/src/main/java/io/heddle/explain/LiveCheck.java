@@ -37,11 +37,6 @@ public final class LiveCheck {
     return new LiveCheck(Visit.of(network, explanation.legs()), question, explanation);
   }
 
-  /** Examines the switches in real time. */
-  public CompletableFuture<LivePath> by(Watch watch) {
-    return by(watch, Scheduler.system());
-  }
-
   /** Examines the switches. */
   public CompletableFuture<LivePath> by(Watch watch, Scheduler scheduler) {
     var verdict = new LiveVerdict(visits, question, explanation, watch.time());

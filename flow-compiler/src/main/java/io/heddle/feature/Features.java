@@ -89,17 +89,12 @@ import io.heddle.feature.remote.ToRemoteGateways;
 import io.heddle.feature.security.PortSecurity;
 import io.heddle.feature.sender.Senders;
 import io.heddle.feature.virtual.VirtualAddresses;
-import io.heddle.model.MemberMessenger;
-import io.heddle.model.Ownership;
 import io.heddle.model.Store;
-import io.heddle.model.activity.LossyTunnels;
-import io.heddle.model.problem.Problems;
-import io.heddle.model.state.Snapshot;
 import io.heddle.plan.Feature;
 import io.heddle.punt.PacketInDispatcher;
 import io.heddle.punt.PacketIns;
+import io.heddle.runtime.Scheduler;
 import java.util.List;
-import java.util.function.Function;
 
 /** All features of the flow compiler. */
 public final class Features {
@@ -197,20 +192,9 @@ public final class Features {
 
   private Features() {}
 
-  /** Starts the handlers of all packet-ins in real time, for tests. */
-  public static PacketInDispatcher packetIns(
-      Store store,
-      Problems problems,
-      LossyTunnels tunnels,
-      MemberMessenger memberMessenger,
-      Function<Snapshot, Ownership> ownership) {
-    return new PacketInDispatcher(
-        registered(), store, problems, tunnels, memberMessenger, ownership);
-  }
-
   /** Starts only the handlers whose replies follow from the packet and the rows, for tests. */
-  public static PacketInDispatcher replies(Store store) {
-    return PacketInDispatcher.replying(registered(), store);
+  public static PacketInDispatcher replies(Store store, Scheduler scheduler) {
+    return PacketInDispatcher.replying(registered(), store, scheduler);
   }
 
   /** The handlers of all packet-ins. */

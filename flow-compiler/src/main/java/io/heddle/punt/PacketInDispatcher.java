@@ -51,21 +51,6 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
       Problems problems,
       LossyTunnels tunnels,
       MemberMessenger memberMessenger,
-      Function<Snapshot, Ownership> ownership) {
-    this(registered, store, problems, tunnels, memberMessenger, ownership, Scheduler.system());
-  }
-
-  /**
-   * Starts the handlers.
-   *
-   * @throws IllegalArgumentException if two handlers are registered for one reason
-   */
-  public PacketInDispatcher(
-      List<PacketIns> registered,
-      Store store,
-      Problems problems,
-      LossyTunnels tunnels,
-      MemberMessenger memberMessenger,
       Function<Snapshot, Ownership> ownership,
       Scheduler scheduler) {
     try {
@@ -86,14 +71,16 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
    * Starts only the handlers whose replies follow from the packet and the rows. They write nothing,
    * and they have sent all replies to a packet when {@link #punted} returns.
    */
-  public static PacketInDispatcher replying(List<PacketIns> registered, Store store) {
+  public static PacketInDispatcher replying(
+      List<PacketIns> registered, Store store, Scheduler scheduler) {
     return new PacketInDispatcher(
         registered.stream().filter(PacketIns::replies).toList(),
         store,
         new Problems(),
         new LossyTunnels(),
         MemberMessenger.NONE,
-        snapshot -> Ownership.sole("", 1));
+        snapshot -> Ownership.sole("", 1),
+        scheduler);
   }
 
   public TunnelTrials trials() {

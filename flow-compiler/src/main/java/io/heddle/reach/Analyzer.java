@@ -61,10 +61,6 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
   /** The last answer of {@link #guards(Snapshot)}. */
   private volatile Results latest = NO_GUARDS;
 
-  public Analyzer() {
-    this(Scheduler.system());
-  }
-
   public Analyzer(Scheduler scheduler) {
     this(UnaryOperator.identity(), scheduler);
   }
@@ -72,11 +68,7 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
   /**
    * @param time turns a time of {@link AnalysisLimits} into the one that applies
    */
-  Analyzer(UnaryOperator<Duration> time) {
-    this(time, Scheduler.system());
-  }
-
-  private Analyzer(UnaryOperator<Duration> time, Scheduler scheduler) {
+  Analyzer(UnaryOperator<Duration> time, Scheduler scheduler) {
     this.scheduler = scheduler;
     this.time = time;
     this.checks =

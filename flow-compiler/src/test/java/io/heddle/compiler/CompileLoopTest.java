@@ -10,6 +10,7 @@ import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
+import io.heddle.model.bgp.Announcements;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.relation.Atom;
@@ -23,6 +24,7 @@ import io.heddle.plan.Plans;
 import io.heddle.plan.Plans.PlanChange;
 import io.heddle.plan.Unit;
 import io.heddle.plan.UnitKey;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitchPort;
@@ -39,6 +41,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -48,7 +51,9 @@ class CompileLoopTest {
   private final MemoryStore store = new MemoryStore();
   private final Progress progress = new Progress();
   private final Problems problems = new Problems();
-  private final CompileLoop loop = new CompileLoop(store, Features.ALL, progress, problems);
+  private final CompileLoop loop =
+      new CompileLoop(
+          store, Features.ALL, progress, problems, new Announcements(), Scheduler.system());
 
   @AfterEach
   void stop() {
@@ -270,7 +275,13 @@ class CompileLoopTest {
 
   @Test
   void aPortIsUpOnceItsChassisHasConfirmed() throws Exception {
-    try (var status = new PortStatus(store, progress, snapshot -> Ownership.sole("m1", 1))) {
+    try (var status =
+        new PortStatus(
+            store,
+            progress,
+            snapshot -> Ownership.sole("m1", 1),
+            host -> CompletableFuture.completedFuture(null),
+            Scheduler.system())) {
       chassis("hv1", 1);
       chassis("hv2", 2);
       progress.connected(uuid("hv1"));
@@ -319,7 +330,13 @@ class CompileLoopTest {
     operations.add(Edit.put(toRouter.build()));
     commit(Edit.observation(operations));
     progress.installed(uuid("hv1"), store.snapshot().revision());
-    try (var status = new PortStatus(store, progress, snapshot -> Ownership.sole("m1", 1))) {
+    try (var status =
+        new PortStatus(
+            store,
+            progress,
+            snapshot -> Ownership.sole("m1", 1),
+            host -> CompletableFuture.completedFuture(null),
+            Scheduler.system())) {
       await("to-r", true);
       for (int i = 1; i <= ports; i++) {
         await("p" + i, true);
@@ -332,7 +349,13 @@ class CompileLoopTest {
   void writesNoStatusOfNewPortsThatAreDown() throws Exception {
     var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION);
     commit(Edit.observation(Edit.put(version.build()), TestNetwork.logicalSwitch("s1")));
-    try (var status = new PortStatus(store, progress, snapshot -> Ownership.sole("m1", 1))) {
+    try (var status =
+        new PortStatus(
+            store,
+            progress,
+            snapshot -> Ownership.sole("m1", 1),
+            host -> CompletableFuture.completedFuture(null),
+            Scheduler.system())) {
       for (int i = 1; i <= 30; i++) {
         commit(Edit.transaction(TestNetwork.port("p" + i, "s1", TestNetwork.address(i))));
       }
@@ -351,7 +374,13 @@ class CompileLoopTest {
     chassis("hv1", 1);
     var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION);
     commit(Edit.observation(Edit.put(version.build()), TestNetwork.logicalSwitch("s1")));
-    try (var status = new PortStatus(store, progress, snapshot -> Ownership.sole("m1", 1))) {
+    try (var status =
+        new PortStatus(
+            store,
+            progress,
+            snapshot -> Ownership.sole("m1", 1),
+            host -> CompletableFuture.completedFuture(null),
+            Scheduler.system())) {
       progress.connected(uuid("hv1"));
       var toRouter =
           LogicalSwitchPort.newBuilder().setName("to-r").setLogicalSwitch("s1").setType("router");
@@ -370,8 +399,20 @@ class CompileLoopTest {
   void oneMemberWritesTheStatusOfUnboundPorts() throws Exception {
     var shares = Map.of("m1", 100, "m2", 100);
     commit(Edit.observation(TestNetwork.logicalSwitch("s1")));
-    try (var m1 = new PortStatus(store, progress, s -> Ownership.divided("m1", 1, shares));
-        var m2 = new PortStatus(store, progress, s -> Ownership.divided("m2", 1, shares))) {
+    try (var m1 =
+            new PortStatus(
+                store,
+                progress,
+                s -> Ownership.divided("m1", 1, shares),
+                host -> CompletableFuture.completedFuture(null),
+                Scheduler.system());
+        var m2 =
+            new PortStatus(
+                store,
+                progress,
+                s -> Ownership.divided("m2", 1, shares),
+                host -> CompletableFuture.completedFuture(null),
+                Scheduler.system())) {
       for (int i = 1; i <= 5; i++) {
         commit(Edit.observation(TestNetwork.port("p" + i, "s1", TestNetwork.address(i))));
       }

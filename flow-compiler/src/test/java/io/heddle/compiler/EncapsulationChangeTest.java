@@ -1,14 +1,12 @@
 package io.heddle.compiler;
 
-import static io.heddle.model.Eventually.becomes;
-import static io.heddle.model.Eventually.stays;
-
 import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
 import io.heddle.model.TunnelPlan;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.NbGlobal;
@@ -28,17 +26,15 @@ class EncapsulationChangeTest {
   private static final UUID B = new UUID(2, 2);
   private static final UUID OF_A = new UUID(3, 1);
   private static final UUID OF_B = new UUID(3, 2);
-  private static final Duration SHORT = Duration.ofMillis(10);
+  private static final Duration LONG = EncapsulationChange.GRACE.multipliedBy(5);
 
-  /** Many times {@link #SHORT}. */
-  private static final Duration LONG = Duration.ofMillis(300);
-
+  private final VirtualTime time = new VirtualTime(1);
   private final MemoryStore store = new MemoryStore();
   private final Progress progress = new Progress();
-  private volatile CompletableFuture<Void> probes = CompletableFuture.completedFuture(null);
+  private CompletableFuture<Void> probes = CompletableFuture.completedFuture(null);
   private final EncapsulationChange change =
       new EncapsulationChange(
-          store, progress, s -> Ownership.sole("m1", 1), trial -> probes.copy(), SHORT, SHORT);
+          store, progress, s -> Ownership.sole("m1", 1), trial -> probes.copy(), time.process());
 
   @BeforeEach
   void begin() {
@@ -87,7 +83,7 @@ class EncapsulationChangeTest {
   }
 
   private void staysAt(String use, UUID row) {
-    stays("no switch has confirmed more", LONG, () -> use(row).equals(use));
+    time.stays("no switch has confirmed more", LONG, () -> use(row).equals(use));
   }
 
   @Test
@@ -96,11 +92,11 @@ class EncapsulationChangeTest {
     port(OF_A, A, false);
     staysAt("prepared", OF_A);
     installed(A);
-    becomes("preferred", () -> use(OF_A));
+    time.becomes("preferred", () -> use(OF_A));
     installed(A);
     staysAt("preferred", OF_A);
     installed(A, B);
-    becomes("settled", () -> use(OF_A));
+    time.becomes("settled", () -> use(OF_A));
   }
 
   @Test
@@ -108,11 +104,11 @@ class EncapsulationChangeTest {
     port(OF_A, A, true);
     port(OF_B, B, false);
     installed(A, B);
-    becomes("spare", () -> use(OF_A));
+    time.becomes("spare", () -> use(OF_A));
     staysAt("prepared", OF_B);
     want("gre");
     installed(A, B);
-    becomes("preferred", () -> use(OF_A));
+    time.becomes("preferred", () -> use(OF_A));
   }
 
   @Test
@@ -121,11 +117,11 @@ class EncapsulationChangeTest {
     port(OF_A, A, false);
     port(OF_B, B, false);
     installed(A, B);
-    becomes("preferred", () -> use(OF_A));
-    becomes("preferred", () -> use(OF_B));
+    time.becomes("preferred", () -> use(OF_A));
+    time.becomes("preferred", () -> use(OF_B));
     installed(A, B);
-    becomes("settled", () -> use(OF_A));
-    becomes("settled", () -> use(OF_B));
+    time.becomes("settled", () -> use(OF_A));
+    time.becomes("settled", () -> use(OF_B));
     probes = new CompletableFuture<>();
     want("");
     var replaceable = SharedTunnel.newBuilder().setReplaceable(true).build();
@@ -134,11 +130,11 @@ class EncapsulationChangeTest {
     observe(Edit.update(OF_B, replaceable, "replaceable"));
     staysAt("settled", OF_A);
     probes.complete(null);
-    becomes("spare", () -> use(OF_A));
-    becomes("spare", () -> use(OF_B));
+    time.becomes("spare", () -> use(OF_A));
+    time.becomes("spare", () -> use(OF_B));
     staysAt("spare", OF_A);
     installed(A, B);
-    becomes("prepared", () -> use(OF_A));
+    time.becomes("prepared", () -> use(OF_A));
   }
 
   @Test
@@ -147,10 +143,10 @@ class EncapsulationChangeTest {
     want("gre");
     port(OF_A, A, false);
     installed(A);
-    becomes("spare", () -> use(OF_A));
+    time.becomes("spare", () -> use(OF_A));
     staysAt("spare", OF_A);
     probes.complete(null);
-    becomes("preferred", () -> use(OF_A));
+    time.becomes("preferred", () -> use(OF_A));
 
     probes = new CompletableFuture<>();
     var late = new UUID(2, 3);
@@ -159,7 +155,7 @@ class EncapsulationChangeTest {
     port(ofLate, late, false);
     port(OF_B, B, false);
     installed(late, B);
-    becomes("preferred", () -> use(ofLate));
-    becomes("spare", () -> use(OF_B));
+    time.becomes("preferred", () -> use(ofLate));
+    time.becomes("spare", () -> use(OF_B));
   }
 }

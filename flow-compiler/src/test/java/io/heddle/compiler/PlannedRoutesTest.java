@@ -6,8 +6,10 @@ import io.heddle.feature.Features;
 import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Progress;
+import io.heddle.model.bgp.Announcements;
 import io.heddle.model.problem.Problems;
 import io.heddle.packets.TestScene;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.BgpRoute;
 import io.heddle.v1.Operation;
 import io.heddle.v1.PlannedRoutes;
@@ -38,7 +40,14 @@ class PlannedRoutesTest {
     var change =
         List.of(route(1, "10.2.0.0/16", "192.0.2.1"), route(3, "10.2.0.0/16", "192.0.2.3"));
 
-    try (var compiler = new CompileLoop(store, Features.ALL, new Progress(), new Problems())) {
+    try (var compiler =
+        new CompileLoop(
+            store,
+            Features.ALL,
+            new Progress(),
+            new Problems(),
+            new Announcements(),
+            Scheduler.system())) {
       assertEquals(
           PlannedRoutes.newBuilder()
               .setAnnounced(1)

@@ -10,6 +10,7 @@ import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.HaChassis;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,7 +43,13 @@ class PortStatusTest {
     var hosts = new ArrayList<>(TestNetwork.chassis("hv1", 1, "geneve"));
     hosts.addAll(TestNetwork.chassis("hv2", 2, "geneve"));
     commit(hosts.toArray(Operation[]::new));
-    status = new PortStatus(store, progress, snapshot -> Ownership.sole("m1", 1));
+    status =
+        new PortStatus(
+            store,
+            progress,
+            snapshot -> Ownership.sole("m1", 1),
+            host -> CompletableFuture.completedFuture(null),
+            Scheduler.system());
   }
 
   @AfterEach

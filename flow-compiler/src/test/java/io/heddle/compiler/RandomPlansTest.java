@@ -16,6 +16,7 @@ import io.heddle.model.Progress;
 import io.heddle.model.Reachability;
 import io.heddle.model.Rollbacks;
 import io.heddle.model.Seeds;
+import io.heddle.model.bgp.Announcements;
 import io.heddle.model.change.PastChanges;
 import io.heddle.model.change.Planner;
 import io.heddle.model.problem.Problems;
@@ -24,6 +25,7 @@ import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.reach.Analyzer;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;
 import io.heddle.v1.ChangePlan;
 import io.heddle.v1.Chassis;
@@ -55,8 +57,10 @@ class RandomPlansTest {
   private final MemoryStore store = new MemoryStore();
   private final Progress progress = new Progress();
   private final Problems problems = new Problems();
-  private final CompileLoop compiler = new CompileLoop(store, Features.ALL, progress, problems);
-  private final Analyzer analyzer = new Analyzer();
+  private final CompileLoop compiler =
+      new CompileLoop(
+          store, Features.ALL, progress, problems, new Announcements(), Scheduler.system());
+  private final Analyzer analyzer = new Analyzer(Scheduler.system());
 
   @AfterEach
   void close() {

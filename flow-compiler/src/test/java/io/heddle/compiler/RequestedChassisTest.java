@@ -11,6 +11,7 @@ import io.heddle.model.Progress;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitchPort;
@@ -19,6 +20,7 @@ import io.heddle.v1.Transaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +34,12 @@ class RequestedChassisTest {
   private final MemoryStore store = new MemoryStore();
   private final Progress progress = new Progress();
   private final PortStatus status =
-      new PortStatus(store, progress, snapshot -> Ownership.sole("m1", 1));
+      new PortStatus(
+          store,
+          progress,
+          snapshot -> Ownership.sole("m1", 1),
+          host -> CompletableFuture.completedFuture(null),
+          Scheduler.system());
 
   @BeforeEach
   void start() {

@@ -18,6 +18,7 @@ import io.heddle.packet.WordReader;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInReceiver;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Scheduler;
 import io.heddle.topology.Addressing;
 import io.heddle.trace.Failures;
 import io.heddle.trace.LearnedState;
@@ -159,7 +160,7 @@ public final class TestScene {
   public TestScene(Store store, Witness witness) {
     this.store = store.valid();
     this.witness = witness;
-    this.replies = Features.replies(store);
+    this.replies = Features.replies(store, Scheduler.system());
     this.store.subscribe((after, changes) -> step(after, changes));
     network.update(snapshot, List.of());
   }

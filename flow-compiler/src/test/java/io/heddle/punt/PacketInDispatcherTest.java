@@ -11,6 +11,7 @@ import io.heddle.model.Ownership;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.problem.Problems;
 import io.heddle.packet.Packet;
+import io.heddle.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +71,8 @@ class PacketInDispatcherTest {
         new Problems(),
         new LossyTunnels(),
         MemberMessenger.NONE,
-        snapshot -> Ownership.sole("m1", 1));
+        snapshot -> Ownership.sole("m1", 1),
+        Scheduler.system());
   }
 
   private List<String> calls() {

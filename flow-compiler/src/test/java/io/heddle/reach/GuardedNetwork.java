@@ -6,6 +6,7 @@ import io.heddle.model.MemoryStore;
 import io.heddle.model.schema.Schema;
 import io.heddle.packets.TestScene;
 import io.heddle.reach.network.Cause;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.AccessChange;
 import io.heddle.v1.AccessReport;
 import io.heddle.v1.GuardResult;
@@ -60,7 +61,7 @@ abstract class GuardedNetwork {
   final MemoryStore store = new MemoryStore();
   final TestScene scene = new TestScene(store, TestScene.Witness.NOBODY);
   volatile UnaryOperator<Duration> time = UnaryOperator.identity();
-  final Analyzer analyzer = new Analyzer(limit -> time.apply(limit));
+  final Analyzer analyzer = new Analyzer(limit -> time.apply(limit), Scheduler.system());
 
   @BeforeEach
   void build() {

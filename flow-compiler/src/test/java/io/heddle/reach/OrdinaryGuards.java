@@ -8,6 +8,7 @@ import io.heddle.model.Edit;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Guard;
 import io.heddle.v1.GuardResult;
 import io.heddle.v1.GuardResult.Verdict;
@@ -63,7 +64,7 @@ public final class OrdinaryGuards {
         IntStream.range(0, guards.size())
             .mapToObj(i -> guards.get(i).setName("g" + i).build())
             .toList();
-    try (var analyzer = new Analyzer()) {
+    try (var analyzer = new Analyzer(Scheduler.system())) {
       var results = judge(analyzer, snapshot, named);
       var verdicts = HashMultiset.create(results.stream().map(GuardResult::getVerdict).toList());
       var report =

@@ -17,9 +17,11 @@ import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.northbound.SettableMembership;
+import io.heddle.northbound.bgp.PeerSockets;
 import io.heddle.northbound.bgp.RouteLearner;
 import io.heddle.northbound.bgp.Speaker;
 import io.heddle.northbound.rowfile.RowFile;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LearnedNextHops;
 import io.heddle.v1.LearnedRoute;
@@ -77,8 +79,11 @@ class GoBgpIT {
         .join();
     try (var peer = new GoBgp(folder, 4_200_000_002L, NEIGHBOUR);
         var compiler =
-            new CompileLoop(store, Features.ALL, new Progress(), problems, announcements);
-        var speaker = new Speaker(store, alone, announcements, problems);
+            new CompileLoop(
+                store, Features.ALL, new Progress(), problems, announcements, Scheduler.system());
+        var speaker =
+            new Speaker(
+                store, alone, announcements, problems, PeerSockets::tcp, Scheduler.system());
         var learner = new RouteLearner(store, alone, speaker, problems)) {
       commit(PEER.formatted(peer.port(), "") + ROWS);
       var tags =

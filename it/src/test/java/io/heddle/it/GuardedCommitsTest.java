@@ -35,6 +35,7 @@ import io.heddle.northbound.raft.TestCluster;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.reach.Analyzer;
 import io.heddle.reach.GuardWatch;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;
 import io.heddle.v1.AddressSet;
 import io.heddle.v1.Chassis;
@@ -116,9 +117,9 @@ class GuardedCommitsTest {
             .sorted(Comparator.comparing(one -> !one.membership().view().leads()))
             .toList()) {
       analysis = new AccessAnalysis();
-      var analyzer = part(new Analyzer());
+      var analyzer = part(new Analyzer(Scheduler.system()));
       analysis.answerBy(analyzer);
-      members.add(part(new GuardedStore(store, analysis, store.messenger())));
+      members.add(part(new GuardedStore(store, analysis, store.messenger(), Scheduler.system())));
       part(new GuardWatch(store, analyzer, members.size() == 3 ? problems : new Problems()));
       follower = store;
     }
@@ -349,7 +350,9 @@ class GuardedCommitsTest {
 
   @Test
   void guardsCanBeDeletedWithoutTheAnalysis() throws Exception {
-    try (var store = new GuardedStore(follower, new AccessAnalysis(), MemberMessenger.NONE)) {
+    try (var store =
+        new GuardedStore(
+            follower, new AccessAnalysis(), MemberMessenger.NONE, Scheduler.system())) {
       members
           .get(0)
           .commit(

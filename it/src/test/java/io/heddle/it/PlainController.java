@@ -5,7 +5,6 @@ import io.heddle.compiler.wiring.CompilerParts;
 import io.heddle.model.FreePort;
 import io.heddle.model.Generation;
 import io.heddle.model.Progress;
-import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.wiring.Boards;
 import io.heddle.northbound.ChassisDivider.Pace;
@@ -135,7 +134,7 @@ public final class PlainController implements AutoCloseable {
       Path data, Ports ports, Optional<Tls> tls, AccessControl access, Optional<Member> member)
       throws Exception {
     try {
-      tls.map(parts::add).ifPresent(this::watch);
+      tls.map(parts::add).ifPresent(files -> boards.watch(files, scheduler.clock()));
       var settings =
           new NorthboundParts.Settings(
               member.map(m -> m.settings(data, tls)).orElseGet(() -> StoreSettings.alone(data)),
@@ -153,7 +152,7 @@ public final class PlainController implements AutoCloseable {
                   .withAccess(access),
               tls,
               pace());
-      northbound = parts.add(new NorthboundParts(boards, settings, List::of));
+      northbound = parts.add(new NorthboundParts(boards, settings, List::of, scheduler));
       var store = northbound.member().guarded();
       var membership = store().membership();
       compiler =
@@ -162,7 +161,8 @@ public final class PlainController implements AutoCloseable {
           store,
           member
               .map(m -> m.row(ports, tls))
-              .orElseGet(() -> Controller.newBuilder().setName(membership.view().self()).build()));
+              .orElseGet(() -> Controller.newBuilder().setName(membership.view().self()).build()),
+          scheduler);
       var switches =
           OpenflowSettings.defaults()
               .withListen(new InetSocketAddress("0.0.0.0", ports.openflow()))
@@ -197,15 +197,6 @@ public final class PlainController implements AutoCloseable {
         .map(Duration::ofMillis)
         .map(settling -> new Pace(settling, settling, Duration.ZERO, Pace.DEFAULT.arrival()))
         .orElse(Pace.DEFAULT);
-  }
-
-  private void watch(Tls tls) {
-    tls.watch(
-        Tls.WATCH,
-        System.out::println,
-        fault ->
-            problems()
-                .replace("tls", fault.stream().map(f -> new Problem("TLS", "files", f)).toList()));
   }
 
   public RaftStore store() {

@@ -11,9 +11,11 @@ import io.heddle.model.Edit;
 import io.heddle.model.PlanHashes;
 import io.heddle.model.Progress;
 import io.heddle.model.Rotation;
+import io.heddle.model.bgp.Announcements;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Outcome;
 import io.heddle.northbound.raft.TestCluster;
+import io.heddle.runtime.Scheduler;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -62,7 +64,15 @@ class SamePlansIT {
     for (var name : names) {
       var asked = new Progress();
       progress.put(name, asked);
-      loops.put(name, new CompileLoop(members.store(name), Features.ALL, asked, new Problems()));
+      loops.put(
+          name,
+          new CompileLoop(
+              members.store(name),
+              Features.ALL,
+              asked,
+              new Problems(),
+              new Announcements(),
+              Scheduler.system()));
     }
   }
 

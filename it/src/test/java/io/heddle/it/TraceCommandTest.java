@@ -15,6 +15,7 @@ import io.heddle.model.MemoryStore;
 import io.heddle.model.Progress;
 import io.heddle.model.Reachability;
 import io.heddle.model.activity.ActivityReader;
+import io.heddle.model.bgp.Announcements;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.observation.ConnectionReader;
 import io.heddle.model.problem.MatchCheck;
@@ -23,6 +24,7 @@ import io.heddle.northbound.CommitHistory;
 import io.heddle.northbound.grpc.GrpcServer;
 import io.heddle.northbound.grpc.GrpcSettings;
 import io.heddle.packets.TestScene;
+import io.heddle.runtime.Scheduler;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -79,7 +81,9 @@ class TraceCommandTest {
   @BeforeEach
   void serve() throws Exception {
     NETWORK.forEach(scene::perform);
-    compiler = new CompileLoop(store, Features.ALL, progress, problems);
+    compiler =
+        new CompileLoop(
+            store, Features.ALL, progress, problems, new Announcements(), Scheduler.system());
     history = new CommitHistory(store, 10);
     var reachability = new Reachability();
     reachability.answerBy(new Reach(compiler));

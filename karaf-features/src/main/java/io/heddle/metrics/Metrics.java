@@ -1,5 +1,6 @@
 package io.heddle.metrics;
 
+import io.heddle.runtime.Scheduler;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
@@ -22,7 +23,7 @@ public final class Metrics implements AutoCloseable {
   private final JvmGcMetrics collections = new JvmGcMetrics();
   private final List<Topic> topics;
 
-  public Metrics(Sources sources) {
+  public Metrics(Sources sources, Scheduler scheduler) {
     registry
         .config()
         .meterFilter(MeterFilter.deny(metric -> UNCONVENTIONAL.contains(metric.getName())));
@@ -32,7 +33,7 @@ public final class Metrics implements AutoCloseable {
             new HostMetrics(sources, registry),
             new MemberMetrics(sources, registry),
             new BgpMetrics(sources, registry),
-            new RuleMetrics(sources, registry));
+            new RuleMetrics(sources, registry, scheduler));
     collections.bindTo(registry);
     List.of(
             new JvmMemoryMetrics(),

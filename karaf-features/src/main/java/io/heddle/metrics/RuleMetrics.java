@@ -3,6 +3,7 @@ package io.heddle.metrics;
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.counter.CounterReport;
 import io.heddle.model.schema.Row;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -20,11 +21,14 @@ final class RuleMetrics implements Topic {
   private static final Set<String> REFUSING = Set.of("drop", "reject");
 
   private final Sources sources;
+  private final Scheduler scheduler;
   private final Series dropped;
   private volatile CounterReport latest = CounterReport.NONE;
-  private long due = System.nanoTime();
+  private long due;
 
-  RuleMetrics(Sources sources, MeterRegistry registry) {
+  RuleMetrics(Sources sources, MeterRegistry registry, Scheduler scheduler) {
+    this.scheduler = scheduler;
+    this.due = scheduler.nanos();
     this.sources = sources;
     this.dropped =
         new Series(
@@ -40,8 +44,8 @@ final class RuleMetrics implements Topic {
         sources.store().snapshot().rows(Acl.class).values().stream()
             .filter(row -> REFUSING.contains(row.as(Acl.class).getAction()))
             .collect(Collectors.toMap(Row::uuid, row -> row));
-    if (!rules.isEmpty() && System.nanoTime() - due >= 0) {
-      due = System.nanoTime() + MetricsLimits.RULES_EVERY.toNanos();
+    if (!rules.isEmpty() && scheduler.nanos() - due >= 0) {
+      due = scheduler.nanos() + MetricsLimits.RULES_EVERY.toNanos();
       BackgroundTasks.whenComplete(
           sources.counters().read(rules.keySet()),
           (report, failure) -> {

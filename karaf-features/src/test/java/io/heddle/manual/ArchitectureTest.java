@@ -514,6 +514,17 @@ class ArchitectureTest {
     assertEquals(Map.of(), calls);
   }
 
+  /** A part with a default would escape virtual time without notice. */
+  @Test
+  void onlyComponentsChooseTheScheduler() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("..osgi")
+        .should()
+        .callMethod("io.heddle.runtime.Scheduler", "system")
+        .check(CLASSES);
+  }
+
   @Test
   void namesAreDomainNouns() {
     ArchRule rule =

@@ -17,6 +17,7 @@ import io.heddle.openflow.PuntCounts;
 import io.heddle.openflow.SwitchState;
 import io.heddle.openflow.SwitchState.Role;
 import io.heddle.ovsdb.OvsdbHost;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;
 import io.heddle.v1.BgpPaths;
 import io.heddle.v1.BgpSession;
@@ -60,7 +61,7 @@ final class MeasuredController implements AutoCloseable {
                           .collect(
                               Collectors.toMap(row -> row, row -> new RowCount(5, 500, 0, 0))))),
           new OneSession());
-  final Metrics metrics = new Metrics(sources);
+  final Metrics metrics = new Metrics(sources, Scheduler.system());
 
   /** The host. */
   final UUID chassis;

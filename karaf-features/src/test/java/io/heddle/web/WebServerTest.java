@@ -22,6 +22,7 @@ import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.access.BearerToken;
 import io.heddle.northbound.access.Endpoint;
 import io.heddle.northbound.access.Role;
+import io.heddle.runtime.Scheduler;
 import io.heddle.tls.Pki;
 import io.heddle.tls.Tls;
 import io.heddle.v1.BgpPeer;
@@ -66,7 +67,7 @@ class WebServerTest {
             new Progress(),
             new Problems(),
             new OneMember(),
-            new Readiness(),
+            new Readiness(Scheduler.system()::nanos),
             new Reachability(),
             new AccessAnalysis(),
             CounterReader.NOTHING,

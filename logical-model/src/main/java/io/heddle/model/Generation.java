@@ -6,6 +6,7 @@ import io.heddle.v1.Controller;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Start of a controller, numbered by the revision that records it: a later start has a higher
@@ -20,13 +21,19 @@ public final class Generation {
   private Generation() {}
 
   /**
-   * Like {@link #record}, but waits for the revision in real time.
+   * Like {@link #record}, but waits for the revision.
    *
    * @throws Store.UnavailableException if the store stays unavailable for a minute
    */
-  public static long begin(Store store, Controller controller) {
+  public static long begin(Store store, Controller controller, Scheduler scheduler) {
+    var revision = record(store, controller, scheduler);
+    // The last attempt may begin just before the patience ends.
+    if (!scheduler.await(revision, PATIENCE.multipliedBy(2))) {
+      throw new Store.UnavailableException(
+          "the store has not recorded controller " + controller.getName(), new TimeoutException());
+    }
     try {
-      return record(store, controller, Scheduler.system()).join();
+      return revision.getNow(0L);
     } catch (CompletionException failed) {
       throw failed.getCause() instanceof Store.UnavailableException unavailable
           ? unavailable

@@ -19,10 +19,6 @@ public final class Readiness {
   private final LongSupplier nanoseconds;
   private volatile Finding last;
 
-  public Readiness() {
-    this(Scheduler.system()::nanos);
-  }
-
   /**
    * Creates an instance that is not ready.
    *

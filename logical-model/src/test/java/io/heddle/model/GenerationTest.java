@@ -2,6 +2,7 @@ package io.heddle.model;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Controller;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +18,9 @@ class GenerationTest {
     store.available(false);
     CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS)
         .execute(() -> store.available(true));
-    assertEquals(1, Generation.begin(store, Controller.newBuilder().setName("m1").build()));
+    assertEquals(
+        1,
+        Generation.begin(store, Controller.newBuilder().setName("m1").build(), Scheduler.system()));
     assertEquals(1, store.snapshot().rows(Controller.class).size());
   }
 }

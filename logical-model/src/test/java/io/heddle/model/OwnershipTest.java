@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Controller;
 import io.heddle.v1.Division;
 import java.util.List;
@@ -79,7 +80,8 @@ class OwnershipTest {
   void aSnapshotDeterminesOwnersAndEpochs() {
     var store = new MemoryStore();
     assertEquals(Optional.empty(), Ownership.of(store.snapshot(), "m1", false).owner("hv1"));
-    long start = Generation.begin(store, Controller.newBuilder().setName("m1").build());
+    long start =
+        Generation.begin(store, Controller.newBuilder().setName("m1").build(), Scheduler.system());
     var alone = Ownership.of(store.snapshot(), "m1", true);
     assertTrue(alone.owns("hv1"));
     assertEquals(start, alone.epoch());
@@ -96,7 +98,8 @@ class OwnershipTest {
     NAMES.forEach(n -> assertEquals(first.owns(n), !second.owns(n)));
     assertFalse(Ownership.of(store.snapshot(), "m3", false).owns("hv1"));
 
-    long again = Generation.begin(store, Controller.newBuilder().setName("m1").build());
+    long again =
+        Generation.begin(store, Controller.newBuilder().setName("m1").build(), Scheduler.system());
     assertEquals(first.epoch(), Ownership.of(store.snapshot(), "m1", false).epoch());
     assertEquals(again, Ownership.of(store.snapshot(), "m1", true).epoch());
   }

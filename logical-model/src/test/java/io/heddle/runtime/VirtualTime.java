@@ -1,5 +1,6 @@
 package io.heddle.runtime;
 
+import io.heddle.model.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,6 +106,21 @@ public final class VirtualTime {
   public <T> void becomes(T expected, Supplier<T> actual, Duration limit) {
     runUntil(() -> expected.equals(actual.get()), limit);
     Assertions.assertEquals(expected, actual.get(), "after " + limit);
+  }
+
+  /** Like {@link Eventually#becomes}. */
+  public <T> void becomes(T expected, Supplier<T> actual) {
+    becomes(expected, actual, Eventually.PATIENCE);
+  }
+
+  /** Like {@link Eventually#eventually}. */
+  public void eventually(String what, BooleanSupplier holds) {
+    Assertions.assertTrue(runUntil(holds, Eventually.PATIENCE), what);
+  }
+
+  /** Fails as soon as the condition stops holding within that time. */
+  public void stays(String what, Duration time, BooleanSupplier holds) {
+    Assertions.assertFalse(runUntil(() -> !holds.getAsBoolean(), time), what);
   }
 
   long now() {

@@ -58,7 +58,7 @@ public final class ChassisDivider implements AutoCloseable {
 
   private final Store store;
   private final Membership membership;
-  private final Optional<ServingMembers> serving;
+  private final ServingMembers serving;
   private final ChassisShares shares;
   private final Scheduler scheduler;
   private final Loop thread;
@@ -70,19 +70,9 @@ public final class ChassisDivider implements AutoCloseable {
   /** Why members do not get their next step. Used only by the thread. */
   private Map<String, String> obstacles = Map.of();
 
-  /** For members without listeners for hosts, which count as serving while they are live. */
-  public ChassisDivider(Store store, Membership membership, Pace pace) {
-    this(store, membership, Optional.empty(), pace, Scheduler.system());
-  }
-
   /**
    * @param progress tells which hosts this member can serve
    */
-  public ChassisDivider(
-      Store store, Membership membership, Progress progress, MemberMessenger messenger, Pace pace) {
-    this(store, membership, progress, messenger, pace, Scheduler.system());
-  }
-
   public ChassisDivider(
       Store store,
       Membership membership,
@@ -90,25 +80,11 @@ public final class ChassisDivider implements AutoCloseable {
       MemberMessenger messenger,
       Pace pace,
       Scheduler scheduler) {
-    this(
-        store,
-        membership,
-        Optional.of(new ServingMembers(progress, messenger, scheduler)),
-        pace,
-        scheduler);
-  }
-
-  private ChassisDivider(
-      Store store,
-      Membership membership,
-      Optional<ServingMembers> serving,
-      Pace pace,
-      Scheduler scheduler) {
     this.scheduler = scheduler;
     this.thread = scheduler.loop("heddle-division");
     this.store = store;
     this.membership = membership;
-    this.serving = serving;
+    this.serving = new ServingMembers(progress, messenger, scheduler);
     this.shares = new ChassisShares(pace, scheduler.nanos());
     this.subscription = membership.subscribe(view -> thread.execute(() -> look(view)));
     thread.repeat(Duration.ZERO, TICK, () -> look(membership.view()));
@@ -116,8 +92,8 @@ public final class ChassisDivider implements AutoCloseable {
 
   private void look(Membership.View view) {
     var snapshot = store.snapshot();
-    serving.ifPresent(members -> members.update(view, snapshot, scheduler.nanos()));
-    shares.update(able(view, snapshot), scheduler.nanos());
+    serving.update(view, snapshot, scheduler.nanos());
+    shares.update(serving.serving(view, snapshot), scheduler.nanos());
     if (writing || !view.leads() || !view.majority()) {
       return;
     }
@@ -134,7 +110,7 @@ public final class ChassisDivider implements AutoCloseable {
       Membership.View view, Snapshot snapshot, Optional<Row> current, List<Operation> edits) {
     var before = current.map(r -> r.as(Division.class).getSharesMap()).orElse(Map.of());
     // The first division precedes all hosts. Later ones wait until some member can serve.
-    var able = before.isEmpty() ? view : able(view, snapshot);
+    var able = before.isEmpty() ? view : serving.serving(view, snapshot);
     if (able.live().isEmpty()) {
       return false;
     }
@@ -146,10 +122,6 @@ public final class ChassisDivider implements AutoCloseable {
     var uuid = current.map(Row::uuid).orElse(Ownership.ROW);
     edits.add(Edit.put(uuid, Division.newBuilder().putAllShares(next).build()));
     return true;
-  }
-
-  private Membership.View able(Membership.View view, Snapshot snapshot) {
-    return serving.map(members -> members.serving(view, snapshot)).orElse(view);
   }
 
   /** Takes back the gains of members that cannot serve all the hosts that they would get. */
@@ -168,7 +140,7 @@ public final class ChassisDivider implements AutoCloseable {
       gained.put(member, wanted.get(member));
       if (!gained.equals(next)) {
         serving
-            .flatMap(members -> members.obstacle(member, next, gained, snapshot))
+            .obstacle(member, next, gained, snapshot)
             .ifPresentOrElse(why -> found.put(member, why), () -> next.putAll(gained));
       }
     }
@@ -220,6 +192,6 @@ public final class ChassisDivider implements AutoCloseable {
   public void close() {
     subscription.close();
     thread.close();
-    serving.ifPresent(ServingMembers::close);
+    serving.close();
   }
 }

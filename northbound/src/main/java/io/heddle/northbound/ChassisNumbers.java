@@ -58,27 +58,14 @@ public final class ChassisNumbers implements AutoCloseable {
   // Used only by the writer. The newest value comes first.
   private final Deque<Raised> raised = new ArrayDeque<>();
 
-  public ChassisNumbers(Store store, Progress progress, Clock clock) {
-    this(store, progress, clock, TURN);
-  }
-
   public ChassisNumbers(Store store, Progress progress, Scheduler scheduler) {
-    this(store, progress, scheduler.clock(), TURN, scheduler);
-  }
-
-  ChassisNumbers(Store store, Progress progress, Clock clock, Duration turn) {
-    this(store, progress, clock, turn, Scheduler.system());
-  }
-
-  private ChassisNumbers(
-      Store store, Progress progress, Clock clock, Duration turn, Scheduler scheduler) {
     this.store = store;
     this.progress = progress;
-    this.clock = clock;
+    this.clock = scheduler.clock();
     this.writer =
         new PeriodicWriter(
             scheduler.loop("heddle-chassis-numbers"),
-            turn,
+            TURN,
             () -> write(store.snapshot()),
             fault -> LOG.warn("Cannot write the nb_cfg of the chassis yet", fault));
   }

@@ -49,10 +49,6 @@ public final class ChassisSwitches extends LeaderWriter {
   /** Whether a switch without a chassis still has ports. */
   private boolean retired;
 
-  public ChassisSwitches(Store store, Membership membership, Problems problems) {
-    this(store, membership, problems, Scheduler.system());
-  }
-
   public ChassisSwitches(
       Store store, Membership membership, Problems problems, Scheduler scheduler) {
     super(store.valid(), membership, "the switches of chassis", scheduler);

@@ -41,23 +41,9 @@ public final class ClusterActivity implements ActivityReader, AutoCloseable {
   private final Map<Long, Map<String, CompletableFuture<Optional<MemberActivity>>>> open =
       new ConcurrentHashMap<>();
 
-  /** For a member without a BGP speaker. */
-  public ClusterActivity(
-      Supplier<MemberActivity> own, Membership membership, MemberMessenger messenger) {
-    this(own, BgpState.NONE, membership, messenger);
-  }
-
   /**
    * @param own describes this member
    */
-  public ClusterActivity(
-      Supplier<MemberActivity> own,
-      BgpState bgp,
-      Membership membership,
-      MemberMessenger messenger) {
-    this(own, bgp, membership, messenger, Scheduler.system());
-  }
-
   public ClusterActivity(
       Supplier<MemberActivity> own,
       BgpState bgp,

@@ -56,11 +56,6 @@ public final class ClusterConnections implements ConnectionReader, AutoCloseable
       new ConcurrentHashMap<>();
 
   public ClusterConnections(
-      Observations own, Store store, Membership membership, MemberMessenger messenger) {
-    this(own, store, membership, messenger, Scheduler.system());
-  }
-
-  public ClusterConnections(
       Observations own,
       Store store,
       Membership membership,

@@ -49,10 +49,6 @@ public final class ClusterCounters implements CounterReader, AutoCloseable {
   /**
    * @param own reads the switches that this member controls
    */
-  public ClusterCounters(CounterReader own, Membership membership, MemberMessenger messenger) {
-    this(own, membership, messenger, Scheduler.system());
-  }
-
   public ClusterCounters(
       CounterReader own, Membership membership, MemberMessenger messenger, Scheduler scheduler) {
     this.scheduler = scheduler;

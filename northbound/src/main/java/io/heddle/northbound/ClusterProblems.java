@@ -42,10 +42,6 @@ public final class ClusterProblems implements AutoCloseable {
   private long sentAt;
   private int sent;
 
-  public ClusterProblems(Problems problems, Membership membership, MemberMessenger messenger) {
-    this(problems, membership, messenger, Scheduler.system());
-  }
-
   public ClusterProblems(
       Problems problems, Membership membership, MemberMessenger messenger, Scheduler scheduler) {
     this.scheduler = scheduler;

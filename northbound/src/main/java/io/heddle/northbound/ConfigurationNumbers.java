@@ -68,20 +68,11 @@ public final class ConfigurationNumbers extends LeaderWriter {
   private Optional<Raised> newest = Optional.empty();
   private boolean founded;
 
-  public ConfigurationNumbers(Store store, Membership membership, Progress progress, Clock clock) {
-    this(store, membership, progress, clock, Scheduler.system());
-  }
-
   public ConfigurationNumbers(
       Store store, Membership membership, Progress progress, Scheduler scheduler) {
-    this(store, membership, progress, scheduler.clock(), scheduler);
-  }
-
-  private ConfigurationNumbers(
-      Store store, Membership membership, Progress progress, Clock clock, Scheduler scheduler) {
     super(store, membership, "sb_cfg and hv_cfg of NB_Global", scheduler);
     this.store = store;
-    this.clock = clock;
+    this.clock = scheduler.clock();
     this.followers =
         List.of(
             new Follower(progress::whenCompiled, "sb_cfg"),

@@ -35,10 +35,6 @@ public final class HostingChassis extends LeaderWriter {
   // Guarded by this.
   private final Set<UUID> unchecked = new LinkedHashSet<>();
 
-  public HostingChassis(Store store, Membership membership) {
-    this(store, membership, Scheduler.system());
-  }
-
   public HostingChassis(Store store, Membership membership, Scheduler scheduler) {
     super(store.valid(), membership, "the gateways of router ports", scheduler);
     this.store = store.valid();

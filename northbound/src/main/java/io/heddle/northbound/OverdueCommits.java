@@ -47,21 +47,12 @@ public final class OverdueCommits implements AutoCloseable {
   private final PeriodicWriter writer;
   private final Map<Long, Blocked> blocked = new HashMap<>();
 
-  public OverdueCommits(Store store, Membership membership, Problems problems, Clock clock) {
-    this(store, membership, problems, clock, Scheduler.system());
-  }
-
   public OverdueCommits(
       Store store, Membership membership, Problems problems, Scheduler scheduler) {
-    this(store, membership, problems, scheduler.clock(), scheduler);
-  }
-
-  private OverdueCommits(
-      Store store, Membership membership, Problems problems, Clock clock, Scheduler scheduler) {
     this.store = store;
     this.membership = membership;
     this.problems = problems;
-    this.clock = clock;
+    this.clock = scheduler.clock();
     this.thread = scheduler.loop("heddle-overdue-commits");
     this.writer =
         new PeriodicWriter(

@@ -44,10 +44,6 @@ public final class ProgressReports implements AutoCloseable {
   /** Used only by the thread. */
   private final Map<String, Progress.Report> lastSent = new HashMap<>();
 
-  public ProgressReports(Progress progress, MemberMessenger memberMessenger) {
-    this(progress, memberMessenger, Scheduler.system());
-  }
-
   public ProgressReports(Progress progress, MemberMessenger memberMessenger, Scheduler scheduler) {
     this.scheduler = scheduler;
     this.thread = scheduler.loop("heddle-progress");

@@ -37,10 +37,6 @@ public final class RollingUpgrade implements AutoCloseable {
   private final PeriodicWriter writer;
 
   /** Checks at once, so that the first client of a new cluster can use everything. */
-  public RollingUpgrade(Store store, Membership membership, Cluster cluster) {
-    this(store, membership, cluster, Scheduler.system());
-  }
-
   public RollingUpgrade(Store store, Membership membership, Cluster cluster, Scheduler scheduler) {
     this.store = store;
     this.membership = membership;

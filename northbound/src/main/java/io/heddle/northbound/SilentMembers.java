@@ -24,7 +24,6 @@ public final class SilentMembers implements AutoCloseable {
 
   private final Cluster cluster;
   private final Problems problems;
-  private final long grace;
 
   private final Loop thread;
 
@@ -34,23 +33,10 @@ public final class SilentMembers implements AutoCloseable {
   /** The reported problems, by member. */
   private final Map<String, Problem> reported = new TreeMap<>();
 
-  public SilentMembers(Cluster cluster, Problems problems) {
-    this(cluster, problems, GRACE);
-  }
-
   public SilentMembers(Cluster cluster, Problems problems, Scheduler scheduler) {
-    this(cluster, problems, GRACE, scheduler);
-  }
-
-  SilentMembers(Cluster cluster, Problems problems, Duration grace) {
-    this(cluster, problems, grace, Scheduler.system());
-  }
-
-  private SilentMembers(Cluster cluster, Problems problems, Duration grace, Scheduler scheduler) {
     this.thread = scheduler.loop("heddle-silent-members");
     this.cluster = cluster;
     this.problems = problems;
-    this.grace = grace.toNanos();
     thread.repeat(Duration.ZERO, TICK, () -> check(scheduler.nanos()));
   }
 
@@ -65,7 +51,7 @@ public final class SilentMembers implements AutoCloseable {
     boolean changed = reported.keySet().removeIf(name -> hasRecovered(name, members));
     for (var member : members.values()) {
       var problem = problem(member);
-      if (now - silent.get(member.name()) >= grace
+      if (now - silent.get(member.name()) >= GRACE.toNanos()
           && !problem.equals(reported.put(member.name(), problem))) {
         LOG.warn("{}: {}", member.name(), problem.message());
         changed = true;

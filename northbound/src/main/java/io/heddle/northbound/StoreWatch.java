@@ -31,31 +31,13 @@ public final class StoreWatch implements AutoCloseable {
    * @param member this member's name
    * @param fault returns the store's current fault; may take some time
    */
-  public StoreWatch(String member, Supplier<Optional<String>> fault, Problems problems) {
-    this(member, fault, problems, EVERY);
-  }
-
   public StoreWatch(
       String member, Supplier<Optional<String>> fault, Problems problems, Scheduler scheduler) {
-    this(member, fault, problems, EVERY, scheduler);
-  }
-
-  StoreWatch(
-      String member, Supplier<Optional<String>> fault, Problems problems, Duration interval) {
-    this(member, fault, problems, interval, Scheduler.system());
-  }
-
-  private StoreWatch(
-      String member,
-      Supplier<Optional<String>> fault,
-      Problems problems,
-      Duration interval,
-      Scheduler scheduler) {
     this.thread = scheduler.loop("heddle-store-watch");
     this.member = member;
     this.fault = fault;
     this.problems = problems;
-    thread.repeat(Duration.ZERO, interval, this::check);
+    thread.repeat(Duration.ZERO, EVERY, this::check);
   }
 
   private void check() {

@@ -1,8 +1,5 @@
 package io.heddle.northbound;
 
-import static io.heddle.model.Eventually.becomes;
-import static io.heddle.model.Eventually.eventually;
-import static io.heddle.model.Eventually.stays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,19 +8,19 @@ import io.heddle.model.MemoryStore;
 import io.heddle.model.Progress;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
+import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ChassisPrivate;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.Operation;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,15 +30,15 @@ class ChassisNumbersTest {
   private static final UUID HV1 = new UUID(2, 1);
   private static final UUID HV2 = new UUID(2, 2);
   private static final UUID VERSION = new UUID(3, 1);
-  private static final Clock CLOCK = Clock.systemUTC();
-  private static final Duration TURN = Duration.ofMillis(10);
 
-  /** Many times {@link #TURN}. */
-  private static final Duration LONG = Duration.ofMillis(500);
+  /** Many turns of the writer. */
+  private static final Duration LONG = Duration.ofSeconds(30);
 
+  private final VirtualTime time = new VirtualTime(1);
+  private final Scheduler scheduler = time.process();
   private final MemoryStore store = new MemoryStore();
   private final Progress progress = new Progress();
-  private final ChassisNumbers numbers = new ChassisNumbers(store, progress, CLOCK, TURN);
+  private final ChassisNumbers numbers = new ChassisNumbers(store, progress, scheduler);
 
   @BeforeEach
   void begin() {
@@ -88,17 +85,17 @@ class ChassisNumbersTest {
   void numberIsWrittenOnceTheChassisHasConfirmedIt() {
     long first = raise(7);
     progress.connected(HV1);
-    stays("it has confirmed none", LONG, () -> numbers(HV1).isEmpty());
+    time.stays("it has confirmed none", LONG, () -> numbers(HV1).isEmpty());
     progress.installed(HV1, first);
-    becomes(List.of(7L), () -> numbers(HV1));
+    time.becomes(List.of(7L), () -> numbers(HV1));
     var row = rows(HV1).get(0);
     var ids = ChassisPrivate.newBuilder().putExternalIds("neutron:agent", "alive").build();
     observe(Edit.update(row.uuid(), ids, "external_ids"));
     long second = raise(8);
-    stays("it has not confirmed that", LONG, () -> numbers(HV1).equals(List.of(7L)));
-    long before = CLOCK.millis();
+    time.stays("it has not confirmed that", LONG, () -> numbers(HV1).equals(List.of(7L)));
+    long before = scheduler.clock().millis();
     progress.installed(HV1, second);
-    becomes(List.of(8L), () -> numbers(HV1));
+    time.becomes(List.of(8L), () -> numbers(HV1));
     var seen = rows(HV1).get(0).as(ChassisPrivate.class);
     assertTrue(seen.getNbCfgTimestamp() >= before);
     assertEquals(Map.of("neutron:agent", "alive"), seen.getExternalIdsMap());
@@ -111,14 +108,14 @@ class ChassisNumbersTest {
     for (var chassis : List.of(HV1, HV2)) {
       progress.connected(chassis);
       progress.installed(chassis, first);
-      becomes(List.of(1L), () -> numbers(chassis));
+      time.becomes(List.of(1L), () -> numbers(chassis));
     }
     progress.gone(HV1);
     long second = raise(2);
     progress.installed(HV2, second);
-    becomes(List.of(2L), () -> numbers(HV2));
+    time.becomes(List.of(2L), () -> numbers(HV2));
     progress.connected(HV1);
-    stays("it has confirmed nothing yet", LONG, () -> numbers(HV1).equals(List.of(1L)));
+    time.stays("it has confirmed nothing yet", LONG, () -> numbers(HV1).equals(List.of(1L)));
   }
 
   @Test
@@ -126,29 +123,30 @@ class ChassisNumbersTest {
     var both = Set.of(HV1, HV2);
     progress.divided(2, Set.of(), both, Set.of());
     both.forEach(chassis -> progress.installed(chassis, 1_000));
-    eventually("both have rows", () -> both.stream().allMatch(c -> numbers(c).equals(List.of(0L))));
+    time.eventually(
+        "both have rows", () -> both.stream().allMatch(c -> numbers(c).equals(List.of(0L))));
     raise(1);
-    becomes(List.of(1L), () -> numbers(HV1));
+    time.becomes(List.of(1L), () -> numbers(HV1));
     assertEquals(List.of(1L), numbers(HV2));
     long revision = store.snapshot().revision();
     both.forEach(chassis -> progress.installed(chassis, 2_000));
-    stays("nothing is new", LONG, () -> store.snapshot().revision() == revision);
+    time.stays("nothing is new", LONG, () -> store.snapshot().revision() == revision);
   }
 
   /** Each chassis has always confirmed the number before the newest one. */
   @Test
   void frequentIncreasesDoNotDelayTheNumbers() {
     progress.connected(HV1);
-    var revision = new AtomicLong(raise(1));
-    var number = new AtomicLong(1);
+    long revision = raise(1);
     var seen = new HashSet<Long>();
-    eventually(
-        "the number follows",
-        () -> {
-          progress.installed(HV1, revision.getAndSet(raise(number.incrementAndGet())));
-          seen.addAll(numbers(HV1));
-          return seen.size() > 50;
-        });
+    for (int number = 2; number < 200; number++) {
+      long earlier = revision;
+      revision = raise(number);
+      progress.installed(HV1, earlier);
+      time.runFor(Duration.ofMillis(500));
+      seen.addAll(numbers(HV1));
+    }
+    assertTrue(seen.size() > 50, seen::toString);
   }
 
   @Test
@@ -157,9 +155,9 @@ class ChassisNumbersTest {
     store.available(false);
     progress.connected(HV1);
     progress.installed(HV1, revision);
-    stays("there is no row", LONG, () -> numbers(HV1).isEmpty());
+    time.stays("there is no row", LONG, () -> numbers(HV1).isEmpty());
     store.available(true);
-    becomes(List.of(1L), () -> numbers(HV1));
+    time.becomes(List.of(1L), () -> numbers(HV1));
   }
 
   @Test
@@ -167,8 +165,8 @@ class ChassisNumbersTest {
     understand(FormatVersion.SOUTHBOUND - 1);
     progress.connected(HV1);
     progress.installed(HV1, 1_000);
-    stays("there is no row", LONG, () -> numbers(HV1).isEmpty());
+    time.stays("there is no row", LONG, () -> numbers(HV1).isEmpty());
     understand(FormatVersion.SOUTHBOUND);
-    becomes(List.of(0L), () -> numbers(HV1));
+    time.becomes(List.of(0L), () -> numbers(HV1));
   }
 }

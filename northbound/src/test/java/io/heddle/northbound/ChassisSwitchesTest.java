@@ -10,6 +10,7 @@ import io.heddle.model.MemoryStore;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
@@ -28,10 +29,11 @@ import org.junit.jupiter.api.Test;
 class ChassisSwitchesTest {
   private static final String POOL = "10.244.0.0/16";
 
+  private final VirtualTime time = new VirtualTime(1);
   private final MemoryStore store = new MemoryStore();
   private final SettableMembership members = new SettableMembership(View.alone("m1", 1));
   private final Problems problems = new Problems();
-  private ChassisSwitches switches = new ChassisSwitches(store, members, problems);
+  private ChassisSwitches switches = new ChassisSwitches(store, members, problems, time.process());
 
   @BeforeEach
   void begin() {
@@ -161,7 +163,7 @@ class ChassisSwitchesTest {
     switches.close();
     commit(router("subnet_pool", POOL));
     store.available(false);
-    switches = new ChassisSwitches(store, members, problems);
+    switches = new ChassisSwitches(store, members, problems, time.process());
     assertEquals(Map.of(), subnets());
     store.available(true);
     Eventually.becomes(2, () -> subnets().size());

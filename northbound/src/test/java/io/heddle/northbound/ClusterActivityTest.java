@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.heddle.model.LocalMessenger;
 import io.heddle.model.Membership;
 import io.heddle.model.activity.ActivityReport;
+import io.heddle.model.bgp.BgpState;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.MemberActivity;
 import java.util.List;
 import java.util.Optional;
@@ -20,8 +22,10 @@ class ClusterActivityTest {
     var view = new Membership.View(name, all, new TreeSet<>(List.of(live)), Optional.of("m1"), 1);
     return new ClusterActivity(
         () -> activity(name).toBuilder().clearMember().build(),
+        BgpState.NONE,
         new SettableMembership(view),
-        messages.of(name));
+        messages.of(name),
+        Scheduler.system());
   }
 
   private static MemberActivity activity(String member) {

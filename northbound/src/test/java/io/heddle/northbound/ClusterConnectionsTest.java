@@ -11,6 +11,7 @@ import io.heddle.model.observation.Mark;
 import io.heddle.model.observation.Observations;
 import io.heddle.model.observation.SampleNames;
 import io.heddle.model.observation.SampledPacket;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.ConnectionQuery;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,7 @@ class ClusterConnectionsTest {
 
   /** A member of three, of which m3 is down, with one sample to this port. */
   private ClusterConnections member(String name, int port) {
-    var own = new Observations();
+    var own = new Observations(Scheduler.system().clock());
     var address = AddressText.address("10.0.0.1");
     var mark = new Mark(Cause.NO_ROUTE, 0, 1, 1, 0);
     own.add(
@@ -35,7 +36,8 @@ class ClusterConnectionsTest {
     own.lost(port);
     var all = new TreeSet<>(List.of("m1", "m2", "m3"));
     var view = new Membership.View(name, all, all.headSet("m3"), Optional.of("m1"), 1);
-    return new ClusterConnections(own, store, new SettableMembership(view), messages.of(name));
+    return new ClusterConnections(
+        own, store, new SettableMembership(view), messages.of(name), Scheduler.system());
   }
 
   @Test

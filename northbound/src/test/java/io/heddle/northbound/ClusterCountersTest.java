@@ -7,6 +7,7 @@ import io.heddle.model.Membership;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.counter.CounterReport;
 import io.heddle.model.counter.RowCount;
+import io.heddle.runtime.Scheduler;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +29,8 @@ class ClusterCountersTest {
   private ClusterCounters member(String name, CounterReader own) {
     var all = new TreeSet<>(List.of("m1", "m2", "m3"));
     var view = new Membership.View(name, all, all, Optional.of("m1"), 1);
-    return new ClusterCounters(own, new SettableMembership(view), messages.of(name));
+    return new ClusterCounters(
+        own, new SettableMembership(view), messages.of(name), Scheduler.system());
   }
 
   /** Counts this for each row that is asked for. */

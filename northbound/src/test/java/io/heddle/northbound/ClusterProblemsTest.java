@@ -1,7 +1,5 @@
 package io.heddle.northbound;
 
-import static io.heddle.model.Eventually.becomes;
-import static io.heddle.model.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +8,7 @@ import io.heddle.model.Membership;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
+import io.heddle.runtime.VirtualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,13 +27,16 @@ class ClusterProblemsTest {
   private static final Problem HV2 = new Problem(Impact.OUTAGE, "Chassis", "hv2", "is away");
   private static final Problem RULE = new Problem("Acl", "a", "has no effect");
 
+  private final VirtualTime time = new VirtualTime(1);
   private final LocalMessenger messages = new LocalMessenger();
   private final SettableMembership view = new SettableMembership(view("m1", "m1", "m2"));
   private final Problems one = new Problems();
   private final Problems two = new Problems();
-  private final ClusterProblems first = new ClusterProblems(one, view, messages.of("m1"));
+  private final ClusterProblems first =
+      new ClusterProblems(one, view, messages.of("m1"), time.process());
   private final ClusterProblems second =
-      new ClusterProblems(two, new SettableMembership(view("m2", "m1", "m2")), messages.of("m2"));
+      new ClusterProblems(
+          two, new SettableMembership(view("m2", "m1", "m2")), messages.of("m2"), time.process());
 
   private static Membership.View view(String self, String... live) {
     var all = new TreeSet<>(List.of("m1", "m2"));
@@ -54,14 +56,14 @@ class ClusterProblemsTest {
     two.replaceCommon("compiler", List.of(RULE));
     one.replace("hv1", List.of(HV1));
     two.replace("hv2", List.of(HV2));
-    becomes(List.of(HV1, HV2, RULE), one::list);
-    becomes(List.of(HV1, HV2, RULE), two::list);
+    time.becomes(List.of(HV1, HV2, RULE), one::list);
+    time.becomes(List.of(HV1, HV2, RULE), two::list);
     assertEquals(HV1.row(), two.list().get(0).row());
 
     one.replace("hv1", List.of());
     one.replaceCommon("compiler", List.of());
-    becomes(List.of(HV2, RULE), two::list);
-    becomes(List.of(HV2), one::list);
+    time.becomes(List.of(HV2, RULE), two::list);
+    time.becomes(List.of(HV2), one::list);
   }
 
   @Test
@@ -78,7 +80,7 @@ class ClusterProblemsTest {
                     sent.add(System.nanoTime());
                   }
                 })) {
-      eventually(
+      time.eventually(
           "three messages",
           () -> {
             var now = "changed at " + System.nanoTime();
@@ -99,14 +101,14 @@ class ClusterProblemsTest {
   @Test
   void problemsOfASilentMemberEnd() {
     two.replace("hv2", List.of(HV2));
-    becomes(List.of(HV2), one::list);
+    time.becomes(List.of(HV2), one::list);
     view.set(view("m1", "m1"));
-    becomes(List.of(), one::list);
+    time.becomes(List.of(), one::list);
   }
 
   @Test
   void partsOfAMemberAreNamedAfterIt() {
     two.replace("tls", List.of(new Problem("TLS", "files", "are missing")));
-    becomes(List.of(new Problem("TLS", "files on m2", "are missing")), one::list);
+    time.becomes(List.of(new Problem("TLS", "files on m2", "are missing")), one::list);
   }
 }

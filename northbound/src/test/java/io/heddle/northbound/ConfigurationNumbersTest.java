@@ -6,11 +6,10 @@ import io.heddle.model.Edit;
 import io.heddle.model.Membership.View;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Progress;
+import io.heddle.runtime.VirtualScheduler;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.NbGlobal;
-import java.time.Clock;
-import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,12 +22,14 @@ import org.junit.jupiter.api.Test;
 class ConfigurationNumbersTest {
   private static final UUID ROW = new UUID(1, 1);
   private static final UUID CHASSIS = new UUID(2, 2);
-  private static final Clock CLOCK = Clock.fixed(Instant.ofEpochMilli(1234), ZoneOffset.UTC);
+  private static final long NOW = VirtualScheduler.START.toEpochMilli();
 
+  private final VirtualTime time = new VirtualTime(1);
   private final MemoryStore store = new MemoryStore();
   private final Progress progress = new Progress();
   private final SettableMembership members = new SettableMembership(View.alone("m1", 1));
-  private ConfigurationNumbers numbers = new ConfigurationNumbers(store, members, progress, CLOCK);
+  private ConfigurationNumbers numbers =
+      new ConfigurationNumbers(store, members, progress, time.process());
 
   @BeforeEach
   void begin() {
@@ -77,7 +78,7 @@ class ConfigurationNumbersTest {
     var other = new MemoryStore();
     var all = new TreeSet<>(List.of("m1", "m2", "m3"));
     members.set(new View("m1", all, all, Optional.of("m2"), 2));
-    try (var follower = new ConfigurationNumbers(other, members, progress, CLOCK)) {
+    try (var follower = new ConfigurationNumbers(other, members, progress, time.process())) {
       assertEquals(0, other.snapshot().revision());
       members.set(new View("m1", all, all, Optional.of("m1"), 3));
       assertEquals(1, other.snapshot().rows(NbGlobal.class).size());
@@ -91,12 +92,12 @@ class ConfigurationNumbersTest {
     assertEquals(0, row().getSbCfg());
     progress.compiled(revision);
     assertEquals(1, row().getSbCfg());
-    assertEquals(1234, row().getSbCfgTimestamp());
-    assertEquals(1234, row().getNbCfgTimestamp());
+    assertEquals(NOW, row().getSbCfgTimestamp());
+    assertEquals(NOW, row().getNbCfgTimestamp());
     assertEquals(0, row().getHvCfg(), "the chassis has it not yet");
     progress.installed(CHASSIS, revision);
     assertEquals(1, row().getHvCfg());
-    assertEquals(1234, row().getHvCfgTimestamp());
+    assertEquals(NOW, row().getHvCfgTimestamp());
   }
 
   @Test
@@ -125,7 +126,7 @@ class ConfigurationNumbersTest {
     long revision = raise(5);
     progress.compiled(revision);
     assertEquals(0, row().getSbCfg());
-    numbers = new ConfigurationNumbers(store, members, progress, CLOCK);
+    numbers = new ConfigurationNumbers(store, members, progress, time.process());
     assertEquals(5, row().getSbCfg());
     assertEquals(5, row().getHvCfg());
   }

@@ -8,6 +8,7 @@ import io.heddle.model.Eventually;
 import io.heddle.model.Membership.View;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.GatewayChassis;
@@ -22,9 +23,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class HostingChassisTest {
+  private final VirtualTime time = new VirtualTime(1);
   private final MemoryStore store = new MemoryStore();
   private final SettableMembership members = new SettableMembership(View.alone("m1", 1));
-  private HostingChassis hosting = new HostingChassis(store, members);
+  private HostingChassis hosting = new HostingChassis(store, members, time.process());
 
   @AfterEach
   void close() {
@@ -106,7 +108,7 @@ class HostingChassisTest {
     hosting.close();
     commit(LostGateway.newBuilder().setChassis("b").setGateway("a").build());
     store.available(false);
-    hosting = new HostingChassis(store, members);
+    hosting = new HostingChassis(store, members, time.process());
     assertEquals(at("a"), status());
     store.available(true);
     Eventually.becomes(at("b"), this::status);

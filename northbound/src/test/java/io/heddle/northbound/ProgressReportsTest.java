@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.model.Eventually;
 import io.heddle.model.MemberMessenger;
 import io.heddle.model.Progress;
+import io.heddle.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -45,7 +46,8 @@ class ProgressReportsTest {
                 heard.add(listener);
                 return () -> {};
               }
-            });
+            },
+            Scheduler.system());
     telling =
         new ProgressReports(
             here,
@@ -60,7 +62,8 @@ class ProgressReportsTest {
               public Listening listen(String subject, BiConsumer<String, byte[]> listener) {
                 return () -> {};
               }
-            });
+            },
+            Scheduler.system());
     here.divided(5, Set.of("m2"), Set.of(), Set.of());
     here.connected(HV1);
   }

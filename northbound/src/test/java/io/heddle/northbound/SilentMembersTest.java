@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.northbound.raft.TestCluster;
+import io.heddle.runtime.Scheduler;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +21,8 @@ class SilentMembersTest {
     try (var members = new TestCluster(data)) {
       members.open("m1", "m2", "m3");
       var problems = new Problems();
-      try (var watch = new SilentMembers(members.store("m1").cluster(), problems, Duration.ZERO)) {
+      try (var watch =
+          new SilentMembers(members.store("m1").cluster(), problems, Scheduler.system())) {
         becomes(List.of(), problems::list);
         members.close("m3");
         becomes(List.of("m3"), () -> problems.list().stream().map(Problem::name).toList());

@@ -1,18 +1,18 @@
 package io.heddle.northbound;
 
-import static io.heddle.model.Eventually.becomes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
-import java.time.Duration;
+import io.heddle.runtime.VirtualTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class StoreWatchTest {
+  private final VirtualTime time = new VirtualTime(1);
   private final Problems problems = new Problems();
   private final AtomicReference<Optional<String>> fault = new AtomicReference<>(Optional.empty());
 
@@ -23,13 +23,13 @@ class StoreWatchTest {
   @Test
   void reportsAFaultUntilItIsOver() throws Exception {
     var full = new Problem(Impact.OUTAGE, "Controller", "m1", "the disk is full");
-    try (var watch = new StoreWatch("m1", fault::get, problems, Duration.ofMillis(1))) {
+    try (var watch = new StoreWatch("m1", fault::get, problems, time.process())) {
       fault.set(Optional.of("the disk is full"));
-      becomes(List.of(full.toString()), this::reported);
+      time.becomes(List.of(full.toString()), this::reported);
       fault.set(Optional.empty());
-      becomes(List.of(), this::reported);
+      time.becomes(List.of(), this::reported);
       fault.set(Optional.of("the disk is full"));
-      becomes(List.of(full.toString()), this::reported);
+      time.becomes(List.of(full.toString()), this::reported);
     }
     assertEquals(List.of(), problems.list());
   }

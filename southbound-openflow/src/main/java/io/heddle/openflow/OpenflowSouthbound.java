@@ -70,26 +70,6 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
       Progress progress,
       Problems problems,
       Function<Snapshot, Ownership> ownership,
-      OpenflowSettings settings) {
-    this(
-        store,
-        plans,
-        packetInReceiver,
-        progress,
-        problems,
-        ownership,
-        settings,
-        SwitchSockets.tcp(),
-        Scheduler.system());
-  }
-
-  OpenflowSouthbound(
-      Store store,
-      Plans plans,
-      PacketInReceiver packetInReceiver,
-      Progress progress,
-      Problems problems,
-      Function<Snapshot, Ownership> ownership,
       OpenflowSettings settings,
       SwitchSockets sockets,
       Scheduler scheduler) {

@@ -23,6 +23,7 @@ import io.heddle.punt.Injection;
 import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInReceiver;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Controller;
 import io.heddle.v1.Division;
@@ -102,7 +103,7 @@ class DeputyTest {
                 Edit.put(Division.newBuilder().putShares("m1", 100).build())))
         .join();
     for (var name : List.of("m1", "m2", "m3")) {
-      Generation.begin(store, Controller.newBuilder().setName(name).build());
+      Generation.begin(store, Controller.newBuilder().setName(name).build(), Scheduler.system());
       members.put(
           name,
           new OpenflowSide(store, plans, s -> Ownership.of(s, name, false), new Server(name)));

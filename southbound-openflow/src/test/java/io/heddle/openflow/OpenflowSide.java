@@ -13,8 +13,10 @@ import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.openflow.wire.ListenException;
+import io.heddle.openflow.wire.SwitchSockets;
 import io.heddle.plan.Unit;
 import io.heddle.punt.PacketInReceiver;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -96,7 +98,16 @@ final class OpenflowSide implements AutoCloseable {
 
   private OpenflowSouthbound made(OpenflowSettings with) {
     var made =
-        new OpenflowSouthbound(store, plans, packetInReceiver, progress, problems, ownership, with);
+        new OpenflowSouthbound(
+            store,
+            plans,
+            packetInReceiver,
+            progress,
+            problems,
+            ownership,
+            with,
+            SwitchSockets.tcp(),
+            Scheduler.system());
     eventually("its port is free", () -> starts(made));
     return made;
   }

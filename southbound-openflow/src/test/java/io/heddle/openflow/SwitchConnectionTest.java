@@ -13,7 +13,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.model.Edit;
 import io.heddle.model.Ownership;
 import io.heddle.openflow.wire.ListenException;
+import io.heddle.openflow.wire.SwitchSockets;
 import io.heddle.punt.PacketInReceiver;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -141,7 +143,9 @@ class SwitchConnectionTest {
               controller.progress,
               controller.problems,
               snapshot -> Ownership.sole("m1", 1),
-              settings);
+              settings,
+              SwitchSockets.tcp(),
+              Scheduler.system());
       var fault = assertThrows(ListenException.class, southbound::start);
       assertTrue(fault.getMessage().contains(":" + taken.getLocalPort()), fault.getMessage());
       assertTrue(fault.getMessage().contains("in use"), fault.getMessage());

@@ -78,39 +78,6 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
   private final Scheduler scheduler;
   private Optional<Running> running = Optional.empty();
 
-  /** An OVSDB side whose progress no other part waits for. */
-  OvsdbSouthbound(
-      Store store,
-      Problems problems,
-      Function<Snapshot, Ownership> ownership,
-      OvsdbSettings settings) {
-    this(store, new Progress(), problems, ownership, settings, new Observations());
-  }
-
-  /**
-   * @param progress is told which hosts still lack ports or queues
-   * @param ownership which chassis this member observes and configures; for the others it only
-   *     keeps a connection
-   * @param observations receives the samples of hosts
-   */
-  public OvsdbSouthbound(
-      Store store,
-      Progress progress,
-      Problems problems,
-      Function<Snapshot, Ownership> ownership,
-      OvsdbSettings settings,
-      Observations observations) {
-    this(
-        store,
-        progress,
-        problems,
-        ownership,
-        settings,
-        observations,
-        HostSockets.tcp(),
-        Scheduler.system());
-  }
-
   /** Assembles the OVSDB side of a member. */
   public OvsdbSouthbound(
       Boards boards,
@@ -130,7 +97,13 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
         scheduler);
   }
 
-  private OvsdbSouthbound(
+  /**
+   * @param progress is told which hosts still lack ports or queues
+   * @param ownership which chassis this member observes and configures; for the others it only
+   *     keeps a connection
+   * @param observations receives the samples of hosts
+   */
+  OvsdbSouthbound(
       Store store,
       Progress progress,
       Problems problems,

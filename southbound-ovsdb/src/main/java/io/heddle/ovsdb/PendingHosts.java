@@ -49,10 +49,6 @@ final class PendingHosts {
    * @param reporting runs tasks in order. Progress completes futures, which must happen neither
    *     under this lock nor on the store's thread
    */
-  PendingHosts(Progress progress, Executor reporting) {
-    this(progress, reporting, Scheduler.system());
-  }
-
   PendingHosts(Progress progress, Executor reporting, Scheduler scheduler) {
     this.scheduler = scheduler;
     this.reporting = reporting;

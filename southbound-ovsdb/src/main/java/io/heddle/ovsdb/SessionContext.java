@@ -10,7 +10,6 @@ import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.ipfix.Collector;
-import io.heddle.runtime.ExecutorLoop;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import java.net.InetAddress;
@@ -20,7 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 
 /**
@@ -45,28 +43,6 @@ record SessionContext(
     Multiset<InetAddress> joining,
     Set<HostSession> sessions,
     Map<UUID, HostSession> byChassis) {
-  /** For sessions in real time, with the caller's thread for their timers. */
-  static SessionContext of(
-      Store store,
-      Progress progress,
-      PendingHosts pending,
-      Problems problems,
-      Function<Snapshot, Ownership> ownership,
-      OvsdbSettings settings,
-      Observations observations,
-      ScheduledExecutorService timer) {
-    return of(
-        store,
-        progress,
-        pending,
-        problems,
-        ownership,
-        settings,
-        observations,
-        Scheduler.system(),
-        new ExecutorLoop(timer, timer::shutdown));
-  }
-
   static SessionContext of(
       Store store,
       Progress progress,

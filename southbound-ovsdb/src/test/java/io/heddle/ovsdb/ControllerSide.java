@@ -15,6 +15,8 @@ import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.OvsdbSettings.Timing;
+import io.heddle.ovsdb.wire.HostSockets;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.Operation;
@@ -60,7 +62,15 @@ final class ControllerSide implements AutoCloseable {
     this.store = store;
     this.ownership = ownership;
     southbound =
-        new OvsdbSouthbound(store, progress, problems, ownership, settings, new Observations());
+        new OvsdbSouthbound(
+            store,
+            progress,
+            problems,
+            ownership,
+            settings,
+            new Observations(Scheduler.system().clock()),
+            HostSockets.tcp(),
+            Scheduler.system());
     southbound.start();
     this.settings = settings.withListen(southbound.address());
   }
@@ -80,7 +90,15 @@ final class ControllerSide implements AutoCloseable {
    */
   void start() {
     southbound =
-        new OvsdbSouthbound(store, progress, problems, ownership, settings, new Observations());
+        new OvsdbSouthbound(
+            store,
+            progress,
+            problems,
+            ownership,
+            settings,
+            new Observations(Scheduler.system().clock()),
+            HostSockets.tcp(),
+            Scheduler.system());
     eventually("its port is free", () -> starts(southbound));
   }
 

@@ -3,13 +3,13 @@ package io.heddle.ovsdb;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
 import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Problems;
 import io.heddle.ovsdb.wire.OvsdbTransport;
+import io.heddle.runtime.Scheduler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -26,17 +26,18 @@ class HostProbeTest {
   void aMemberDoesNotCountItsOwnDelayAgainstAHost() throws Exception {
     var timing = ControllerSide.QUICK;
     var settings = ControllerSide.loopback().withTiming(timing);
-    var timer = BackgroundTasks.thread("timer");
+    var timer = Scheduler.system().loop("timer");
     var progress = new Progress();
     var context =
         SessionContext.of(
             new MemoryStore(),
             progress,
-            new PendingHosts(progress, Runnable::run),
+            new PendingHosts(progress, Runnable::run, Scheduler.system()),
             new Problems(),
             snapshot -> Ownership.sole("m1", 1),
             settings,
-            new Observations(),
+            new Observations(Scheduler.system().clock()),
+            Scheduler.system(),
             timer);
     try (var listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         var transport = new OvsdbTransport(settings.maxMessageBytes(), () -> Runnable::run)) {
@@ -60,7 +61,7 @@ class HostProbeTest {
         assertTrue(waited.compareTo(due) >= 0, waited::toString);
       }
     } finally {
-      timer.shutdownNow();
+      timer.close();
     }
   }
 }

@@ -8,7 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Ownership;
+import io.heddle.model.Progress;
+import io.heddle.model.observation.Observations;
 import io.heddle.model.schema.Row;
+import io.heddle.ovsdb.wire.HostSockets;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import java.util.HashSet;
 import java.util.List;
@@ -161,9 +165,13 @@ class HostRestartTest {
     var second =
         new OvsdbSouthbound(
             control.store,
+            new Progress(),
             control.problems,
             snapshot -> Ownership.sole("m1", 1),
-            OvsdbSettings.defaults().withListen(control.southbound().address()));
+            OvsdbSettings.defaults().withListen(control.southbound().address()),
+            new Observations(Scheduler.system().clock()),
+            HostSockets.tcp(),
+            Scheduler.system());
     var taken = assertThrows(PortTakenException.class, second::start);
     assertTrue(
         taken.getMessage().contains("127.0.0.1:" + control.port() + ": "), taken.getMessage());

@@ -10,6 +10,7 @@ import io.heddle.model.Edit;
 import io.heddle.model.Generation;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Ownership;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Controller;
 import io.heddle.v1.Division;
@@ -48,7 +49,8 @@ class HostTakeoverTest {
               .setName(name)
               .setOpenflow("tcp:127.0.0.1:" + (16653 + number++))
               .setOvsdb("tcp:127.0.0.1:" + member.port())
-              .build());
+              .build(),
+          Scheduler.system());
     }
   }
 

@@ -1,7 +1,6 @@
 package io.heddle.feature.dns;
 
 import io.heddle.feature.dns.DnsNames.Entry;
-import io.heddle.runtime.Scheduler;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -35,10 +34,6 @@ final class DnsAnswers {
   private static final int LONGEST = 1_232;
 
   private DnsAnswers() {}
-
-  static Optional<byte[]> to(byte[] payload, List<DnsNames> rows) {
-    return to(payload, rows, Scheduler.system().random());
-  }
 
   /**
    * Returns the answer. Empty if no row contains it; then the query continues to the client's

@@ -20,8 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
 
 /**
  * Answers DNS queries of VMs. Other queries continue to the resolver that the VM has asked. If they
@@ -35,28 +33,11 @@ final class DnsReplies implements Replies {
   private final SwitchPorts switches;
   private final Map<UUID, Cached> cache = new ConcurrentHashMap<>();
   private final BusyPorts busy = new BusyPorts();
-  private final LongSupplier clock;
-  private final RandomGenerator random;
-
-  DnsReplies(Store store) {
-    this(store, Scheduler.system());
-  }
+  private final Scheduler scheduler;
 
   DnsReplies(Store store, Scheduler scheduler) {
-    this(store, scheduler::nanos, scheduler.random());
-  }
-
-  /**
-   * @param clock returns the time in nanoseconds
-   */
-  DnsReplies(Store store, LongSupplier clock) {
-    this(store, clock, Scheduler.system().random());
-  }
-
-  private DnsReplies(Store store, LongSupplier clock, RandomGenerator random) {
-    this.random = random;
+    this.scheduler = scheduler;
     this.store = store;
-    this.clock = clock;
     this.switches = new SwitchPorts(store, port -> false);
   }
 
@@ -72,7 +53,7 @@ final class DnsReplies implements Replies {
         Datagram.of(packet.packet())
             .flatMap(
                 query ->
-                    DnsAnswers.to(query.payload(), names(packet, snapshot), random)
+                    DnsAnswers.to(query.payload(), names(packet, snapshot), scheduler.random())
                         .map(payload -> reply(query, payload)));
     var datapath = packet.register(Field.DATAPATH);
     var port = packet.register(Field.INPORT);
@@ -83,7 +64,7 @@ final class DnsReplies implements Replies {
               Field.INPORT, port,
               Field.IN_PORT_REGISTER, packet.register(Field.IN_PORT));
       var passed = new Injection(packet.packet(), onward, Stage.LOOKUP);
-      return builtIn(packet) && busy.reached(datapath.low(), port.low(), clock.getAsLong())
+      return builtIn(packet) && busy.reached(datapath.low(), port.low(), scheduler.nanos())
           ? List.of(passed, ControllerHeartbeat.busy(datapath, port))
           : List.of(passed);
     }

@@ -70,10 +70,6 @@ public final class SenderWatch implements PacketInHandler {
     this(services.store(), services.scheduler());
   }
 
-  SenderWatch(Store store) {
-    this(store, Scheduler.system());
-  }
-
   SenderWatch(Store store, Scheduler scheduler) {
     this.scheduler = scheduler;
     this.loop = scheduler.loop("heddle-senders");

@@ -50,10 +50,6 @@ final class Takeovers implements PacketInHandler {
     this(services.store(), services.scheduler());
   }
 
-  Takeovers(Store store) {
-    this(store, Scheduler.system());
-  }
-
   Takeovers(Store store, Scheduler scheduler) {
     this.loop = scheduler.loop("heddle-shared-addresses");
     this.store = store.valid();

@@ -18,6 +18,7 @@ import io.heddle.model.problem.Problems;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInDispatcher;
 import io.heddle.punt.RoutedHost;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Bfd;
 import io.heddle.v1.Division;
 import io.heddle.v1.PortBinding;
@@ -73,7 +74,8 @@ class NextHopWatchTest {
               problems,
               new LossyTunnels(),
               localMessenger.of(name),
-              snapshot -> Ownership.divided(name, 1, Map.of(owner.get(), 1)));
+              snapshot -> Ownership.divided(name, 1, Map.of(owner.get(), 1)),
+              Scheduler.system());
       member.connected(chassis, peer::take);
       members.add(member);
     }

@@ -16,6 +16,7 @@ import io.heddle.packet.Datagram;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInDispatcher;
 import io.heddle.punt.RoutedHost;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.List;
@@ -38,7 +39,8 @@ class PrefixRequestsTest {
             new Problems(),
             new LossyTunnels(),
             MemberMessenger.NONE,
-            s -> Ownership.sole("m1", 1));
+            s -> Ownership.sole("m1", 1),
+            Scheduler.system());
     member.connected(host.chassis(), injected::add);
     return member;
   }

@@ -37,7 +37,7 @@ class DnsAnswersTest {
   }
 
   private static Optional<Message> answer(Message query, Dns row) throws IOException {
-    var reply = DnsAnswers.to(query.toWire(), List.of(DnsNames.of(row)));
+    var reply = DnsAnswers.to(query.toWire(), List.of(DnsNames.of(row)), new Random(1));
     return reply.isEmpty() ? Optional.empty() : Optional.of(new Message(reply.get()));
   }
 
@@ -73,7 +73,8 @@ class DnsAnswersTest {
     assertEquals(Optional.empty(), answer(reply, ROW));
     var letters = new byte[364];
     Arrays.fill(letters, (byte) 'a');
-    assertEquals(Optional.empty(), DnsAnswers.to(letters, List.of(DnsNames.of(ROW))));
+    assertEquals(
+        Optional.empty(), DnsAnswers.to(letters, List.of(DnsNames.of(ROW)), new Random(1)));
   }
 
   /** Only the resolver can know records of other types, such as a mail server's. */
@@ -157,7 +158,7 @@ class DnsAnswersTest {
       for (int j = random.nextInt(4); j > 0; j--) {
         wire[random.nextInt(wire.length)] = (byte) random.nextInt();
       }
-      answered += DnsAnswers.to(wire, rows).isPresent() ? 1 : 0;
+      answered += DnsAnswers.to(wire, rows, new Random(1)).isPresent() ? 1 : 0;
     }
     assertTrue(answered > 1_000, answered + " answers");
   }

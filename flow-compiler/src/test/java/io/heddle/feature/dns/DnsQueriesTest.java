@@ -9,6 +9,7 @@ import io.heddle.packet.Packet;
 import io.heddle.packets.TestScene;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.trace.LearnedState;
 import io.heddle.trace.Trace;
 import io.heddle.trace.Tracer;
@@ -17,7 +18,6 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,8 +35,8 @@ class DnsQueriesTest {
 
   private final MemoryStore store = new MemoryStore();
   private final TestScene scene = new TestScene(store, TestScene.Witness.NOBODY);
-  private final AtomicLong clock = new AtomicLong();
-  private final DnsReplies controller = new DnsReplies(store, clock::get);
+  private final VirtualTime time = new VirtualTime(1);
+  private final DnsReplies controller = new DnsReplies(store, time.process());
   private LearnedState learned = LearnedState.NOTHING;
 
   @BeforeEach
@@ -142,7 +142,7 @@ class DnsQueriesTest {
     for (int i = 1; i < DnsLimits.OTHER_NAMES; i++) {
       ask(other);
     }
-    clock.addAndGet(DnsLimits.INTERVAL.toNanos());
+    time.runFor(DnsLimits.INTERVAL);
     ask(other);
     assertEquals(List.of("vm: vm-a.example.org. [10.0.0.1]"), ask(known));
     for (int i = 1; i < DnsLimits.OTHER_NAMES; i++) {

@@ -8,6 +8,7 @@ import io.heddle.packet.Datagram;
 import io.heddle.packet.Packet;
 import io.heddle.packets.TestScene;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Scheduler;
 import io.heddle.trace.LearnedState;
 import io.heddle.trace.Trace;
 import io.heddle.trace.Tracer;
@@ -35,7 +36,7 @@ class RoutedQueriesTest {
 
   private final MemoryStore store = new MemoryStore();
   private final TestScene scene = new TestScene(store, TestScene.Witness.NOBODY);
-  private final DnsReplies controller = new DnsReplies(store);
+  private final DnsReplies controller = new DnsReplies(store, Scheduler.system());
   private LearnedState learned = LearnedState.NOTHING;
 
   @BeforeEach

@@ -27,6 +27,7 @@ import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInDispatcher;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.punt.RoutedHost;
+import io.heddle.runtime.Scheduler;
 import io.heddle.topology.Addressing;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Division;
@@ -133,7 +134,8 @@ class ServiceWatchTest {
             new Problems(),
             new LossyTunnels(),
             new LocalMessenger().of(name),
-            snapshot -> Ownership.divided(name, 1, Map.of(owner.get(), 1)));
+            snapshot -> Ownership.divided(name, 1, Map.of(owner.get(), 1)),
+            Scheduler.system());
     member.connected(host.chassis(), injection -> answering.execute(() -> answer(injection)));
     members.add(member);
   }

@@ -22,6 +22,7 @@ import io.heddle.punt.PacketInDispatcher;
 import io.heddle.punt.PacketIns;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.punt.RoutedHost;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.IgmpGroup;
 import io.heddle.v1.LogicalSwitch;
@@ -89,7 +90,8 @@ class MembershipWatchTest {
             problems,
             new LossyTunnels(),
             MemberMessenger.NONE,
-            snapshot -> Ownership.sole("a", 1));
+            snapshot -> Ownership.sole("a", 1),
+            Scheduler.system());
     member.connected(host.chassis(), sent::add);
   }
 

@@ -16,6 +16,7 @@ import io.heddle.packets.TestScene;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInDispatcher;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Scheduler;
 import io.heddle.trace.LearnedState;
 import io.heddle.trace.Trace;
 import io.heddle.trace.Tracer;
@@ -58,7 +59,8 @@ class ProviderMulticastTest {
             new Problems(),
             new LossyTunnels(),
             MemberMessenger.NONE,
-            snapshot -> Ownership.sole("a", 1));
+            snapshot -> Ownership.sole("a", 1),
+            Scheduler.system());
     member.connected(chassis(), queries::add);
     return member;
   }

@@ -26,6 +26,7 @@ import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInDispatcher;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.punt.RoutedHost;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LogicalRouter;
@@ -343,7 +344,8 @@ class NeighbourDiscoveryTest {
         problems,
         new LossyTunnels(),
         memberMessenger,
-        s -> Ownership.sole("m1", 1));
+        s -> Ownership.sole("m1", 1),
+        Scheduler.system());
   }
 
   @Test

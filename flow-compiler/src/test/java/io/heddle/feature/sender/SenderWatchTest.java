@@ -13,6 +13,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.packet.Packet;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
@@ -30,7 +31,7 @@ class SenderWatchTest {
   private static final String WRONG = "0a:00:00:00:00:99";
 
   private final MemoryStore store = new MemoryStore();
-  private final SenderWatch watch = new SenderWatch(store);
+  private final SenderWatch watch = new SenderWatch(store, Scheduler.system());
   private UUID chassis;
 
   @BeforeEach

@@ -15,6 +15,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.packet.Packet;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
@@ -36,7 +37,7 @@ class TakeoversTest {
       Packet.parse("eth 0a:0a > broadcast arp request who-has 10.0.0.9 tell 10.0.0.9");
 
   private final MemoryStore store = new MemoryStore();
-  private final Takeovers takeovers = new Takeovers(store);
+  private final Takeovers takeovers = new Takeovers(store, Scheduler.system());
 
   @BeforeEach
   void fill() {

@@ -10,10 +10,12 @@ import io.heddle.compiler.TestNetwork;
 import io.heddle.feature.Features;
 import io.heddle.model.Edit;
 import io.heddle.model.Progress;
+import io.heddle.model.bgp.Announcements;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Outcome;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import java.io.IOException;
@@ -44,7 +46,14 @@ class CompileBench {
   private double onePort(int ports, int chassis) throws Exception {
     var progress = new Progress();
     try (var store = RaftStore.open(StoreSettings.alone(folder.resolve("store-" + ports)));
-        var loop = new CompileLoop(store, Features.ALL, progress, new Problems())) {
+        var loop =
+            new CompileLoop(
+                store,
+                Features.ALL,
+                progress,
+                new Problems(),
+                new Announcements(),
+                Scheduler.system())) {
       fill(store, ports, chassis);
       progress.whenCompiled(store.snapshot().revision()).get();
       var times = new double[REPETITIONS];

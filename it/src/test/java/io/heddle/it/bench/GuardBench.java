@@ -21,6 +21,7 @@ import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.reach.Analyzer;
 import io.heddle.reach.GuardWatch;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.GatewayChassis;
@@ -64,8 +65,8 @@ class GuardBench {
   void commits() {
     var analysis = new AccessAnalysis();
     try (var store = RaftStore.open(StoreSettings.alone(folder.resolve("store")));
-        var analyzer = new Analyzer();
-        var guarded = new GuardedStore(store, analysis, MemberMessenger.NONE);
+        var analyzer = new Analyzer(Scheduler.system());
+        var guarded = new GuardedStore(store, analysis, MemberMessenger.NONE, Scheduler.system());
         var watch = new GuardWatch(store, analyzer, new Problems())) {
       analysis.answerBy(analyzer);
       network().forEach(operations -> commit(store, Edit.observation(operations)));

@@ -11,12 +11,15 @@ import io.heddle.model.FreePort;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
 import io.heddle.model.Store;
+import io.heddle.model.bgp.Announcements;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.Schema;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.openflow.OpenflowSettings;
 import io.heddle.openflow.OpenflowSouthbound;
+import io.heddle.openflow.wire.SwitchSockets;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
@@ -29,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
@@ -76,19 +80,35 @@ final class LiveCluster implements AutoCloseable {
     Controller() throws Exception {
       var problems = new Problems();
       store = part(RaftStore.open(StoreSettings.alone(folder)));
-      var loop = part(new CompileLoop(store, Features.ALL, progress, problems));
-      part(new PortStatus(store, progress, snapshot -> Ownership.sole("m1", 1)));
+      var loop =
+          part(
+              new CompileLoop(
+                  store,
+                  Features.ALL,
+                  progress,
+                  problems,
+                  new Announcements(),
+                  Scheduler.system()));
+      part(
+          new PortStatus(
+              store,
+              progress,
+              snapshot -> Ownership.sole("m1", 1),
+              host -> CompletableFuture.completedFuture(null),
+              Scheduler.system()));
       openflow =
           part(
               new OpenflowSouthbound(
                   store,
                   loop,
-                  part(Features.replies(store)),
+                  part(Features.replies(store, Scheduler.system())),
                   progress,
                   problems,
                   snapshot -> Ownership.sole("m1", 1),
                   OpenflowSettings.defaults()
-                      .withListen(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))));
+                      .withListen(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)),
+                  SwitchSockets.tcp(),
+                  Scheduler.system()));
       openflow.start();
     }
 

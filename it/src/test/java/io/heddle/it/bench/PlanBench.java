@@ -13,11 +13,13 @@ import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Progress;
 import io.heddle.model.Reachability;
+import io.heddle.model.bgp.Announcements;
 import io.heddle.model.change.Planner;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.reach.Analyzer;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Guard;
@@ -102,8 +104,15 @@ class PlanBench {
   void plans() {
     build();
     var progress = new Progress();
-    try (var loop = new CompileLoop(store, Features.ALL, progress, new Problems());
-        var analyzer = new Analyzer()) {
+    try (var loop =
+            new CompileLoop(
+                store,
+                Features.ALL,
+                progress,
+                new Problems(),
+                new Announcements(),
+                Scheduler.system());
+        var analyzer = new Analyzer(Scheduler.system())) {
       progress.whenCompiled(store.snapshot().revision()).join();
       var reachability = new Reachability();
       reachability.answerBy(new Reach(loop));

@@ -10,10 +10,12 @@ import io.heddle.compiler.TestNetwork;
 import io.heddle.feature.Features;
 import io.heddle.model.Edit;
 import io.heddle.model.Progress;
+import io.heddle.model.bgp.Announcements;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Outcome;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -73,7 +75,14 @@ class RouterBench {
   private void changes(int chassis, int ports) throws Exception {
     var progress = new Progress();
     try (var store = RaftStore.open(StoreSettings.alone(folder.resolve("store-" + chassis)));
-        var loop = new CompileLoop(store, Features.ALL, progress, new Problems())) {
+        var loop =
+            new CompileLoop(
+                store,
+                Features.ALL,
+                progress,
+                new Problems(),
+                new Announcements(),
+                Scheduler.system())) {
       for (var operations : transactions(chassis, ports)) {
         commit(store, operations);
       }

@@ -11,9 +11,11 @@ import io.heddle.feature.Features;
 import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Progress;
+import io.heddle.model.bgp.Announcements;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitchPort;
@@ -106,7 +108,14 @@ class TraceBench {
 
   private void time(String what, IntFunction<List<String>> question) throws Exception {
     var progress = new Progress();
-    try (var loop = new CompileLoop(store, Features.ALL, progress, new Problems())) {
+    try (var loop =
+        new CompileLoop(
+            store,
+            Features.ALL,
+            progress,
+            new Problems(),
+            new Announcements(),
+            Scheduler.system())) {
       progress.whenCompiled(store.snapshot().revision()).get();
       var reach = new Reach(loop);
       var times = new double[REPETITIONS];

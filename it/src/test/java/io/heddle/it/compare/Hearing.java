@@ -2,6 +2,7 @@ package io.heddle.it.compare;
 
 import io.heddle.it.compare.Attempt.Result;
 import io.heddle.reach.Analyzer;
+import io.heddle.runtime.Scheduler;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -129,7 +130,7 @@ final class Hearing {
 
   /** Each question has an analyzer of its own, because the first one gets the most time. */
   private static <V> V analyse(Function<Analyzer, V> question) {
-    try (var analyzer = new Analyzer()) {
+    try (var analyzer = new Analyzer(Scheduler.system())) {
       return question.apply(analyzer);
     }
   }

@@ -26,12 +26,12 @@ import io.heddle.northbound.migration.follower.OvnFollower;
 import io.heddle.northbound.ovsdb.OvsdbServer;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.northbound.raft.RaftStore;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Operation;
 import io.heddle.v1.PortBinding;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.time.Clock;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -56,7 +56,7 @@ final class FollowingController implements AutoCloseable {
   FollowingController(RaftStore store) throws CannotListenException {
     this.store = store;
     progress.divided(1, Set.of(), Set.of(), Set.of());
-    part(new RollingUpgrade(store, store.membership(), store.cluster()));
+    part(new RollingUpgrade(store, store.membership(), store.cluster(), Scheduler.system()));
     var history = part(new CommitHistory(store, CommitHistory.DEFAULT_CAPACITY));
     this.api =
         part(
@@ -64,7 +64,7 @@ final class FollowingController implements AutoCloseable {
                 store, progress, problems, history, List::of, GrpcSettings.DEFAULT.withPort(0)));
     this.northbound = serve(OvnDatabase.NORTHBOUND);
     this.southbound = serve(OvnDatabase.SOUTHBOUND);
-    part(new ConfigurationNumbers(store, store.membership(), progress, Clock.systemUTC()));
+    part(new ConfigurationNumbers(store, store.membership(), progress, Scheduler.system()));
     part(new OvnFollower(store, store.membership(), problems));
   }
 

@@ -6,6 +6,7 @@ import io.heddle.northbound.ovsdb.OvsdbServer;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.runtime.Scheduler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -82,7 +83,7 @@ final class OvsdbMember implements AutoCloseable {
     var own = addresses.remove(name);
     var alone = StoreSettings.alone(Path.of(args[0]));
     var store = RaftStore.open(addresses.isEmpty() ? alone : alone.clustered(name, own, addresses));
-    new RollingUpgrade(store, store.membership(), store.cluster());
+    new RollingUpgrade(store, store.membership(), store.cluster(), Scheduler.system());
     OvsdbServer.of(store, store.membership(), new OvsdbServerSettings("127.0.0.1", northbound));
     System.out.println("ready");
     Thread.currentThread().join();

@@ -8,17 +8,20 @@ import io.heddle.model.MemoryStore;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
 import io.heddle.model.Store;
+import io.heddle.model.bgp.Announcements;
 import io.heddle.model.bgp.EvpnHost;
 import io.heddle.model.problem.Problems;
 import io.heddle.openflow.OpenflowSettings;
 import io.heddle.openflow.OpenflowSouthbound;
 import io.heddle.openflow.wire.ListenException;
+import io.heddle.openflow.wire.SwitchSockets;
 import io.heddle.packet.Packet;
 import io.heddle.packets.Script;
 import io.heddle.packets.TestScene;
 import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInReceiver;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Scheduler;
 import io.heddle.trace.Failures;
 import io.heddle.trace.LearnedState;
 import io.heddle.trace.Trace;
@@ -58,7 +61,7 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
   private final Progress progress = new Progress();
   private final CompileLoop compiler;
   private final OpenflowSouthbound openflow;
-  private final PacketInReceiver replies = Features.replies(store);
+  private final PacketInReceiver replies = Features.replies(store, Scheduler.system());
   private final Queue<Function<TestScene, String>> handovers = new ConcurrentLinkedQueue<>();
   private final Map<UUID, List<LearnedState.Entry>> learned = new HashMap<>();
   private final ChosenPorts ports = new ChosenPorts();
@@ -72,7 +75,9 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
   private RealHosts(ConnectedSwitches<?> switches) throws ListenException {
     this.switches = switches;
     var problems = new Problems();
-    this.compiler = new CompileLoop(store, Features.ALL, progress, problems);
+    this.compiler =
+        new CompileLoop(
+            store, Features.ALL, progress, problems, new Announcements(), Scheduler.system());
     var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     this.openflow =
         new OpenflowSouthbound(
@@ -82,7 +87,9 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
             progress,
             problems,
             snapshot -> Ownership.sole("m1", 1),
-            OpenflowSettings.defaults().withListen(loopback));
+            OpenflowSettings.defaults().withListen(loopback),
+            SwitchSockets.tcp(),
+            Scheduler.system());
     openflow.start();
   }
 

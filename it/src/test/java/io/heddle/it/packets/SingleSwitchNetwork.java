@@ -7,6 +7,7 @@ import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Ownership;
 import io.heddle.model.Progress;
+import io.heddle.model.bgp.Announcements;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.Schema;
@@ -14,7 +15,9 @@ import io.heddle.model.state.Outcome;
 import io.heddle.openflow.OpenflowSettings;
 import io.heddle.openflow.OpenflowSouthbound;
 import io.heddle.openflow.wire.ListenException;
+import io.heddle.openflow.wire.SwitchSockets;
 import io.heddle.packet.Packet;
+import io.heddle.runtime.Scheduler;
 import io.heddle.trace.LearnedState;
 import io.heddle.trace.Trace;
 import io.heddle.trace.TracedNetwork;
@@ -64,17 +67,21 @@ final class SingleSwitchNetwork implements AutoCloseable {
     first.forEach(operation -> store.commit(Edit.observation(operation)).join());
     this.pool = pool;
     var problems = new Problems();
-    this.compiler = new CompileLoop(store, Features.ALL, progress, problems);
+    this.compiler =
+        new CompileLoop(
+            store, Features.ALL, progress, problems, new Announcements(), Scheduler.system());
     var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     this.openflow =
         new OpenflowSouthbound(
             store,
             compiler,
-            Features.replies(store),
+            Features.replies(store, Scheduler.system()),
             progress,
             problems,
             snapshot -> Ownership.sole("m1", 1),
-            OpenflowSettings.defaults().withListen(loopback));
+            OpenflowSettings.defaults().withListen(loopback),
+            SwitchSockets.tcp(),
+            Scheduler.system());
     openflow.start();
     this.real = pool.take();
     real.begin(DATAPATH_ID, openflow.port());

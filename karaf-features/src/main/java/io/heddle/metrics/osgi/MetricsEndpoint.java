@@ -17,6 +17,7 @@ import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.access.Endpoint;
 import io.heddle.openflow.OpenflowSessions;
 import io.heddle.ovsdb.OvsdbHosts;
+import io.heddle.runtime.Scheduler;
 import io.heddle.tls.ListenerTls;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsException;
@@ -80,7 +81,7 @@ public final class MetricsEndpoint {
     var tls = listenerTls.door("metrics.tls", config.metrics_tls());
     var sources =
         new Sources(store, progress, problems, cluster, switches, hosts, tunnels, counters, bgp);
-    this.metrics = new Metrics(sources);
+    this.metrics = new Metrics(sources, Scheduler.system());
     this.activity = activity;
     activity.readBy(new MemberReport(sources));
     var listen = new InetSocketAddress(config.metrics_address(), config.metrics_port());

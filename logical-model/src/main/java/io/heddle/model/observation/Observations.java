@@ -1,7 +1,6 @@
 package io.heddle.model.observation;
 
 import com.google.protobuf.Timestamp;
-import io.heddle.runtime.Scheduler;
 import io.heddle.v1.ConnectionReport;
 import io.heddle.v1.ObservedConnection;
 import io.heddle.v1.ObservedConnection.Verdict;
@@ -21,10 +20,6 @@ public final class Observations {
   private final Sums refused;
   private final Sampling.Builder counters = Sampling.newBuilder();
   private volatile LongSupplier overRate = () -> 0;
-
-  public Observations() {
-    this(Scheduler.system().clock());
-  }
 
   public Observations(InstantSource clock) {
     this(clock, ObservationLimits.SUMS, ObservationLimits.SUMS_PER_SENDER);

@@ -10,9 +10,7 @@ import io.heddle.model.activity.OwnActivity;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.counter.SwitchCounters;
 import io.heddle.model.observation.Observations;
-import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.MatchCheck;
-import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.wiring.Boards;
 import io.heddle.runtime.Scheduler;
@@ -21,7 +19,6 @@ import io.heddle.tls.Tls;
 import io.heddle.tls.TlsException;
 import io.heddle.tls.TlsFiles;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.osgi.framework.BundleContext;
@@ -59,9 +56,10 @@ public final class SharedBoards {
 
   @Activate
   public SharedBoards(Config config, BundleContext context) {
-    var boards = Boards.empty(Scheduler.system());
+    var scheduler = Scheduler.system();
+    var boards = Boards.empty(scheduler);
     this.listenerTls = listenerTls(config);
-    listenerTls.tls().ifPresent(tls -> watch(tls, boards.problems()));
+    listenerTls.tls().ifPresent(tls -> boards.watch(tls, scheduler.clock()));
     context.registerService(Boards.class, boards, null);
     context.registerService(Problems.class, boards.problems(), null);
     context.registerService(Progress.class, boards.progress(), null);
@@ -101,24 +99,6 @@ public final class SharedBoards {
         Path.of(config.tls_certificate().strip()),
         Path.of(config.tls_key().strip()),
         Path.of(config.tls_authorities().strip()));
-  }
-
-  private static void watch(Tls tls, Problems problems) {
-    tls.watch(
-        Tls.WATCH,
-        renewed -> LOG.info("TLS uses new files: {}", renewed),
-        fault -> {
-          fault.ifPresent(LOG::warn);
-          problems.replace(
-              "tls",
-              fault.stream().map(f -> problem(f, tls.usableUntil(), Instant.now())).toList());
-        });
-  }
-
-  /** With an expired certificate, no host or client can connect. */
-  static Problem problem(String fault, Instant expires, Instant now) {
-    var impact = now.isAfter(expires) ? Impact.OUTAGE : Impact.DEGRADED;
-    return new Problem(impact, "TLS", "files", fault + "; replace the files");
   }
 
   @Deactivate

@@ -81,11 +81,6 @@ public final class Speaker implements BgpState, AutoCloseable {
   /** Peers with an edit that waits for this member's turn. */
   private final Set<UUID> postponed = new HashSet<>();
 
-  public Speaker(
-      Store store, Membership membership, Announcements announcements, Problems problems) {
-    this(store, membership, announcements, problems, PeerSockets::tcp, Scheduler.system());
-  }
-
   /**
    * @param sockets called when there is a first peer
    */

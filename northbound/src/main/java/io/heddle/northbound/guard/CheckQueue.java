@@ -43,10 +43,6 @@ final class CheckQueue implements AutoCloseable {
   /**
    * @param backlog see {@link GuardLimits#BACKLOG}
    */
-  CheckQueue(Duration backlog) {
-    this(backlog, Scheduler.system());
-  }
-
   CheckQueue(Duration backlog, Scheduler scheduler) {
     this.scheduler = scheduler;
     this.thread = scheduler.loop("heddle-guards");

@@ -42,10 +42,6 @@ public final class GuardedStore implements Store {
   private final Turns turns;
   private final CheckQueue checks;
 
-  public GuardedStore(Store store, AccessAnalysis analysis, MemberMessenger messenger) {
-    this(store, analysis, messenger, Scheduler.system());
-  }
-
   public GuardedStore(
       Store store, AccessAnalysis analysis, MemberMessenger messenger, Scheduler scheduler) {
     this.store = store;

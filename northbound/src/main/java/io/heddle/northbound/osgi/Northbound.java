@@ -22,6 +22,7 @@ import io.heddle.northbound.raft.settings.StoreOpenException.Reason;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.northbound.wiring.NorthboundParts;
 import io.heddle.runtime.Assembly;
+import io.heddle.runtime.Scheduler;
 import io.heddle.tls.ListenerTls;
 import io.heddle.tls.TlsException;
 import java.nio.file.Path;
@@ -129,7 +130,8 @@ public final class Northbound {
             southbound,
             listenerTls.tls(),
             ChassisDivider.Pace.DEFAULT);
-    this.parts = new NorthboundParts(boards, settings, boards.readiness()::lacking);
+    this.parts =
+        new NorthboundParts(boards, settings, boards.readiness()::lacking, Scheduler.system());
     var store = parts.store();
     var member = parts.member();
     offer(context, MemberMessenger.class, store.messenger());

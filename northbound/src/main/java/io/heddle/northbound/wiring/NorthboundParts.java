@@ -59,7 +59,8 @@ public final class NorthboundParts implements AutoCloseable {
    *
    * @param lacking returns what keeps the whole member from being ready
    */
-  public NorthboundParts(Boards boards, Settings settings, Supplier<List<String>> lacking)
+  public NorthboundParts(
+      Boards boards, Settings settings, Supplier<List<String>> lacking, Scheduler scheduler)
       throws CannotListenException {
     try {
       var access = parts.add(settings.grpc().access());
@@ -75,7 +76,7 @@ public final class NorthboundParts implements AutoCloseable {
                   settings.pace(),
                   () -> withCertificate(boards.activity().read(), settings.certificate()),
                   PeerSockets::tcp,
-                  Scheduler.system()));
+                  scheduler));
       serve(boards, settings, lacking);
       access.watch(AccessControl.WATCH, fault -> report(fault, boards.problems()));
       parts.add(new OvnFollower(store, store.membership(), boards.problems()));

@@ -24,6 +24,7 @@ import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.northbound.ClusterActivity;
 import io.heddle.northbound.SettableMembership;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LearnedRoute;
 import io.heddle.v1.MemberActivity;
@@ -79,10 +80,16 @@ class ClusterRoutesTest {
     Member(String name, boolean shares) throws IOException {
       var announcements = new Announcements();
       membership = new SettableMembership(view(name));
-      speaker = new Speaker(store, membership, announcements, problems);
+      speaker =
+          new Speaker(
+              store, membership, announcements, problems, PeerSockets::tcp, Scheduler.system());
       activity =
           new ClusterActivity(
-              MemberActivity::getDefaultInstance, speaker, membership, messages.of(name));
+              MemberActivity::getDefaultInstance,
+              speaker,
+              membership,
+              messages.of(name),
+              Scheduler.system());
       var links =
           new ClusterRoutes.Links(
               shares ? lossy(messages.of(name)) : MemberMessenger.NONE,

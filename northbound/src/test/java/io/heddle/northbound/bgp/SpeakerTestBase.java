@@ -20,6 +20,7 @@ import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.northbound.SettableMembership;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.BgpPeer;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LearnedRoute;
@@ -70,7 +71,9 @@ abstract class SpeakerTestBase {
   }
 
   void start(int limit) {
-    speaker = new Speaker(store, membership, announcements, problems);
+    speaker =
+        new Speaker(
+            store, membership, announcements, problems, PeerSockets::tcp, Scheduler.system());
     var alone =
         new ClusterRoutes.Links(MemberMessenger.NONE, ActivityReader.NOTHING, System::nanoTime);
     learner = new RouteLearner(store, membership, speaker, problems, alone, limit);

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Store.UnavailableException;
+import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +26,7 @@ class CheckQueueTest {
   private CheckQueue queue;
 
   private void block(Duration backlog) {
-    queue = new CheckQueue(backlog);
+    queue = new CheckQueue(backlog, Scheduler.system());
     var begun = new CompletableFuture<Void>();
     queue.add(
         0,

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Generation;
 import io.heddle.model.Ownership;
+import io.heddle.model.Progress;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.ChassisDivider;
 import io.heddle.northbound.ChassisDivider.Pace;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Controller;
 import io.heddle.v1.Division;
 import java.nio.file.Path;
@@ -57,8 +59,16 @@ class ChassisDivisionTest {
     members.open(names);
     for (var name : names) {
       var store = members.store(name);
-      Generation.begin(store, Controller.newBuilder().setName(name).build());
-      dividers.put(name, new ChassisDivider(store, store.membership(), QUICK));
+      Generation.begin(store, Controller.newBuilder().setName(name).build(), Scheduler.system());
+      dividers.put(
+          name,
+          new ChassisDivider(
+              store,
+              store.membership(),
+              new Progress(),
+              store.messenger(),
+              QUICK,
+              Scheduler.system()));
     }
   }
 

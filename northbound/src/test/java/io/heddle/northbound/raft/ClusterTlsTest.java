@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.heddle.model.problem.Problems;
 import io.heddle.northbound.SilentMembers;
 import io.heddle.northbound.raft.settings.RaftLimits;
+import io.heddle.runtime.Scheduler;
 import io.heddle.tls.Pki;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsFiles;
@@ -117,7 +118,8 @@ class ClusterTlsTest {
       tls.put("m3", Pki.runningForDays(pki.redate("ca", 30).redate("m3", -1).files("m3")));
       var returning = new FutureTask<>(() -> RaftStore.open(members.settings("m3")));
       new Thread(returning).start();
-      try (var watch = new SilentMembers(members.store("m1").cluster(), problems)) {
+      try (var watch =
+          new SilentMembers(members.store("m1").cluster(), problems, Scheduler.system())) {
         eventually(
             "the cause is named",
             () -> problems.list().toString().contains(": its certificate has expired;"));

@@ -16,6 +16,7 @@ import io.heddle.model.state.Outcome;
 import io.heddle.northbound.OverdueCommits;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.northbound.raft.state.Checkpoint;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.HistoryEntry;
 import io.heddle.v1.LogicalSwitch;
@@ -24,7 +25,6 @@ import io.heddle.v1.Transaction;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -137,7 +137,7 @@ class ReplicatedHistoryTest {
               store ->
                   timers.add(
                       new OverdueCommits(
-                          store, store.membership(), new Problems(), Clock.systemUTC())));
+                          store, store.membership(), new Problems(), Scheduler.system())));
       for (var store : members.stores.values()) {
         eventually("the rollback", () -> !has(store, "lost"));
         assertTrue(has(store, "kept") && has(store, "later"));
@@ -156,7 +156,8 @@ class ReplicatedHistoryTest {
       raiseVersion(store);
       commit(store, overdue("blue"));
       long later = commit(store, put("blue", "newer")).getRevision();
-      try (var timer = new OverdueCommits(store, store.membership(), problems, Clock.systemUTC())) {
+      try (var timer =
+          new OverdueCommits(store, store.membership(), problems, Scheduler.system())) {
         eventually("the problem", () -> !problems.list().isEmpty());
         var message = problems.list().get(0).message();
         assertTrue(

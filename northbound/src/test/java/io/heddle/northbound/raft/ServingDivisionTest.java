@@ -10,6 +10,7 @@ import io.heddle.model.Progress;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.northbound.ChassisDivider;
 import io.heddle.northbound.ChassisDivider.Pace;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Division;
@@ -91,7 +92,8 @@ class ServingDivisionTest {
     store.fresh().join();
     var progress = new Progress();
     dividers.add(
-        new ChassisDivider(store, store.membership(), progress, store.messenger(), AT_ONCE));
+        new ChassisDivider(
+            store, store.membership(), progress, store.messenger(), AT_ONCE, Scheduler.system()));
     return progress;
   }
 

@@ -12,6 +12,7 @@ import io.heddle.northbound.RollingUpgrade;
 import io.heddle.northbound.raft.settings.StoreOpenException;
 import io.heddle.northbound.raft.settings.StoreOpenException.Reason;
 import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.runtime.Scheduler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -41,7 +42,8 @@ class UpgradeTest {
     members.open(names);
     for (var name : names) {
       var store = members.store(name);
-      upgrades.put(name, new RollingUpgrade(store, store.membership(), store.cluster()));
+      upgrades.put(
+          name, new RollingUpgrade(store, store.membership(), store.cluster(), Scheduler.system()));
     }
   }
 
@@ -77,7 +79,8 @@ class UpgradeTest {
   @Test
   void firstClientOfNewClusterCanUseEverything() throws Exception {
     try (var store = RaftStore.open(StoreSettings.alone(data));
-        var upgrade = new RollingUpgrade(store, store.membership(), store.cluster())) {
+        var upgrade =
+            new RollingUpgrade(store, store.membership(), store.cluster(), Scheduler.system())) {
       assertEquals(FormatVersion.VERSION, FormatVersion.of(store.snapshot()));
     }
   }

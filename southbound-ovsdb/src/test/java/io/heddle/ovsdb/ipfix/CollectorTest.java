@@ -9,6 +9,7 @@ import io.heddle.model.MemoryStore;
 import io.heddle.model.observation.ConnectionFilter;
 import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Problems;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.ConnectionQuery;
 import io.heddle.v1.ConnectionReport;
 import io.heddle.v1.LogicalSwitch;
@@ -35,7 +36,7 @@ class CollectorTest {
 
   private final MemoryStore store = new MemoryStore();
   private final Problems problems = new Problems();
-  private final Observations observations = new Observations();
+  private final Observations observations = new Observations(Scheduler.system().clock());
 
   private Collector collector(int port) {
     return new Collector(new InetSocketAddress(LOOPBACK, port), store, problems, observations);
