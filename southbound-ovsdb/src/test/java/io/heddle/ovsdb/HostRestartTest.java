@@ -143,8 +143,8 @@ class HostRestartTest {
         "other_config:datapath-id=00000000deadbeef");
     becomes("00000000deadbeef", this::datapathId);
     assertNotEquals(before, datapathId());
+    becomes("secure", () -> hv1.get("Bridge", "br-int", "fail_mode"));
     becomes(Optional.of(1), this::tunnels);
-    assertEquals("secure", hv1.get("Bridge", "br-int", "fail_mode"));
   }
 
   private String datapathId() {
