@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.Message;
 import io.heddle.model.Edit;
-import io.heddle.model.Eventually;
 import io.heddle.model.Membership.View;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.problem.Problem;
@@ -166,6 +165,6 @@ class ChassisSwitchesTest {
     switches = new ChassisSwitches(store, members, problems, time.process());
     assertEquals(Map.of(), subnets());
     store.available(true);
-    Eventually.becomes(2, () -> subnets().size());
+    time.becomes(2, () -> subnets().size());
   }
 }

@@ -77,13 +77,13 @@ class ClusterProblemsTest {
                 "problems",
                 (member, message) -> {
                   if (member.equals("m1") && message.length > 0) {
-                    sent.add(System.nanoTime());
+                    sent.add(time.elapsed().toNanos());
                   }
                 })) {
       time.eventually(
           "three messages",
           () -> {
-            var now = "changed at " + System.nanoTime();
+            var now = "changed at " + time.elapsed().toNanos();
             one.replace(
                 "hosts",
                 IntStream.range(0, size)

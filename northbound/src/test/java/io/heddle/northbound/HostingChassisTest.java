@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.Message;
 import io.heddle.model.Edit;
-import io.heddle.model.Eventually;
 import io.heddle.model.Membership.View;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.schema.FormatVersion;
@@ -111,6 +110,6 @@ class HostingChassisTest {
     hosting = new HostingChassis(store, members, time.process());
     assertEquals(at("a"), status());
     store.available(true);
-    Eventually.becomes(at("b"), this::status);
+    time.becomes(at("b"), this::status);
   }
 }

@@ -11,6 +11,10 @@ final class BusyPorts {
   private final Map<Port, Integer> queries = new HashMap<>();
   private long begin;
 
+  BusyPorts(long now) {
+    this.begin = now;
+  }
+
   /**
    * Counts a query. Returns whether it is the one with which its port reaches the limit of this
    * interval.

@@ -32,11 +32,12 @@ final class DnsReplies implements Replies {
   private final Store store;
   private final SwitchPorts switches;
   private final Map<UUID, Cached> cache = new ConcurrentHashMap<>();
-  private final BusyPorts busy = new BusyPorts();
+  private final BusyPorts busy;
   private final Scheduler scheduler;
 
   DnsReplies(Store store, Scheduler scheduler) {
     this.scheduler = scheduler;
+    this.busy = new BusyPorts(scheduler.nanos());
     this.store = store;
     this.switches = new SwitchPorts(store, port -> false);
   }

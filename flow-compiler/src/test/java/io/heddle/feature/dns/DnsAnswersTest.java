@@ -25,6 +25,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 class DnsAnswersTest {
+  private static final Random RANDOM = new Random(1);
   private static final Dns ROW =
       Dns.newBuilder()
           .putRecords("vm-a.example.org", "10.0.0.1, 10.0.0.2 fd00::1")
@@ -37,7 +38,7 @@ class DnsAnswersTest {
   }
 
   private static Optional<Message> answer(Message query, Dns row) throws IOException {
-    var reply = DnsAnswers.to(query.toWire(), List.of(DnsNames.of(row)), new Random(1));
+    var reply = DnsAnswers.to(query.toWire(), List.of(DnsNames.of(row)), RANDOM);
     return reply.isEmpty() ? Optional.empty() : Optional.of(new Message(reply.get()));
   }
 
@@ -73,8 +74,7 @@ class DnsAnswersTest {
     assertEquals(Optional.empty(), answer(reply, ROW));
     var letters = new byte[364];
     Arrays.fill(letters, (byte) 'a');
-    assertEquals(
-        Optional.empty(), DnsAnswers.to(letters, List.of(DnsNames.of(ROW)), new Random(1)));
+    assertEquals(Optional.empty(), DnsAnswers.to(letters, List.of(DnsNames.of(ROW)), RANDOM));
   }
 
   /** Only the resolver can know records of other types, such as a mail server's. */
@@ -158,7 +158,7 @@ class DnsAnswersTest {
       for (int j = random.nextInt(4); j > 0; j--) {
         wire[random.nextInt(wire.length)] = (byte) random.nextInt();
       }
-      answered += DnsAnswers.to(wire, rows, new Random(1)).isPresent() ? 1 : 0;
+      answered += DnsAnswers.to(wire, rows, RANDOM).isPresent() ? 1 : 0;
     }
     assertTrue(answered > 1_000, answered + " answers");
   }
