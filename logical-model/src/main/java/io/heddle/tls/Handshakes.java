@@ -1,6 +1,7 @@
 package io.heddle.tls;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.PriorityBlockingQueue;
@@ -59,6 +60,11 @@ public final class Handshakes {
     return handshake;
   }
 
+  /** The number of steps that wait for a thread. */
+  int backlog() {
+    return threads.getQueue().size();
+  }
+
   /** Lower ranks run first. */
   private record Step(long rank, Runnable work) implements Runnable, Comparable<Step> {
     @Override
@@ -79,6 +85,7 @@ public final class Handshakes {
     // Guarded by this.
     private long askedAt = System.nanoTime();
     private int waiting;
+    private Optional<Step> queued = Optional.empty();
     private long bytes;
     private boolean begun;
     private boolean complete;
@@ -94,7 +101,9 @@ public final class Handshakes {
       long rank = begun && !complete ? Long.MIN_VALUE + arrival : -arrival;
       begun = true;
       waiting++;
-      threads.execute(new Step(rank, () -> run(task)));
+      var step = new Step(rank, () -> run(task));
+      queued = Optional.of(step);
+      threads.execute(step);
     }
 
     private void run(Runnable task) {
@@ -105,6 +114,7 @@ public final class Handshakes {
       } finally {
         synchronized (this) {
           waiting--;
+          queued = queued.filter(step -> waiting > 0);
           askedAt = System.nanoTime();
         }
       }
@@ -142,6 +152,8 @@ public final class Handshakes {
     /** Drops the work that is still queued. */
     public synchronized void closed() {
       closed = true;
+      // Old steps come last, so they would fill the memory for as long as an overload lasts.
+      queued.ifPresent(threads::remove);
     }
 
     private void watch() {

@@ -36,6 +36,7 @@ class HandshakesTest {
     abandoned.execute(() -> events.add("abandoned"));
     handshakes.begin(events::add).execute(() -> events.add("new"));
     abandoned.closed();
+    assertEquals(3, handshakes.backlog());
     busy.complete(null);
     becomes(List.of("begun", "new", "old"), () -> events);
   }

@@ -10,7 +10,6 @@ import io.grpc.netty.shaded.io.netty.channel.WriteBufferWaterMark;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.flush.FlushConsolidationHandler;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateHandler;
 import io.heddle.model.BackgroundTasks;
 import io.heddle.model.Membership;
@@ -177,7 +176,7 @@ public final class OvsdbServer implements AutoCloseable {
       var unused = channel.close();
       return;
     }
-    tls.ifPresent(t -> channel.pipeline().addLast(encryption(t)));
+    tls.ifPresent(t -> ClientHandshake.begin(channel, t));
     long probe = limits.probe().toMillis();
     channel
         .pipeline()
@@ -186,12 +185,6 @@ public final class OvsdbServer implements AutoCloseable {
             new IdleStateHandler(true, 0, 0, probe, TimeUnit.MILLISECONDS),
             new RequestDecoder(limits, incomingBytes),
             new ClientConnection(channel, endpoint, server, sessions));
-  }
-
-  private static SslHandler encryption(Tls tls) {
-    var handler = new SslHandler(tls.accepting());
-    handler.setHandshakeTimeoutMillis(Tls.HANDSHAKE.toMillis());
-    return handler;
   }
 
   public InetSocketAddress address() {
