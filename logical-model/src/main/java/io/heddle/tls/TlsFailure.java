@@ -52,7 +52,7 @@ public final class TlsFailure {
         return "it closed the connection during the TLS handshake, because this end was too slow or it does not trust this end's certificate";
       }
       if (cause instanceof CertificateExpiredException) {
-        return "its certificate has expired";
+        return "its certificate has expired; renew it, or compare the clocks of both ends";
       }
       if (cause instanceof CertificateNotYetValidException) {
         return "its certificate is not valid yet; compare the clocks of both ends";
@@ -71,7 +71,7 @@ public final class TlsFailure {
     var message =
         cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
     if (message.endsWith(ALERT + "certificate_expired")) {
-      return "it refuses this end's certificate, because that or its authority has expired";
+      return "it refuses this end's certificate, because that or its authority has expired; renew it, or compare the clocks of both ends";
     }
     if (message.matches(".*" + ALERT + "(unknown_ca|certificate_unknown|bad_certificate)")) {
       return "it refuses this end's certificate; check that it trusts the authority, and that neither has expired";
@@ -81,6 +81,14 @@ public final class TlsFailure {
     return message.startsWith("Empty client certificate")
         ? "it presents no certificate that is signed by any of tls.authorities"
         : "TLS failed: " + message;
+  }
+
+  /**
+   * Adds general advice to a reason, unless the reason has its own. The general one may blame the
+   * wrong end.
+   */
+  public static String advised(String reason, String advice) {
+    return reason.contains("; ") ? reason : reason + "; " + advice;
   }
 
   /** A new authority often has the name of the old one, and differs only in its key. */

@@ -6,6 +6,7 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
+import io.heddle.tls.TlsFailure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -80,12 +81,11 @@ public final class SilentMembers implements AutoCloseable {
                     "TLS with this member of the cluster fails"
                         + at
                         + ": "
-                        + why
-                        + "; correct the TLS files, which needs no restart")
+                        + TlsFailure.advised(why, "correct the TLS files, which needs no restart"))
             .orElse(
                 "this member of the cluster does not answer"
                     + at
-                    + "; start it, or check the network between");
+                    + "; start it, or check the network between. If it runs, see its log: after a full disk it needs a restart");
     return new Problem(Impact.OUTAGE, "Controller", member.name(), message);
   }
 

@@ -4,6 +4,7 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.openflow.wire.ChannelEnd;
 import io.heddle.runtime.Scheduler;
+import io.heddle.tls.TlsFailure;
 import io.heddle.tls.TlsPeer;
 import java.time.Duration;
 import java.util.HashSet;
@@ -48,7 +49,7 @@ final class ConnectionProblems {
         connection.channel().peer().map(p -> !p.equals(TlsPeer.ANONYMOUS)).orElse(true);
     add(
         proved && !ending.passing() ? connection.remote() : connection.address(),
-        ending.reason() + "; check the switch or program that connects from there",
+        TlsFailure.advised(ending.reason(), "check the switch or program that connects from there"),
         ending.passing());
   }
 

@@ -19,6 +19,7 @@ import io.heddle.ovsdb.wire.OvsdbConnection;
 import io.heddle.ovsdb.wire.SocketAddresses;
 import io.heddle.runtime.Pool;
 import io.heddle.runtime.Scheduler;
+import io.heddle.tls.TlsFailure;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.PortBinding;
@@ -242,7 +243,10 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     public void failed(InetSocketAddress peer, String why, boolean refusal) {
       LOG.debug("{}: {}", SocketAddresses.text(peer), why);
       if (refusal) {
-        refuse(peer, why + "; correct its certificate, manager or authority (ovs-vsctl get-ssl)");
+        refuse(
+            peer,
+            TlsFailure.advised(
+                why, "correct its certificate, manager or authority (ovs-vsctl get-ssl)"));
       } else {
         context
             .drops()
@@ -371,7 +375,8 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
       return "its ovsdb-server is not connected to Heddle"
           + drop.map(cause -> ": " + cause.message())
               .orElse(
-                  "; check the host and its manager (ovs-vsctl get-manager), or delete the chassis");
+                  "; check the host, its manager (ovs-vsctl get-manager) and its network to each member."
+                      + " Delete the chassis only if the host is gone for good");
     }
 
     private boolean isOver(UUID chassis) {

@@ -4,6 +4,7 @@ import static io.heddle.model.Eventually.becomes;
 import static io.heddle.model.Eventually.eventually;
 import static io.heddle.model.Eventually.stays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Edit;
@@ -166,6 +167,8 @@ class HostTlsTest {
   void aHostWithAnExpiredCertificateJoinsAfterItsRenewal() {
     join(pki.redate("hv1", -1), "hv1");
     eventually("it is told", () -> control.hasProblem("127.0.0.1", "its certificate has expired"));
+    assertTrue(control.hasProblem("127.0.0.1", "compare the clocks"), "this end's may be wrong");
+    assertFalse(control.hasProblem("127.0.0.1", "correct its certificate"));
     assertTrue(control.chassis("hv1").isEmpty());
     pki.redate("hv1", 30);
     // Open vSwitch 3.1 reads the certificate again only after a change of the key's file.
