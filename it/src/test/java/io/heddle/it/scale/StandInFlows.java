@@ -94,6 +94,10 @@ final class StandInFlows {
     return modifications;
   }
 
+  void forEach(Summaries.Visitor visitor) {
+    flows.entries().forEach(entry -> visitor.flow(entry.value().table(), entry.key()));
+  }
+
   int size() {
     return flows.size();
   }

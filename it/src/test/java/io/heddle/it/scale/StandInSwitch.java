@@ -43,6 +43,7 @@ final class StandInSwitch {
   private final StandInFlows flows = new StandInFlows();
   private final StandInVms vms;
   private final Set<Integer> meters = new HashSet<>();
+  private final Summaries summaries = new Summaries();
   private final ByteBuf tunnelOptions = Unpooled.buffer();
   private Optional<Connection> master = Optional.empty();
   private long generation = Long.MIN_VALUE;
@@ -68,7 +69,7 @@ final class StandInSwitch {
     return bundles;
   }
 
-  /** How often a controller has read all its flows. */
+  /** How often a controller has begun a session, and asked which flows the switch has. */
   long readBacks() {
     return readBacks;
   }
@@ -126,7 +127,7 @@ final class StandInSwitch {
   }
 
   private final class Connection extends SimpleChannelInboundHandler<ByteBuf> {
-    private final List<StandInFlows.Modification> bundle = new ArrayList<>();
+    private final List<Runnable> bundle = new ArrayList<>();
     private Channel channel;
 
     @Override
@@ -162,7 +163,8 @@ final class StandInSwitch {
             send(message(Protocol.FEATURES_REPLY, xid).writeLong(datapathId).writeZero(16));
         case Protocol.BARRIER_REQUEST -> send(message(Protocol.BARRIER_REPLY, xid));
         case Protocol.ROLE_REQUEST -> role(in);
-        case Protocol.MULTIPART_REQUEST -> multipart(in.getUnsignedShort(8), xid);
+        case Protocol.MULTIPART_REQUEST -> multipart(in, xid);
+        case Protocol.GROUP_MOD -> summaries.group(in);
         case Protocol.EXPERIMENTER -> experimenter(in, xid);
         case Protocol.PACKET_OUT -> packetOut(in);
         case Protocol.METER_MOD -> {
@@ -211,8 +213,7 @@ final class StandInSwitch {
 
     private void experimenter(ByteBuf in, int xid) {
       switch (in.getInt(12)) {
-        case Protocol.ONF_BUNDLE_ADD ->
-            bundle.add(StandInFlows.read(in.slice(24, in.readableBytes() - 24)));
+        case Protocol.ONF_BUNDLE_ADD -> add(in.slice(24, in.readableBytes() - 24));
         case Protocol.ONF_BUNDLE_CONTROL -> control(in, xid);
         case Protocol.NX_TLV_TABLE_MOD -> tunnelOptions.writeBytes(in, 24, in.readableBytes() - 24);
         case Protocol.NX_TLV_TABLE_REQUEST ->
@@ -224,13 +225,23 @@ final class StandInSwitch {
       }
     }
 
+    private void add(ByteBuf mod) {
+      if (mod.getByte(1) == Protocol.GROUP_MOD) {
+        var kept = Unpooled.copiedBuffer(mod);
+        bundle.add(() -> summaries.group(kept));
+      } else {
+        var change = StandInFlows.read(mod);
+        bundle.add(() -> flows.apply(change));
+      }
+    }
+
     private void control(ByteBuf request, int xid) {
       int type = request.getShort(20);
       if (!isMaster()) {
         refuse(request, Protocol.ERROR_BAD_REQUEST, Protocol.BAD_REQUEST_IS_SLAVE);
       } else {
         if (type == Protocol.BUNDLE_COMMIT) {
-          bundle.forEach(flows::apply);
+          bundle.forEach(Runnable::run);
           bundles++;
         }
         // The type of each reply follows that of its request.
@@ -241,7 +252,8 @@ final class StandInSwitch {
       bundle.clear();
     }
 
-    private void multipart(int type, int xid) {
+    private void multipart(ByteBuf request, int xid) {
+      int type = request.getUnsignedShort(8);
       var pieces = new ArrayDeque<ByteBuf>();
       IntFunction<ByteBuf> room =
           bytes -> {
@@ -253,8 +265,8 @@ final class StandInSwitch {
             }
             return pieces.peek();
           };
+      readBacks += type == Protocol.MULTIPART_AGGREGATE ? 1 : 0;
       if (type == Protocol.MULTIPART_FLOW) {
-        readBacks++;
         flows.dump(room);
       } else if (type == Protocol.MULTIPART_METER_FEATURES) {
         room.apply(16).writeInt(MOST_METERS).writeZero(12);
@@ -262,6 +274,8 @@ final class StandInSwitch {
         meters.forEach(id -> room.apply(8).writeShort(8).writeShort(0).writeInt(id));
       } else if (type == Protocol.MULTIPART_METER) {
         meters.forEach(id -> room.apply(56).writeInt(id).writeShort(56).writeZero(50));
+      } else {
+        summaries.reply(request, flows::forEach, room.apply(0));
       }
       send(room.apply(0));
     }

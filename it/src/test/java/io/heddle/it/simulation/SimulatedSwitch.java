@@ -4,6 +4,7 @@ import io.heddle.feature.fabric.TunnelProbes;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Punt;
+import io.heddle.it.scale.Summaries;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.packet.Packet;
 import io.netty.buffer.ByteBuf;
@@ -47,6 +48,7 @@ final class SimulatedSwitch {
   private final Map<Long, ByteBuf> flows = new HashMap<>();
 
   private final Set<Integer> meters = new TreeSet<>();
+  private final Summaries summaries = new Summaries();
   private final ByteBuf tunnelOptions = Unpooled.buffer();
 
   /** The member that became master with each generation ID. */
@@ -80,6 +82,7 @@ final class SimulatedSwitch {
   void clear() {
     flows.clear();
     meters.clear();
+    summaries.clear();
     tunnelOptions.clear();
     generation = OptionalLong.empty();
   }
@@ -185,7 +188,8 @@ final class SimulatedSwitch {
         case Protocol.BARRIER_REQUEST -> send(message(Protocol.BARRIER_REPLY, xid));
         case Protocol.SET_ASYNC -> configured = true;
         case Protocol.ROLE_REQUEST -> role(in, xid);
-        case Protocol.MULTIPART_REQUEST -> multipart(in.getUnsignedShort(8), xid);
+        case Protocol.MULTIPART_REQUEST -> multipart(in, xid);
+        case Protocol.GROUP_MOD -> unlessSlave(in, () -> summaries.group(in));
         case Protocol.EXPERIMENTER -> experimenter(in, xid);
         case Protocol.PACKET_OUT -> unlessSlave(in, () -> packetOut(in));
         case Protocol.METER_MOD -> unlessSlave(in, () -> meter(in.getShort(8), in.getInt(12)));
@@ -284,7 +288,9 @@ final class SimulatedSwitch {
     }
 
     private void apply(ByteBuf mod) {
-      if (mod.getByte(25) == Protocol.FLOW_ADD) {
+      if (mod.getByte(1) == Protocol.GROUP_MOD) {
+        summaries.group(mod);
+      } else if (mod.getByte(25) == Protocol.FLOW_ADD) {
         flows.put(mod.getLong(8), mod);
       } else {
         flows.computeIfPresent(
@@ -304,7 +310,8 @@ final class SimulatedSwitch {
       }
     }
 
-    private void multipart(int type, int xid) {
+    private void multipart(ByteBuf request, int xid) {
+      int type = request.getUnsignedShort(8);
       var out = message(Protocol.MULTIPART_REPLY, xid).writeShort(type).writeZero(6);
       int empty = out.writerIndex();
       if (type == Protocol.MULTIPART_FLOW) {
@@ -326,6 +333,11 @@ final class SimulatedSwitch {
         out.writeInt(1 << 18).writeZero(12);
       } else if (type == Protocol.MULTIPART_METER_CONFIG) {
         meters.forEach(id -> out.writeShort(8).writeShort(0).writeInt(id));
+      } else {
+        summaries.reply(
+            request,
+            each -> flows.forEach((cookie, mod) -> each.flow(mod.getUnsignedByte(24), cookie)),
+            out);
       }
       send(out);
     }
