@@ -42,6 +42,8 @@ final class NettyChannel extends ConnectionAdapterImpl implements OpenflowChanne
 
   private static final int RESUME_READING = 16;
 
+  private static final String CLOSED = "the switch closed it";
+
   private final InetSocketAddress remote;
   private final long opened = System.nanoTime();
   private final Executor executor;
@@ -49,7 +51,7 @@ final class NettyChannel extends ConnectionAdapterImpl implements OpenflowChanne
   private final AtomicInteger unread = new AtomicInteger();
   private final AtomicInteger unwritten = new AtomicInteger();
   private final Function<OpenflowChannel, ChannelReceiver> receiverFactory;
-  private volatile ChannelEnd ending = new ChannelEnd("the switch closed it", false);
+  private volatile ChannelEnd ending = new ChannelEnd(CLOSED, false);
   private volatile Predicate<OpenflowMessage> diverted = message -> false;
   private volatile Optional<SslHandler> secured = Optional.empty();
   private volatile Optional<Handshakes.Handshake> handshake = Optional.empty();
@@ -163,6 +165,14 @@ final class NettyChannel extends ConnectionAdapterImpl implements OpenflowChanne
       ending = how;
       var unused = channel.close();
     }
+  }
+
+  /** Explains a broken connection. A switch resets one that it closes with unread requests. */
+  static String words(Throwable cause) {
+    var message = String.valueOf(cause.getMessage());
+    return message.contains("Connection reset") || message.contains("Broken pipe")
+        ? CLOSED
+        : message;
   }
 
   private void receive(OpenflowMessage message) {

@@ -260,7 +260,7 @@ final class OpenflowListener implements SwitchSockets.Listening {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      line.close(String.valueOf(cause.getMessage()));
+      line.close(NettyChannel.words(cause));
     }
   }
 }

@@ -42,6 +42,6 @@ final class ProtocolGuard extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    line.close(String.valueOf(cause.getMessage()));
+    line.close(NettyChannel.words(cause));
   }
 }
