@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.model.Edit;
 import io.heddle.openflow.message.MessageBuffer;
 import io.heddle.openflow.message.Protocol;
+import io.heddle.openflow.message.Requests;
 import io.heddle.v1.Division;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -246,11 +247,23 @@ class MisbehavingSwitchTest {
         .toArray();
   }
 
+  /** The controller handles messages in order, so its echo follows all earlier ones. */
+  private static void awaitHandled(Socket socket) throws IOException {
+    socket.getOutputStream().write(Requests.echo(1));
+    var in = new DataInputStream(socket.getInputStream());
+    int start;
+    do {
+      start = in.readInt();
+      in.skipNBytes((start & 0xffff) - Integer.BYTES);
+    } while (((start >> 16) & 0xff) != Protocol.ECHO_REPLY);
+  }
+
   @Test
   void malformedPacketInsEndTheConnection() throws IOException {
     try (var socket = introduce(controller, 0x77)) {
       // While the chassis is unknown, the controller discards packet-ins.
       socket.getOutputStream().write(packetIn(24));
+      awaitHandled(socket);
       var chassis = controller.chassis("hv7", "%016x".formatted(0x77));
       eventually("it is known", () -> controller.state(chassis).isPresent());
       socket.getOutputStream().write(roleReply());
