@@ -54,6 +54,20 @@ class PhysicalNetworksTest extends GuardedNetwork {
   }
 
   @Test
+  void aVmWithoutDhcpInARoutedVlanIsNotKnownToHaveAGatewayOutside() {
+    scene.perform(
+        "row LogicalSwitchPort name=vlan logical_switch=front type=localnet addresses=unknown options.network_name=phys tag=5");
+    scene.perform(
+        "row LogicalRouterPolicy logical_router=r priority=1 match=ip4.src==10.0.1.13 action=drop");
+    var sentences =
+        sentences(
+            "row Acl switches=front direction=from-lport priority=1 match=ip4.src==10.0.1.13&&ip4.dst==172.30.0.1&&udp action=drop");
+    var doubt = "port app1 may gain or lose access to outside on UDP";
+    assertTrue(sentences.stream().anyMatch(one -> one.startsWith(doubt)), sentences::toString);
+    assertTrue(sentences.stream().noneMatch(one -> one.contains("no longer")), sentences::toString);
+  }
+
+  @Test
   void anUnrelatedNetworkNeedNotReachAFloatingAddress() {
     scene.perform(
         "row Nat routers=r type=dnat_and_snat external_ip=198.51.100.11 logical_ip=10.0.1.11");

@@ -190,16 +190,18 @@ final class HostTable {
                 && advertised.containsKey(link)
                 && advertised.get(link).lifetime() == 0;
         add(from, all, !withdrawn, Next.of(link.port()), row(link));
+      }
+      if (!tenant) {
         inner = inner.or(from);
       }
     }
     if (!outside.isEmpty()) {
-      add(
-          key.strict() ? senders.minus(inner).minus(rest) : senders,
-          all,
-          true,
-          Next.OUTSIDE,
-          itself);
+      var unserved = senders.minus(inner);
+      add(key.strict() ? unserved.minus(rest) : unserved, all, true, Next.OUTSIDE, itself);
+      if (!key.strict()) {
+        // Where a router serves the VMs of a VLAN, there may be no other gateway.
+        add(inner, all, false, Next.OUTSIDE, itself);
+      }
     }
     // No row names the subnet of the other VMs, so they may take any way.
     var others = rest.minus(space.union(solicited));
