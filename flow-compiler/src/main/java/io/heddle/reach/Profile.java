@@ -215,7 +215,7 @@ record Profile(
                                 packets,
                                 decisions)));
       }
-      putStateless(replies, network);
+      replies.putAll(network.ask(new StatelessRules(uuid)));
       var sources = new ArrayList<Rewrites>();
       var destinations = new ArrayList<Rewrites>();
       var forwarded =
@@ -279,21 +279,6 @@ record Profile(
         SwitchModel.Link link, Map<Object, PacketSet> sets, Reads network) {
       for (var field : List.of(HeaderField.SOURCE, HeaderField.DESTINATION)) {
         sets.put(List.of(link.port(), field), network.ask(new KnownOutside(link, field)));
-      }
-    }
-
-    /** Stateless rules also translate the replies of connections that they have not translated. */
-    private void putStateless(Map<Object, PacketSet> sets, Reads network) {
-      var space = Packets.space(network);
-      for (var nat : network.ask(new NatRewrites.RulesOf(uuid))) {
-        var rule = nat.rule();
-        if (rule.stateless()) {
-          sets.put(
-              List.of(rule.logical(), rule.external()),
-              space
-                  .address(HeaderField.DESTINATION, rule.logical())
-                  .or(space.address(HeaderField.SOURCE, rule.external())));
-        }
       }
     }
 
