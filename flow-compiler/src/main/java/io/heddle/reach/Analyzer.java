@@ -36,8 +36,8 @@ import java.util.stream.Collectors;
 
 /**
  * Answers questions about all packets. Checks of commits have one model and thread, and plans and
- * verifications another, so that readers cannot delay writers. Both models stay in memory while
- * there are guards.
+ * verifications another, so that readers cannot delay writers. The first model stays in memory
+ * while there are guards, and the second one always.
  */
 public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
   /** From the best result to the worst. */
@@ -73,8 +73,7 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
     this.time = time;
     this.checks =
         new ModelThread("heddle-checks", () -> !latest.guards().isEmpty(), time, scheduler);
-    this.readers =
-        new ModelThread("heddle-analysis", () -> !latest.guards().isEmpty(), time, scheduler);
+    this.readers = new ModelThread("heddle-analysis", () -> true, time, scheduler);
   }
 
   @Override

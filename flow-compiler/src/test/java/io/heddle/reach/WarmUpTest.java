@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Progress;
+import io.heddle.reach.network.AnalysisLimits;
+import io.heddle.runtime.VirtualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -38,5 +40,18 @@ class WarmUpTest extends GuardedNetwork {
     assertEquals(List.of(), sentences("set LogicalSwitch s1 external_ids.owner=me"));
     long plan = analyzer.queriesOfPlans() - prepared;
     assertTrue(plan < prepared / 10, () -> plan + " after " + prepared);
+  }
+
+  @Test
+  void theModelStaysWithoutPlansAndGuards() {
+    var clock = new VirtualTime(1);
+    try (var idle = new Analyzer(clock.process())) {
+      var prepared = idle.prepare(store.snapshot(), Integer.MAX_VALUE);
+      assertTrue(clock.runUntil(prepared::isDone, Duration.ofMinutes(1)));
+      long built = idle.queriesOfPlans();
+      assertTrue(built > 0);
+      clock.runFor(AnalysisLimits.IDLE.multipliedBy(3));
+      assertEquals(built, idle.queriesOfPlans());
+    }
   }
 }

@@ -34,7 +34,10 @@ public final class AnalysisLimits {
   /** ACLs that one verification lists. */
   public static final int UNUSED_ACLS = 1_000;
 
-  /** Time that the model stays in memory after a question, if there are no guards. */
+  /**
+   * Time that the model for checks of commits stays in memory after a question, if there are no
+   * guards.
+   */
   public static final Duration IDLE = Duration.ofMinutes(10);
 
   /** Time after a start, and after work of the compiler, before the model for plans is built. */
