@@ -159,7 +159,7 @@ final class Peer implements Connection.Events {
   }
 
   /**
-   * @param revision the last one whose changes {@link #announce} has got
+   * @param revision the last one that the speaker has passed to {@link #announce}
    */
   BgpSession status(long revision) {
     boolean sent = session.filter(open -> !open.outbound().hasPending() && !isSilent()).isPresent();

@@ -63,7 +63,7 @@ public final class Speaker implements BgpState, AutoCloseable {
    */
   private volatile long needed = Long.MAX_VALUE;
 
-  /** The last revision whose changes of routes are with the peers, or queued for the thread. */
+  /** The last revision that the speaker has passed to its peers, or queued for its thread. */
   private volatile long compiled;
 
   private volatile List<PeerSession> peerSessions = List.of();
