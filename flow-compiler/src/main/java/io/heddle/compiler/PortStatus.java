@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -72,7 +73,7 @@ public final class PortStatus implements AutoCloseable {
 
   private final Store store;
   private final Progress progress;
-  private final Function<UUID, CompletableFuture<Void>> probed;
+  private final BiFunction<UUID, Long, CompletableFuture<Void>> probed;
   private final Function<Snapshot, Ownership> ownership;
   private final Scheduler scheduler;
   private final Loop thread;
@@ -106,13 +107,14 @@ public final class PortStatus implements AutoCloseable {
   private boolean writing;
 
   /**
-   * @param probed completes when the tunnels of a chassis have carried their first packets
+   * @param probed completes when the tunnels from a chassis to those of a revision have carried
+   *     their first packets
    */
   public PortStatus(
       Store store,
       Progress progress,
       Function<Snapshot, Ownership> ownership,
-      Function<UUID, CompletableFuture<Void>> probed,
+      BiFunction<UUID, Long, CompletableFuture<Void>> probed,
       Scheduler scheduler) {
     this.scheduler = scheduler;
     this.thread = scheduler.loop("heddle-port-status");
@@ -341,7 +343,10 @@ public final class PortStatus implements AutoCloseable {
     if (!unreachable.containsKey(need)) {
       var reached = progress.whenReachable(need.chassis(), need.revision());
       boolean installed = reached.isDone();
-      var awaited = installed ? probed.apply(need.chassis()) : scheduler.orTimeout(reached, OTHERS);
+      var awaited =
+          installed
+              ? probed.apply(need.chassis(), need.revision())
+              : scheduler.orTimeout(reached, OTHERS);
       if (installed && awaited.isDone()) {
         return true;
       }

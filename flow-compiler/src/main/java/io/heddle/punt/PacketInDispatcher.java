@@ -38,7 +38,7 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
 
   private final Set<Injector> deputized = ConcurrentHashMap.newKeySet();
   private final Set<PacketInHandler> deputies = Sets.newIdentityHashSet();
-  private final TunnelTrials trials = new TunnelTrials();
+  private final TunnelTrials trials;
   private final Map<Punt, PacketInHandler> byReason = new EnumMap<>(Punt.class);
 
   /** In reverse order of their start. */
@@ -53,6 +53,7 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
       MemberMessenger memberMessenger,
       Function<Snapshot, Ownership> ownership,
       Scheduler scheduler) {
+    trials = new TunnelTrials(store);
     try {
       for (var packets : registered) {
         var reached = packets.deputy() ? served : switches;

@@ -2,7 +2,9 @@ package io.heddle.punt;
 
 import com.google.common.collect.ImmutableMap;
 import io.heddle.model.BackgroundTasks;
+import io.heddle.model.Store;
 import io.heddle.model.net.TunnelProtocol;
+import io.heddle.v1.Chassis;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.UUID;
@@ -20,10 +22,13 @@ public final class TunnelTrials {
   }
 
   /**
-   * The tunnels in use, once per connection of the switch. The userspace datapath drops the first
-   * packet to each other host while it looks up the next hop. This trial ends soon in any case.
+   * The tunnels in use, each once per connection of the switch. The userspace datapath drops the
+   * first packet to each other host while it looks up the next hop. This trial ends soon in any
+   * case.
+   *
+   * @param after the tunnels to chassis that existed at this revision are probed already
    */
-  public record First(UUID chassis) implements Trial {}
+  public record First(UUID chassis, long after) implements Trial {}
 
   /** A port that leads to all other chassis and should replace the tunnels in use. */
   public record Shared(UUID chassis, TunnelProtocol protocol) implements Trial {}
@@ -31,8 +36,16 @@ public final class TunnelTrials {
   /** The tunnels of the hosts' own settings, which should replace such a port. */
   public record Own(UUID chassis) implements Trial {}
 
+  /** The latest trial {@link First} of a switch, which covers the chassis of this revision. */
+  private record Latest(long revision, CompletableFuture<Void> ended) {}
+
+  private final Store store;
   private final Map<Trial, CompletableFuture<Void>> open = new ConcurrentHashMap<>();
-  private final Map<UUID, CompletableFuture<Void>> first = new ConcurrentHashMap<>();
+  private final Map<UUID, Latest> first = new ConcurrentHashMap<>();
+
+  TunnelTrials(Store store) {
+    this.store = store;
+  }
 
   /** Starts a trial. The future completes when it has passed; cancelling it ends the trial. */
   public CompletableFuture<Void> start(Trial trial) {
@@ -42,9 +55,29 @@ public final class TunnelTrials {
     return passed;
   }
 
-  /** Completes when the trial {@link First} of the switch's present connection has ended. */
-  public CompletableFuture<Void> first(UUID chassis) {
-    return first.computeIfAbsent(chassis, c -> start(new First(c)));
+  /**
+   * Completes when a trial {@link First} of the switch's present connection has ended. Ask again
+   * then: a trial that was under way may not cover all chassis that existed at this revision. A
+   * gateway may have no ports, so its tunnels are only probed from the other end.
+   */
+  public CompletableFuture<Void> first(UUID chassis, long revision) {
+    return first
+        .compute(
+            chassis,
+            (c, latest) -> {
+              if (latest == null) {
+                return new Latest(revision, start(new First(c, -1)));
+              }
+              return latest.ended().isDone() && anyJoined(latest.revision(), revision)
+                  ? new Latest(revision, start(new First(c, latest.revision())))
+                  : latest;
+            })
+        .ended();
+  }
+
+  private boolean anyJoined(long after, long until) {
+    return store.snapshot().rows(Chassis.class).values().stream()
+        .anyMatch(row -> row.created() > after && row.created() <= until);
   }
 
   /** The trials that have not ended, ordered by chassis. */
@@ -57,7 +90,7 @@ public final class TunnelTrials {
   void disconnected(UUID chassis) {
     var trial = first.remove(chassis);
     if (trial != null) {
-      trial.complete(null);
+      trial.ended().complete(null);
     }
   }
 }

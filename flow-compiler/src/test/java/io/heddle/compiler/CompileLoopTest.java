@@ -280,7 +280,7 @@ class CompileLoopTest {
             store,
             progress,
             snapshot -> Ownership.sole("m1", 1),
-            host -> CompletableFuture.completedFuture(null),
+            (host, revision) -> CompletableFuture.completedFuture(null),
             Scheduler.system())) {
       chassis("hv1", 1);
       chassis("hv2", 2);
@@ -335,7 +335,7 @@ class CompileLoopTest {
             store,
             progress,
             snapshot -> Ownership.sole("m1", 1),
-            host -> CompletableFuture.completedFuture(null),
+            (host, revision) -> CompletableFuture.completedFuture(null),
             Scheduler.system())) {
       await("to-r", true);
       for (int i = 1; i <= ports; i++) {
@@ -354,7 +354,7 @@ class CompileLoopTest {
             store,
             progress,
             snapshot -> Ownership.sole("m1", 1),
-            host -> CompletableFuture.completedFuture(null),
+            (host, revision) -> CompletableFuture.completedFuture(null),
             Scheduler.system())) {
       for (int i = 1; i <= 30; i++) {
         commit(Edit.transaction(TestNetwork.port("p" + i, "s1", TestNetwork.address(i))));
@@ -379,7 +379,7 @@ class CompileLoopTest {
             store,
             progress,
             snapshot -> Ownership.sole("m1", 1),
-            host -> CompletableFuture.completedFuture(null),
+            (host, revision) -> CompletableFuture.completedFuture(null),
             Scheduler.system())) {
       progress.connected(uuid("hv1"));
       var toRouter =
@@ -404,14 +404,14 @@ class CompileLoopTest {
                 store,
                 progress,
                 s -> Ownership.divided("m1", 1, shares),
-                host -> CompletableFuture.completedFuture(null),
+                (host, revision) -> CompletableFuture.completedFuture(null),
                 Scheduler.system());
         var m2 =
             new PortStatus(
                 store,
                 progress,
                 s -> Ownership.divided("m2", 1, shares),
-                host -> CompletableFuture.completedFuture(null),
+                (host, revision) -> CompletableFuture.completedFuture(null),
                 Scheduler.system())) {
       for (int i = 1; i <= 5; i++) {
         commit(Edit.observation(TestNetwork.port("p" + i, "s1", TestNetwork.address(i))));

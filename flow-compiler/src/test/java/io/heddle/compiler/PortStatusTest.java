@@ -48,7 +48,7 @@ class PortStatusTest {
             store,
             progress,
             snapshot -> Ownership.sole("m1", 1),
-            host -> CompletableFuture.completedFuture(null),
+            (host, revision) -> CompletableFuture.completedFuture(null),
             Scheduler.system());
   }
 

@@ -38,7 +38,7 @@ class RequestedChassisTest {
           store,
           progress,
           snapshot -> Ownership.sole("m1", 1),
-          host -> CompletableFuture.completedFuture(null),
+          (host, revision) -> CompletableFuture.completedFuture(null),
           Scheduler.system());
 
   @BeforeEach

@@ -131,9 +131,11 @@ final class TrialProbes {
     } else if (trial instanceof TunnelTrials.Own) {
       concerned = to -> !Collections.disjoint(plan.of(from).keySet(), plan.of(to).keySet());
     } else {
+      long after = ((TunnelTrials.First) trial).after();
       concerned =
           to ->
               (isInUserspace(from) || isInUserspace(to))
+                  && snapshot.row(Chassis.class, to).orElseThrow().created() > after
                   && (services.switches().reaches(to) || !owners.owns(chassis.get(to).getName()))
                   && !Collections.disjoint(protocols(from), protocols(to));
     }

@@ -94,7 +94,7 @@ final class LiveCluster implements AutoCloseable {
               store,
               progress,
               snapshot -> Ownership.sole("m1", 1),
-              host -> CompletableFuture.completedFuture(null),
+              (host, revision) -> CompletableFuture.completedFuture(null),
               Scheduler.system()));
       openflow =
           part(
