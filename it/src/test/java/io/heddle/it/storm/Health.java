@@ -31,11 +31,15 @@ record Health(PackagedCluster cluster, Site site) {
     return lacking;
   }
 
-  /** All members are ready, and hear each other. */
+  /**
+   * All members are ready, hear each other, and have the connections of all switches. These come up
+   * to 8 s after a member's start, and it can replace no other member without them.
+   */
   Optional<String> members() {
     return PackagedCluster.NAMES.stream()
         .flatMap(member -> unready(member).map(why -> member + " is not ready: " + why).stream())
-        .findFirst();
+        .findFirst()
+        .or(site::lackingConnection);
   }
 
   /**

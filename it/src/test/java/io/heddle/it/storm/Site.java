@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -174,6 +175,19 @@ final class Site implements AutoCloseable {
         .lines()
         .filter(line -> line.matches(".* \\[m\\d .*\\(100[/0-9?]*\\).*"))
         .count();
+  }
+
+  /** Names a switch and a member between which there is no OpenFlow connection. */
+  Optional<String> lackingConnection() {
+    for (var name : HOSTS) {
+      var connections = host(name).run("ss", "-Htn", "state", "established");
+      for (var member : PackagedCluster.NAMES) {
+        if (!connections.contains(cluster.address(member) + ":6653")) {
+          return Optional.of(name + " has no OpenFlow connection to " + member);
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** The row of a VM's port. The VMs a1, a2… are in sw0, and b1, b2… in sw1. */
