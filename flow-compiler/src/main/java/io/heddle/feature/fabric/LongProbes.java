@@ -1,5 +1,7 @@
 package io.heddle.feature.fabric;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -12,16 +14,26 @@ import java.util.stream.Collectors;
  * MTU than they report. Not thread-safe.
  */
 final class LongProbes {
+  /**
+   * Rounds in which a chassis gets long probes although it returns nothing. More would wait in a
+   * stalled connection, and reach the other hosts as one burst.
+   */
+  private static final int UNHEARD_ROUNDS = 2;
+
   private final ProbeRounds rounds = new ProbeRounds(TunnelCheckLimits.LONG_PROBES);
 
   /** Tunnels that have returned a short probe since the last round. */
   private final Set<ChassisPair> working = new HashSet<>();
+
+  /** The rounds with long probes since each chassis last returned any probe. */
+  private final Multiset<UUID> unheard = HashMultiset.create();
 
   private Set<ChassisPair> narrow = Set.of();
 
   /** See {@link ProbeRounds#chassis}. */
   void chassis(Set<UUID> from, Set<UUID> to) {
     rounds.chassis(from, to);
+    unheard.retainAll(from);
   }
 
   /** Tunnels that need a short probe, because they have not returned a long one. */
@@ -33,13 +45,16 @@ final class LongProbes {
   List<ChassisPair> next(Predicate<ChassisPair> exists) {
     narrow = rounds.broken().stream().filter(working::contains).collect(Collectors.toSet());
     working.clear();
-    return rounds.next(exists);
+    var pairs = rounds.next(exists.and(pair -> unheard.count(pair.from()) < UNHEARD_ROUNDS));
+    pairs.stream().map(ChassisPair::from).distinct().forEach(unheard::add);
+    return pairs;
   }
 
   /**
    * @param isLong whether the answer is that to a long probe
    */
   void answered(ChassisPair pair, boolean isLong) {
+    unheard.setCount(pair.from(), 0);
     if (isLong) {
       rounds.answered(pair);
     } else {

@@ -2,6 +2,7 @@ package io.heddle.feature.fabric;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,6 +48,19 @@ class LongProbesTest {
     rounds(true, true);
     assertEquals(Set.of(), probes.narrow());
     assertEquals(Set.of(), probes.suspects());
+  }
+
+  @Test
+  void longProbesDoNotPileUpInAStalledConnection() {
+    int sent = 0;
+    for (int i = 0; i < 10; i++) {
+      sent += probes.next(pair -> true).size();
+    }
+    assertEquals(2, sent);
+
+    probes.answered(PAIR, false);
+    assertEquals(List.of(PAIR), probes.next(pair -> true));
+    assertEquals(Set.of(), probes.narrow());
   }
 
   @Test
