@@ -65,7 +65,7 @@ final class ClusterRoutes implements AutoCloseable {
   /** The last time at which this member had no peer to connect to. */
   private long idleAt;
 
-  /** Whether this member has once had the routes of all peers, or has waited long enough. */
+  /** Whether it has the routes of all peers, or has waited long enough. Lasts while it leads. */
   private boolean started;
 
   ClusterRoutes(
@@ -217,6 +217,8 @@ final class ClusterRoutes implements AutoCloseable {
     unknown.removeAll(sharing);
     unshared.follow(uncovered.isEmpty() ? Set.of() : unknown);
     long now = clock.getAsLong();
+    // The leader may write the routes of a new peer, and be lost before it has shared them.
+    started &= membership.view().leads();
     if (own.sessions().isEmpty()) {
       idleAt = now;
       started |= settled;

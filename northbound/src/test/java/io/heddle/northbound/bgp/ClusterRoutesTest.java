@@ -214,6 +214,27 @@ class ClusterRoutesTest {
   }
 
   @Test
+  void aNewLeaderKeepsTheRoutesOfANewPeerWhileItLoadsThem() throws IOException {
+    start("m2", "");
+    try (var loading = new ScriptedPeer();
+        var loaded = loading.another()) {
+      store.commit(Edit.transaction(Edit.put(loading.row("b").setHoldTime(600).build()))).join();
+      loading.accept(600, PLAIN + RESTART);
+      // The leader writes the routes, but none of its messages arrives.
+      start("m1", false);
+      loaded.accept(600, PLAIN + RESTART);
+      loaded.send(update("", USUAL, FIRST + SECOND) + END_OF_RIB);
+      becomes(BOTH, this::learned);
+
+      leader = "m2";
+      stop("m1");
+      stays("the routes", A_WHILE, () -> learned().equals(BOTH));
+      loading.send(update("", USUAL, SECOND) + END_OF_RIB);
+      becomes(List.of("10.2.0.0/16"), this::learned);
+    }
+  }
+
+  @Test
   void routesStayWhileOnlyAnOlderVersionHasThem() throws IOException {
     var one = start("m1", FIRST + SECOND);
     becomes(true, one.speaker.received()::isComplete);
