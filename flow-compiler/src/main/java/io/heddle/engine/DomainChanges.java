@@ -30,6 +30,14 @@ final class DomainChanges {
     }
   }
 
+  /** Whether {@link #in} may find keys. */
+  boolean concern(Domain<?> domain) {
+    if (domain instanceof Domain.Rows of) {
+      return rows.containsKey(of.kind());
+    }
+    return !(domain instanceof Domain.Keys<?> keys) || relations.get(keys.relation()).hasMoved();
+  }
+
   /**
    * @param each receives a key and whether it exists now; may also receive unchanged keys
    */

@@ -31,7 +31,7 @@ public final class Engine {
   private final Map<Relation<?, ?>, RelationState> relations = new LinkedHashMap<>();
   private final Map<Facts<?, ?>, RelationUpdater> feeds = new LinkedHashMap<>();
   private final List<PartitionState<?>> partitions = new ArrayList<>();
-  private final List<Roots<?, ?>> families;
+  private final Families families;
   private final OutdatedRoots outdatedRoots = new OutdatedRoots();
 
   /** Roots whose answers may have changed in this update, each once. */
@@ -62,7 +62,7 @@ public final class Engine {
       this.partitions.add(parted);
       graph.add(partition, parted);
     }
-    this.families = List.copyOf(families);
+    this.families = new Families(families);
   }
 
   /** Number of queries run since the engine was created. */
@@ -102,7 +102,7 @@ public final class Engine {
       // Later relations may read the parts.
       partitions.forEach(parted -> parted.settle(relations));
     }
-    for (var family : families) {
+    for (var family : families.concernedBy(arrivals)) {
       arrivals.in(family.domain(), (key, exists) -> follow(family, key, exists));
     }
     outdatedRoots.drain(

@@ -117,6 +117,11 @@ final class RelationState {
     return moved;
   }
 
+  /** Whether {@link #forEachKeyChange} may find keys. */
+  boolean hasMoved() {
+    return !firstKeys.isEmpty() || !keysBefore.isEmpty();
+  }
+
   /** Passes on the keys that were added (true) or removed (false) in this update. */
   void forEachKeyChange(BiConsumer<Object, Boolean> each) {
     firstKeys.forEach(key -> each.accept(key, true));

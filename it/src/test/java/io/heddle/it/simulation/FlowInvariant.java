@@ -2,16 +2,16 @@ package io.heddle.it.simulation;
 
 import io.heddle.compiler.Network;
 import io.heddle.feature.Features;
-import io.heddle.flow.Flow;
 import io.heddle.model.BackgroundTasks;
+import io.heddle.plan.Unit;
 import io.heddle.v1.Chassis;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * "Installed" is true: once a member says so of a revision, each switch has the flows of that
@@ -24,13 +24,26 @@ final class FlowInvariant {
   /** The time that an owner waits for a host that has not reached it yet, less a margin. */
   private static final Duration AWAITED = Duration.ofSeconds(9);
 
+  private static final int USUAL_FLOWS = 2_000;
+
   private record Way(SimulatedHost host, SimulatedMember member) {}
+
+  private record Plan(List<Unit> units, long hash) {
+    static Plan of(List<Unit> units) {
+      var cookies = new HashSet<Long>(USUAL_FLOWS);
+      units.forEach(unit -> unit.flows().forEach(flow -> cookies.add(flow.cookie())));
+      return new Plan(units, FlowInvariant.hash(cookies));
+    }
+  }
 
   private final SimulatedCluster cluster;
   private final Network network = new Network(Features.ALL);
 
   /** By the name of a host and the hash of its plan, the newest revision with that plan. */
   private final Map<String, Map<Long, Long>> plans = new HashMap<>();
+
+  /** By the name of a host. Most revisions change few plans. */
+  private final Map<String, Plan> newest = new HashMap<>();
 
   private final Map<Way, Duration> broken = new HashMap<>();
 
@@ -127,15 +140,13 @@ final class FlowInvariant {
     network.update(after.valid(), entry.before().validChanges(after, changes));
     for (var chassis : after.rows(Chassis.class).values()) {
       if (network.placed(chassis.uuid())) {
-        var cookies =
-            network
-                .plan(chassis.uuid())
-                .flatMap(unit -> unit.flows().stream())
-                .map(Flow::cookie)
-                .collect(Collectors.toSet());
+        var units = network.plan(chassis.uuid()).toList();
+        var last = newest.get(chassis.name());
+        var plan = last != null && last.units().equals(units) ? last : Plan.of(units);
+        newest.put(chassis.name(), plan);
         plans
             .computeIfAbsent(chassis.name(), name -> new HashMap<>())
-            .put(hash(cookies), after.revision());
+            .put(plan.hash(), after.revision());
       }
     }
   }

@@ -17,6 +17,9 @@ final class MemberRoutes {
   private final Set<UUID> superseded = new HashSet<>();
   private List<PeerSession> sessions = List.of();
 
+  /** The sessions that were looked up since they last changed. */
+  private final Map<UUID, PeerSession> byPeer = new HashMap<>();
+
   MemberRoutes(String member) {
     this.member = member;
   }
@@ -46,11 +49,17 @@ final class MemberRoutes {
   }
 
   void report(List<PeerSession> now) {
-    sessions = now;
+    if (!now.equals(sessions)) {
+      sessions = now;
+      byPeer.clear();
+    }
   }
 
   PeerSession session(UUID peer) {
-    var uuid = peer.toString();
+    return byPeer.computeIfAbsent(peer, uuid -> find(uuid.toString()));
+  }
+
+  private PeerSession find(String uuid) {
     return sessions.stream()
         .filter(session -> session.getPeer().equals(uuid))
         .findFirst()

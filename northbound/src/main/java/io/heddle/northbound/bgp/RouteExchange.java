@@ -11,6 +11,7 @@ import io.heddle.northbound.bgp.message.RouteRequest;
 import io.heddle.northbound.bgp.wire.MalformedException;
 import io.heddle.runtime.Scheduler;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -98,8 +98,9 @@ final class RouteExchange implements AutoCloseable {
 
   /** This member's routes, and all copies. */
   List<MemberRoutes> all() {
-    return Stream.concat(Stream.of(own), copies.values().stream().map(copy -> copy.routes))
-        .toList();
+    var all = new ArrayList<>(List.of(own));
+    copies.values().forEach(copy -> all.add(copy.routes));
+    return all;
   }
 
   /** Replaces this member's routes to a destination. */
