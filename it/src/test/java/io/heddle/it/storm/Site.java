@@ -30,6 +30,10 @@ final class Site implements AutoCloseable {
   static final int BLOCKED_PORT = 7001;
 
   private static final List<String> VMS = List.of("a1", "a2", "a3", "b2", "b3");
+
+  /** One VM on each host whose port is created after the faults. */
+  static final List<String> LATE_VMS = List.of("a4", "a5", "a6");
+
   private static final String FAR = "100.64.0.9";
   private static final String FLOATING = "203.0.113.10";
 
@@ -132,7 +136,8 @@ final class Site implements AutoCloseable {
     var rows = rows(ROWS.formatted(leaf.managementAddress()) + ports);
     cluster.commit(rows.toBuilder().addAllOperations(Registers.rows()).build());
     cluster.heddlectl("observe", "--start");
-    VMS.forEach(this::startVm);
+    VMS.forEach(vm -> startVm(vm, vm));
+    LATE_VMS.forEach(vm -> startVm(vm, "unnamed-" + vm));
     Registers.bind(host("hv3"), host("hv1"));
   }
 
@@ -208,13 +213,26 @@ final class Site implements AutoCloseable {
     }
   }
 
+  /**
+   * Gives the interface of a late VM the name of its port. The interface exists from the start:
+   * Open vSwitch forgets its routes for a moment when a host gets one, so the userspace datapath
+   * can lose packets in tunnels then, also without a controller.
+   */
+  Vm bind(String vm) {
+    hostOf(vm).vsctl("set", "Interface", "tap-" + vm, "external_ids:iface-id=" + vm);
+    return new Vm(lab, vm);
+  }
+
   /** The VMs with the digits 4, 5 and 6 are on hv1, hv2 and hv3 again. */
-  Vm startVm(String vm) {
-    var host = host(HOSTS.get((vm.charAt(1) - '1') % HOSTS.size()));
-    return lab.vm(
+  private Host hostOf(String vm) {
+    return host(HOSTS.get((vm.charAt(1) - '1') % HOSTS.size()));
+  }
+
+  private void startVm(String vm, String port) {
+    lab.vm(
         vm,
-        host,
-        vm,
+        hostOf(vm),
+        port,
         mac(vm),
         ipv4(vm) + "/24," + ipv6(vm) + "/64",
         "--gateway",

@@ -241,9 +241,9 @@ public final class Storm {
 
   /** Shows without the members' own reports that each host follows changes. */
   private void checkNewVms() throws InterruptedException {
-    for (var name : List.of("a4", "a5", "a6")) {
+    for (var name : Site.LATE_VMS) {
       cluster.commit(Site.rows(Site.port(name)));
-      var vm = site.startVm(name);
+      var vm = site.bind(name);
       Health.await(
               RECOVERY,
               () ->
