@@ -11,9 +11,11 @@ import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
 import io.heddle.model.MemberMessenger;
+import io.heddle.model.Ownership;
 import io.heddle.model.RemoteChassis;
 import io.heddle.model.Store;
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
@@ -41,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,6 +64,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
   private final MemberMessenger.Listening listening;
   private final ErrorReplies errors = new ErrorReplies(ErrorReplies.ROUTING);
   private final ConnectedSwitches switches;
+  private final Function<Snapshot, Ownership> ownership;
   private final MacBindingWriter macBindingWriter;
 
   // Guarded by this.
@@ -85,6 +89,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
     this.problems = services.problems();
     this.memberMessenger = services.memberMessenger();
     this.switches = services.switches();
+    this.ownership = services.ownership();
     this.macBindingWriter = new MacBindingWriter(services.store());
     synchronized (this) {
       this.subscription = services.store().valid().subscribe(this::committed);
@@ -297,8 +302,8 @@ public final class NeighbourDiscovery implements PacketInHandler {
 
   /**
    * A request from another chassis than the port's gateway makes the physical network send the
-   * router's packets there. Heddle's gateways undo that with their next announcement, but a remote
-   * one does not, and checks its neighbours itself.
+   * router's packets there, until the gateway's next frame. So a gateway that is remote or belongs
+   * to another member checks its neighbours itself.
    */
   private Optional<UUID> sender(Link link) {
     var gateway =
@@ -309,7 +314,20 @@ public final class NeighbourDiscovery implements PacketInHandler {
             .findFirst();
     return gateway.filter(chassis -> RemoteChassis.is(chassis, snapshot)).isPresent()
         ? Optional.empty()
-        : gateway.filter(switches::reaches).or(() -> anyChassis(link.logicalSwitch()));
+        : gateway
+            .filter(switches::reaches)
+            .or(
+                () ->
+                    anyChassis(link.logicalSwitch())
+                        .filter(other -> gateway.isEmpty() || mayReplace(gateway.get(), link)));
+  }
+
+  private boolean mayReplace(UUID gateway, Link link) {
+    return !PhysicalNetworks.has(link.logicalSwitch().toString(), snapshot)
+        || snapshot
+            .get(Chassis.class, gateway)
+            .filter(row -> ownership.apply(snapshot).owns(row.getName()))
+            .isPresent();
   }
 
   /** A connected chassis that has ports of a switch, or of one that is linked with it. */

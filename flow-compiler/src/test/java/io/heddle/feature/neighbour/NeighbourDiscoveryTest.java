@@ -19,6 +19,7 @@ import io.heddle.model.Ownership;
 import io.heddle.model.RemoteChassis;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.packet.Packet;
 import io.heddle.punt.ErrorReplies;
 import io.heddle.punt.Injection;
@@ -28,6 +29,7 @@ import io.heddle.punt.PuntedPacket;
 import io.heddle.punt.RoutedHost;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -52,6 +54,7 @@ class NeighbourDiscoveryTest {
   private final UUID chassis = host.chassis();
   private final Problems problems = new Problems();
   private final BlockingQueue<Injection> injected = new LinkedBlockingQueue<>();
+  private Ownership ownership = Ownership.sole("m1", 1);
   private PacketInDispatcher neighbours;
   private PacketInDispatcher punted;
 
@@ -313,6 +316,30 @@ class NeighbourDiscoveryTest {
     assertNull(injected.poll(3, TimeUnit.SECONDS));
   }
 
+  /** The physical network would send the router's packets to the chassis that has asked. */
+  @Test
+  void noOtherChassisAsksForTheGatewayOfAnotherMember() throws Exception {
+    neighbours.close();
+    var chosen =
+        GatewayChassis.newBuilder().setName("g").setChassisName("hv2").addRouterPorts("r1-s1");
+    var wire =
+        LogicalSwitchPort.newBuilder().setName("wire").setLogicalSwitch("s1").setType("localnet");
+    host.commit(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
+    host.commit(
+        Edit.put(Chassis.newBuilder().setName("hv2").build()),
+        Edit.put(chosen.build()),
+        Edit.put(wire.build()));
+    learned("r1-s1");
+    begin();
+    assertEquals(text(Table.SWITCH_IN_LOOKUP, AGAIN), next(), "its own gateway is disconnected");
+
+    neighbours.close();
+    injected.clear();
+    ownership = Ownership.divided("m1", 1, Map.of("m2", 100));
+    begin();
+    assertNull(injected.poll(3, TimeUnit.SECONDS));
+  }
+
   /**
    * One member's chassis sends the request, and the reply arrives at a chassis of the other member.
    */
@@ -344,7 +371,7 @@ class NeighbourDiscoveryTest {
         problems,
         new LossyTunnels(),
         memberMessenger,
-        s -> Ownership.sole("m1", 1),
+        s -> ownership,
         Scheduler.system());
   }
 
