@@ -136,8 +136,11 @@ final class Site implements AutoCloseable {
     var rows = rows(ROWS.formatted(leaf.managementAddress()) + ports);
     cluster.commit(rows.toBuilder().addAllOperations(Registers.rows()).build());
     cluster.heddlectl("observe", "--start");
-    VMS.forEach(vm -> startVm(vm, vm));
-    LATE_VMS.forEach(vm -> startVm(vm, "unnamed-" + vm));
+    VMS.forEach(this::startVm);
+    for (var vm : LATE_VMS) {
+      startVm(vm);
+      hostOf(vm).vsctl("remove", "Interface", "tap-" + vm, "external_ids", "iface-id");
+    }
     Registers.bind(host("hv3"), host("hv1"));
   }
 
@@ -228,11 +231,11 @@ final class Site implements AutoCloseable {
     return host(HOSTS.get((vm.charAt(1) - '1') % HOSTS.size()));
   }
 
-  private void startVm(String vm, String port) {
+  private void startVm(String vm) {
     lab.vm(
         vm,
         hostOf(vm),
-        port,
+        vm,
         mac(vm),
         ipv4(vm) + "/24," + ipv6(vm) + "/64",
         "--gateway",
