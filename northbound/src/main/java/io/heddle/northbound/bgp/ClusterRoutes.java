@@ -225,7 +225,9 @@ final class ClusterRoutes implements AutoCloseable {
     } else if (unknown.isEmpty() || now - idleAt > BgpLimits.SILENCE.toNanos()) {
       started |= uncovered.stream().allMatch(peer -> own.session(peer).getSettled());
     }
+    // The members that elect this one may have routes, although it has not heard them for long.
     return started
+        && membership.view().leader().isPresent()
         && uncovered.stream().noneMatch(peer -> unshared.mayReach(peers.get(peer).name()));
   }
 

@@ -250,6 +250,23 @@ class ClusterRoutesTest {
   }
 
   @Test
+  void aMemberThatWasAloneAsksItsVotersBeforeItRemovesRoutes() throws IOException {
+    var one = start("m1", FIRST + SECOND);
+    var unheard = start("m2", false);
+    unheard.peer.send(update("", USUAL, FIRST + SECOND) + END_OF_RIB);
+    becomes(2, unheard::received);
+    becomes(BOTH, this::learned);
+    var alone = new TreeSet<>(Set.of("m1"));
+    one.membership.set(new View("m1", view("m1").members(), alone, Optional.empty(), term));
+    one.losePeer();
+    stays("the routes without a leader", A_WHILE, () -> learned().equals(BOTH));
+    elect("m1");
+    stays("the routes", A_WHILE, () -> learned().equals(BOTH));
+    unheard.losePeer();
+    becomes(List.of(), this::learned);
+  }
+
+  @Test
   void aFullTableArrivesAlthoughMessagesAreLost() throws IOException {
     leader = "m3";
     losing = 40;
