@@ -8,6 +8,7 @@ import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.bgp.Destination;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.Row;
+import io.heddle.model.state.Change;
 import io.heddle.northbound.bgp.ReceivedRoutes.Received;
 import io.heddle.northbound.bgp.message.PeerSession;
 import io.heddle.runtime.Loop;
@@ -45,6 +46,7 @@ final class ClusterRoutes implements AutoCloseable {
   private static final Duration TICK = Duration.ofMillis(100);
 
   private final Store store;
+  private final Store.Subscription commits;
   private final Membership membership;
   private final Speaker speaker;
   private final Problems problems;
@@ -102,11 +104,20 @@ final class ClusterRoutes implements AutoCloseable {
               }
             });
     ownChanges.addAll(speaker.own().destinations());
+    this.commits = store.subscribe((after, changes) -> committed(changes));
     thread.repeat(Duration.ZERO, TICK, this::tick);
+  }
+
+  /** A member that wins an election before its next tick must already know of a new peer. */
+  private void committed(List<Change> changes) {
+    if (changes.stream().anyMatch(change -> change.kind().type() == BgpPeer.class)) {
+      wake();
+    }
   }
 
   @Override
   public void close() {
+    commits.close();
     exchange.close();
     thread.close();
     synchronized (this) {
