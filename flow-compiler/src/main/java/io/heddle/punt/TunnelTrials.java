@@ -68,9 +68,14 @@ public final class TunnelTrials {
               if (latest == null) {
                 return new Latest(revision, start(new First(c, -1)));
               }
-              return latest.ended().isDone() && anyJoined(latest.revision(), revision)
-                  ? new Latest(revision, start(new First(c, latest.revision())))
-                  : latest;
+              if (revision <= latest.revision() || !latest.ended().isDone()) {
+                return latest;
+              }
+              return new Latest(
+                  revision,
+                  anyJoined(latest.revision(), revision)
+                      ? start(new First(c, latest.revision()))
+                      : latest.ended());
             })
         .ended();
   }
