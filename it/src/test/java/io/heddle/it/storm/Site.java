@@ -31,7 +31,7 @@ final class Site implements AutoCloseable {
 
   private static final List<String> VMS = List.of("a1", "a2", "a3", "b2", "b3");
 
-  /** One VM on each host whose port is created after the faults. */
+  /** One VM on each host. The storm creates their ports after the faults. */
   static final List<String> LATE_VMS = List.of("a4", "a5", "a6");
 
   private static final String FAR = "100.64.0.9";
