@@ -19,8 +19,6 @@
     <module>logical-model</module>
     <module>flow-compiler</module>
     <module>northbound</module>
-    <module>northbound/heddlectl</module>
-    <module>northbound/kubernetes</module>
     <module>southbound-openflow</module>
     <module>southbound-ovsdb</module>
     <module>karaf-features</module>
@@ -168,6 +166,46 @@
       <dependency>
         <groupId>io.heddle</groupId>
         <artifactId>northbound</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.heddle</groupId>
+        <artifactId>northbound-common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.heddle</groupId>
+        <artifactId>northbound-member</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.heddle</groupId>
+        <artifactId>northbound-store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.heddle</groupId>
+        <artifactId>northbound-bgp</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.heddle</groupId>
+        <artifactId>northbound-ovn</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.heddle</groupId>
+        <artifactId>northbound-migration</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.heddle</groupId>
+        <artifactId>northbound-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.heddle</groupId>
+        <artifactId>northbound-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

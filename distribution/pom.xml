@@ -64,8 +64,6 @@
     <dependency>
       <groupId>io.heddle</groupId>
       <artifactId>northbound-client</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -222,8 +220,8 @@
                   <filterchain>
                     <tokenfilter>
                       <replaceregex flags="g" pattern="\.\./distribution/src/(main/assembly/examples|container)/" replace="../examples/"/>
-                      <replaceregex flags="g" pattern="\.\./[a-z-]+/src/main/proto/" replace="../proto/"/>
-                      <replaceregex flags="g" pattern="\[([^\]]+)\]\(\.\./([a-z-]+/src/main/java|it)/[^)]+\)" replace="\1"/>
+                      <replaceregex flags="g" pattern="\.\./[a-z/-]+/src/main/proto/" replace="../proto/"/>
+                      <replaceregex flags="g" pattern="\[([^\]]+)\]\(\.\./([a-z/-]+/src/main/java|it)/[^)]+\)" replace="\1"/>
                     </tokenfilter>
                   </filterchain>
                 </copy>
@@ -233,7 +231,7 @@
                 <!-- The definition of the API. -->
                 <copy todir="${project.build.directory}/assembly/proto">
                   <fileset dir="${project.basedir}/../logical-model/src/main/proto" includes="heddle/v1/*" excludes="**/effect.proto,**/snapshot.proto"/>
-                  <fileset dir="${project.basedir}/../northbound/src/main/proto" includes="heddle/v1/*"/>
+                  <fileset dir="${project.basedir}/../northbound/common/src/main/proto" includes="heddle/v1/*"/>
                 </copy>
                 <copy todir="${project.build.directory}/assembly/examples">
                   <fileset dir="${project.basedir}/src" includes="systemd/*,container/*"/>

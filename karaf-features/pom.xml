@@ -181,6 +181,12 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The tests of the manual read its classes. -->
+    <dependency>
+      <groupId>io.heddle</groupId>
+      <artifactId>northbound-client</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- So that it is compiled before ArchitectureTest reads its classes. -->
     <dependency>
       <groupId>io.heddle</groupId>

@@ -7,9 +7,22 @@
     <artifactId>heddle</artifactId>
     <version>0.2.0</version>
   </parent>
-  <artifactId>northbound</artifactId>
-  <packaging>bundle</packaging>
+  <artifactId>northbound-modules</artifactId>
+  <packaging>pom</packaging>
   <name>Heddle :: northbound</name>
+
+  <modules>
+    <module>common</module>
+    <module>member</module>
+    <module>store</module>
+    <module>bgp</module>
+    <module>ovn</module>
+    <module>migration</module>
+    <module>api</module>
+    <module>heddlectl</module>
+    <module>bundle</module>
+    <module>kubernetes</module>
+  </modules>
 
   <properties>
     <!-- Most of these tests wait for members of clusters. -->
@@ -41,149 +54,13 @@
       <artifactId>protobuf-java</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java-util</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.atomix</groupId>
-      <artifactId>atomix-raft</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.api.grpc</groupId>
-      <artifactId>proto-google-common-protos</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-protobuf</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-services</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-stub</artifactId>
-    </dependency>
-    <!-- Shaded, because Atomix needs a much older Netty. -->
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty-shaded</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.code.gson</groupId>
-      <artifactId>gson</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.snakeyaml</groupId>
-      <artifactId>snakeyaml-engine</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <!-- Writes certificates. The container provides it with its ssh feature, and heddlectl's jar includes it. -->
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
-      <version>${bouncycastle.version}</version>
-      <scope>provided</scope>
-    </dependency>
-    <!-- Only the component class uses OSGi. -->
-    <dependency>
-      <groupId>org.osgi</groupId>
-      <artifactId>org.osgi.service.component.annotations</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.osgi</groupId>
-      <artifactId>osgi.core</artifactId>
-      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>com.code-intelligence</groupId>
-      <artifactId>jazzer-junit</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.xolstice.maven.plugins</groupId>
-        <artifactId>protobuf-maven-plugin</artifactId>
-        <configuration>
-          <pluginId>grpc-java</pluginId>
-          <pluginArtifact>io.grpc:protoc-gen-grpc-java:${grpc.protoc.version}:exe:${os.detected.classifier}</pluginArtifact>
-        </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>compile</goal>
-              <goal>compile-custom</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- Comparison with ovsdb-server, which "make soak" runs for longer. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>test-jar</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.felix</groupId>
-        <artifactId>maven-bundle-plugin</artifactId>
-        <configuration>
-          <instructions>
-            <_noimportjava>true</_noimportjava>
-            <Private-Package>!io.heddle.northbound.client.*,io.heddle.northbound.*,io.heddle.v1.api.*</Private-Package>
-            <Export-Package>io.heddle.northbound.rowfile,io.heddle.northbound.access,io.heddle.northbound.authority,io.heddle.northbound.http</Export-Package>
-            <Embed-Dependency>${bundle.embed}</Embed-Dependency>
-            <Embed-Transitive>true</Embed-Transitive>
-            <!-- Ignores annotations in embedded libraries. -->
-            <_bundleannotations>io.heddle.*</_bundleannotations>
-            <_dsannotations>io.heddle.*</_dsannotations>
-            <_metatypeannotations>io.heddle.*</_metatypeannotations>
-            <Import-Package>
-              org.bouncycastle.asn1.*,
-              org.bouncycastle.cert.*,
-              org.bouncycastle.operator.*,
-              ${bundle.imports}
-            </Import-Package>
-            <!-- Services that the component class registers in code. -->
-            <Provide-Capability>
-              osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.Store",
-              osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.MemberMessenger",
-              osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.counter.CounterReader",
-              osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.activity.ActivityReader",
-              osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.observation.ConnectionReader",
-              osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.Membership",
-              osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.Cluster",
-              osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.bgp.BgpState",
-              osgi.service;objectClass:List&lt;String&gt;="io.heddle.northbound.access.AccessControl"
-            </Provide-Capability>
-          </instructions>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -4,30 +4,30 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.heddle</groupId>
-    <artifactId>heddle</artifactId>
+    <artifactId>northbound-modules</artifactId>
     <version>0.2.0</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>northbound-client</artifactId>
-  <packaging>pom</packaging>
   <name>Heddle :: heddlectl</name>
 
   <dependencies>
     <dependency>
       <groupId>io.heddle</groupId>
-      <artifactId>northbound</artifactId>
-      <exclusions>
-        <!-- Only the server has a store; see ArchitectureTest. -->
-        <exclusion>
-          <groupId>io.atomix</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+      <artifactId>northbound-migration</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-services</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
     </dependency>
     <!-- For "migrate check". -->
     <dependency>
       <groupId>io.heddle</groupId>
       <artifactId>flow-compiler</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <!-- The bundles get these two from the container. -->
     <dependency>
@@ -39,6 +39,31 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>
       <version>${slf4j.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.heddle</groupId>
+      <artifactId>northbound-common</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.heddle</groupId>
+      <artifactId>northbound-api</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.heddle</groupId>
+      <artifactId>northbound-api</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.heddle</groupId>
+      <artifactId>northbound-store</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

@@ -13,20 +13,9 @@
       <handlerName>metaInf-services</handlerName>
     </containerDescriptorHandler>
   </containerDescriptorHandlers>
-  <fileSets>
-    <!-- The bundle of northbound leaves out the commands. -->
-    <fileSet>
-      <directory>${project.basedir}/../target/classes</directory>
-      <outputDirectory/>
-      <includes>
-        <include>io/heddle/northbound/client/**</include>
-      </includes>
-    </fileSet>
-  </fileSets>
   <dependencySets>
     <dependencySet>
       <outputDirectory/>
-      <useProjectArtifact>false</useProjectArtifact>
       <unpack>true</unpack>
       <unpackOptions>
         <excludes>

@@ -34,7 +34,7 @@ class DocumentedCommandsIT {
 
   private static final List<Path> SOURCES =
       List.of(
-          Path.of("../northbound/src/main/java/io/heddle/northbound/client"),
+          Path.of("../northbound/heddlectl/src/main/java/io/heddle/northbound/client"),
           Path.of("../karaf-features/src/main/java/io/heddle/console"));
 
   private static final Pattern CRASH =

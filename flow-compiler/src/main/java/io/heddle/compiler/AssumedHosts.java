@@ -1,13 +1,13 @@
 package io.heddle.compiler;
 
-import io.heddle.model.Edit;
-import io.heddle.model.PortClaims;
-import io.heddle.model.ProviderPort;
-import io.heddle.model.RemoteChassis;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.host.PortClaims;
+import io.heddle.model.host.ProviderPort;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.trace.TracedNetwork;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;

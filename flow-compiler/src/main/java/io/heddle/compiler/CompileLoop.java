@@ -1,8 +1,6 @@
 package io.heddle.compiler;
 
-import io.heddle.model.Forecast;
-import io.heddle.model.Progress;
-import io.heddle.model.Store;
+import io.heddle.model.analysis.Forecast;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.problem.DifferentMacs;
@@ -10,8 +8,10 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.problem.RowProblems;
 import io.heddle.model.problem.UnmatchedInterfaces;
+import io.heddle.model.progress.Progress;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Store;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.plan.Plans;

@@ -1,18 +1,18 @@
 package io.heddle.compiler;
 
-import io.heddle.model.Edit;
-import io.heddle.model.Ownership;
-import io.heddle.model.PeriodicWriter;
-import io.heddle.model.Progress;
-import io.heddle.model.Store;
-import io.heddle.model.TunnelPlan;
+import io.heddle.model.cluster.Ownership;
+import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelUse;
+import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
+import io.heddle.model.store.Store;
 import io.heddle.punt.TunnelTrials;
 import io.heddle.punt.TunnelTrials.Trial;
+import io.heddle.runtime.PeriodicWriter;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Operation;

@@ -1,17 +1,17 @@
 package io.heddle.compiler;
 
-import io.heddle.model.BackgroundTasks;
-import io.heddle.model.Edit;
-import io.heddle.model.Ownership;
-import io.heddle.model.PortClaims;
-import io.heddle.model.Progress;
-import io.heddle.model.ProviderPort;
-import io.heddle.model.RemoteChassis;
-import io.heddle.model.Store;
+import io.heddle.model.cluster.Ownership;
 import io.heddle.model.gateway.ServedMachines;
+import io.heddle.model.host.PortClaims;
+import io.heddle.model.host.ProviderPort;
+import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
+import io.heddle.model.store.Store;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;

@@ -5,7 +5,7 @@ import com.google.common.collect.Iterables;
 import io.heddle.engine.Engine;
 import io.heddle.engine.Query;
 import io.heddle.flow.Flow;
-import io.heddle.model.Forecast;
+import io.heddle.model.analysis.Forecast;
 import io.heddle.model.bgp.Destination;
 import io.heddle.model.change.ChangeLimits;
 import io.heddle.model.problem.Problem;

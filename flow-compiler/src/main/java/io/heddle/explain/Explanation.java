@@ -1,6 +1,6 @@
 package io.heddle.explain;
 
-import io.heddle.model.Reachability.Step;
+import io.heddle.model.analysis.Reachability.Step;
 import io.heddle.trace.Trace;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package io.heddle.explain;
 import io.heddle.feature.function.FunctionGroups;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
-import io.heddle.model.PortClaims;
+import io.heddle.model.host.PortClaims;
 import io.heddle.model.state.Snapshot;
 import io.heddle.packet.Packet;
 import io.heddle.trace.Trace;

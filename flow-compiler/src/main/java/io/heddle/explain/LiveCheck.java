@@ -1,6 +1,6 @@
 package io.heddle.explain;
 
-import io.heddle.model.Reachability.Watch;
+import io.heddle.model.analysis.Reachability.Watch;
 import io.heddle.model.counter.CounterReport;
 import io.heddle.model.counter.LivePath;
 import io.heddle.model.counter.SingleFlow;

@@ -1,6 +1,6 @@
 package io.heddle.explain;
 
-import io.heddle.model.Reachability.StepKind;
+import io.heddle.model.analysis.Reachability.StepKind;
 import io.heddle.model.counter.CounterLimits;
 import io.heddle.model.counter.CounterReport;
 import io.heddle.model.counter.SingleFlow;

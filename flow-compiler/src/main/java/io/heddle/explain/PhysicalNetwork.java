@@ -1,7 +1,7 @@
 package io.heddle.explain;
 
 import io.heddle.flow.Table;
-import io.heddle.model.ProviderPort;
+import io.heddle.model.host.ProviderPort;
 import io.heddle.model.state.Snapshot;
 import io.heddle.packet.Packet;
 import io.heddle.trace.LearnedState;

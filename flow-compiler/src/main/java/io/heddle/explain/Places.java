@@ -3,7 +3,7 @@ package io.heddle.explain;
 import com.google.protobuf.Message;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
-import io.heddle.model.Reachability.StepKind;
+import io.heddle.model.analysis.Reachability.StepKind;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;

@@ -1,7 +1,7 @@
 package io.heddle.explain;
 
 import io.heddle.flow.IpAddress;
-import io.heddle.model.ProviderPort;
+import io.heddle.model.host.ProviderPort;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;

@@ -1,7 +1,7 @@
 package io.heddle.explain;
 
-import io.heddle.model.Reachability.Step;
-import io.heddle.model.Reachability.StepKind;
+import io.heddle.model.analysis.Reachability.Step;
+import io.heddle.model.analysis.Reachability.StepKind;
 import io.heddle.plan.Decision;
 import io.heddle.trace.Trace;
 import io.heddle.trace.Trace.Delivered;

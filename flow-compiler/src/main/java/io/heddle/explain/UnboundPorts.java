@@ -2,8 +2,8 @@ package io.heddle.explain;
 
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
-import io.heddle.model.PortClaims;
-import io.heddle.model.ProviderPort;
+import io.heddle.model.host.PortClaims;
+import io.heddle.model.host.ProviderPort;
 import io.heddle.model.state.Snapshot;
 import io.heddle.trace.Trace;
 import io.heddle.trace.Trace.Looked;

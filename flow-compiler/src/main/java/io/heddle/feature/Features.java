@@ -89,7 +89,7 @@ import io.heddle.feature.remote.ToRemoteGateways;
 import io.heddle.feature.security.PortSecurity;
 import io.heddle.feature.sender.Senders;
 import io.heddle.feature.virtual.VirtualAddresses;
-import io.heddle.model.Store;
+import io.heddle.model.store.Store;
 import io.heddle.plan.Feature;
 import io.heddle.punt.PacketInDispatcher;
 import io.heddle.punt.PacketIns;

@@ -4,7 +4,7 @@ import com.google.common.hash.Hashing;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.flow.Action;
-import io.heddle.model.PortClaims;
+import io.heddle.model.host.PortClaims;
 import io.heddle.model.migration.KeptZones;
 import io.heddle.topology.Topology.Placed;
 import io.heddle.topology.Topology.Port;

@@ -2,12 +2,12 @@ package io.heddle.punt;
 
 import com.google.common.collect.Sets;
 import io.heddle.flow.Punt;
-import io.heddle.model.MemberMessenger;
-import io.heddle.model.Ownership;
-import io.heddle.model.Store;
 import io.heddle.model.activity.LossyTunnels;
+import io.heddle.model.cluster.MemberMessenger;
+import io.heddle.model.cluster.Ownership;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Store;
 import io.heddle.runtime.Scheduler;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

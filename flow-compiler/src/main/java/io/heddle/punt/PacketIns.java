@@ -2,7 +2,7 @@ package io.heddle.punt;
 
 import com.google.common.collect.Sets;
 import io.heddle.flow.Punt;
-import io.heddle.model.Store;
+import io.heddle.model.store.Store;
 import java.util.Set;
 import java.util.function.Function;
 

@@ -1,8 +1,8 @@
 package io.heddle.punt;
 
-import io.heddle.model.Store;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Store;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.heddle.punt;
 
 import com.google.common.collect.ImmutableMap;
-import io.heddle.model.BackgroundTasks;
-import io.heddle.model.Store;
 import io.heddle.model.net.TunnelProtocol;
+import io.heddle.model.store.Store;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.Chassis;
 import java.util.Comparator;
 import java.util.Map;

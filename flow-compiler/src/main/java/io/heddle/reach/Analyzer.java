@@ -1,7 +1,7 @@
 package io.heddle.reach;
 
 import com.google.common.base.Suppliers;
-import io.heddle.model.AccessAnalysis;
+import io.heddle.model.analysis.AccessAnalysis;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Configuration;
 import io.heddle.model.state.Difference;

@@ -2,7 +2,7 @@ package io.heddle.reach;
 
 import com.google.protobuf.Message;
 import io.heddle.engine.Reads;
-import io.heddle.model.KubernetesMarks;
+import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.Uuids;
 import io.heddle.reach.network.Cause;

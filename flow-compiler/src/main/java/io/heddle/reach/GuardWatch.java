@@ -1,14 +1,14 @@
 package io.heddle.reach;
 
-import io.heddle.model.AccessAnalysis;
-import io.heddle.model.BackgroundTasks;
-import io.heddle.model.Store;
+import io.heddle.model.analysis.AccessAnalysis;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Configuration;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Store;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.Guard;
 import io.heddle.v1.GuardResult;
 import io.heddle.v1.GuardResult.Verdict;

@@ -1,6 +1,6 @@
 package io.heddle.reach;
 
-import io.heddle.model.Store;
+import io.heddle.model.store.Store;
 import io.heddle.reach.network.AccessModel;
 import io.heddle.reach.network.AccessModel.Purpose;
 import io.heddle.reach.network.AnalysisLimits;

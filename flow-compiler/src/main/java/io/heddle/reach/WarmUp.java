@@ -1,10 +1,10 @@
 package io.heddle.reach;
 
-import io.heddle.model.BackgroundTasks;
-import io.heddle.model.Progress;
-import io.heddle.model.Store;
+import io.heddle.model.progress.Progress;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Store;
 import io.heddle.reach.network.AnalysisLimits;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import java.time.Duration;

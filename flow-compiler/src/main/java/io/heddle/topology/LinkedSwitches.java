@@ -1,7 +1,7 @@
 package io.heddle.topology;
 
 import com.google.common.collect.Sets;
-import io.heddle.model.PortClaims;
+import io.heddle.model.host.PortClaims;
 import io.heddle.model.net.SwitchPeer;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;

@@ -5,7 +5,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
-import io.heddle.model.RemoteChassis;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.net.BridgeMappings;
 import io.heddle.v1.Chassis;
 import java.util.Collection;

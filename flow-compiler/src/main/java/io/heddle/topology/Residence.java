@@ -2,10 +2,10 @@ package io.heddle.topology;
 
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.model.PortClaims;
-import io.heddle.model.VirtualPort;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.ServedMachines;
+import io.heddle.model.host.PortClaims;
+import io.heddle.model.host.VirtualPort;
 import io.heddle.model.schema.Row;
 import io.heddle.topology.Routing.RouterPortNamed;
 import io.heddle.topology.Topology.Behind;

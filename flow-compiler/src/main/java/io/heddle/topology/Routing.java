@@ -7,7 +7,7 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.flow.IpAddress;
-import io.heddle.model.Mtu;
+import io.heddle.model.host.Mtu;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;

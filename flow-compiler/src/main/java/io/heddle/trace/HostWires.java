@@ -1,10 +1,10 @@
 package io.heddle.trace;
 
 import io.heddle.flow.IpAddress;
-import io.heddle.model.RemoteChassis;
-import io.heddle.model.TunnelPlan;
-import io.heddle.model.WatchedHosts;
 import io.heddle.model.bgp.EvpnHost;
+import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.host.TunnelPlan;
+import io.heddle.model.host.WatchedHosts;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelProtocol;

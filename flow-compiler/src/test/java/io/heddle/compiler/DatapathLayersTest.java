@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Sets;
-import io.heddle.model.Edit;
 import io.heddle.model.net.DatapathCapability;
+import io.heddle.model.store.Edit;
 import io.heddle.plan.Layer;
 import io.heddle.plan.Layer.Datapaths;
 import io.heddle.v1.Chassis;

@@ -1,11 +1,11 @@
 package io.heddle.compiler;
 
-import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
-import io.heddle.model.Ownership;
-import io.heddle.model.Progress;
-import io.heddle.model.TunnelPlan;
+import io.heddle.model.cluster.Ownership;
+import io.heddle.model.host.TunnelPlan;
+import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.store.Edit;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;

@@ -4,8 +4,8 @@ import static io.heddle.compiler.TestNetwork.bind;
 import static io.heddle.compiler.TestNetwork.logicalSwitch;
 import static io.heddle.compiler.TestNetwork.port;
 
-import io.heddle.model.Edit;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LoadBalancer;

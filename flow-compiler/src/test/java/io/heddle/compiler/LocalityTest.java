@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.engine.Query;
 import io.heddle.feature.gateway.Gateways.Drained;
 import io.heddle.feature.gateway.LocalRouting.MacsOf;
-import io.heddle.model.Edit;
+import io.heddle.model.store.Edit;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Remotes.SpeaksOvn;
 import io.heddle.topology.Topology.AbilitiesOf;

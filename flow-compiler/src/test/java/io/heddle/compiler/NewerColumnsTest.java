@@ -3,11 +3,11 @@ package io.heddle.compiler;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.feature.Features;
-import io.heddle.model.Edit;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPolicy;

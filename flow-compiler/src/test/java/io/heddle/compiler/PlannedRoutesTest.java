@@ -3,11 +3,11 @@ package io.heddle.compiler;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.feature.Features;
-import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
-import io.heddle.model.Progress;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.progress.Progress;
+import io.heddle.model.store.Edit;
 import io.heddle.packets.TestScene;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.BgpRoute;

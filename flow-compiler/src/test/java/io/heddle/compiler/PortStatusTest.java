@@ -4,12 +4,12 @@ import static io.heddle.model.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
-import io.heddle.model.Ownership;
-import io.heddle.model.Progress;
+import io.heddle.model.cluster.Ownership;
+import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Edit;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;

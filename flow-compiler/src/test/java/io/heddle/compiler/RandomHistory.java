@@ -1,8 +1,8 @@
 package io.heddle.compiler;
 
 import com.google.protobuf.Message;
-import io.heddle.model.Edit;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.LogicalRouter;

@@ -4,13 +4,13 @@ import static io.heddle.model.Eventually.becomes;
 import static io.heddle.model.Eventually.stays;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
-import io.heddle.model.Ownership;
-import io.heddle.model.Progress;
+import io.heddle.model.cluster.Ownership;
+import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Edit;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
 import io.heddle.engine.Query;
-import io.heddle.model.Edit;
 import io.heddle.model.schema.Row;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Bfd;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPolicy;

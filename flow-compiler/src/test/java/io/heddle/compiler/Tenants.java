@@ -3,8 +3,8 @@ package io.heddle.compiler;
 import static io.heddle.compiler.TestNetwork.bind;
 import static io.heddle.compiler.TestNetwork.logicalSwitch;
 
-import io.heddle.model.Edit;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.DhcpOptions;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.MemoryStore;
-import io.heddle.model.Reachability.Watch;
+import io.heddle.model.analysis.Reachability.Watch;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.counter.CounterReport;
 import io.heddle.model.counter.LivePath;

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
 import io.heddle.firewall.Restrictions.Case;
-import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Seeds;
 import io.heddle.model.problem.Impact;
@@ -22,6 +21,7 @@ import io.heddle.model.relation.OperationResult;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Edit;
 import io.heddle.packets.TestScene;
 import io.heddle.v1.Transaction;
 import io.vavr.collection.HashMap;

@@ -1,7 +1,7 @@
 package io.heddle.firewall;
 
-import io.heddle.model.Store;
 import io.heddle.model.problem.Impact;
+import io.heddle.model.store.Store;
 import io.heddle.packets.TestScene;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.TestNetwork;
 import io.heddle.flow.Flow;
-import io.heddle.model.Edit;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
 import io.heddle.v1.AddressSet;
 import io.heddle.v1.Chassis;

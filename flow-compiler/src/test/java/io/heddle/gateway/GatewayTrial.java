@@ -1,6 +1,6 @@
 package io.heddle.gateway;
 
-import io.heddle.model.Store;
+import io.heddle.model.store.Store;
 import io.heddle.packets.TestScene;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.heddle.packets;
 
 import com.google.protobuf.Message;
-import io.heddle.model.Edit;
-import io.heddle.model.Mtu;
+import io.heddle.model.host.Mtu;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.packet.WordReader;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.TestNetwork;
-import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.store.Edit;
 import io.heddle.punt.TunnelTrials.First;
 import java.util.Set;
 import java.util.UUID;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Progress;
+import io.heddle.model.progress.Progress;
 import io.heddle.reach.network.AnalysisLimits;
 import io.heddle.runtime.VirtualTime;
 import java.time.Duration;

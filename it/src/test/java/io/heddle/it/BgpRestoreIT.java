@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.it.lab.GoBgp;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.northbound.client.Heddlectl;
 import io.heddle.v1.LearnedRoute;
 import java.io.IOException;
 import java.io.PrintWriter;

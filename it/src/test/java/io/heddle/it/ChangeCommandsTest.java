@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
-import io.heddle.model.Edit;
+import io.heddle.model.store.Edit;
+import io.heddle.northbound.client.Heddlectl;
 import io.heddle.v1.Chassis;
 import java.io.IOException;
 import java.io.PrintWriter;

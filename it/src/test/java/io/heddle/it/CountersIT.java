@@ -3,7 +3,7 @@ package io.heddle.it;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.heddle.model.Edit;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
 import io.heddle.v1.api.CountedRow;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package io.heddle.it;
 
 import io.heddle.it.lab.Command;
+import io.heddle.northbound.client.Heddlectl;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

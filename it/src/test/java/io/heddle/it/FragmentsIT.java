@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.it.lab.RunningProgram;
 import io.heddle.it.lab.Vm;
-import io.heddle.model.Edit;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.PortGroup;
 import java.time.Duration;
 import java.util.List;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
-import io.heddle.model.Store.UnavailableException;
 import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Edit;
+import io.heddle.model.store.Store.UnavailableException;
 import io.heddle.northbound.raft.TestCluster;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Operation;

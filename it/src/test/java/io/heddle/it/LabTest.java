@@ -4,6 +4,7 @@ import io.heddle.it.lab.Command;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import io.heddle.it.lab.Vm;
+import io.heddle.northbound.client.Heddlectl;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;

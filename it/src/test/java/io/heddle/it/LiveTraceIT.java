@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.flow.Table;
 import io.heddle.it.lab.Host.Cable;
 import io.heddle.it.lab.Vm;
+import io.heddle.northbound.client.Heddlectl;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;

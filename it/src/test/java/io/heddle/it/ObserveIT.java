@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.it.lab.Vm;
 import io.heddle.model.observation.ObservationLimits;
+import io.heddle.northbound.client.Heddlectl;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.heddle.it;
 
+import io.heddle.northbound.client.Heddlectl;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;

@@ -10,6 +10,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.access.BearerToken;
 import io.heddle.northbound.access.Role;
+import io.heddle.northbound.client.Heddlectl;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

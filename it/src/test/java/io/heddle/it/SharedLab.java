@@ -2,7 +2,7 @@ package io.heddle.it;
 
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
-import io.heddle.model.Edit;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.PortBinding;
 import java.io.IOException;

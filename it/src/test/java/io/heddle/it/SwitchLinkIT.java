@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Vm;
-import io.heddle.model.Edit;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.heddle.it;
 
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Vm;
-import io.heddle.model.Edit;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.MacBinding;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.heddle.console;
 
-import io.heddle.model.Progress;
-import io.heddle.model.Store;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.problem.WrittenRows;
+import io.heddle.model.progress.Progress;
+import io.heddle.model.store.Store;
 import io.heddle.northbound.view.HistoryView;
 import io.heddle.northbound.view.Terminal;
 import java.util.List;

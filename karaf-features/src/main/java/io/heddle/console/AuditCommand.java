@@ -2,8 +2,8 @@ package io.heddle.console;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.heddle.model.AuditQuery;
-import io.heddle.model.Store;
+import io.heddle.model.store.AuditQuery;
+import io.heddle.model.store.Store;
 import io.heddle.northbound.view.AuditView;
 import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.AuditRecord;

@@ -1,9 +1,9 @@
 package io.heddle.console;
 
-import io.heddle.model.Store;
-import io.heddle.model.Store.UnavailableException;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
+import io.heddle.model.store.Store;
+import io.heddle.model.store.Store.UnavailableException;
 import io.heddle.northbound.rowfile.PrivateFile;
 import io.heddle.northbound.rowfile.UnusableFile;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.heddle.console;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.heddle.model.Mtu;
-import io.heddle.model.Progress;
-import io.heddle.model.Store;
+import io.heddle.model.host.Mtu;
+import io.heddle.model.progress.Progress;
+import io.heddle.model.store.Store;
 import io.heddle.northbound.view.ChassisView;
 import io.heddle.northbound.view.SortedRows;
 import io.heddle.northbound.view.Terminal;

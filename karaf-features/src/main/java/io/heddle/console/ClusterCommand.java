@@ -2,9 +2,9 @@ package io.heddle.console;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import io.heddle.model.Cluster;
-import io.heddle.model.Store;
+import io.heddle.model.cluster.Cluster;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.store.Store;
 import io.heddle.northbound.view.ClusterView;
 import io.heddle.northbound.view.Terminal;
 import org.apache.karaf.shell.api.action.Command;

@@ -1,7 +1,7 @@
 package io.heddle.console;
 
-import io.heddle.model.Cluster;
-import io.heddle.model.Store.UnavailableException;
+import io.heddle.model.cluster.Cluster;
+import io.heddle.model.store.Store.UnavailableException;
 import java.util.concurrent.ExecutionException;
 import org.apache.karaf.shell.api.action.Argument;
 import org.apache.karaf.shell.api.action.Command;

@@ -1,10 +1,10 @@
 package io.heddle.console;
 
-import io.heddle.model.AccessAnalysis;
-import io.heddle.model.Reachability;
-import io.heddle.model.Store;
+import io.heddle.model.analysis.AccessAnalysis;
+import io.heddle.model.analysis.Reachability;
 import io.heddle.model.change.PastChanges;
 import io.heddle.model.change.Planner;
+import io.heddle.model.store.Store;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.v1.Transaction;
 import java.nio.file.Path;

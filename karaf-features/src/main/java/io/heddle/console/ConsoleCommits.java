@@ -1,12 +1,12 @@
 package io.heddle.console;
 
 import com.google.protobuf.Timestamp;
-import io.heddle.model.Membership;
-import io.heddle.model.Store;
 import io.heddle.model.change.ConfirmationTime;
+import io.heddle.model.cluster.Membership;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.NewerParts;
 import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Store;
 import io.heddle.northbound.view.AccessView;
 import io.heddle.v1.AccessReport;
 import io.heddle.v1.Origin;

@@ -1,11 +1,11 @@
 package io.heddle.console;
 
 import com.google.protobuf.Message;
-import io.heddle.model.RemoteChassis;
-import io.heddle.model.Store;
 import io.heddle.model.counter.CounterReader;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Store;
 import io.heddle.northbound.view.CountersView;
 import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.Acl;

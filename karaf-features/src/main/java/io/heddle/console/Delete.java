@@ -1,6 +1,6 @@
 package io.heddle.console;
 
-import io.heddle.model.Edit;
+import io.heddle.model.store.Edit;
 import io.heddle.northbound.rowfile.KindNames;
 import java.util.UUID;
 import org.apache.karaf.shell.api.action.Argument;

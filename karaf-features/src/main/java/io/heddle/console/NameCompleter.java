@@ -1,9 +1,9 @@
 package io.heddle.console;
 
 import com.google.protobuf.Message;
-import io.heddle.model.Store;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
+import io.heddle.model.store.Store;
 import io.heddle.northbound.view.SortedRows;
 import java.util.List;
 import org.apache.karaf.shell.api.action.lifecycle.Reference;

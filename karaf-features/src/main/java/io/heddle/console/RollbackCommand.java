@@ -1,7 +1,7 @@
 package io.heddle.console;
 
-import io.heddle.model.Store;
 import io.heddle.model.change.PastChanges;
+import io.heddle.model.store.Store;
 import io.heddle.northbound.view.HistoryView;
 import io.heddle.northbound.view.PlanView;
 import io.heddle.northbound.view.Terminal;

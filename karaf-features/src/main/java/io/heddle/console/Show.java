@@ -1,7 +1,7 @@
 package io.heddle.console;
 
-import io.heddle.model.Mtu;
-import io.heddle.model.Store;
+import io.heddle.model.host.Mtu;
+import io.heddle.model.store.Store;
 import io.heddle.northbound.view.SortedRows;
 import io.heddle.northbound.view.SwitchesView;
 import io.heddle.northbound.view.Terminal;

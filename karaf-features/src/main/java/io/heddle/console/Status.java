@@ -1,12 +1,12 @@
 package io.heddle.console;
 
 import com.google.gson.JsonObject;
-import io.heddle.model.Cluster;
-import io.heddle.model.PlanHashes;
-import io.heddle.model.Progress;
-import io.heddle.model.Readiness;
-import io.heddle.model.Store;
+import io.heddle.model.activity.Readiness;
+import io.heddle.model.cluster.Cluster;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.progress.PlanHashes;
+import io.heddle.model.progress.Progress;
+import io.heddle.model.store.Store;
 import io.heddle.northbound.view.RowJson;
 import io.heddle.northbound.view.StatusText;
 import io.heddle.northbound.view.Terminal;

@@ -1,8 +1,8 @@
 package io.heddle.console;
 
 import com.google.gson.JsonParser;
-import io.heddle.model.AccessAnalysis;
-import io.heddle.model.Store;
+import io.heddle.model.analysis.AccessAnalysis;
+import io.heddle.model.store.Store;
 import io.heddle.northbound.view.AccessView;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;

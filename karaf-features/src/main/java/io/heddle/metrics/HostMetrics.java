@@ -1,8 +1,8 @@
 package io.heddle.metrics;
 
 import io.heddle.flow.Meter;
-import io.heddle.model.RemoteChassis;
 import io.heddle.model.activity.LossyTunnels;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.schema.Row;
 import io.heddle.openflow.PuntCounts;
 import io.heddle.openflow.SwitchState;

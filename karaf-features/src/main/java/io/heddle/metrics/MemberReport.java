@@ -1,8 +1,8 @@
 package io.heddle.metrics;
 
 import com.google.protobuf.Timestamp;
-import io.heddle.model.Mtu;
 import io.heddle.model.activity.ActivityLimits;
+import io.heddle.model.host.Mtu;
 import io.heddle.model.state.Snapshot;
 import io.heddle.openflow.PortPackets;
 import io.heddle.openflow.SwitchState;

@@ -1,8 +1,8 @@
 package io.heddle.metrics;
 
-import io.heddle.model.BackgroundTasks;
 import io.heddle.model.counter.CounterReport;
 import io.heddle.model.schema.Row;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -1,12 +1,12 @@
 package io.heddle.metrics;
 
-import io.heddle.model.Cluster;
-import io.heddle.model.Progress;
-import io.heddle.model.Store;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.bgp.BgpState;
+import io.heddle.model.cluster.Cluster;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.progress.Progress;
+import io.heddle.model.store.Store;
 import io.heddle.openflow.OpenflowSessions;
 import io.heddle.ovsdb.OvsdbHosts;
 

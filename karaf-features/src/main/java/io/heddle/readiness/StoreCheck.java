@@ -1,7 +1,7 @@
 package io.heddle.readiness;
 
-import io.heddle.model.Store;
 import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Store;
 import io.heddle.v1.Transaction;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.heddle.web;
 
 import com.google.protobuf.MapEntry;
-import io.heddle.model.RemoteChassis;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.observation.RowNames;
 import io.heddle.model.schema.Column;
 import io.heddle.model.schema.Kind;

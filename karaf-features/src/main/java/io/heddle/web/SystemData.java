@@ -2,9 +2,9 @@ package io.heddle.web;
 
 import com.google.common.base.Suppliers;
 import com.google.protobuf.Message;
-import io.heddle.model.Cluster;
-import io.heddle.model.RemoteChassis;
 import io.heddle.model.activity.ActivityReport;
+import io.heddle.model.cluster.Cluster;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.observation.RowNames;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.schema.Row;

@@ -1,6 +1,6 @@
 package io.heddle.web;
 
-import io.heddle.model.Reachability;
+import io.heddle.model.analysis.Reachability;
 import io.heddle.model.observation.RowNames;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;

@@ -30,7 +30,7 @@ class ReferenceTest {
   private static final Path OLDEST = Path.of("src/test/resources/oldest.cfg");
 
   private static final Path CLIENT =
-      TOP.resolve("northbound/src/main/java/io/heddle/northbound/client");
+      TOP.resolve("northbound/heddlectl/src/main/java/io/heddle/northbound/client");
 
   /** Variables that the scripts in bin set themselves. */
   private static final Set<String> OWN_VARIABLES = Set.of("HEDDLE_JVM_FLAGS");

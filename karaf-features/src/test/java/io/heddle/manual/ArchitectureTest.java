@@ -101,7 +101,9 @@ class ArchitectureTest {
   void heddlectlKnowsNoServer() {
     var server =
         resideInAnyPackage(
-                "io.heddle.northbound",
+                "io.heddle.northbound.collector..",
+                "io.heddle.northbound.division..",
+                "io.heddle.northbound.writer..",
                 "io.heddle.northbound.raft..",
                 "io.heddle.northbound.grpc..",
                 "io.heddle.northbound.guard..",

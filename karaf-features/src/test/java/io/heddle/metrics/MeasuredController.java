@@ -2,9 +2,7 @@ package io.heddle.metrics;
 
 import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
-import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
-import io.heddle.model.Progress;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.bgp.BgpState;
 import io.heddle.model.counter.CounterReport;
@@ -12,6 +10,8 @@ import io.heddle.model.counter.RowCount;
 import io.heddle.model.net.Subnet;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.progress.Progress;
+import io.heddle.model.store.Edit;
 import io.heddle.openflow.PortPackets;
 import io.heddle.openflow.PuntCounts;
 import io.heddle.openflow.SwitchState;

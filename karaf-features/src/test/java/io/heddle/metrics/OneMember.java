@@ -1,6 +1,6 @@
 package io.heddle.metrics;
 
-import io.heddle.model.Cluster;
+import io.heddle.model.cluster.Cluster;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

@@ -3,8 +3,8 @@ package io.heddle.metrics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.flow.Punt;
-import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.store.Edit;
 import io.heddle.openflow.PortPackets.Source;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;

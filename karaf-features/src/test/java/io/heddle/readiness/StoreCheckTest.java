@@ -3,8 +3,8 @@ package io.heddle.readiness;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
-import io.heddle.model.Store;
+import io.heddle.model.store.Edit;
+import io.heddle.model.store.Store;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.v1.LogicalSwitch;

@@ -8,6 +8,7 @@ import io.heddle.model.apply.StateDeltas;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.TransactionResult;
+import io.heddle.model.store.AuditLog;
 import io.heddle.v1.Effect;
 import io.heddle.v1.Transaction;
 

@@ -1,5 +1,6 @@
 package io.heddle.model;
 
+import io.heddle.model.cluster.MemberMessenger;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;

@@ -2,6 +2,7 @@ package io.heddle.model;
 
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Store;
 import io.heddle.v1.Transaction;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -9,6 +9,7 @@ import io.heddle.model.schema.Schema;
 import io.heddle.model.state.History;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Transaction;
 import java.io.ByteArrayInputStream;

@@ -1,8 +1,8 @@
 package io.heddle.openflow;
 
-import io.heddle.model.Ownership;
-import io.heddle.model.RemoteChassis;
-import io.heddle.model.RoleGenerations;
+import io.heddle.model.cluster.Ownership;
+import io.heddle.model.cluster.RoleGenerations;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;

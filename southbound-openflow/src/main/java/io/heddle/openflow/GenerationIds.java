@@ -1,13 +1,13 @@
 package io.heddle.openflow;
 
-import io.heddle.model.BackgroundTasks;
-import io.heddle.model.Ownership;
-import io.heddle.model.RoleGenerations;
-import io.heddle.model.Store;
+import io.heddle.model.cluster.Ownership;
+import io.heddle.model.cluster.RoleGenerations;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Store;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.RoleGeneration;

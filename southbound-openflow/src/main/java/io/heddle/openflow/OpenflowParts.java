@@ -1,9 +1,9 @@
 package io.heddle.openflow;
 
-import io.heddle.model.Generation;
-import io.heddle.model.Membership;
-import io.heddle.model.Ownership;
-import io.heddle.model.Store;
+import io.heddle.model.cluster.Generation;
+import io.heddle.model.cluster.Membership;
+import io.heddle.model.cluster.Ownership;
+import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Boards;
 import io.heddle.openflow.wire.ListenException;
 import io.heddle.openflow.wire.SwitchSockets;

@@ -1,13 +1,13 @@
 package io.heddle.openflow;
 
-import io.heddle.model.ConnectedHosts;
-import io.heddle.model.Ownership;
-import io.heddle.model.Progress;
-import io.heddle.model.Store;
+import io.heddle.model.cluster.Ownership;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.counter.CounterReport;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.progress.ConnectedHosts;
+import io.heddle.model.progress.Progress;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Store;
 import io.heddle.openflow.wire.ListenException;
 import io.heddle.openflow.wire.SwitchSockets;
 import io.heddle.plan.Plans;

@@ -1,12 +1,12 @@
 package io.heddle.openflow;
 
-import io.heddle.model.ConnectedHosts;
-import io.heddle.model.Ownership;
-import io.heddle.model.Progress;
-import io.heddle.model.RemoteChassis;
+import io.heddle.model.cluster.Ownership;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.progress.ConnectedHosts;
+import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.runtime.Scheduler;

@@ -1,6 +1,5 @@
 package io.heddle.openflow;
 
-import io.heddle.model.JoinQueue;
 import io.heddle.model.counter.RowCount;
 import io.heddle.model.net.Durations;
 import io.heddle.openflow.message.Protocol;
@@ -10,6 +9,7 @@ import io.heddle.openflow.message.TunnelOption;
 import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.openflow.wire.OpenflowMessage;
 import io.heddle.plan.Plans;
+import io.heddle.runtime.JoinQueue;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

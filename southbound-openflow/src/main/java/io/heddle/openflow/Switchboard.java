@@ -1,11 +1,10 @@
 package io.heddle.openflow;
 
-import io.heddle.model.ConnectedHosts;
-import io.heddle.model.JoinQueue;
-import io.heddle.model.Ownership;
-import io.heddle.model.Progress;
+import io.heddle.model.cluster.Ownership;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.progress.ConnectedHosts;
+import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
@@ -15,6 +14,7 @@ import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.plan.Plans;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInReceiver;
+import io.heddle.runtime.JoinQueue;
 import io.heddle.runtime.Scheduler;
 import io.heddle.tls.TlsPeer;
 import io.heddle.v1.Chassis;

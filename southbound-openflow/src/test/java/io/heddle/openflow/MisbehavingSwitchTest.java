@@ -10,7 +10,7 @@ import static io.heddle.openflow.SwitchUpdateTest.units;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
+import io.heddle.model.store.Edit;
 import io.heddle.openflow.message.MessageBuffer;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Requests;

@@ -2,16 +2,16 @@ package io.heddle.openflow;
 
 import static io.heddle.model.Eventually.eventually;
 
-import io.heddle.model.Edit;
 import io.heddle.model.Eventually;
 import io.heddle.model.FreePort;
 import io.heddle.model.MemoryStore;
-import io.heddle.model.Ownership;
-import io.heddle.model.Progress;
+import io.heddle.model.cluster.Ownership;
 import io.heddle.model.counter.CounterReport;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.progress.Progress;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.openflow.wire.ListenException;
 import io.heddle.openflow.wire.SwitchSockets;
 import io.heddle.plan.Unit;

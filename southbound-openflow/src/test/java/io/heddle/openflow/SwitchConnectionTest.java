@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
-import io.heddle.model.Ownership;
+import io.heddle.model.cluster.Ownership;
+import io.heddle.model.store.Edit;
 import io.heddle.openflow.wire.ListenException;
 import io.heddle.openflow.wire.SwitchSockets;
 import io.heddle.punt.PacketInReceiver;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Iterators;
 import io.heddle.compiler.TestNetwork;
-import io.heddle.model.Edit;
-import io.heddle.model.Progress;
 import io.heddle.model.Work;
+import io.heddle.model.progress.Progress;
+import io.heddle.model.store.Edit;
 import io.heddle.openflow.message.UnitEncoder;
 import io.heddle.openflow.update.FlowDump;
 import io.heddle.openflow.update.Meters;

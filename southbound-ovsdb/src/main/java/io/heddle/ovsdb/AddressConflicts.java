@@ -1,12 +1,12 @@
 package io.heddle.ovsdb;
 
-import io.heddle.model.BackgroundTasks;
-import io.heddle.model.Edit;
-import io.heddle.model.RemoteChassis;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.host.HostText;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;

@@ -1,6 +1,5 @@
 package io.heddle.ovsdb;
 
-import io.heddle.model.BackgroundTasks;
 import io.heddle.ovsdb.host.HostEdit;
 import io.heddle.ovsdb.host.HostRows.OpenVSwitch;
 import io.heddle.ovsdb.host.HostState;
@@ -8,6 +7,7 @@ import io.heddle.ovsdb.wire.ConnectionEnd;
 import io.heddle.ovsdb.wire.OvsdbConnection;
 import io.heddle.ovsdb.wire.RowEdit;
 import io.heddle.ovsdb.wire.TransactionRefusedException;
+import io.heddle.runtime.BackgroundTasks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.heddle.ovsdb;
 
-import io.heddle.model.BackgroundTasks;
 import io.heddle.ovsdb.wire.OvsdbConnection;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.Chassis;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,11 +1,11 @@
 package io.heddle.ovsdb;
 
-import io.heddle.model.BackgroundTasks;
-import io.heddle.model.Edit;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Outcome.Reason;
 import io.heddle.model.state.Outcome.Refused;
+import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.host.Observation;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.Operation;
 import java.time.Duration;
 import java.util.Collection;

@@ -1,9 +1,9 @@
 package io.heddle.ovsdb;
 
-import io.heddle.model.JoinQueue;
 import io.heddle.ovsdb.host.HostRows;
 import io.heddle.ovsdb.wire.ConnectionEnd;
 import io.heddle.ovsdb.wire.OvsdbConnection;
+import io.heddle.runtime.JoinQueue;
 import java.time.Duration;
 
 /**

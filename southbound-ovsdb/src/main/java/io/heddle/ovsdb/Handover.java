@@ -1,7 +1,6 @@
 package io.heddle.ovsdb;
 
-import io.heddle.model.BackgroundTasks;
-import io.heddle.model.RemoteChassis;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.migration.HostController;
 import io.heddle.model.migration.Migrations;
 import io.heddle.model.problem.Impact;
@@ -16,6 +15,7 @@ import io.heddle.ovsdb.host.Observation;
 import io.heddle.ovsdb.host.OvnHost;
 import io.heddle.ovsdb.wire.OvsdbConnection;
 import io.heddle.ovsdb.wire.SocketAddresses;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.NbGlobal;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.heddle.ovsdb;
 
-import io.heddle.model.RemoteChassis;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.migration.Migrations;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostText;

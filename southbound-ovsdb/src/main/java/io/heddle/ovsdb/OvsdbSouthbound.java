@@ -1,17 +1,17 @@
 package io.heddle.ovsdb;
 
-import io.heddle.model.ConnectedHosts;
-import io.heddle.model.Membership;
-import io.heddle.model.Ownership;
-import io.heddle.model.Progress;
-import io.heddle.model.RemoteChassis;
-import io.heddle.model.Store;
+import io.heddle.model.cluster.Membership;
+import io.heddle.model.cluster.Ownership;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.progress.ConnectedHosts;
+import io.heddle.model.progress.Progress;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Boards;
 import io.heddle.ovsdb.host.ConcernedHosts;
 import io.heddle.ovsdb.wire.HostSockets;

@@ -1,6 +1,6 @@
 package io.heddle.ovsdb;
 
-import io.heddle.model.Progress;
+import io.heddle.model.progress.Progress;
 import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.Collection;

@@ -2,14 +2,14 @@ package io.heddle.ovsdb;
 
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
-import io.heddle.model.JoinQueue;
-import io.heddle.model.Ownership;
-import io.heddle.model.Progress;
-import io.heddle.model.Store;
+import io.heddle.model.cluster.Ownership;
 import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.progress.Progress;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Store;
 import io.heddle.ovsdb.ipfix.Collector;
+import io.heddle.runtime.JoinQueue;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import java.net.InetAddress;

@@ -5,8 +5,8 @@ import static io.heddle.model.Eventually.eventually;
 import static io.heddle.model.Eventually.stays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.heddle.model.Edit;
 import io.heddle.model.schema.Row;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import java.time.Duration;

@@ -2,18 +2,18 @@ package io.heddle.ovsdb;
 
 import static io.heddle.model.Eventually.eventually;
 
-import io.heddle.model.Edit;
 import io.heddle.model.FreePort;
 import io.heddle.model.MemoryStore;
-import io.heddle.model.Ownership;
-import io.heddle.model.Progress;
+import io.heddle.model.cluster.Ownership;
 import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.OvsdbSettings.Timing;
 import io.heddle.ovsdb.wire.HostSockets;
 import io.heddle.runtime.Scheduler;

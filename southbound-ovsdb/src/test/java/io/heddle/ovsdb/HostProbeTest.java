@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.heddle.model.MemoryStore;
-import io.heddle.model.Ownership;
-import io.heddle.model.Progress;
+import io.heddle.model.cluster.Ownership;
 import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.progress.Progress;
 import io.heddle.ovsdb.wire.OvsdbTransport;
 import io.heddle.runtime.Scheduler;
 import java.net.InetAddress;

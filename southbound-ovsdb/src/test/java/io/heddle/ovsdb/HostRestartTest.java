@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Ownership;
-import io.heddle.model.Progress;
+import io.heddle.model.cluster.Ownership;
 import io.heddle.model.observation.Observations;
+import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.Row;
 import io.heddle.ovsdb.wire.HostSockets;
 import io.heddle.runtime.Scheduler;

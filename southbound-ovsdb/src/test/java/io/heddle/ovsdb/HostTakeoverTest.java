@@ -6,10 +6,10 @@ import static io.heddle.model.Eventually.stays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
-import io.heddle.model.Generation;
 import io.heddle.model.MemoryStore;
-import io.heddle.model.Ownership;
+import io.heddle.model.cluster.Generation;
+import io.heddle.model.cluster.Ownership;
+import io.heddle.model.store.Edit;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Controller;

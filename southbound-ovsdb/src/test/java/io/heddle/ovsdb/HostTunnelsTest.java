@@ -5,10 +5,10 @@ import static io.heddle.model.Eventually.eventually;
 import static io.heddle.model.Eventually.stays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.heddle.model.Edit;
 import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.GatewayChassis;

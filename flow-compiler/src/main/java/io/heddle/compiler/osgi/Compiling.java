@@ -2,9 +2,9 @@ package io.heddle.compiler.osgi;
 
 import io.heddle.compiler.CompileLoop;
 import io.heddle.compiler.wiring.CompilerParts;
-import io.heddle.model.MemberMessenger;
-import io.heddle.model.Membership;
-import io.heddle.model.Store;
+import io.heddle.model.cluster.MemberMessenger;
+import io.heddle.model.cluster.Membership;
+import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Boards;
 import io.heddle.plan.Plans;
 import io.heddle.punt.PacketInReceiver;

@@ -2,9 +2,9 @@ package io.heddle.feature.acl;
 
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
-import io.heddle.model.Store;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Store;
 import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PuntedPacket;

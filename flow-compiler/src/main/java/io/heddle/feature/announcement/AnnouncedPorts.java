@@ -1,14 +1,14 @@
 package io.heddle.feature.announcement;
 
 import io.heddle.flow.IpAddress;
-import io.heddle.model.PortClaims;
-import io.heddle.model.ProviderPort;
 import io.heddle.model.gateway.AnnouncedAddresses;
 import io.heddle.model.gateway.AnnouncedAddresses.Resident;
 import io.heddle.model.gateway.AnnouncementPeriod;
 import io.heddle.model.gateway.AnnouncingPorts;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.PhysicalNetworks;
+import io.heddle.model.host.PortClaims;
+import io.heddle.model.host.ProviderPort;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.schema.Row;

@@ -2,8 +2,8 @@ package io.heddle.feature.bfd;
 
 import io.heddle.feature.bfd.HostPorts.Claim;
 import io.heddle.flow.IpAddress;
-import io.heddle.model.PortClaims;
-import io.heddle.model.ProviderPort;
+import io.heddle.model.host.PortClaims;
+import io.heddle.model.host.ProviderPort;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;

@@ -1,9 +1,9 @@
 package io.heddle.feature.bfd;
 
-import io.heddle.model.BackgroundTasks;
-import io.heddle.model.Edit;
-import io.heddle.model.Store;
 import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Edit;
+import io.heddle.model.store.Store;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.Bfd;
 import io.heddle.v1.Operation;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.heddle.feature.dns;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Stage;
-import io.heddle.model.Store;
+import io.heddle.model.store.Store;
 import io.heddle.packet.Packet;
 import io.heddle.punt.ConnectedSwitches;
 import io.heddle.punt.Injection;

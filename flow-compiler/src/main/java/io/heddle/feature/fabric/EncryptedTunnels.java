@@ -2,8 +2,8 @@ package io.heddle.feature.fabric;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
-import io.heddle.model.Encryption;
-import io.heddle.model.TunnelPlan;
+import io.heddle.model.host.Encryption;
+import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;

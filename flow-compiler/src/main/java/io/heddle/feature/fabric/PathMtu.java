@@ -23,7 +23,7 @@ import io.heddle.flow.TransmissionTables.ReplicateBands;
 import io.heddle.flow.TransmissionTables.TransmitBands;
 import io.heddle.flow.TransmissionTables.TunnelErrorBands;
 import io.heddle.flow.TransmissionTables.TunnelOutBands;
-import io.heddle.model.Mtu;
+import io.heddle.model.host.Mtu;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.Coverage;

@@ -5,7 +5,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
-import io.heddle.model.Mtu;
+import io.heddle.model.host.Mtu;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;

@@ -13,7 +13,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Priority;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.TunnelOutBands;
-import io.heddle.model.TunnelPlan;
+import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.problem.Impact;

@@ -1,8 +1,8 @@
 package io.heddle.feature.fabric;
 
-import io.heddle.model.Ownership;
-import io.heddle.model.RemoteChassis;
-import io.heddle.model.TunnelPlan;
+import io.heddle.model.cluster.Ownership;
+import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelUse;
 import io.heddle.model.problem.Problem;

@@ -1,7 +1,7 @@
 package io.heddle.feature.fabric;
 
-import io.heddle.model.Encryption;
-import io.heddle.model.TunnelPlan;
+import io.heddle.model.host.Encryption;
+import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.net.TunnelUse;

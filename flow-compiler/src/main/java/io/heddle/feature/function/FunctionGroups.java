@@ -1,6 +1,6 @@
 package io.heddle.feature.function;
 
-import io.heddle.model.PortClaims;
+import io.heddle.model.host.PortClaims;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
 import io.heddle.topology.Routing;

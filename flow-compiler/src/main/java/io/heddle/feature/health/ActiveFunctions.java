@@ -1,12 +1,12 @@
 package io.heddle.feature.health;
 
 import io.heddle.feature.function.FunctionGroups;
-import io.heddle.model.BackgroundTasks;
-import io.heddle.model.Edit;
-import io.heddle.model.Ownership;
-import io.heddle.model.Store;
+import io.heddle.model.cluster.Ownership;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
+import io.heddle.model.store.Store;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.NetworkFunctionGroup;
 import io.heddle.v1.Operation;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.heddle.feature.health;
 import io.heddle.feature.function.FunctionGroups;
 import io.heddle.feature.health.HealthChecks.Check;
 import io.heddle.feature.health.ServiceProbes.Sender;
-import io.heddle.model.PortClaims;
+import io.heddle.model.host.PortClaims;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;

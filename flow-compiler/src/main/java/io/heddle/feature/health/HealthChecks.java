@@ -3,7 +3,7 @@ package io.heddle.feature.health;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.flow.IpAddress;
-import io.heddle.model.ServiceMonitors;
+import io.heddle.model.host.ServiceMonitors;
 import io.heddle.model.schema.RowSource;
 import io.heddle.rule.Templates;
 import io.heddle.topology.Endpoint;

@@ -17,7 +17,7 @@ import io.heddle.flow.Priority;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
-import io.heddle.model.VirtualPort;
+import io.heddle.model.host.VirtualPort;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;

@@ -13,7 +13,7 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
 import io.heddle.flow.Table;
-import io.heddle.model.MirrorTunnel;
+import io.heddle.model.host.MirrorTunnel;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelType;

@@ -1,11 +1,11 @@
 package io.heddle.feature.multicast;
 
-import io.heddle.model.BackgroundTasks;
-import io.heddle.model.Edit;
-import io.heddle.model.Store;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
+import io.heddle.model.store.Store;
 import io.heddle.punt.FairChanges;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.IgmpGroup;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;

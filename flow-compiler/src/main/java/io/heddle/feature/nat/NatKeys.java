@@ -13,7 +13,7 @@ import io.heddle.feature.nat.Nats.Rule;
 import io.heddle.feature.nat.Nats.RuleOf;
 import io.heddle.feature.nat.Translations.Scope;
 import io.heddle.flow.IpAddress;
-import io.heddle.model.VirtualPort;
+import io.heddle.model.host.VirtualPort;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Address;
 import io.heddle.topology.Addressing.Mac;

@@ -2,13 +2,13 @@ package io.heddle.feature.neighbour;
 
 import inet.ipaddr.mac.MACAddress;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
-import io.heddle.model.BackgroundTasks;
-import io.heddle.model.Edit;
-import io.heddle.model.Store;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
+import io.heddle.model.store.Store;
 import io.heddle.punt.FairChanges;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.MacBinding;
 import io.heddle.v1.Operation;
 import java.util.ArrayList;

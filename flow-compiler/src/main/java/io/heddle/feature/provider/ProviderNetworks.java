@@ -20,7 +20,7 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.flow.TransmissionTables.UplinkBands;
-import io.heddle.model.ProviderPort;
+import io.heddle.model.host.ProviderPort;
 import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Coverage;

@@ -2,7 +2,7 @@ package io.heddle.feature.qos;
 
 import io.heddle.engine.Reads;
 import io.heddle.flow.Action;
-import io.heddle.model.PortQueue;
+import io.heddle.model.host.PortQueue;
 import io.heddle.pipeline.Zones;
 import io.heddle.topology.Topology.Placed;
 import io.heddle.topology.Topology.Site;

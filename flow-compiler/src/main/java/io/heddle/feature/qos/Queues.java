@@ -8,7 +8,7 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
-import io.heddle.model.PortQueue;
+import io.heddle.model.host.PortQueue;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;

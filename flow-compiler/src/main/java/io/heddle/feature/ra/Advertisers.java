@@ -1,10 +1,10 @@
 package io.heddle.feature.ra;
 
-import io.heddle.model.Store;
 import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Store;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;

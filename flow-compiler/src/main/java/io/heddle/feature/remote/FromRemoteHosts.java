@@ -21,7 +21,7 @@ import io.heddle.flow.RoutingTables.ActiveGatewayBands;
 import io.heddle.flow.RoutingTables.NeighbourBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
-import io.heddle.model.RemoteChassis;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.plan.Coverage;

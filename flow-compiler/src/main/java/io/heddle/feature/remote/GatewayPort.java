@@ -4,7 +4,7 @@ import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.flow.Field;
 import io.heddle.flow.Match;
-import io.heddle.model.RemoteChassis;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Remotes;
 import io.heddle.topology.Routing.Attachment;

@@ -1,19 +1,19 @@
 package io.heddle.feature.virtual;
 
 import io.heddle.flow.Field;
-import io.heddle.model.BackgroundTasks;
-import io.heddle.model.Edit;
-import io.heddle.model.PortClaims;
-import io.heddle.model.Store;
-import io.heddle.model.VirtualPort;
+import io.heddle.model.host.PortClaims;
+import io.heddle.model.host.VirtualPort;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
+import io.heddle.model.store.Store;
 import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.punt.SwitchPorts;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.LogicalSwitchPort;

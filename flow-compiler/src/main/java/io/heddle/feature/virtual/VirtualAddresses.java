@@ -15,7 +15,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Table;
-import io.heddle.model.VirtualPort;
+import io.heddle.model.host.VirtualPort;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;

@@ -3,7 +3,7 @@ package io.heddle.reach.network;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.flow.IpAddress;
-import io.heddle.model.VirtualPort;
+import io.heddle.model.host.VirtualPort;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
 import io.heddle.reach.network.SwitchModel.Link;

@@ -4,7 +4,7 @@ import com.google.common.collect.Sets;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.flow.IpAddress;
-import io.heddle.model.KubernetesMarks;
+import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.reach.network.Walk.Mode;
 import io.heddle.reach.sets.Estimate;
 import io.heddle.reach.sets.HeaderField;

@@ -5,7 +5,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
-import io.heddle.model.KubernetesMarks;
+import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.schema.Row;
 import io.heddle.topology.PortGroups;
 import io.heddle.topology.Routing;

@@ -7,7 +7,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
-import io.heddle.model.ProviderPort;
+import io.heddle.model.host.ProviderPort;
 import io.heddle.reach.network.AclRules.Identity;
 import io.heddle.topology.PortGroups;
 import io.heddle.topology.Topology.PortOf;

@@ -8,7 +8,7 @@ import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.security.SecuredPorts;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
-import io.heddle.model.VirtualPort;
+import io.heddle.model.host.VirtualPort;
 import io.heddle.model.net.Address;
 import io.heddle.reach.sets.HeaderField;
 import io.heddle.reach.sets.PacketSet;

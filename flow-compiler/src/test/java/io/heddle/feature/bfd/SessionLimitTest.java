@@ -2,9 +2,9 @@ package io.heddle.feature.bfd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.schema.Row;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.feature.dhcp.Message6;
 import io.heddle.flow.Punt;
-import io.heddle.model.Edit;
 import io.heddle.model.Eventually;
-import io.heddle.model.MemberMessenger;
-import io.heddle.model.Ownership;
 import io.heddle.model.activity.LossyTunnels;
+import io.heddle.model.cluster.MemberMessenger;
+import io.heddle.model.cluster.Ownership;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.store.Edit;
 import io.heddle.packet.Datagram;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInDispatcher;

@@ -2,8 +2,8 @@ package io.heddle.feature.multicast;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.store.Edit;
 import io.heddle.punt.RoutedHost;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitchPort;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
-import io.heddle.model.MemberMessenger;
 import io.heddle.model.MemoryStore;
-import io.heddle.model.Ownership;
 import io.heddle.model.activity.LossyTunnels;
+import io.heddle.model.cluster.MemberMessenger;
+import io.heddle.model.cluster.Ownership;
 import io.heddle.model.problem.Problems;
 import io.heddle.packet.Packet;
 import io.heddle.packets.TestScene;

@@ -4,10 +4,10 @@ import static io.heddle.it.bench.BenchFigures.median;
 import static io.heddle.it.bench.BenchFigures.percentile;
 import static io.heddle.it.bench.BenchFigures.print;
 
-import io.heddle.model.BackgroundTasks;
-import io.heddle.model.Edit;
+import io.heddle.model.store.Edit;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Transaction;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.heddle.it.bench;
 
-import io.heddle.model.Edit;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.LogicalSwitch;
 import java.util.concurrent.CompletableFuture;
 

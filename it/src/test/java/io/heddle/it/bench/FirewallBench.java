@@ -5,8 +5,8 @@ import static io.heddle.it.bench.BenchFigures.percentile;
 import static io.heddle.it.bench.BenchFigures.print;
 
 import io.heddle.it.packets.SwitchPool;
-import io.heddle.model.Edit;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitchPort;

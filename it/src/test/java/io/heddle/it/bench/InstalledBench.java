@@ -6,7 +6,7 @@ import static io.heddle.it.bench.BenchFigures.print;
 
 import io.heddle.compiler.TestNetwork;
 import io.heddle.it.packets.SwitchPool;
-import io.heddle.model.Edit;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import java.nio.file.Path;

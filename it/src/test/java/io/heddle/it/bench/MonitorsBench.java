@@ -2,8 +2,8 @@ package io.heddle.it.bench;
 
 import static io.heddle.it.bench.BenchFigures.print;
 
-import io.heddle.model.Edit;
 import io.heddle.model.ovn.OvnDatabase;
+import io.heddle.model.store.Edit;
 import io.heddle.northbound.ovsdb.OvsdbServer;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.northbound.raft.RaftStore;

@@ -1,7 +1,7 @@
 package io.heddle.it.bench;
 
-import io.heddle.model.Edit;
 import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Edit;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.v1.Operation;

@@ -6,7 +6,7 @@ import io.heddle.it.PlainController.Ports;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import io.heddle.it.lab.Vm;
-import io.heddle.model.Edit;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.LogicalRouter;
 import java.nio.file.Path;
 import java.time.Duration;

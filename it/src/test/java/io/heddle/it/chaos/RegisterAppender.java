@@ -10,7 +10,7 @@ import io.heddle.it.chaos.OperationHistory.Outcome;
 import io.heddle.it.chaos.OperationHistory.Read;
 import io.heddle.it.chaos.OperationHistory.Refused;
 import io.heddle.it.chaos.OperationHistory.Unknown;
-import io.heddle.model.Edit;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;

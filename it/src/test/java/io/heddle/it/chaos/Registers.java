@@ -5,7 +5,7 @@ import io.grpc.ManagedChannel;
 import io.heddle.it.chaos.OperationHistory.Append;
 import io.heddle.it.chaos.OperationHistory.Done;
 import io.heddle.it.lab.Host;
-import io.heddle.model.Edit;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Operation;
 import io.heddle.v1.api.ListRequest;

@@ -5,7 +5,7 @@ import io.heddle.it.oracle.Oracle;
 import io.heddle.it.oracle.Repeats;
 import io.heddle.it.packets.SwitchPool;
 import io.heddle.model.MemoryStore;
-import io.heddle.northbound.CannotListenException;
+import io.heddle.northbound.access.CannotListenException;
 import io.heddle.packet.Packet;
 import io.heddle.packets.TestScene;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.heddle.it.compare;
 
 import io.heddle.it.compare.Trial.Round;
 import io.heddle.it.packets.SwitchPool;
-import io.heddle.northbound.CannotListenException;
+import io.heddle.northbound.access.CannotListenException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

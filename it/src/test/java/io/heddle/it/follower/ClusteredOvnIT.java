@@ -4,8 +4,8 @@ import static io.heddle.model.Eventually.becomes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.it.follower.RunningOvn.Version;
-import io.heddle.model.Edit;
 import io.heddle.model.migration.HostController;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.MacBinding;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -9,14 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.it.follower.RunningOvn.Version;
-import io.heddle.model.Edit;
 import io.heddle.model.FreePort;
-import io.heddle.model.Store;
 import io.heddle.model.migration.HostController;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
+import io.heddle.model.store.Store;
 import io.heddle.northbound.migration.MigrationControl;
 import io.heddle.northbound.migration.MigrationException;
 import io.heddle.northbound.raft.RaftStore;

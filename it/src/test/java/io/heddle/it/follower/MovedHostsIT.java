@@ -6,11 +6,11 @@ import static io.heddle.model.Eventually.stays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.it.follower.RunningOvn.Version;
-import io.heddle.model.Edit;
-import io.heddle.model.PortClaims;
-import io.heddle.model.ServiceMonitors;
+import io.heddle.model.host.PortClaims;
+import io.heddle.model.host.ServiceMonitors;
 import io.heddle.model.migration.HostController;
 import io.heddle.model.schema.Row;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Bfd;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ChassisPrivate;

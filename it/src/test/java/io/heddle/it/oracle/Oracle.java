@@ -7,7 +7,7 @@ import io.heddle.it.packets.ConnectedSwitches;
 import io.heddle.it.packets.DummySwitch;
 import io.heddle.it.packets.SwitchPool;
 import io.heddle.model.MemoryStore;
-import io.heddle.northbound.CannotListenException;
+import io.heddle.northbound.access.CannotListenException;
 import io.heddle.packet.Packet;
 import io.heddle.packets.TestScene;
 import io.heddle.trace.Trace;

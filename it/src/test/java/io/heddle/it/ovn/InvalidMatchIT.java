@@ -9,7 +9,7 @@ import io.grpc.StatusRuntimeException;
 import io.heddle.it.Northbound;
 import io.heddle.it.PlainController;
 import io.heddle.it.PlainController.Ports;
-import io.heddle.model.Edit;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LogicalSwitch;
 import java.nio.file.Path;

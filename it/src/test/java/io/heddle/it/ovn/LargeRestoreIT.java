@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.it.ovn.OvsdbMember.Ports;
-import io.heddle.model.Edit;
 import io.heddle.model.FreePort;
+import io.heddle.model.store.Edit;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.northbound.raft.settings.StoreSettings;

@@ -11,7 +11,7 @@ import io.heddle.it.Northbound;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import io.heddle.it.lab.Vm;
-import io.heddle.model.Edit;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.LogicalSwitchPort;
 import java.io.IOException;

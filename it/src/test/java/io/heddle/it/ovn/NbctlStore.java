@@ -1,15 +1,15 @@
 package io.heddle.it.ovn;
 
 import io.heddle.it.lab.Command;
-import io.heddle.model.Edit;
-import io.heddle.model.Membership;
 import io.heddle.model.MemoryStore;
-import io.heddle.model.Store;
+import io.heddle.model.SettableMembership;
+import io.heddle.model.cluster.Membership;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
-import io.heddle.northbound.CannotListenException;
-import io.heddle.northbound.SettableMembership;
+import io.heddle.model.store.Edit;
+import io.heddle.model.store.Store;
+import io.heddle.northbound.access.CannotListenException;
 import io.heddle.northbound.ovsdb.OvsdbServer;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.v1.Operation;

@@ -1,11 +1,11 @@
 package io.heddle.it.ovn;
 
 import io.heddle.it.JavaProcess;
-import io.heddle.northbound.RollingUpgrade;
 import io.heddle.northbound.ovsdb.OvsdbServer;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.northbound.writer.RollingUpgrade;
 import io.heddle.runtime.Scheduler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -5,8 +5,8 @@ import static io.heddle.compiler.TestNetwork.logicalSwitch;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 
 import io.heddle.compiler.TestNetwork;
-import io.heddle.model.Edit;
 import io.heddle.model.Rotation;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;

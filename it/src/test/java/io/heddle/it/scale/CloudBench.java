@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.math.IntMath;
 import com.google.gson.JsonObject;
 import io.heddle.it.packets.SwitchPool;
-import io.heddle.model.TunnelPlan;
+import io.heddle.model.host.TunnelPlan;
 import io.heddle.northbound.ovsdb.cloud.OvnRows;
 import io.heddle.northbound.ovsdb.cloud.Shape;
 import io.heddle.northbound.ovsdb.cloud.Tenants;

@@ -2,8 +2,8 @@ package io.heddle.it.simulation;
 
 import io.heddle.compiler.Network;
 import io.heddle.feature.Features;
-import io.heddle.model.BackgroundTasks;
 import io.heddle.plan.Unit;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.Chassis;
 import java.time.Duration;
 import java.util.HashMap;

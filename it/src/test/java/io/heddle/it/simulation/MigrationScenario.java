@@ -3,11 +3,11 @@ package io.heddle.it.simulation;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import com.google.protobuf.Message;
-import io.heddle.model.Edit;
-import io.heddle.model.RemoteChassis;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.migration.HostController;
 import io.heddle.model.migration.Migrations;
 import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.LogicalSwitch;

@@ -1,6 +1,6 @@
 package io.heddle.it.simulation;
 
-import io.heddle.model.Ownership;
+import io.heddle.model.cluster.Ownership;
 import io.heddle.runtime.VirtualTime;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.heddle.it.simulation;
 
-import io.heddle.model.Store.Listener;
+import io.heddle.model.store.Store.Listener;
 import io.heddle.ovsdb.OvsdbSettings;
 import io.heddle.ovsdb.wire.ConnectionEnd;
 import io.heddle.ovsdb.wire.HostSockets;

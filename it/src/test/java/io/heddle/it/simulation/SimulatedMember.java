@@ -1,11 +1,10 @@
 package io.heddle.it.simulation;
 
 import io.heddle.compiler.wiring.CompilerParts;
-import io.heddle.model.BackgroundTasks;
-import io.heddle.model.Generation;
-import io.heddle.model.Store;
+import io.heddle.model.cluster.Generation;
+import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Boards;
-import io.heddle.northbound.ChassisDivider;
+import io.heddle.northbound.division.ChassisDivider;
 import io.heddle.northbound.wiring.MemberParts;
 import io.heddle.openflow.OpenflowParts;
 import io.heddle.openflow.OpenflowSettings;
@@ -13,6 +12,7 @@ import io.heddle.openflow.wire.ListenException;
 import io.heddle.ovsdb.OvsdbSettings;
 import io.heddle.ovsdb.OvsdbSouthbound;
 import io.heddle.runtime.Assembly;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.VirtualScheduler;
 import io.heddle.v1.Controller;

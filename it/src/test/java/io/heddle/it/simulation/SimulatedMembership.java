@@ -1,10 +1,10 @@
 package io.heddle.it.simulation;
 
-import io.heddle.model.Cluster;
-import io.heddle.model.Membership;
-import io.heddle.model.Membership.View;
-import io.heddle.model.Store.Subscription;
+import io.heddle.model.cluster.Cluster;
+import io.heddle.model.cluster.Membership;
+import io.heddle.model.cluster.Membership.View;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.store.Store.Subscription;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

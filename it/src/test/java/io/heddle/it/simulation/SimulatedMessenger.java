@@ -1,6 +1,6 @@
 package io.heddle.it.simulation;
 
-import io.heddle.model.MemberMessenger;
+import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.northbound.ovsdb.database.Database.Listening;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;

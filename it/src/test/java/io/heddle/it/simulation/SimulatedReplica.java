@@ -1,12 +1,12 @@
 package io.heddle.it.simulation;
 
 import io.heddle.it.simulation.SimulatedLog.Proposal;
-import io.heddle.model.Store;
-import io.heddle.model.Store.Listener;
-import io.heddle.model.Store.Subscription;
-import io.heddle.model.Store.UnavailableException;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Store;
+import io.heddle.model.store.Store.Listener;
+import io.heddle.model.store.Store.Subscription;
+import io.heddle.model.store.Store.UnavailableException;
 import io.heddle.model.wiring.Replication;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.VirtualScheduler;

@@ -1,6 +1,6 @@
 package io.heddle.it.simulation;
 
-import io.heddle.northbound.ChassisDivider;
+import io.heddle.northbound.division.ChassisDivider;
 import io.heddle.runtime.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;

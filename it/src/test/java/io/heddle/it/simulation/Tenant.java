@@ -1,9 +1,9 @@
 package io.heddle.it.simulation;
 
 import com.google.protobuf.Message;
-import io.heddle.model.BackgroundTasks;
-import io.heddle.model.Edit;
 import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Edit;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
 import io.heddle.v1.Acl;
 import io.heddle.v1.BgpPeer;

@@ -1,6 +1,6 @@
 package io.heddle.console.osgi;
 
-import io.heddle.model.BackgroundTasks;
+import io.heddle.runtime.BackgroundTasks;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.heddle.console.osgi;
 
-import io.heddle.model.Readiness;
+import io.heddle.model.activity.Readiness;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -1,7 +1,7 @@
 package io.heddle.console.osgi;
 
 import io.heddle.console.LogLevel;
-import io.heddle.model.LogLevels;
+import io.heddle.model.activity.LogLevels;
 import org.apache.karaf.log.core.LogService;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;

@@ -1,13 +1,13 @@
 package io.heddle.readiness.osgi;
 
-import io.heddle.model.BackgroundTasks;
-import io.heddle.model.Readiness;
-import io.heddle.model.Store;
+import io.heddle.model.activity.Readiness;
+import io.heddle.model.store.Store;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.readiness.OpenPorts;
 import io.heddle.readiness.StartDeadline;
 import io.heddle.readiness.StoreCheck;
 import io.heddle.readiness.SystemdNotifier;
+import io.heddle.runtime.BackgroundTasks;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;

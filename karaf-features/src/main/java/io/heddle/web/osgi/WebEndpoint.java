@@ -1,17 +1,17 @@
 package io.heddle.web.osgi;
 
-import io.heddle.model.AccessAnalysis;
-import io.heddle.model.Cluster;
-import io.heddle.model.Progress;
-import io.heddle.model.Reachability;
-import io.heddle.model.Readiness;
-import io.heddle.model.Store;
 import io.heddle.model.activity.ActivityReader;
+import io.heddle.model.activity.Readiness;
+import io.heddle.model.analysis.AccessAnalysis;
+import io.heddle.model.analysis.Reachability;
+import io.heddle.model.cluster.Cluster;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.observation.ConnectionReader;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.progress.Progress;
+import io.heddle.model.store.Store;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.access.Endpoint;
 import io.heddle.tls.ListenerTls;

@@ -1,8 +1,8 @@
 package io.heddle.model.change;
 
-import io.heddle.model.AccessAnalysis;
-import io.heddle.model.Forecast;
-import io.heddle.model.Reachability;
+import io.heddle.model.analysis.AccessAnalysis;
+import io.heddle.model.analysis.Forecast;
+import io.heddle.model.analysis.Reachability;
 import io.heddle.model.problem.ChangedRows;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;

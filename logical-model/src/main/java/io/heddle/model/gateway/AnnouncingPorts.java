@@ -1,6 +1,6 @@
 package io.heddle.model.gateway;
 
-import io.heddle.model.ProviderPort;
+import io.heddle.model.host.ProviderPort;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;

@@ -1,6 +1,6 @@
 package io.heddle.model.gateway;
 
-import io.heddle.model.RemoteChassis;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
 import io.heddle.model.state.Change;

@@ -1,7 +1,7 @@
 package io.heddle.model.gateway;
 
-import io.heddle.model.ProviderPort;
 import io.heddle.model.gateway.GatewayChoice.Origin;
+import io.heddle.model.host.ProviderPort;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
 import io.heddle.model.state.Snapshot;

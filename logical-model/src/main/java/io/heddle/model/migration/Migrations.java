@@ -1,9 +1,9 @@
 package io.heddle.model.migration;
 
-import io.heddle.model.Edit;
-import io.heddle.model.RemoteChassis;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Migration;
 import io.heddle.v1.Operation;

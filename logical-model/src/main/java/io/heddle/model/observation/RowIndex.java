@@ -1,7 +1,7 @@
 package io.heddle.model.observation;
 
 import com.google.protobuf.Message;
-import io.heddle.model.ProviderPort;
+import io.heddle.model.host.ProviderPort;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;

@@ -1,17 +1,17 @@
 package io.heddle.model.osgi;
 
-import io.heddle.model.AccessAnalysis;
-import io.heddle.model.LogLevels;
-import io.heddle.model.Progress;
-import io.heddle.model.Reachability;
-import io.heddle.model.Readiness;
+import io.heddle.model.activity.LogLevels;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.activity.OwnActivity;
+import io.heddle.model.activity.Readiness;
+import io.heddle.model.analysis.AccessAnalysis;
+import io.heddle.model.analysis.Reachability;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.counter.SwitchCounters;
 import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.MatchCheck;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.progress.Progress;
 import io.heddle.model.wiring.Boards;
 import io.heddle.runtime.Scheduler;
 import io.heddle.tls.ListenerTls;

@@ -1,6 +1,6 @@
 package io.heddle.model.problem;
 
-import io.heddle.model.PortClaims;
+import io.heddle.model.host.PortClaims;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.PortAddresses.Known;
 import io.heddle.model.net.Quoted;

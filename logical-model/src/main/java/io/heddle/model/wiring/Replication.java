@@ -1,9 +1,9 @@
 package io.heddle.model.wiring;
 
-import io.heddle.model.Cluster;
-import io.heddle.model.MemberMessenger;
-import io.heddle.model.Membership;
-import io.heddle.model.Store;
+import io.heddle.model.cluster.Cluster;
+import io.heddle.model.cluster.MemberMessenger;
+import io.heddle.model.cluster.Membership;
+import io.heddle.model.store.Store;
 import java.util.Optional;
 import java.util.function.Supplier;
 

@@ -2,9 +2,9 @@ package io.heddle.model.allocation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.heddle.model.Edit;
 import io.heddle.model.TestRows;
 import io.heddle.model.allocation.AddressPlan.Terms;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.Operation;

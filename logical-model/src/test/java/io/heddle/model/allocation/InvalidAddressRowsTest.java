@@ -3,7 +3,6 @@ package io.heddle.model.allocation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
 import io.heddle.model.Seeds;
 import io.heddle.model.TestRows;
 import io.heddle.model.net.Address;
@@ -12,6 +11,7 @@ import io.heddle.model.net.PortAddresses.Known;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Draft;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;

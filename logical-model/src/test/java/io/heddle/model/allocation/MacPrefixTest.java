@@ -1,9 +1,9 @@
 package io.heddle.model.allocation;
 
-import static io.heddle.model.Edit.delete;
-import static io.heddle.model.Edit.put;
-import static io.heddle.model.Edit.update;
 import static io.heddle.model.TestRows.giving;
+import static io.heddle.model.store.Edit.delete;
+import static io.heddle.model.store.Edit.put;
+import static io.heddle.model.store.Edit.update;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.model.TestRows;

@@ -1,18 +1,18 @@
 package io.heddle.model.allocation;
 
-import static io.heddle.model.Edit.delete;
-import static io.heddle.model.Edit.put;
 import static io.heddle.model.TestRows.giving;
+import static io.heddle.model.store.Edit.delete;
+import static io.heddle.model.store.Edit.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
 import io.heddle.model.Seeds;
 import io.heddle.model.TestRows;
 import io.heddle.model.problem.RowProblems;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Difference;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;

@@ -3,7 +3,6 @@ package io.heddle.model.allocation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
 import io.heddle.model.TestRows;
 import io.heddle.model.apply.Restoration;
 import io.heddle.model.problem.RowProblems;
@@ -13,6 +12,7 @@ import io.heddle.model.state.Difference;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
 import io.heddle.model.state.TakenNumbers;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;

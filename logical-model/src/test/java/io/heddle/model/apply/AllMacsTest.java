@@ -6,10 +6,10 @@ import static io.heddle.model.TestRows.sw;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
 import io.heddle.model.TestRows;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.NewerParts;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.ClusterVersion;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
 import io.heddle.model.Rollbacks;
 import io.heddle.model.Work;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Timestamp;
-import io.heddle.model.Edit;
 import io.heddle.model.Rollbacks;
 import io.heddle.model.TestRows;
 import io.heddle.model.schema.ModelLimits;
@@ -15,6 +14,7 @@ import io.heddle.model.state.History;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.PastCommit;
 import io.heddle.model.state.SnapshotFile;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.NbGlobal;

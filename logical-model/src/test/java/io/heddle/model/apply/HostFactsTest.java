@@ -1,11 +1,11 @@
 package io.heddle.model.apply;
 
-import static io.heddle.model.Edit.delete;
-import static io.heddle.model.Edit.put;
-import static io.heddle.model.Edit.update;
 import static io.heddle.model.TestRows.chassis;
 import static io.heddle.model.TestRows.port;
 import static io.heddle.model.TestRows.sw;
+import static io.heddle.model.store.Edit.delete;
+import static io.heddle.model.store.Edit.put;
+import static io.heddle.model.store.Edit.update;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Rollbacks;
 import io.heddle.model.migration.Migrations;
@@ -15,6 +14,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Guard;

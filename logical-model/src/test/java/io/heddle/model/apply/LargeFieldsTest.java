@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
 import io.heddle.model.TestRows;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Datum;
@@ -12,6 +11,7 @@ import io.heddle.model.relation.Operation;
 import io.heddle.model.relation.OperationMessages;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.SnapshotFile;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;

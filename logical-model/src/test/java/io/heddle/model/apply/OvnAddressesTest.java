@@ -1,8 +1,8 @@
 package io.heddle.model.apply;
 
-import static io.heddle.model.Edit.delete;
-import static io.heddle.model.Edit.put;
 import static io.heddle.model.TestRows.giving;
+import static io.heddle.model.store.Edit.delete;
+import static io.heddle.model.store.Edit.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;

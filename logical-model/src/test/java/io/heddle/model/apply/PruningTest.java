@@ -5,11 +5,11 @@ import static io.heddle.model.TestRows.sw;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
 import io.heddle.model.Rollbacks;
 import io.heddle.model.TestRows;
 import io.heddle.model.schema.ExternalIds;
 import io.heddle.model.schema.Schema;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
 import io.heddle.v1.Operation;
 import io.heddle.v1.StaticMacBinding;

@@ -1,21 +1,21 @@
 package io.heddle.model.apply;
 
-import static io.heddle.model.Edit.delete;
-import static io.heddle.model.Edit.put;
-import static io.heddle.model.Edit.transaction;
 import static io.heddle.model.TestRows.chassis;
 import static io.heddle.model.TestRows.port;
 import static io.heddle.model.TestRows.sw;
+import static io.heddle.model.store.Edit.delete;
+import static io.heddle.model.store.Edit.put;
+import static io.heddle.model.store.Edit.transaction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.UnknownFieldSet;
-import io.heddle.model.Edit;
 import io.heddle.model.TestRows;
 import io.heddle.model.schema.ModelLimits;
 import io.heddle.model.schema.Violation;
 import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;

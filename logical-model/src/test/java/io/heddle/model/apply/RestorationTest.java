@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
-import io.heddle.model.Edit;
-import io.heddle.model.Ownership;
 import io.heddle.model.TestRows;
+import io.heddle.model.cluster.Ownership;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Controller;
 import io.heddle.v1.Division;

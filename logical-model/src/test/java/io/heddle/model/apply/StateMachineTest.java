@@ -1,23 +1,23 @@
 package io.heddle.model.apply;
 
-import static io.heddle.model.Edit.delete;
-import static io.heddle.model.Edit.put;
-import static io.heddle.model.Edit.transaction;
-import static io.heddle.model.Edit.update;
 import static io.heddle.model.TestRows.chassis;
 import static io.heddle.model.TestRows.port;
 import static io.heddle.model.TestRows.sw;
+import static io.heddle.model.store.Edit.delete;
+import static io.heddle.model.store.Edit.put;
+import static io.heddle.model.store.Edit.transaction;
+import static io.heddle.model.store.Edit.update;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.FieldMask;
-import io.heddle.model.Edit;
 import io.heddle.model.TestRows;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.schema.Violation;
 import io.heddle.model.state.Change;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.LogicalSwitch;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.TestRows;
 import io.heddle.model.problem.Problems;
@@ -20,6 +19,7 @@ import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
 import io.heddle.model.TestRows;
 import io.heddle.model.gateway.GatewayChoice.Origin;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.GatewayChassis;

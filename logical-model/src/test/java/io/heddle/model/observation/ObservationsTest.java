@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Timestamp;
-import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;

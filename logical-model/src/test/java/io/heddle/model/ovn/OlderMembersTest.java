@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
-import io.heddle.model.Edit;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.model.relation.Atom;
@@ -17,6 +16,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.TransactionResult;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.DhcpRelay;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import com.google.protobuf.Message;
 import io.heddle.model.DeltaReplay;
-import io.heddle.model.Edit;
 import io.heddle.model.net.SwitchPeer;
 import io.heddle.model.ovn.northbound.OvnChanges;
 import io.heddle.model.ovn.northbound.OvnTables;
@@ -19,6 +18,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;

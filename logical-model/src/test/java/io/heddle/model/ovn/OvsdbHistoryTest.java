@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.DeltaReplay;
-import io.heddle.model.Edit;
-import io.heddle.model.LastCommits;
 import io.heddle.model.Rollbacks;
 import io.heddle.model.Seeds;
 import io.heddle.model.apply.StateMachine;
@@ -35,6 +33,8 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
+import io.heddle.model.store.Edit;
+import io.heddle.model.store.LastCommits;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Transaction;
 import io.vavr.collection.HashMap;

@@ -3,7 +3,6 @@ package io.heddle.model.ovn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.model.DeltaReplay;
-import io.heddle.model.Edit;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Clause;
 import io.heddle.model.relation.Datum;
@@ -14,6 +13,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.ModelLimits;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Transaction;

@@ -3,10 +3,10 @@ package io.heddle.model.ovn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import io.heddle.model.Edit;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.ovn.northbound.OvnTables;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;

@@ -5,7 +5,7 @@ import static io.heddle.kubernetes.Manifests.slice;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.BgpPeer;
 import io.heddle.v1.BgpRoute;
 import io.heddle.v1.LogicalRouter;

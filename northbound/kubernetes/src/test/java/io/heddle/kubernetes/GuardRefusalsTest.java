@@ -8,14 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
-import io.heddle.model.Store;
 import io.heddle.model.apply.GuardAdmission;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
+import io.heddle.model.store.Store;
 import io.heddle.reach.Analyzer;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;

@@ -8,9 +8,9 @@ import static io.heddle.kubernetes.Manifests.slice;
 import static io.heddle.kubernetes.Manifests.twoNodes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.store.Edit;
 import io.heddle.reach.Analyzer;
 import io.heddle.reach.OrdinaryGuards;
 import io.heddle.runtime.Scheduler;

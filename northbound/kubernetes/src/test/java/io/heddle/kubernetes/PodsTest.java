@@ -12,8 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.hash.Hashing;
 import io.heddle.compiler.TestNetwork;
-import io.heddle.model.Edit;
-import io.heddle.model.Reachability;
+import io.heddle.model.analysis.Reachability;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;

@@ -9,7 +9,7 @@ import static io.heddle.kubernetes.Manifests.twoNodes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.HostNotes;
+import io.heddle.model.host.HostNotes;
 import io.heddle.v1.LoadBalancer;
 import java.util.List;
 import java.util.Map;

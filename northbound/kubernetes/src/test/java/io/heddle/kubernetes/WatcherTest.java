@@ -10,13 +10,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.kubernetes.object.ObjectKind;
-import io.heddle.model.Membership;
-import io.heddle.model.Membership.View;
 import io.heddle.model.MemoryStore;
-import io.heddle.model.Store.Subscription;
+import io.heddle.model.cluster.Membership;
+import io.heddle.model.cluster.Membership.View;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.Row;
+import io.heddle.model.store.Store.Subscription;
 import io.heddle.v1.LogicalSwitchPort;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.heddle.openflow.osgi;
 
-import io.heddle.model.Generation;
-import io.heddle.model.Membership;
-import io.heddle.model.Store;
+import io.heddle.model.cluster.Generation;
+import io.heddle.model.cluster.Membership;
+import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Boards;
 import io.heddle.openflow.OpenflowParts;
 import io.heddle.openflow.OpenflowSessions;

@@ -1,6 +1,6 @@
 package io.heddle.openflow.wire;
 
-import io.heddle.model.BackgroundTasks;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.tls.Handshakes;
 import io.heddle.tls.TlsPeer;
 import io.netty.channel.Channel;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.common.collect.Iterables;
 import io.heddle.compiler.LargeNetworks;
 import io.heddle.compiler.TestNetwork;
-import io.heddle.model.Edit;
+import io.heddle.model.store.Edit;
 import io.heddle.plan.Plans.PlanChange;
 import io.heddle.plan.Unit;
 import io.heddle.plan.UnitKey;

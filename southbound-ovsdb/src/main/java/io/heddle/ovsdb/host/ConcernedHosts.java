@@ -1,12 +1,12 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.model.HostNotes;
-import io.heddle.model.Ownership;
-import io.heddle.model.PortClaims;
-import io.heddle.model.ProviderPort;
-import io.heddle.model.TunnelPlan;
-import io.heddle.model.WatchedHosts;
+import io.heddle.model.cluster.Ownership;
 import io.heddle.model.gateway.WatchTimers;
+import io.heddle.model.host.HostNotes;
+import io.heddle.model.host.PortClaims;
+import io.heddle.model.host.ProviderPort;
+import io.heddle.model.host.TunnelPlan;
+import io.heddle.model.host.WatchedHosts;
 import io.heddle.model.observation.ObservationOptions;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;

@@ -1,7 +1,7 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.model.WatchedHosts;
 import io.heddle.model.gateway.WatchTimers;
+import io.heddle.model.host.WatchedHosts;
 import io.heddle.model.net.WatchPort;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;

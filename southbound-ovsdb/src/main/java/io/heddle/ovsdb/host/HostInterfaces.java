@@ -1,7 +1,7 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.model.HostInterface;
-import io.heddle.model.Mtu;
+import io.heddle.model.host.HostInterface;
+import io.heddle.model.host.Mtu;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostRows.Bridge;

@@ -1,8 +1,8 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.model.PortClaims;
-import io.heddle.model.PortQueue;
-import io.heddle.model.ProviderPort;
+import io.heddle.model.host.PortClaims;
+import io.heddle.model.host.PortQueue;
+import io.heddle.model.host.ProviderPort;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostRows.Interface;

@@ -1,7 +1,7 @@
 package io.heddle.ovsdb.host;
 
 import inet.ipaddr.IPAddress;
-import io.heddle.model.Mtu;
+import io.heddle.model.host.Mtu;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.BridgeMappings;
 import io.heddle.model.net.TunnelType;

@@ -1,7 +1,6 @@
 package io.heddle.ovsdb.host;
 
 import com.google.protobuf.Message;
-import io.heddle.model.Edit;
 import io.heddle.model.migration.HostController;
 import io.heddle.model.migration.KeptZones;
 import io.heddle.model.migration.Migrations;
@@ -9,6 +8,7 @@ import io.heddle.model.net.TunnelType;
 import io.heddle.model.schema.ModelLimits;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.host.HostRows.Bridge;
 import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.ovsdb.host.HostRows.Port;

@@ -1,10 +1,10 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.model.Edit;
-import io.heddle.model.RemoteChassis;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.net.WatchPort;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.host.HostRows.Bridge;
 import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.v1.Chassis;

@@ -1,9 +1,9 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.model.Edit;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.host.HostRows.Bridge;
 import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.v1.MirrorPort;

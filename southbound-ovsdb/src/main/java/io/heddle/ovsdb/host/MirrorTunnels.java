@@ -1,7 +1,7 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.model.Encryption;
-import io.heddle.model.MirrorTunnel;
+import io.heddle.model.host.Encryption;
+import io.heddle.model.host.MirrorTunnel;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;

@@ -1,12 +1,12 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.model.Edit;
-import io.heddle.model.Mtu;
+import io.heddle.model.host.Mtu;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.host.JoinRequest.Encapsulation;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;

@@ -1,9 +1,9 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.model.Encryption;
-import io.heddle.model.RemoteChassis;
 import io.heddle.model.bgp.EvpnHost;
 import io.heddle.model.gateway.AnnouncementPeriod;
+import io.heddle.model.host.Encryption;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;

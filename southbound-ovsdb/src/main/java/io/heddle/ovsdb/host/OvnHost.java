@@ -1,7 +1,7 @@
 package io.heddle.ovsdb.host;
 
 import com.google.common.collect.Sets;
-import io.heddle.model.ProviderPort;
+import io.heddle.model.host.ProviderPort;
 import io.heddle.model.migration.Migrations;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;

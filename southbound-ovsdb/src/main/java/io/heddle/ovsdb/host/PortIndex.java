@@ -1,6 +1,6 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.model.ProviderPort;
+import io.heddle.model.host.ProviderPort;
 import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.ovsdb.host.HostRows.Port;
 import io.heddle.ovsdb.wire.TableChanges;

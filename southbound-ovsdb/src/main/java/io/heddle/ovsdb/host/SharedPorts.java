@@ -1,13 +1,13 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.model.Edit;
-import io.heddle.model.TunnelPlan;
+import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.net.TunnelUse;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.host.HostRows.Bridge;
 import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.ovsdb.host.HostRows.Port;

@@ -1,8 +1,8 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.model.RemoteChassis;
-import io.heddle.model.TunnelPlan;
-import io.heddle.model.TunnelPlan.Separate;
+import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.host.TunnelPlan;
+import io.heddle.model.host.TunnelPlan.Separate;
 import io.heddle.model.migration.Migrations;
 import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelType;

@@ -1,7 +1,7 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.model.RemoteChassis;
-import io.heddle.model.WatchedHosts;
+import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.host.WatchedHosts;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.NbGlobal;

@@ -1,6 +1,6 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.model.Mtu;
+import io.heddle.model.host.Mtu;
 import io.heddle.ovsdb.host.HostRows.Interface;
 import java.util.Comparator;
 import java.util.Map;

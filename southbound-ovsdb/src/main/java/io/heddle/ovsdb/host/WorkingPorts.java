@@ -1,9 +1,9 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.model.AdditionalClaim;
-import io.heddle.model.HostNotes;
-import io.heddle.model.PortClaims;
-import io.heddle.model.ProviderPort;
+import io.heddle.model.host.AdditionalClaim;
+import io.heddle.model.host.HostNotes;
+import io.heddle.model.host.PortClaims;
+import io.heddle.model.host.ProviderPort;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostRows.Interface;

@@ -1,11 +1,11 @@
 package io.heddle.ovsdb.ipfix;
 
-import io.heddle.model.Store;
 import io.heddle.model.observation.ObservationOptions;
 import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.store.Store;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.heddle.ovsdb.ipfix;
 
-import io.heddle.model.BackgroundTasks;
-import io.heddle.model.Store;
 import io.heddle.model.observation.Cause;
 import io.heddle.model.observation.Mark;
 import io.heddle.model.observation.ObservationLimits;
@@ -10,6 +8,8 @@ import io.heddle.model.observation.SampleNames;
 import io.heddle.model.observation.SampledPacket;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Store;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.Chassis;
 import java.io.IOException;
 import java.net.DatagramPacket;

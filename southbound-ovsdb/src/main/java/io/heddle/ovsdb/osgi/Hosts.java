@@ -1,7 +1,7 @@
 package io.heddle.ovsdb.osgi;
 
-import io.heddle.model.Membership;
-import io.heddle.model.Store;
+import io.heddle.model.cluster.Membership;
+import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Boards;
 import io.heddle.ovsdb.OvsdbHosts;
 import io.heddle.ovsdb.OvsdbSettings;

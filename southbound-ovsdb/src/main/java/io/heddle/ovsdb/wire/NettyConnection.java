@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.util.concurrent.FutureCallback;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
-import io.heddle.model.BackgroundTasks;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.tls.TlsPeer;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;

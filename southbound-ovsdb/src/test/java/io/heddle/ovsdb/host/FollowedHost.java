@@ -2,13 +2,13 @@ package io.heddle.ovsdb.host;
 
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.heddle.model.Edit;
 import io.heddle.model.Work;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;

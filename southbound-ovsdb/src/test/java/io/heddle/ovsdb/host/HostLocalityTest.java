@@ -3,8 +3,8 @@ package io.heddle.ovsdb.host;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
 import io.heddle.model.Work;
+import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;

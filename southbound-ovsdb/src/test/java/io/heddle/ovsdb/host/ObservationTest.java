@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
 import io.heddle.model.net.WatchPort;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;

@@ -3,11 +3,11 @@ package io.heddle.ovsdb.host;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
-import io.heddle.model.TunnelPlan;
+import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
+import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.host.HostConfiguration.ControllerAddress;
 import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.ovsdb.wire.RowValues;

@@ -1,10 +1,10 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.model.Edit;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.Operation;

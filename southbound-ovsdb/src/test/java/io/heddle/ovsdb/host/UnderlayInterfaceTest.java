@@ -2,7 +2,7 @@ package io.heddle.ovsdb.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.heddle.model.Mtu;
+import io.heddle.model.host.Mtu;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.v1.Encap;
 import java.util.Map;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Edit;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.observation.ConnectionFilter;
 import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.store.Edit;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.ConnectionQuery;
 import io.heddle.v1.ConnectionReport;

@@ -1,8 +1,8 @@
 package io.heddle.model.ovn.southbound;
 
 import com.google.protobuf.Message;
-import io.heddle.model.RemoteChassis;
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.relation.Datum;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;

@@ -1,6 +1,6 @@
 package io.heddle.model.ovn.southbound;
 
-import io.heddle.model.PortClaims;
+import io.heddle.model.host.PortClaims;
 import io.heddle.model.schema.RequestedChassis;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;

@@ -1,6 +1,6 @@
 package io.heddle.model.ovn.southbound;
 
-import io.heddle.model.RemoteChassis;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.ovn.northbound.OvnWrites.Write;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Datum;

@@ -1,14 +1,14 @@
 package io.heddle.model.ovn.southbound;
 
 import com.google.protobuf.Message;
-import io.heddle.model.PortClaims;
-import io.heddle.model.ProviderPort;
-import io.heddle.model.VirtualPort;
 import io.heddle.model.gateway.AnnouncedAddresses;
 import io.heddle.model.gateway.AnnouncedAddresses.Resident;
 import io.heddle.model.gateway.AnnouncingPorts;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.ServedMachines;
+import io.heddle.model.host.PortClaims;
+import io.heddle.model.host.ProviderPort;
+import io.heddle.model.host.VirtualPort;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.SwitchPeer;
 import io.heddle.model.relation.Datum;

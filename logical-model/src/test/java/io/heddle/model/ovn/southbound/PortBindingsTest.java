@@ -3,11 +3,11 @@ package io.heddle.model.ovn.southbound;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.model.DeltaReplay;
-import io.heddle.model.Edit;
 import io.heddle.model.ovn.OvnDatabase;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Datum;
 import io.heddle.model.state.Change;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.GatewayChassis;

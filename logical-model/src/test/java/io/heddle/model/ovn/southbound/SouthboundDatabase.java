@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
 import io.heddle.model.DeltaReplay;
-import io.heddle.model.Edit;
 import io.heddle.model.ovn.OvnDatabase;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Datum;
@@ -16,6 +15,7 @@ import io.heddle.model.relation.OvsdbRow;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ChassisPrivate;
 import io.heddle.v1.ClusterVersion;

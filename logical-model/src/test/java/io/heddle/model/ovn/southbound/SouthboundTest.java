@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.DeltaReplay;
-import io.heddle.model.Edit;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Clause;
 import io.heddle.model.relation.Datum;
@@ -14,6 +13,7 @@ import io.heddle.model.relation.Mutation;
 import io.heddle.model.relation.Operation;
 import io.heddle.model.relation.OperationResult;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.ControllerEvent;

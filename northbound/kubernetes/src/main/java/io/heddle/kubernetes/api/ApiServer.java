@@ -10,7 +10,7 @@ import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.store.Fault;
-import io.heddle.model.BackgroundTasks;
+import io.heddle.runtime.BackgroundTasks;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.heddle.kubernetes.store.Fault;
-import io.heddle.model.BackgroundTasks;
+import io.heddle.runtime.BackgroundTasks;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.time.Instant;

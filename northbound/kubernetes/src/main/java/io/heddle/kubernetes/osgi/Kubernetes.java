@@ -2,9 +2,9 @@ package io.heddle.kubernetes.osgi;
 
 import io.heddle.kubernetes.Watcher;
 import io.heddle.kubernetes.WatcherSettings;
-import io.heddle.model.Membership;
-import io.heddle.model.Store;
+import io.heddle.model.cluster.Membership;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.store.Store;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;

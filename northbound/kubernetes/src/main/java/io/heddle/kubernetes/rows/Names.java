@@ -2,7 +2,7 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.hash.Hashing;
 import io.heddle.kubernetes.object.ObjectId;
-import io.heddle.model.KubernetesMarks;
+import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.net.Address;
 import io.heddle.model.schema.Column;
 import java.nio.ByteBuffer;

@@ -6,7 +6,7 @@ import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Protocol;
 import io.heddle.kubernetes.rows.SharedEntries.Entry;
-import io.heddle.model.HostNotes;
+import io.heddle.model.host.HostNotes;
 import io.heddle.model.net.Address;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortGroup;

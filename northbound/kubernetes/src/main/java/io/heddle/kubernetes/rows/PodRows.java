@@ -7,7 +7,7 @@ import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Part;
-import io.heddle.model.KubernetesMarks;
+import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.net.Address;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;

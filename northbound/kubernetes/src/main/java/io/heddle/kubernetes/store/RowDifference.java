@@ -2,7 +2,6 @@ package io.heddle.kubernetes.store;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.Message;
-import io.heddle.model.Edit;
 import io.heddle.model.observation.ObservationOptions;
 import io.heddle.model.schema.Column;
 import io.heddle.model.schema.IndexKey;
@@ -10,6 +9,7 @@ import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalSwitch;

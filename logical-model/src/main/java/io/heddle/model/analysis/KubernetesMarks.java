@@ -1,0 +1,33 @@
+package io.heddle.model.analysis;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** What the watcher of Kubernetes writes into rows, so that guards can name pods and nodes. */
+public final class KubernetesMarks {
+  /** The key in the external_ids of a pod's port for its labels, such as "app=web,tier=front". */
+  public static final String LABELS = "k8s.heddle.io/labels";
+
+  /** The port group of all nodes. They carry the packets between pods and the outside. */
+  public static final String NODES = "k8s_nodes";
+
+  private KubernetesMarks() {}
+
+  public static String write(Map<String, String> labels) {
+    return new TreeMap<>(labels)
+        .entrySet().stream()
+            .map(label -> label.getKey() + "=" + label.getValue())
+            .collect(Collectors.joining(","));
+  }
+
+  public static Map<String, String> read(String text) {
+    var labels = new HashMap<String, String>();
+    for (var label : text.isEmpty() ? new String[0] : text.split(",", -1)) {
+      var parts = label.split("=", 2);
+      labels.put(parts[0], parts.length > 1 ? parts[1] : "");
+    }
+    return labels;
+  }
+}

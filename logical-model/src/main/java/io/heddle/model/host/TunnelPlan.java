@@ -1,0 +1,197 @@
+package io.heddle.model.host;
+
+import io.heddle.model.net.TunnelProtocol;
+import io.heddle.model.net.TunnelUse;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.schema.Row;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.NbGlobal;
+import io.heddle.v1.SharedTunnel;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * The tunnels that hosts need while the network changes its encapsulation, as {@code
+ * NbGlobal.options:encapsulation} requires. No packet is lost, because each host keeps a tunnel
+ * until all others send to it by another one. {@link TunnelUse} shows how far a host is:
+ *
+ * <ol>
+ *   <li>The host has a port for the protocol: "prepared".
+ *   <li>Its switch has the flows that receive from all other hosts: "spare".
+ *   <li>Probes have passed between it and the other hosts. It uses the protocol with all hosts that
+ *       are as far: "preferred".
+ *   <li>All switches have the flows that do so: "settled".
+ *   <li>Two settled hosts need no other tunnel between them.
+ * </ol>
+ *
+ * <p>An instance is for one thread.
+ */
+public final class TunnelPlan {
+  /** The option of {@link NbGlobal}. */
+  public static final String OPTION = "encapsulation";
+
+  /** Whether two hosts need tunnels between only them ({@code ovn-encap-type}). */
+  public enum Separate {
+    NEEDED,
+    /** They keep those that they have, and create none. */
+    KEPT,
+    REPLACED
+  }
+
+  private final Optional<TunnelProtocol> wanted;
+  private final boolean valid;
+  private final boolean encrypted;
+  private final Snapshot snapshot;
+
+  /** The tunnels of the hosts that were asked for, so that one host does not read those of all. */
+  private final Map<UUID, Map<TunnelProtocol, SharedTunnel>> tunnels = new HashMap<>();
+
+  private final Map<String, Optional<TunnelProtocol>> protocols = new HashMap<>();
+
+  private TunnelPlan(Snapshot snapshot) {
+    this.encrypted = Encryption.isRequired(snapshot);
+    var text = option(snapshot);
+    this.wanted = TunnelProtocol.parse(text);
+    this.valid = text.isEmpty() || wanted.isPresent();
+    this.snapshot = snapshot;
+  }
+
+  public static TunnelPlan of(Snapshot snapshot) {
+    return new TunnelPlan(snapshot);
+  }
+
+  /** Returns the option; empty if it is not set or has no effect. */
+  private static String option(Snapshot snapshot) {
+    if (Encryption.isRequired(snapshot)
+        || FormatVersion.of(snapshot) < FormatVersion.SHARED_TUNNELS) {
+      return "";
+    }
+    return snapshot.rows(NbGlobal.class).values().stream()
+        .findFirst()
+        .map(row -> row.as(NbGlobal.class).getOptionsOrDefault(OPTION, ""))
+        .orElse("");
+  }
+
+  /** The protocol that all hosts should use; empty if the settings of each host apply. */
+  public Optional<TunnelProtocol> wanted() {
+    return wanted;
+  }
+
+  /** Whether the option is valid or not set. If it is invalid, all tunnels stay as they are. */
+  public boolean valid() {
+    return valid;
+  }
+
+  /** Whether the network requires {@link Encryption}, which shared tunnels cannot have. */
+  public boolean encrypted() {
+    return encrypted;
+  }
+
+  public Mtu.Headers headers() {
+    return new Mtu.Headers(wanted, encrypted);
+  }
+
+  public boolean isWanted(TunnelProtocol protocol) {
+    return wanted.equals(Optional.of(protocol));
+  }
+
+  /**
+   * Whether a chassis has joined while the wanted protocol was in use. It then has no other tunnels
+   * to lose.
+   */
+  public boolean isNew(Row chassis) {
+    return snapshot.rows(SharedTunnel.class).values().stream()
+        .filter(row -> row.version() < chassis.created())
+        .map(row -> row.as(SharedTunnel.class))
+        .anyMatch(
+            tunnel ->
+                TunnelUse.of(tunnel.getUse()).isPreferred()
+                    && protocol(tunnel).filter(this::isWanted).isPresent());
+  }
+
+  /** The shared tunnels of a host. */
+  public Map<TunnelProtocol, SharedTunnel> of(UUID chassis) {
+    return tunnels.computeIfAbsent(chassis, this::read);
+  }
+
+  private Map<TunnelProtocol, SharedTunnel> read(UUID chassis) {
+    var found = new HashMap<TunnelProtocol, SharedTunnel>();
+    for (var uuid : snapshot.index(SharedTunnel.class, "chassis", chassis.toString())) {
+      snapshot
+          .get(SharedTunnel.class, uuid)
+          .ifPresent(tunnel -> protocol(tunnel).ifPresent(protocol -> found.put(protocol, tunnel)));
+    }
+    return found;
+  }
+
+  private Optional<TunnelProtocol> protocol(SharedTunnel tunnel) {
+    return protocols.computeIfAbsent(tunnel.getEncapsulation(), TunnelProtocol::parse);
+  }
+
+  /** Returns whether two hosts need tunnels between only them. */
+  public Separate separate(UUID one, UUID other) {
+    if (RemoteChassis.speaksOvn(one, snapshot) || RemoteChassis.speaksOvn(other, snapshot)) {
+      return Separate.NEEDED;
+    }
+    if (wanted.isEmpty()) {
+      // An invalid option changes nothing, but new hosts need a tunnel.
+      return valid || !isPreferred(one) || !isPreferred(other) ? Separate.NEEDED : Separate.KEPT;
+    }
+    var uses = List.of(use(one, wanted.get()), use(other, wanted.get()));
+    if (uses.stream().allMatch(Optional.of(TunnelUse.SETTLED)::equals)) {
+      return Separate.REPLACED;
+    }
+    // A port stays spare for as long as its probes are lost.
+    boolean unproven = uses.contains(Optional.of(TunnelUse.SPARE)) && !preferTheSame(one, other);
+    return uses.contains(Optional.of(TunnelUse.FAILED)) || unproven
+        ? Separate.NEEDED
+        : Separate.KEPT;
+  }
+
+  /** Whether {@link #separate} may be {@code NEEDED} for any two hosts. */
+  public boolean mayNeedSeparate() {
+    var unusable = Set.of(TunnelUse.FAILED.toString(), TunnelUse.SPARE.toString());
+    return wanted.isEmpty()
+        || snapshot.rows(SharedTunnel.class).values().stream()
+            .anyMatch(row -> unusable.contains(row.as(SharedTunnel.class).getUse()))
+        || snapshot.rows(Chassis.class).values().stream()
+            .anyMatch(row -> RemoteChassis.speaksOvn(row.as(Chassis.class)));
+  }
+
+  private boolean preferTheSame(UUID one, UUID other) {
+    return of(one).keySet().stream()
+        .anyMatch(
+            protocol ->
+                use(one, protocol).filter(TunnelUse::isPreferred).isPresent()
+                    && use(other, protocol).filter(TunnelUse::isPreferred).isPresent());
+  }
+
+  private boolean isPreferred(UUID chassis) {
+    return of(chassis).values().stream().anyMatch(t -> TunnelUse.of(t.getUse()).isPreferred());
+  }
+
+  private Optional<TunnelUse> use(UUID chassis, TunnelProtocol protocol) {
+    return Optional.ofNullable(of(chassis).get(protocol)).map(t -> TunnelUse.of(t.getUse()));
+  }
+
+  /**
+   * Returns whether all hosts that prefer a protocol can do without it. Then it stops being
+   * preferred.
+   */
+  public boolean isReplaced(TunnelProtocol protocol) {
+    return valid
+        && !isWanted(protocol)
+        && snapshot.rows(Chassis.class).keySet().stream()
+            .filter(host -> use(host, protocol).filter(TunnelUse::isPreferred).isPresent())
+            .allMatch(
+                host ->
+                    wanted.isPresent()
+                        ? use(host, wanted.get()).equals(Optional.of(TunnelUse.SETTLED))
+                        : of(host).get(protocol).getReplaceable());
+  }
+}

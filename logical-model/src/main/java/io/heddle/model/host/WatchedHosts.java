@@ -1,0 +1,76 @@
+package io.heddle.model.host;
+
+import io.heddle.model.net.WatchPort;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.schema.Row;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.GatewayChassis;
+import io.heddle.v1.HaChassis;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The hosts that a host watches. All watch the gateways, which may have to replace each other. So
+ * that a gateway can tell whether it or the others are cut off, it also watches one host that is
+ * none, the witness, and the other gateways over their physical network.
+ *
+ * @param byTunnel chassis rows
+ * @param overLinks chassis rows
+ */
+public record WatchedHosts(List<Row> byTunnel, List<Row> overLinks) {
+  private static final WatchedHosts NONE = new WatchedHosts(List.of(), List.of());
+
+  public WatchedHosts {
+    byTunnel = List.copyOf(byTunnel);
+    overLinks = List.copyOf(overLinks);
+  }
+
+  /** What the host of a chassis watches. */
+  public static WatchedHosts of(Row chassis, Snapshot snapshot) {
+    var gateways = gateways(snapshot);
+    if (gateways.isEmpty() || !gateways.contains(chassis)) {
+      return gateways.isEmpty() ? NONE : new WatchedHosts(gateways, List.of());
+    }
+    var byTunnel = new ArrayList<>(gateways);
+    chassis(snapshot)
+        .filter(row -> !gateways.contains(row) && !RemoteChassis.is(row))
+        .limit(1)
+        .filter(row -> key(row) <= WatchPort.MOST)
+        .forEach(byTunnel::add);
+    var others =
+        gateways.stream()
+            .filter(row -> !row.equals(chassis) && key(row) <= WatchPort.MOST_OVER_LINK)
+            .filter(row -> !RemoteChassis.is(row))
+            .toList();
+    return new WatchedHosts(byTunnel, others);
+  }
+
+  /** Whether a row of type GatewayChassis or HaChassis names the chassis. */
+  public static boolean isGateway(String chassis, Snapshot snapshot) {
+    return !snapshot.index(GatewayChassis.class, "chassis_name", chassis).isEmpty()
+        || !snapshot.index(HaChassis.class, "chassis_name", chassis).isEmpty();
+  }
+
+  /** The gateways, ordered by key. */
+  private static List<Row> gateways(Snapshot snapshot) {
+    if (FormatVersion.of(snapshot) < FormatVersion.GATEWAYS) {
+      return List.of();
+    }
+    return snapshot.rows(Chassis.class).values().stream()
+        .filter(row -> isGateway(row.name(), snapshot))
+        .filter(row -> key(row) <= WatchPort.MOST)
+        .sorted((a, b) -> Integer.compare(key(a), key(b)))
+        .toList();
+  }
+
+  private static Stream<Row> chassis(Snapshot snapshot) {
+    return snapshot.rows(Chassis.class).values().stream()
+        .sorted((a, b) -> Integer.compare(key(a), key(b)));
+  }
+
+  private static int key(Row row) {
+    return row.as(Chassis.class).getChassisKey();
+  }
+}

@@ -1,0 +1,258 @@
+package io.heddle.northbound.grpc;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.heddle.model.analysis.AccessAnalysis;
+import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Store;
+import io.heddle.runtime.BackgroundTasks;
+import io.heddle.v1.BgpPaths;
+import io.heddle.v1.ConnectionQuery;
+import io.heddle.v1.ConnectionReport;
+import io.heddle.v1.Difference;
+import io.heddle.v1.Receipt;
+import io.heddle.v1.Transaction;
+import io.heddle.v1.Verification;
+import io.heddle.v1.api.Activity;
+import io.heddle.v1.api.DiffRequest;
+import io.heddle.v1.api.GetActivityRequest;
+import io.heddle.v1.api.GetRequest;
+import io.heddle.v1.api.GetStatusRequest;
+import io.heddle.v1.api.ListBgpPathsRequest;
+import io.heddle.v1.api.ListCountersRequest;
+import io.heddle.v1.api.ListCountersResponse;
+import io.heddle.v1.api.ListHistoryRequest;
+import io.heddle.v1.api.ListHistoryResponse;
+import io.heddle.v1.api.ListProblemsRequest;
+import io.heddle.v1.api.ListProblemsResponse;
+import io.heddle.v1.api.ListRequest;
+import io.heddle.v1.api.ListResponse;
+import io.heddle.v1.api.NorthboundGrpc;
+import io.heddle.v1.api.PlanRequest;
+import io.heddle.v1.api.PlanResponse;
+import io.heddle.v1.api.RowMessage;
+import io.heddle.v1.api.SystemStatus;
+import io.heddle.v1.api.TraceRequest;
+import io.heddle.v1.api.TraceResponse;
+import io.heddle.v1.api.VerifyRequest;
+import io.heddle.v1.api.WaitForRequest;
+import io.heddle.v1.api.WaitForResponse;
+import io.heddle.v1.api.WatchEvent;
+import io.heddle.v1.api.WatchRequest;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The service {@code heddle.v1.Northbound}: passes each call to the class that handles it. */
+final class NorthboundService extends NorthboundGrpc.NorthboundImplBase {
+  private final Store store;
+  private final CallThreads threads;
+  private final CommitRequests commits;
+  private final ChangeRequests changes;
+  private final ReadRequests reads;
+  private final ListRequests lists;
+  private final CounterRequests counters;
+  private final TraceRequests traces;
+  private final AccessAnalysis analysis;
+  private final ActivityRequests activity;
+  private final Watchers watchers;
+  private final Waiters waiters;
+
+  NorthboundService(
+      Store store,
+      CallThreads threads,
+      CommitRequests commits,
+      ChangeRequests changes,
+      ReadRequests reads,
+      ListRequests lists,
+      CounterRequests counters,
+      TraceRequests traces,
+      AccessAnalysis analysis,
+      ActivityRequests activity,
+      Watchers watchers,
+      Waiters waiters) {
+    this.store = store;
+    this.threads = threads;
+    this.commits = commits;
+    this.changes = changes;
+    this.reads = reads;
+    this.lists = lists;
+    this.counters = counters;
+    this.traces = traces;
+    this.analysis = analysis;
+    this.activity = activity;
+    this.watchers = watchers;
+    this.waiters = waiters;
+  }
+
+  @Override
+  public void commit(Transaction request, StreamObserver<Receipt> client) {
+    cancellable(client).setOnCancelHandler(() -> {});
+    guarded(client, () -> commits.commit(request, threads, client));
+  }
+
+  @Override
+  public void plan(PlanRequest request, StreamObserver<PlanResponse> client) {
+    answerLater(
+        client, () -> changes.plan(request, Caller.current(), cancellable(client)::isCancelled));
+  }
+
+  @Override
+  public void listHistory(ListHistoryRequest request, StreamObserver<ListHistoryResponse> client) {
+    answerLater(client, () -> changes.history(request, Caller.current()));
+  }
+
+  @Override
+  public void diff(DiffRequest request, StreamObserver<Difference> client) {
+    answerLater(client, () -> changes.diff(request));
+  }
+
+  @Override
+  public void get(GetRequest request, StreamObserver<RowMessage> client) {
+    read(client, request.getStaleOk(), snapshot -> reads.get(snapshot, request));
+  }
+
+  @Override
+  public void list(ListRequest request, StreamObserver<ListResponse> client) {
+    if (request.getPageToken().isEmpty()) {
+      read(client, request.getStaleOk(), snapshot -> lists.first(snapshot, request));
+    } else {
+      answer(client, () -> lists.page(request));
+    }
+  }
+
+  @Override
+  public void getActivity(GetActivityRequest request, StreamObserver<Activity> client) {
+    answerLater(client, activity::get);
+  }
+
+  @Override
+  public void listBgpPaths(ListBgpPathsRequest request, StreamObserver<BgpPaths> client) {
+    answer(client, () -> activity.paths(request));
+  }
+
+  @Override
+  public void listConnections(ConnectionQuery query, StreamObserver<ConnectionReport> client) {
+    answerLater(client, () -> activity.connections(query));
+  }
+
+  @Override
+  public void watch(WatchRequest request, StreamObserver<WatchEvent> client) {
+    guarded(client, () -> watchers.watch(request, Caller.current(), cancellable(client)));
+  }
+
+  @Override
+  public void waitFor(WaitForRequest request, StreamObserver<WaitForResponse> client) {
+    guarded(client, () -> waiters.waitFor(request, cancellable(client)));
+  }
+
+  @Override
+  public void listProblems(
+      ListProblemsRequest request, StreamObserver<ListProblemsResponse> client) {
+    answer(client, () -> reads.problems(request));
+  }
+
+  @Override
+  public void getStatus(GetStatusRequest request, StreamObserver<SystemStatus> client) {
+    answerLater(client, reads::status);
+  }
+
+  @Override
+  public void listCounters(
+      ListCountersRequest request, StreamObserver<ListCountersResponse> client) {
+    answerLater(client, () -> counters.list(request));
+  }
+
+  @Override
+  public void trace(TraceRequest request, StreamObserver<TraceResponse> client) {
+    answerLater(client, () -> traces.trace(request));
+  }
+
+  @Override
+  public void verify(VerifyRequest request, StreamObserver<Verification> client) {
+    answerLater(
+        client,
+        () ->
+            store
+                .fresh()
+                .thenCompose(analysis::verify)
+                .exceptionally(
+                    failure -> {
+                      throw GrpcErrors.unavailable(failure);
+                    }));
+  }
+
+  /** What a future failed with; a refusal reaches the client as it is. */
+  private static RuntimeException thrown(Throwable failure) {
+    var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause instanceof StatusRuntimeException refused
+        ? refused
+        : new IllegalStateException(cause);
+  }
+
+  private static <T> void answerLater(
+      StreamObserver<T> client, Supplier<CompletableFuture<T>> answer) {
+    cancellable(client).setOnCancelHandler(() -> {});
+    guarded(
+        client,
+        () ->
+            BackgroundTasks.whenComplete(
+                answer.get(),
+                (message, failure) ->
+                    answer(
+                        client,
+                        () -> {
+                          if (failure != null) {
+                            throw thrown(failure);
+                          }
+                          return message;
+                        })));
+  }
+
+  private <T> void read(StreamObserver<T> client, boolean staleOk, Function<Snapshot, T> reading) {
+    if (staleOk) {
+      answer(client, () -> reading.apply(store.snapshot()));
+      return;
+    }
+    cancellable(client).setOnCancelHandler(() -> {});
+    fresh(client, snapshot -> answer(client, () -> reading.apply(snapshot)));
+  }
+
+  private void fresh(StreamObserver<?> client, Consumer<Snapshot> then) {
+    BackgroundTasks.whenComplete(
+        store.fresh(),
+        (snapshot, failure) -> {
+          if (failure == null) {
+            guarded(client, () -> then.accept(snapshot));
+          } else {
+            client.onError(GrpcErrors.unavailable(failure));
+          }
+        });
+  }
+
+  private static <T> ServerCallStreamObserver<T> cancellable(StreamObserver<T> client) {
+    return (ServerCallStreamObserver<T>) client;
+  }
+
+  private static <T> void answer(StreamObserver<T> client, Supplier<T> answer) {
+    guarded(
+        client,
+        () -> {
+          client.onNext(answer.get());
+          client.onCompleted();
+        });
+  }
+
+  private static void guarded(StreamObserver<?> client, Runnable call) {
+    try {
+      call.run();
+    } catch (StatusRuntimeException refused) {
+      client.onError(refused);
+    } catch (RuntimeException e) {
+      client.onError(GrpcErrors.failed(e));
+    }
+  }
+}

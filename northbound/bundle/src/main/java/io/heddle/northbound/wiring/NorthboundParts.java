@@ -1,0 +1,153 @@
+package io.heddle.northbound.wiring;
+
+import io.heddle.model.ovn.OvnDatabase;
+import io.heddle.model.problem.Impact;
+import io.heddle.model.problem.Problem;
+import io.heddle.model.problem.Problems;
+import io.heddle.model.wiring.Boards;
+import io.heddle.model.wiring.Replication;
+import io.heddle.northbound.access.AccessControl;
+import io.heddle.northbound.access.CannotListenException;
+import io.heddle.northbound.bgp.PeerSockets;
+import io.heddle.northbound.division.ChassisDivider;
+import io.heddle.northbound.grpc.CommitHistory;
+import io.heddle.northbound.grpc.GrpcServer;
+import io.heddle.northbound.grpc.GrpcSettings;
+import io.heddle.northbound.migration.follower.OvnFollower;
+import io.heddle.northbound.ovsdb.OvsdbServer;
+import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
+import io.heddle.northbound.raft.RaftStore;
+import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.runtime.Assembly;
+import io.heddle.runtime.Scheduler;
+import io.heddle.tls.Tls;
+import io.heddle.v1.MemberActivity;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The whole bundle: the Raft store, the {@link MemberParts}, the follower of OVN and the servers.
+ */
+public final class NorthboundParts implements AutoCloseable {
+  /**
+   * The settings of the store and of the servers.
+   *
+   * @param grpc its roles are watched, and closed with the parts
+   * @param certificate the one that this member reports as its own
+   */
+  public record Settings(
+      StoreSettings store,
+      GrpcSettings grpc,
+      OvsdbServerSettings northbound,
+      OvsdbServerSettings southbound,
+      Optional<Tls> certificate,
+      ChassisDivider.Pace pace) {}
+
+  private static final Logger LOG = LoggerFactory.getLogger(NorthboundParts.class);
+
+  private final Assembly parts = new Assembly();
+  private final Assembly servers = new Assembly();
+  private final RaftStore store;
+  private final MemberParts member;
+
+  /**
+   * Returns when the store is ready and the servers listen. After a failure, nothing is left
+   * running.
+   *
+   * @param lacking returns what keeps the whole member from being ready
+   */
+  public NorthboundParts(
+      Boards boards, Settings settings, Supplier<List<String>> lacking, Scheduler scheduler)
+      throws CannotListenException {
+    try {
+      var access = parts.add(settings.grpc().access());
+      store = parts.add(RaftStore.open(settings.store()));
+      var log =
+          new Replication(
+              store, store.membership(), store.messenger(), store.cluster(), store::fault);
+      member =
+          parts.add(
+              new MemberParts(
+                  boards,
+                  log,
+                  settings.pace(),
+                  () -> withCertificate(boards.activity().read(), settings.certificate()),
+                  PeerSockets::tcp,
+                  scheduler));
+      serve(boards, settings, lacking);
+      access.watch(AccessControl.WATCH, fault -> report(fault, boards.problems()));
+      parts.add(new OvnFollower(store, store.membership(), boards.problems()));
+    } catch (CannotListenException | RuntimeException fault) {
+      close();
+      throw fault;
+    }
+  }
+
+  public RaftStore store() {
+    return store;
+  }
+
+  public MemberParts member() {
+    return member;
+  }
+
+  /** Closes the servers, so that clients go to other members before the other bundles stop. */
+  public void stopServing() {
+    servers.close();
+  }
+
+  @Override
+  public void close() {
+    stopServing();
+    parts.close();
+  }
+
+  private void serve(Boards boards, Settings settings, Supplier<List<String>> lacking)
+      throws CannotListenException {
+    var history = parts.add(new CommitHistory(store, CommitHistory.DEFAULT_CAPACITY));
+    var guarded = member.guarded();
+    servers.add(
+        new GrpcServer(
+            guarded,
+            Optional.of(store.cluster()),
+            boards.progress(),
+            boards.problems(),
+            boards.language(),
+            member.counters(),
+            member.activity(),
+            member.connections(),
+            boards.reachability(),
+            boards.analysis(),
+            boards.logLevels(),
+            history,
+            lacking,
+            settings.grpc()));
+    servers.add(
+        OvsdbServer.of(OvnDatabase.NORTHBOUND, guarded, store.membership(), settings.northbound()));
+    servers.add(
+        OvsdbServer.of(OvnDatabase.SOUTHBOUND, guarded, store.membership(), settings.southbound()));
+  }
+
+  private static MemberActivity withCertificate(MemberActivity own, Optional<Tls> certificate) {
+    return certificate
+        .map(
+            tls ->
+                own.toBuilder()
+                    .setCertificate(tls.own().toString())
+                    .setCertificateExpires(tls.expires().getEpochSecond())
+                    .build())
+        .orElse(own);
+  }
+
+  private static void report(Optional<String> fault, Problems problems) {
+    fault.ifPresent(LOG::warn);
+    problems.replace(
+        "access",
+        fault.stream()
+            .map(f -> new Problem(Impact.DEGRADED, "Access", "file", f + "; correct the file"))
+            .toList());
+  }
+}

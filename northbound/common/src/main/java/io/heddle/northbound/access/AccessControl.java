@@ -1,0 +1,128 @@
+package io.heddle.northbound.access;
+
+import io.heddle.northbound.rowfile.FileText;
+import io.heddle.northbound.rowfile.RowFile.MalformedException;
+import io.heddle.runtime.BackgroundTasks;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * The roles of clients, from a file that may be replaced at any time. If the new file is invalid,
+ * the previous roles stay in use.
+ */
+public final class AccessControl implements AutoCloseable {
+  /** Interval at which the file is checked for changes. */
+  public static final Duration WATCH = Duration.ofSeconds(2);
+
+  /** The setting that names the file. */
+  public static final String SETTING = "access.file";
+
+  /** Maximum size of the file in bytes. */
+  static final long FILE_BYTES = 1 << 20;
+
+  private final Optional<Path> file;
+  private volatile Grants grants;
+  private Optional<String> lastText = Optional.empty();
+  private Optional<String> reported = Optional.empty();
+  private Optional<ScheduledExecutorService> watch = Optional.empty();
+
+  private AccessControl(Optional<Path> file, Grants grants) {
+    this.file = file;
+    this.grants = grants;
+  }
+
+  /**
+   * The roles without a file: clients that connect over plain TCP from this machine may do
+   * everything, all others nothing.
+   */
+  public static AccessControl withoutFile() {
+    return new AccessControl(Optional.empty(), Grants.DEFAULT);
+  }
+
+  /**
+   * The roles that the file grants, and no others.
+   *
+   * @throws AccessException if the file cannot be used
+   */
+  public static AccessControl of(Path file) throws AccessException {
+    var access = new AccessControl(Optional.of(file), Grants.DEFAULT);
+    access.reload(file);
+    return access;
+  }
+
+  Grants grants() {
+    return grants;
+  }
+
+  /**
+   * Starts to check the file for changes.
+   *
+   * @param onProblem receives the error in the file whenever it changes; empty if there is none
+   */
+  public synchronized void watch(Duration every, Consumer<Optional<String>> onProblem) {
+    if (file.isEmpty()) {
+      return;
+    }
+    var thread = BackgroundTasks.thread("heddle-access-watch");
+    watch = Optional.of(thread);
+    BackgroundTasks.repeat(
+        thread, () -> check(file.get(), onProblem), 0, every.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private synchronized void check(Path from, Consumer<Optional<String>> onProblem) {
+    Optional<String> found = Optional.empty();
+    try {
+      reload(from);
+    } catch (AccessException e) {
+      found = Optional.of(e.getMessage() + "; the previous roles stay in use");
+    } catch (RuntimeException e) {
+      found = Optional.of(SETTING + " (" + from + ") cannot be checked: " + e);
+    }
+    if (!found.equals(reported)) {
+      reported = found;
+      onProblem.accept(found);
+    }
+  }
+
+  private synchronized void reload(Path from) throws AccessException {
+    var text = text(from);
+    if (!lastText.equals(Optional.of(text))) {
+      try {
+        grants = Grants.parse(text);
+      } catch (AccessException e) {
+        throw new AccessException(SETTING + " (" + from + "), " + e.getMessage(), e);
+      }
+      lastText = Optional.of(text);
+    }
+  }
+
+  private static String text(Path from) throws AccessException {
+    var source = SETTING + " (" + from + ")";
+    try {
+      if (Files.size(from) > FILE_BYTES) {
+        throw new AccessException(source + " has more than " + FILE_BYTES + " bytes");
+      }
+      return FileText.decode(source, Files.readAllBytes(from));
+    } catch (MalformedException e) {
+      throw new AccessException(e.getMessage(), e);
+    } catch (NoSuchFileException e) {
+      throw new AccessException(source + ": there is no such file", e);
+    } catch (IOException e) {
+      throw new AccessException(source + " cannot be read: " + e.getMessage(), e);
+    }
+  }
+
+  /** Stops checking the file. */
+  @Override
+  public synchronized void close() {
+    watch.ifPresent(ScheduledExecutorService::shutdownNow);
+    watch = Optional.empty();
+  }
+}

@@ -1,0 +1,114 @@
+package io.heddle.northbound.http;
+
+import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpDecoderConfig;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.heddle.runtime.BackgroundTasks;
+import io.heddle.tls.Tls;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Optional;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Serves HTTP/1.1. One thread does all reading and writing without blocking, so slow clients hold
+ * no thread. The JDK's server would give each of them one, and with TLS it waits for the reverse
+ * DNS name of each client.
+ */
+public final class HttpListener implements AutoCloseable {
+  private static final long CLOSE_SECONDS = 3;
+
+  private final Optional<Tls> tls;
+  private final Function<HttpCall, HttpReply> handler;
+  private final OpenConnections connections = new OpenConnections();
+  private final ThreadPoolExecutor workers;
+  private final EventLoopGroup io;
+  private final Channel listener;
+
+  /**
+   * @param name of its threads
+   * @param tls empty for plain HTTP
+   * @param requests simultaneous calls of the handler, which may block
+   * @throws IOException if the address is not available
+   */
+  public HttpListener(
+      String name,
+      InetSocketAddress listen,
+      Optional<Tls> tls,
+      int requests,
+      Function<HttpCall, HttpReply> handler)
+      throws IOException {
+    if (listen.isUnresolved()) {
+      throw new IOException("the address is unknown");
+    }
+    this.tls = tls;
+    this.handler = handler;
+    // Each connection has at most one request in the queue.
+    this.workers =
+        new ThreadPoolExecutor(
+            requests,
+            requests,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            BackgroundTasks.daemon(name));
+    this.io =
+        new MultiThreadIoEventLoopGroup(
+            1, BackgroundTasks.daemon(name + "-io"), NioIoHandler.newFactory());
+    var bound =
+        new ServerBootstrap()
+            .group(io)
+            .channel(NioServerSocketChannel.class)
+            .option(ChannelOption.SO_REUSEADDR, true)
+            .childOption(ChannelOption.TCP_NODELAY, true)
+            .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+            .childHandler(
+                new ChannelInitializer<SocketChannel>() {
+                  @Override
+                  protected void initChannel(SocketChannel channel) {
+                    accept(channel);
+                  }
+                })
+            .bind(listen)
+            .awaitUninterruptibly();
+    this.listener = bound.channel();
+    if (!bound.isSuccess()) {
+      close();
+      throw new IOException(bound.cause().getMessage(), bound.cause());
+    }
+  }
+
+  private void accept(SocketChannel channel) {
+    tls.ifPresent(own -> channel.pipeline().addLast(new SslHandler(own.accepting())));
+    var sizes =
+        new HttpDecoderConfig()
+            .setMaxInitialLineLength(HttpLimits.HEAD_BYTES)
+            .setMaxHeaderSize(HttpLimits.HEAD_BYTES);
+    channel
+        .pipeline()
+        .addLast(
+            new HttpServerCodec(sizes), new HttpConnection(channel, connections, workers, handler));
+  }
+
+  public InetSocketAddress address() {
+    return (InetSocketAddress) listener.localAddress();
+  }
+
+  @Override
+  public void close() {
+    workers.shutdownNow();
+    var unused = io.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
+  }
+}

@@ -1,0 +1,71 @@
+package io.heddle.northbound.rowfile;
+
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.heddle.model.MemoryStore;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Edit;
+import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.LogicalSwitch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+
+/**
+ * All rows that the manual shows can be written as they are printed, where there are switches
+ * "blue" and "green".
+ */
+class ManualRowsTest {
+  private static final Path README = Path.of("../..", "README.md");
+  private static final Path PAGES = Path.of("../..", "docs");
+  private static final Pattern BLOCK = Pattern.compile("(?ms)^( *)```\\w*\\n(.*?)^\\1```");
+  private static final Pattern HERE_DOCUMENT = Pattern.compile("(?s).*?<<END\\n(.*)END\\n");
+  private static final Pattern ROWS = Pattern.compile("(?m)^(- (\\{)?kind: | *\\{\"kind\": )");
+
+  @TestFactory
+  Stream<DynamicTest> pages() throws IOException {
+    try (var pages = Files.list(PAGES)) {
+      return Stream.concat(Stream.of(README), pages.sorted().toList().stream())
+          .filter(page -> page.toString().endsWith(".md") && !blocks(page).isEmpty())
+          .map(page -> DynamicTest.dynamicTest(page.getFileName().toString(), () -> write(page)));
+    }
+  }
+
+  private static List<String> blocks(Path page) {
+    try {
+      return BLOCK
+          .matcher(Files.readString(page))
+          .results()
+          .map(block -> block.group(2).stripIndent())
+          .map(text -> HERE_DOCUMENT.matcher(text).replaceFirst("$1"))
+          .filter(text -> ROWS.matcher(text).find())
+          .toList();
+    } catch (IOException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static void write(Path page) throws RowFile.MalformedException {
+    try (var store = new MemoryStore()) {
+      var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
+      store.commit(Edit.observation(Edit.put(version))).join();
+      for (var name : List.of("blue", "green")) {
+        var row = LogicalSwitch.newBuilder().setName(name).build();
+        store.commit(Edit.transaction(Edit.put(row))).join();
+      }
+      for (var block : blocks(page)) {
+        // GuardedCommitsTest checks that the guards of the manual hold.
+        var transaction = RowFile.parse(page.toString(), block).transaction().toBuilder();
+        transaction.getCheckedBuilder().setExempt(true);
+        var outcome = store.commit(transaction.build()).join();
+        assertInstanceOf(Outcome.Committed.class, outcome, () -> block + outcome);
+      }
+    }
+  }
+}

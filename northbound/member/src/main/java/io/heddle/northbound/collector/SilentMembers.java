@@ -1,0 +1,97 @@
+package io.heddle.northbound.collector;
+
+import io.heddle.model.cluster.Cluster;
+import io.heddle.model.problem.Impact;
+import io.heddle.model.problem.Problem;
+import io.heddle.model.problem.Problems;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
+import io.heddle.tls.TlsFailure;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reports members of the cluster that do not answer this one, as problems and in the log. */
+public final class SilentMembers implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SilentMembers.class);
+  private static final String SOURCE = "cluster/silent";
+  private static final Duration TICK = Duration.ofMillis(500);
+
+  /** A shorter silence is not reported: a busy member may miss a heartbeat or two. */
+  private static final Duration GRACE = Duration.ofSeconds(3);
+
+  private final Cluster cluster;
+  private final Problems problems;
+
+  private final Loop thread;
+
+  /** When each member fell silent, as {@link Scheduler#nanos}. Used only by the thread. */
+  private final Map<String, Long> silent = new TreeMap<>();
+
+  /** The reported problems, by member. */
+  private final Map<String, Problem> reported = new TreeMap<>();
+
+  public SilentMembers(Cluster cluster, Problems problems, Scheduler scheduler) {
+    this.thread = scheduler.loop("heddle-silent-members");
+    this.cluster = cluster;
+    this.problems = problems;
+    thread.repeat(Duration.ZERO, TICK, () -> check(scheduler.nanos()));
+  }
+
+  private void check(long now) {
+    var members = new TreeMap<String, Cluster.Member>();
+    // This member reports its own failure with the cause.
+    cluster.members().stream()
+        .filter(m -> !m.live() && !m.name().equals(cluster.self()))
+        .forEach(m -> members.put(m.name(), m));
+    silent.keySet().retainAll(members.keySet());
+    members.keySet().forEach(name -> silent.putIfAbsent(name, now));
+    boolean changed = reported.keySet().removeIf(name -> hasRecovered(name, members));
+    for (var member : members.values()) {
+      var problem = problem(member);
+      if (now - silent.get(member.name()) >= GRACE.toNanos()
+          && !problem.equals(reported.put(member.name(), problem))) {
+        LOG.warn("{}: {}", member.name(), problem.message());
+        changed = true;
+      }
+    }
+    if (changed) {
+      problems.replace(SOURCE, List.copyOf(reported.values()));
+    }
+  }
+
+  private static boolean hasRecovered(String name, Map<String, Cluster.Member> members) {
+    boolean recovered = !members.containsKey(name);
+    if (recovered) {
+      LOG.info("Cluster member {} answers again or was removed", name);
+    }
+    return recovered;
+  }
+
+  private Problem problem(Cluster.Member member) {
+    var at = member.address().map(address -> " at " + address).orElse("");
+    var message =
+        cluster
+            .refusal(member.name())
+            .map(
+                why ->
+                    "TLS with this member of the cluster fails"
+                        + at
+                        + ": "
+                        + TlsFailure.advised(why, "correct the TLS files, which needs no restart"))
+            .orElse(
+                "this member of the cluster does not answer"
+                    + at
+                    + "; start it, or check the network between. If it runs, see its log: after a full disk it needs a restart");
+    return new Problem(Impact.OUTAGE, "Controller", member.name(), message);
+  }
+
+  @Override
+  public void close() {
+    thread.close();
+    problems.replace(SOURCE, List.of());
+  }
+}

@@ -1,0 +1,139 @@
+package io.heddle.northbound.writer;
+
+import com.google.common.collect.Lists;
+import io.heddle.model.progress.Progress;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Outcome;
+import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
+import io.heddle.model.store.Store;
+import io.heddle.runtime.PeriodicWriter;
+import io.heddle.runtime.Scheduler;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.ChassisPrivate;
+import io.heddle.v1.NbGlobal;
+import io.heddle.v1.Operation;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the nb_cfg of each chassis, as ovn-controller does: the newest NB_Global.nb_cfg whose
+ * flows the chassis has confirmed, and the time when that was seen, in milliseconds since 1970.
+ * Neutron considers a host dead if its number does not follow, so a disconnected chassis keeps its
+ * last number. Each member writes the numbers of its own connected chassis, all together and at
+ * most once a second, however often nb_cfg is raised.
+ */
+public final class ChassisNumbers implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ChassisNumbers.class);
+  private static final Duration TURN = Duration.ofSeconds(1);
+
+  /**
+   * Number of remembered values of nb_cfg, of which at most one is added per second. A chassis that
+   * is further behind gets no number until it has caught up. It also gets no row before its first
+   * number, because Neutron ignores a change of nb_cfg from 0.
+   */
+  private static final int REMEMBERED = 100;
+
+  private static final int OPERATIONS_PER_TRANSACTION = 2_000;
+
+  /**
+   * A value of nb_cfg.
+   *
+   * @param revision a revision that has this value
+   */
+  private record Raised(long number, long revision) {}
+
+  private final Store store;
+  private final Progress progress;
+  private final Clock clock;
+  private final PeriodicWriter writer;
+
+  // Used only by the writer. The newest value comes first.
+  private final Deque<Raised> raised = new ArrayDeque<>();
+
+  public ChassisNumbers(Store store, Progress progress, Scheduler scheduler) {
+    this.store = store;
+    this.progress = progress;
+    this.clock = scheduler.clock();
+    this.writer =
+        new PeriodicWriter(
+            scheduler.loop("heddle-chassis-numbers"),
+            TURN,
+            () -> write(store.snapshot()),
+            fault -> LOG.warn("Cannot write the nb_cfg of the chassis yet", fault));
+  }
+
+  private CompletableFuture<Void> write(Snapshot snapshot) {
+    var written = CompletableFuture.<Void>completedFuture(null);
+    if (FormatVersion.of(snapshot) < FormatVersion.SOUTHBOUND) {
+      return written;
+    }
+    remember(snapshot);
+    var edits =
+        snapshot.rows(Chassis.class).keySet().stream()
+            .flatMap(chassis -> edit(snapshot, chassis).stream())
+            .toList();
+    for (var part : Lists.partition(edits, OPERATIONS_PER_TRANSACTION)) {
+      written =
+          written
+              .thenCompose(before -> store.commit(Edit.observation(part)))
+              .thenAccept(ChassisNumbers::requireCommitted);
+    }
+    return written;
+  }
+
+  private static void requireCommitted(Outcome outcome) {
+    if (outcome instanceof Outcome.Refused refused) {
+      throw new IllegalStateException(refused.toString());
+    }
+  }
+
+  private void remember(Snapshot snapshot) {
+    for (var row : snapshot.rows(NbGlobal.class).values()) {
+      long number = row.as(NbGlobal.class).getNbCfg();
+      if (raised.isEmpty() || raised.getFirst().number() != number) {
+        raised.addFirst(new Raised(number, row.version()));
+      }
+    }
+    if (raised.size() > REMEMBERED) {
+      raised.removeLast();
+    }
+  }
+
+  private Optional<Operation> edit(Snapshot snapshot, UUID chassis) {
+    var installed = progress.complete(chassis);
+    if (installed.isEmpty()) {
+      return Optional.empty();
+    }
+    var number =
+        raised.stream()
+            .filter(r -> r.revision() <= installed.getAsLong())
+            .map(Raised::number)
+            .findFirst();
+    if (number.isEmpty()) {
+      return Optional.empty();
+    }
+    var next = ChassisPrivate.newBuilder().setNbCfg(number.get()).setNbCfgTimestamp(clock.millis());
+    var stored = snapshot.index(ChassisPrivate.class, "chassis", chassis.toString());
+    if (stored.isEmpty()) {
+      return Optional.of(Edit.put(next.setChassis(chassis.toString()).build()));
+    }
+    var row = stored.iterator().next();
+    long written = snapshot.get(ChassisPrivate.class, row).orElseThrow().getNbCfg();
+    return number
+        .filter(n -> n != written)
+        .map(n -> Edit.update(row, next.build(), "nb_cfg", "nb_cfg_timestamp"));
+  }
+
+  @Override
+  public void close() {
+    writer.close();
+  }
+}

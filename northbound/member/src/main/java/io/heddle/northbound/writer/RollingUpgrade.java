@@ -1,0 +1,90 @@
+package io.heddle.northbound.writer;
+
+import io.heddle.model.cluster.Cluster;
+import io.heddle.model.cluster.Membership;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.schema.Row;
+import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
+import io.heddle.model.store.Store;
+import io.heddle.runtime.PeriodicWriter;
+import io.heddle.runtime.Scheduler;
+import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.Transaction;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Completes a rolling upgrade. On the leader, it raises the {@link ClusterVersion} when all members
+ * of the cluster are live and support a higher version. A member that is down prevents that,
+ * because it may return with its old version; remove a member that is gone for good.
+ */
+public final class RollingUpgrade implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RollingUpgrade.class);
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  /** ID of the only row, the same on every member. */
+  private static final UUID ROW =
+      UUID.nameUUIDFromBytes("ClusterVersion".getBytes(StandardCharsets.UTF_8));
+
+  private final Store store;
+  private final Membership membership;
+  private final Cluster cluster;
+  private final PeriodicWriter writer;
+
+  /** Checks at once, so that the first client of a new cluster can use everything. */
+  public RollingUpgrade(Store store, Membership membership, Cluster cluster, Scheduler scheduler) {
+    this.store = store;
+    this.membership = membership;
+    this.cluster = cluster;
+    scheduler.await(check(), TICK);
+    this.writer =
+        new PeriodicWriter(
+            scheduler.loop("heddle-upgrade"),
+            TICK,
+            this::check,
+            fault ->
+                LOG.info(
+                    "Cannot raise the format version of the cluster yet: {}", fault.toString()));
+  }
+
+  private CompletableFuture<?> check() {
+    var snapshot = store.snapshot();
+    int all = membership.view().leads() ? supportedVersion() : 0;
+    if (all <= FormatVersion.of(snapshot)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    LOG.info("All members support format version {}, so the cluster uses it from now on", all);
+    return store.commit(raise(snapshot, all));
+  }
+
+  /** The highest version that all members support; 0 if one of them is not live. */
+  private int supportedVersion() {
+    return cluster.members().stream()
+        .mapToInt(member -> member.told().map(Cluster.Reached::version).orElse(0))
+        .min()
+        .orElse(0);
+  }
+
+  /**
+   * The precondition prevents a conflict with another member that also considers itself the leader.
+   */
+  private static Transaction raise(Snapshot snapshot, int version) {
+    var current = snapshot.rows(ClusterVersion.class).values().stream().findFirst();
+    var uuid = current.map(Row::uuid).orElse(ROW);
+    long base = current.map(Row::version).orElse(0L);
+    var row = ClusterVersion.newBuilder().setVersion(version).build();
+    return Edit.observation(Edit.put(uuid, row)).toBuilder()
+        .addPreconditions(Edit.unchanged(ClusterVersion.class, uuid, base))
+        .build();
+  }
+
+  @Override
+  public void close() {
+    writer.close();
+  }
+}

@@ -1,0 +1,100 @@
+package io.heddle.northbound.raft.state;
+
+import io.heddle.northbound.raft.settings.RaftLimits;
+import io.heddle.runtime.BackgroundTasks;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes a {@link Checkpoint} whenever the part of the log that a start would have to apply has
+ * become long compared to the state itself, and one at the end. So the time of a start depends on
+ * the size of the network and not on its history, and all checkpoints together write a small
+ * multiple of the log.
+ */
+public final class Checkpoints implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
+  private static final long CLOSING_SECONDS = 10;
+
+  private final Path folder;
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(BackgroundTasks.daemon("heddle-store-checkpoints"));
+
+  /** The newest state, which the next checkpoint would hold. */
+  private Checkpoint newest;
+
+  /** The index of the newest checkpoint that is written or about to be. */
+  private long taken;
+
+  private long logBytes;
+  private long dueLogBytes = RaftLimits.CHECKPOINT_LOG_BYTES;
+  private boolean writing;
+  private boolean closed;
+
+  /**
+   * @param start the state to which log entries are applied from now on
+   */
+  public Checkpoints(Path folder, Checkpoint start) {
+    this.folder = folder;
+    this.newest = start;
+    this.taken = start.index();
+  }
+
+  /**
+   * Takes note of a new state, and writes a checkpoint if one is due.
+   *
+   * @param state the state after an entry of this member's own log
+   * @param bytes size of the transactions that a start would have to execute; those with a state
+   *     delta count less
+   */
+  synchronized void applied(Checkpoint state, int bytes) {
+    newest = state;
+    logBytes += bytes;
+    if (logBytes >= dueLogBytes && !writing && !closed) {
+      take();
+    }
+  }
+
+  private void take() {
+    var state = newest;
+    taken = state.index();
+    logBytes = 0;
+    writing = true;
+    thread.execute(() -> write(state));
+  }
+
+  private void write(Checkpoint state) {
+    long size = 0;
+    try {
+      size = state.write(folder);
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("Cannot write a checkpoint, so the next start applies more of the log", e);
+    }
+    synchronized (this) {
+      dueLogBytes = Math.max(size / 2, RaftLimits.CHECKPOINT_LOG_BYTES);
+      writing = false;
+    }
+  }
+
+  @Override
+  public void close() {
+    synchronized (this) {
+      closed = true;
+      if (newest.index() > taken) {
+        take();
+      }
+    }
+    thread.shutdown();
+    try {
+      if (!thread.awaitTermination(CLOSING_SECONDS, TimeUnit.SECONDS)) {
+        LOG.warn("The last checkpoint takes too long, so the next start applies more of the log");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,354 @@
+package io.heddle.northbound.raft.state;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.heddle.model.apply.StateDeltas;
+import io.heddle.model.apply.StateMachine;
+import io.heddle.model.schema.Violation;
+import io.heddle.model.state.Change;
+import io.heddle.model.state.Difference;
+import io.heddle.model.state.History;
+import io.heddle.model.state.Outcome;
+import io.heddle.model.state.Snapshot;
+import io.heddle.model.state.SnapshotFile;
+import io.heddle.model.state.TransactionResult;
+import io.heddle.model.store.AuditLog;
+import io.heddle.model.store.LastCommits;
+import io.heddle.model.store.Store.Listener;
+import io.heddle.model.store.Store.Subscription;
+import io.heddle.northbound.raft.settings.RaftLimits;
+import io.heddle.northbound.raft.state.SpeculativeExecution.Step;
+import io.heddle.v1.Effect;
+import io.heddle.v1.Transaction;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state that this member has applied. Raft calls {@link #apply}, {@link #save} and {@link
+ * #restore} from one thread.
+ */
+public final class Replica {
+  private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
+
+  /**
+   * An encoded state.
+   *
+   * @param index the log entry that was applied last
+   */
+  record Saved(long index, byte[] snapshot) {}
+
+  private final BiFunction<Batch, Snapshot, Optional<List<Step>>> speculated;
+  private final BiConsumer<Batch, List<Outcome>> answers;
+  private final List<Listening> listeners = new CopyOnWriteArrayList<>();
+  private final Object publishing = new Object();
+  private final Checkpoints checkpoints;
+  private volatile Snapshot current;
+  private volatile LastCommits commits;
+  private volatile AuditLog audit;
+  private volatile Optional<String> damage = Optional.empty();
+  private PartialTransactions parts;
+  private long index;
+  private volatile long lastEntry;
+  private volatile boolean awaitsSnapshot;
+
+  /**
+   * @param start the state that is applied already
+   * @param checkpoints receives each new state
+   * @param speculated returns the known results of a batch's first transactions on a state, if the
+   *     batch is this member's own
+   * @param answers receives the outcomes of each batch, after {@link #snapshot} includes them
+   */
+  public Replica(
+      Checkpoint start,
+      Checkpoints checkpoints,
+      BiFunction<Batch, Snapshot, Optional<List<Step>>> speculated,
+      BiConsumer<Batch, List<Outcome>> answers) {
+    this.current = start.snapshot();
+    this.commits = start.commits();
+    this.parts = start.parts();
+    this.audit = start.audit();
+    this.index = start.index();
+    this.checkpoints = checkpoints;
+    this.speculated = speculated;
+    this.answers = answers;
+  }
+
+  public Snapshot snapshot() {
+    return current;
+  }
+
+  /** The last commits up to {@link #snapshot}; may be one commit ahead of it. */
+  public LastCommits commits() {
+    return commits;
+  }
+
+  /** The audit records of the commits up to {@link #snapshot}; may be one commit ahead of it. */
+  public AuditLog audit() {
+    return audit;
+  }
+
+  /** The last log entry that was applied, or skipped because the state included it already. */
+  public long lastEntry() {
+    return lastEntry;
+  }
+
+  /**
+   * The reason why this member's state cannot be trusted, if there is one. It then applies nothing.
+   */
+  public Optional<String> damage() {
+    return damage;
+  }
+
+  /**
+   * Requires that a snapshot is restored before any entry is applied. The library continues without
+   * the snapshot if it cannot read it.
+   */
+  public void expectSnapshot() {
+    awaitsSnapshot = true;
+  }
+
+  public Subscription subscribe(Listener listener) {
+    synchronized (publishing) {
+      var listening = new Listening(listener, current);
+      listeners.add(listening);
+      return listening;
+    }
+  }
+
+  /**
+   * Applies one log entry, unless the state includes it already. That happens after the start from
+   * a checkpoint, and because the library may give a snapshot a slightly lower index than its
+   * content has.
+   */
+  void apply(long entry, byte[] bytes) {
+    if (awaitsSnapshot && damage.isEmpty()) {
+      damaged("the snapshot cannot be read");
+    }
+    assertUndamaged();
+    if (entry <= index) {
+      lastEntry = entry;
+      return;
+    }
+    try {
+      parts = parts.at(entry);
+      int asked = TransactionPart.is(bytes) ? take(entry, bytes) : apply(Batch.decode(bytes));
+      index = entry;
+      lastEntry = entry;
+      checkpoints.applied(new Checkpoint(entry, current, commits, parts, audit), asked);
+    } catch (IllegalStateException | Error e) {
+      // To continue would let this member's state diverge from the others.
+      damage = Optional.of("log entry " + entry + " could not be applied: " + e);
+      throw e;
+    }
+  }
+
+  /** Applies a batch; returns the bytes that count for the next checkpoint. */
+  private int apply(Batch batch) {
+    var outcomes = new ArrayList<Outcome>();
+    var own = speculated.apply(batch, current);
+    var steps = own.orElse(List.of());
+    long before = current.revision();
+    int asked = 0;
+    for (int i = 0; i < batch.transactions().size(); i++) {
+      boolean hasEffect = batch.hasEffect(i, before);
+      asked += batch.transactions().get(i).length / (hasEffect ? RaftLimits.QUICKER_WHEN_TOLD : 1);
+      if (i < steps.size()) {
+        outcomes.add(take(steps.get(i).transaction(), steps.get(i).applied()));
+      } else if (own.isEmpty() && hasEffect) {
+        outcomes.add(applyEffect(batch.effects().get(i), batch.transactions().get(i)));
+      } else {
+        outcomes.add(apply(batch.transactions().get(i)));
+      }
+    }
+    answers.accept(batch, outcomes);
+    return asked;
+  }
+
+  /** Stores one part of a transaction, and applies the transaction with its last part. */
+  private int take(long entry, byte[] bytes) {
+    var part = TransactionPart.decode(bytes);
+    parts = parts.with(entry, part);
+    if (part.isLast()) {
+      var whole = parts.whole(part);
+      parts = parts.without(part.source());
+      var batch = new Batch(part.source(), part.number(), whole.stream().toList());
+      if (whole.isPresent()) {
+        apply(batch);
+      } else {
+        var why = "parts of it were discarded in favour of other transactions: try again";
+        answers.accept(batch, List.of(refused(Outcome.Reason.LIMIT, why)));
+      }
+    }
+    return bytes.length;
+  }
+
+  private Outcome apply(byte[] bytes) {
+    Transaction transaction;
+    TransactionResult applied;
+    try {
+      transaction = Transaction.parseFrom(bytes);
+      applied = StateMachine.apply(current, transaction);
+    } catch (InvalidProtocolBufferException e) {
+      return refused("the transaction does not parse: " + e.getMessage());
+    } catch (RuntimeException e) {
+      // This happens on every member, as it depends only on the state and the transaction.
+      LOG.error("A transaction was refused because it could not be applied", e);
+      return refused("the transaction could not be applied: " + e);
+    }
+    return take(transaction, applied);
+  }
+
+  private Outcome take(Transaction transaction, TransactionResult applied) {
+    audit = audit.with(transaction, applied);
+    publish(applied.snapshot(), applied.changes());
+    return applied.outcome();
+  }
+
+  /** Applies the state delta of a transaction instead of executing it. */
+  private Outcome applyEffect(byte[] bytes, byte[] transaction) {
+    try {
+      var effect = Effect.parseFrom(bytes);
+      var applied = StateDeltas.apply(current, effect);
+      return applied.isPresent() ? take(effect.getAsked(), applied.get()) : apply(transaction);
+    } catch (InvalidProtocolBufferException | RuntimeException e) {
+      throw new IllegalStateException("cannot apply the state delta of a transaction", e);
+    }
+  }
+
+  private static Outcome refused(String why) {
+    return refused(Outcome.Reason.INVALID, why);
+  }
+
+  private static Outcome refused(Outcome.Reason reason, String why) {
+    return new Outcome.Refused(reason, List.of(new Violation(-1, "", "", why)));
+  }
+
+  private void publish(Snapshot after, List<Change> changes) {
+    List<Listening> notified;
+    // A restored snapshot may have the same rows, but callers may wait for its revision.
+    boolean isNew = after.revision() != current.revision();
+    if (isNew) {
+      commits = commits.with(after.revision(), changes);
+    }
+    synchronized (publishing) {
+      current = after;
+      notified = List.copyOf(listeners);
+    }
+    if (isNew) {
+      notified.forEach(listening -> listening.committed(after, changes));
+    }
+  }
+
+  /**
+   * The revision of {@link #snapshot}.
+   *
+   * @throws IllegalStateException if this member has stopped applying entries
+   */
+  long newest() {
+    assertUndamaged();
+    return current.revision();
+  }
+
+  private void assertUndamaged() {
+    damage.ifPresent(
+        why -> {
+          throw new IllegalStateException(why);
+        });
+  }
+
+  /**
+   * Encodes the state, from which a member can start without the log before it.
+   *
+   * @throws IllegalStateException if this member has stopped applying entries, so that the state
+   *     lacks some
+   */
+  Saved save() {
+    assertUndamaged();
+    try {
+      var bytes = new ByteArrayOutputStream();
+      SnapshotFile.write(current, bytes);
+      var rest = new DataOutputStream(bytes);
+      commits.write(rest);
+      parts.write(rest);
+      audit.write(rest);
+      History.write(current, rest);
+      return new Saved(index, bytes.toByteArray());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Replaces the state by a saved one if that is newer, and sends the difference to listeners. */
+  void restore(Saved saved) {
+    if (saved.index() <= index) {
+      awaitsSnapshot = false;
+      return;
+    }
+    try {
+      var in = new DataInputStream(new ByteArrayInputStream(saved.snapshot()));
+      var restored = SnapshotFile.read(in);
+      // Snapshots of older versions of Heddle end here.
+      boolean more = in.available() > 0;
+      var last = more ? LastCommits.read(in) : LastCommits.none(restored.revision());
+      parts = more ? PartialTransactions.read(in) : PartialTransactions.NONE;
+      audit = in.available() > 0 ? AuditLog.read(in) : audit.incomplete(restored.revision());
+      restored = in.available() > 0 ? restored.with(History.read(in)) : restored;
+      var changes = Difference.between(current, restored);
+      index = saved.index();
+      awaitsSnapshot = false;
+      publish(restored, changes);
+      commits = last;
+    } catch (IOException | RuntimeException e) {
+      damaged("the snapshot cannot be read: " + e.getMessage());
+    }
+  }
+
+  public void damaged(String why) {
+    LOG.error("The store stops applying log entries: {}", why);
+    damage = Optional.of(why);
+  }
+
+  private final class Listening implements Subscription {
+    private final Listener listener;
+    private final Snapshot from;
+    private volatile boolean closed;
+
+    Listening(Listener listener, Snapshot from) {
+      this.listener = listener;
+      this.from = from;
+    }
+
+    void committed(Snapshot after, List<Change> changes) {
+      if (closed) {
+        return;
+      }
+      try {
+        listener.committed(after, changes);
+      } catch (RuntimeException | Error e) {
+        LOG.error("A listener failed at revision {}", after.revision(), e);
+      }
+    }
+
+    @Override
+    public Snapshot from() {
+      return from;
+    }
+
+    @Override
+    public void close() {
+      closed = true;
+      listeners.remove(this);
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package io.heddle.northbound.raft.state;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.heddle.model.store.Edit;
+import io.heddle.northbound.raft.RaftStoreTest;
+import io.heddle.v1.LogicalSwitch;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ReplicaTest {
+  @TempDir Path folder;
+
+  private static byte[] batch(String name) {
+    var transaction = RaftStoreTest.put(name).toByteArray();
+    return new Batch(UUID.randomUUID(), 1, List.of(transaction)).encode();
+  }
+
+  private static Replica replica(Checkpoints checkpoints) {
+    return new Replica(
+        Checkpoint.NOTHING,
+        checkpoints,
+        (batch, from) -> Optional.empty(),
+        (batch, outcomes) -> {});
+  }
+
+  /** Clients of this member may wait for a revision that another member has returned. */
+  @Test
+  void listenersReceiveASnapshotWithEqualRows() {
+    try (var checkpoints = new Checkpoints(folder, Checkpoint.NOTHING)) {
+      var ahead = replica(checkpoints);
+      ahead.apply(1, batch("one"));
+      var delete = Edit.transaction(Edit.delete(LogicalSwitch.class, "one")).toByteArray();
+      ahead.apply(2, new Batch(UUID.randomUUID(), 1, List.of(delete)).encode());
+      var behind = replica(checkpoints);
+      var revisions = new ArrayList<Long>();
+      behind.subscribe(
+          (after, changes) -> {
+            assertEquals(List.of(), changes);
+            revisions.add(after.revision());
+          });
+      behind.restore(ahead.save());
+      behind.restore(ahead.save());
+      assertEquals(List.of(2L), revisions);
+    }
+  }
+
+  /**
+   * After an entry that could not be applied, the library continues with the next. The log must not
+   * be truncated up to a state that lacks the entry, nor may a leader answer reads from that state.
+   */
+  @Test
+  void replicaWithAMissingEntryCannotBeSavedOrRead() {
+    try (var checkpoints = new Checkpoints(folder, Checkpoint.NOTHING)) {
+      var replica = replica(checkpoints);
+      replica.apply(1, batch("one"));
+      assertEquals(1, replica.newest());
+      assertEquals(1, replica.save().index());
+
+      var unknown = batch("two");
+      unknown[0] = 99;
+      assertThrows(IllegalStateException.class, () -> replica.apply(2, unknown));
+      assertTrue(replica.damage().isPresent());
+      assertThrows(IllegalStateException.class, () -> replica.apply(3, batch("three")));
+      assertThrows(IllegalStateException.class, replica::save);
+      assertThrows(IllegalStateException.class, replica::newest);
+      assertEquals(1, replica.snapshot().revision());
+    }
+  }
+}
