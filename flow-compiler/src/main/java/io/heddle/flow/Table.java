@@ -109,7 +109,7 @@ public final class Table
 
   /**
    * Whether earlier datapaths lead here: the first table of a router, of a switch or of the way to
-   * a network function. Each time a packet enters counts towards {@link Bounds#DEPTH}.
+   * a network function. Each time a packet enters counts towards {@code Bounds.DEPTH}.
    */
   public boolean entrance() {
     return switch (stage) {
@@ -121,7 +121,7 @@ public final class Table
   /**
    * Whether packets may return from connection tracking to a later table. Only frames from and to
    * ports of VMs and gateways pass such flows, so a packet that passes one gateway stays within
-   * {@link Bounds#RECIRCULATIONS}.
+   * {@code Bounds.RECIRCULATIONS}.
    */
   public boolean recirculates() {
     return traits.contains(Trait.RECIRCULATES);

@@ -110,7 +110,7 @@ public final class Packet {
     return changed;
   }
 
-  /** See {@link io.heddle.flow.Action.Vlan#PUSH}. The new tag has VLAN ID 0. */
+  /** See {@link io.heddle.flow.PacketActions.Vlan#PUSH}. The new tag has VLAN ID 0. */
   public Packet withOuterTag() {
     int tags = HeaderOffsets.ETHERNET - 2;
     var changed = new ByteArrayOutputStream();

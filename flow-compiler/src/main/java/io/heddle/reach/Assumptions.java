@@ -76,7 +76,9 @@ record Assumptions(Claim claim) implements Query<List<String>> {
     return all;
   }
 
-  /** Whether translations may exceed {@link io.heddle.flow.Bounds#RECIRCULATIONS} on some host. */
+  /**
+   * Whether translations may exceed {@link io.heddle.pipeline.Bounds#RECIRCULATIONS} on some host.
+   */
   private record LimitedLookUps() implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {

@@ -4,12 +4,12 @@ import static io.heddle.flow.Field.CONJUNCTION;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.heddle.flow.Action;
-import io.heddle.flow.BackendZones;
 import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.BackendZones;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Unit;
 import io.heddle.plan.UnitKey;

@@ -1,13 +1,13 @@
 package io.heddle.trace;
 
 import io.heddle.flow.Action;
-import io.heddle.flow.BackendZones;
 import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.BackendZones;
 import io.heddle.plan.UnitKey;
 import io.vavr.collection.HashMap;
 import io.vavr.collection.LinkedHashMap;

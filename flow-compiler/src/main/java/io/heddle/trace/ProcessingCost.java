@@ -1,7 +1,7 @@
 package io.heddle.trace;
 
 /**
- * Cost of a packet for a switch, counted as in {@link io.heddle.flow.Bounds}.
+ * Cost of a packet for a switch, counted as in {@link io.heddle.pipeline.Bounds}.
  *
  * @param lookUps look-ups after the first
  * @param depth nested resubmits that did not go to a later table

@@ -1,6 +1,6 @@
 package io.heddle.trace;
 
-import io.heddle.flow.Bounds;
+import io.heddle.pipeline.Bounds;
 
 /** Counts the work for one packet on one host, and enforces the limits of Open vSwitch. */
 final class ProcessingCounter {

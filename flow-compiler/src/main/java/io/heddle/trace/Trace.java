@@ -2,12 +2,12 @@ package io.heddle.trace;
 
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
-import io.heddle.flow.Bounds;
 import io.heddle.flow.DropCause;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Table;
 import io.heddle.packet.Packet;
+import io.heddle.pipeline.Bounds;
 import io.heddle.plan.Decision;
 import io.heddle.plan.UnitKey;
 import java.util.List;

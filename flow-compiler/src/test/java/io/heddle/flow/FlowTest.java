@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.hash.Hashing;
+import io.heddle.pipeline.Bounds;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;

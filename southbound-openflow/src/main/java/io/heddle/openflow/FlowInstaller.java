@@ -61,7 +61,7 @@ final class FlowInstaller {
     this.outbox = outbox;
     this.board = board;
     this.switchProblems = switchProblems;
-    this.update = new FlowUpdate(dialogue, outbox, board::afterFlows);
+    this.update = new FlowUpdate(dialogue, outbox, board.shared()::afterFlows);
   }
 
   Reconciler reconciler() {
@@ -104,9 +104,9 @@ final class FlowInstaller {
   void end(boolean disconnected) {
     if (dialogue.isIn(SessionStage.CURRENT)) {
       Iterable<Unit> installed = disconnected ? reconciler.desired() : List.of();
-      board.remember(chassis, new LastSession(reconciler.zones(), installed));
+      board.shared().remember(chassis, new LastSession(reconciler.zones(), installed));
     } else if (dialogue.isIn(SessionStage.BUNDLE) || dialogue.isIn(SessionStage.ENDED)) {
-      board.remember(chassis, new LastSession(update.ended().interrupted(), List.of()));
+      board.shared().remember(chassis, new LastSession(update.ended().interrupted(), List.of()));
     }
   }
 
@@ -118,7 +118,7 @@ final class FlowInstaller {
   /** Does periodic work while the switch has the whole plan. */
   void tick(long now) {
     if (!update.repeat(now, confirmed, reconciler.zones().backends())
-        && inventory.isDue(board.settings().resync(), now)) {
+        && inventory.isDue(board.shared().settings().resync(), now)) {
       readBack();
     }
   }
@@ -219,7 +219,7 @@ final class FlowInstaller {
         }
         sendAll(bundle);
       } else if (inventory.recognise(
-          List.of(reconciler.desired(), board.lastSession(chassis).installed()))) {
+          List.of(reconciler.desired(), board.shared().lastSession(chassis).installed()))) {
         sendAll(compare());
       } else {
         readFlows();
@@ -248,9 +248,9 @@ final class FlowInstaller {
 
   /** Compares the flows of the switch with the plan. */
   private Bundle compare() {
-    var zones = board.lastSession(chassis).zones();
+    var zones = board.shared().lastSession(chassis).zones();
     // The switch may miss changes sent after this, so what the last session has left counts once.
-    board.remember(chassis, LastSession.NONE);
+    board.shared().remember(chassis, LastSession.NONE);
     var bundle = reconciler.resync(inventory.flows(), inventory.meters(), zones);
     if (inventory.flows().areForeign() && board.directory().comesFromOvn(chassis)) {
       bundle.keepConnections();
@@ -265,7 +265,7 @@ final class FlowInstaller {
     if (inventory.lastCompared().isPresent() && !bundle.isEmpty()) {
       switchProblems.noted("its flows differed from the plan by " + bundle.count());
     }
-    inventory.compared(board.scheduler());
+    inventory.compared(board.shared().scheduler());
     return bundle;
   }
 
@@ -274,7 +274,7 @@ final class FlowInstaller {
   }
 
   private UnitEncoder encoder() {
-    return board.encoder(inventory.meters().possible());
+    return board.shared().encoder(inventory.meters().possible());
   }
 
   /** Handles the outcome of the bundle. */
@@ -285,7 +285,7 @@ final class FlowInstaller {
       changes += delivery.count();
       failedBundles.over();
       switchProblems.unblocked();
-      update.committed(board.scheduler().nanos());
+      update.committed(board.shared().scheduler().nanos());
       complete();
     } else {
       failed(delivery);

@@ -74,8 +74,8 @@ final class OpenflowConnection implements ChannelReceiver {
     this.channel = channel;
     this.outbox = new Outbox(channel);
     this.board = board;
-    this.settings = board.settings();
-    this.scheduler = board.scheduler();
+    this.settings = board.shared().settings();
+    this.scheduler = board.shared().scheduler();
     this.since = scheduler.nanos();
     this.heard = since;
     this.askedAt = since;
@@ -127,7 +127,7 @@ final class OpenflowConnection implements ChannelReceiver {
   /** Assigns the connection to a chassis. Must run on the connection's executor. */
   void assign(UUID to) {
     chassis = Optional.of(to);
-    packets = Optional.of(new PacketDuty(channel, to, board.packets(), this::resigned));
+    packets = Optional.of(new PacketDuty(channel, to, board.shared().packets(), this::resigned));
     divided();
   }
 

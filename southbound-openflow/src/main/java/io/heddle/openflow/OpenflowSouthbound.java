@@ -149,7 +149,7 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
 
   /** The number of packets that the meters of switches kept from being sampled. */
   public synchronized long unsampled() {
-    return service.map(s -> s.board().unsampled().sum()).orElse(0L);
+    return service.map(s -> s.board().shared().unsampled().sum()).orElse(0L);
   }
 
   /** Disconnects all switches, which keep their flows. Can be started again. */

@@ -65,12 +65,17 @@ final class SwitchSession {
     this.outbox = outbox;
     this.board = board;
     this.directory = board.directory();
-    this.settings = board.settings();
+    this.settings = board.shared().settings();
     this.chassis = chassis;
-    this.dialogue = new Dialogue(outbox, settings.replyLimit(), board.scheduler(), xid);
+    this.dialogue = new Dialogue(outbox, settings.replyLimit(), board.shared().scheduler(), xid);
     this.masterRole =
         new MasterRole(
-            this, outbox, settings.retry(), dialogue::nextXid, generation, board.scheduler());
+            this,
+            outbox,
+            settings.retry(),
+            dialogue::nextXid,
+            generation,
+            board.shared().scheduler());
     this.tunnelOptions = new TunnelOptionMapping(this, dialogue, outbox);
     this.switchProblems = new SwitchProblems(() -> directory.name(chassis));
     this.flows = new FlowInstaller(this, dialogue, outbox, board, switchProblems);
@@ -79,13 +84,14 @@ final class SwitchSession {
         new MeterDrops(
             outbox,
             settings.keepalive().multipliedBy(3),
-            board.unsampled()::add,
-            board.scheduler().nanos());
+            board.shared().unsampled()::add,
+            board.shared().scheduler().nanos());
   }
 
   void start() {
     following =
         board
+            .shared()
             .plans()
             .follow(
                 chassis,
@@ -212,7 +218,9 @@ final class SwitchSession {
   /** Continues once the switch has the mapping of tunnel options. */
   void mapped() {
     dialogue.enter(SessionStage.QUEUED);
-    turn = Optional.of(board.joins().add(given -> channel.later(Duration.ZERO, () -> join(given))));
+    turn =
+        Optional.of(
+            board.shared().joins().add(given -> channel.later(Duration.ZERO, () -> join(given))));
   }
 
   private void join(JoinQueue.Turn given) {
@@ -230,7 +238,7 @@ final class SwitchSession {
   /** Reports that the switch has the flows of a revision. */
   void installed(long revision) {
     endTurn();
-    countDrops(board.scheduler().nanos());
+    countDrops(board.shared().scheduler().nanos());
     board.installed(this, channel, revision);
   }
 

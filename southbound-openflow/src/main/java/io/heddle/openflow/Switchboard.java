@@ -8,19 +8,15 @@ import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
-import io.heddle.openflow.message.UnitEncoder;
 import io.heddle.openflow.wire.ChannelEnd;
 import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.plan.Plans;
-import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInReceiver;
-import io.heddle.runtime.JoinQueue;
 import io.heddle.runtime.Scheduler;
 import io.heddle.tls.TlsPeer;
 import io.heddle.v1.Chassis;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,10 +25,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,24 +38,14 @@ final class Switchboard {
   private static final Logger LOG = LoggerFactory.getLogger(Switchboard.class);
 
   private final GenerationIds generationIds;
-  private final Plans plans;
-  private final PacketDuty.Shared packets;
-  private final JoinQueue joins = new JoinQueue();
+  private final SessionResources shared;
+  private final SwitchStates states;
   private final Progress progress;
   private final Problems problems;
-  private final OpenflowSettings settings;
-  private final UnitEncoder encoder = new UnitEncoder(true);
-  private final UnitEncoder unlimitedEncoder = new UnitEncoder(false);
   private final Executor executor;
   private final Scheduler scheduler;
   private final ChassisDirectory directory;
-  private final LongAdder unsampled = new LongAdder();
   private final Set<OpenflowConnection> open = ConcurrentHashMap.newKeySet();
-
-  /** Last state of each disconnected chassis. */
-  private final Map<UUID, SwitchState> disconnected = new ConcurrentHashMap<>();
-
-  private final Map<UUID, LastSession> lastSessions = new ConcurrentHashMap<>();
 
   /** Changed only on {@link #executor}. */
   private final Map<UUID, OpenflowConnection> assigned = new ConcurrentHashMap<>();
@@ -86,61 +70,27 @@ final class Switchboard {
       Scheduler scheduler) {
     this.scheduler = scheduler;
     this.generationIds = generationIds;
-    this.plans = plans;
+    this.states = new SwitchStates(progress);
 
     this.progress = progress;
     this.problems = problems;
     this.directory = new ChassisDirectory(ownership);
-    this.packets =
+    var packets =
         new PacketDuty.Shared(
             directory,
             new Deputies(directory, packetInReceiver),
             packetInReceiver,
             puntPool,
             scheduler);
-    this.settings = settings;
+    this.shared = new SessionResources(plans, packets, settings, scheduler);
     this.waiting = new WaitingConnections(settings.waitingConnections());
     this.own = new OwnedChassis(progress, problems, settings.absence());
     this.connectionProblems = new ConnectionProblems(problems, scheduler);
     this.executor = executor;
   }
 
-  Scheduler scheduler() {
-    return scheduler;
-  }
-
-  Plans plans() {
-    return plans;
-  }
-
-  PacketDuty.Shared packets() {
-    return packets;
-  }
-
-  /** The switches that wait until their flows may be read. */
-  JoinQueue joins() {
-    return joins;
-  }
-
-  /** See {@link PacketInReceiver#afterFlows}. */
-  List<Injection> afterFlows() {
-    return packets.receiver().afterFlows();
-  }
-
-  OpenflowSettings settings() {
-    return settings;
-  }
-
-  /**
-   * @param limited whether the switch has meters
-   */
-  UnitEncoder encoder(boolean limited) {
-    return limited ? encoder : unlimitedEncoder;
-  }
-
-  /** Packets that the meters of all switches kept from being sampled. */
-  LongAdder unsampled() {
-    return unsampled;
+  SessionResources shared() {
+    return shared;
   }
 
   /** The chassis in the newest snapshot. */
@@ -189,7 +139,7 @@ final class Switchboard {
   private void divided() {
     var now = directory.ownership();
     appliedEpoch = now.epoch();
-    packets.deputies().update();
+    shared.packets().deputies().update();
     own.divided(directory.network(), now, assigned.keySet(), scheduler.nanos());
     assigned.forEach(
         (chassis, connection) -> {
@@ -224,8 +174,8 @@ final class Switchboard {
             c -> c.channel().close("its chassis was deleted or has another datapath id"));
       }
       if (!directory.contains(chassis)) {
-        disconnected.remove(chassis);
-        lastSessions.remove(chassis);
+        states.forget(chassis);
+        shared.forget(chassis);
       }
     }
     waiting.identified().forEach(this::assign);
@@ -269,7 +219,7 @@ final class Switchboard {
       before.channel().close("a newer connection of the same switch replaces it");
       loseControl(chassis);
     }
-    disconnected.remove(chassis);
+    states.forget(chassis);
     var channel = connection.channel();
     channel.executor().execute(channel.guarded(() -> connection.assign(chassis)));
   }
@@ -331,20 +281,10 @@ final class Switchboard {
     assigned.remove(chassis);
     loseControl(chassis);
     if (directory.contains(chassis)) {
-      disconnected.put(chassis, last(chassis, connection.state(), ending));
+      states.lost(chassis, connection.state(), ending);
     } else {
-      lastSessions.remove(chassis);
+      shared.forget(chassis);
     }
-  }
-
-  private static SwitchState last(UUID chassis, SwitchState state, ChannelEnd ending) {
-    return state.with(
-        last ->
-            last.chassis(Optional.of(chassis))
-                .connected(false)
-                .role(SwitchState.Role.NONE)
-                .revision(0)
-                .lastError(Optional.of(ending.reason())));
   }
 
   /** Reports a problem of a connection that belongs to no chassis. */
@@ -395,20 +335,11 @@ final class Switchboard {
         });
   }
 
-  LastSession lastSession(UUID chassis) {
-    return lastSessions.getOrDefault(chassis, LastSession.NONE);
-  }
-
-  void remember(UUID chassis, LastSession last) {
-    lastSessions.put(chassis, last);
-  }
-
   /** Does periodic work. To be called several times a second. */
   void tick() {
-    packets.deputies().update();
+    shared.packets().deputies().update();
     open.forEach(OpenflowConnection::tick);
-    encoder.forgetOld();
-    unlimitedEncoder.forgetOld();
+    shared.forgetOld();
     executor.execute(
         () -> {
           connectionProblems.forgetOld();
@@ -418,22 +349,7 @@ final class Switchboard {
   }
 
   List<SwitchState> switches() {
-    return Stream.concat(open.stream().map(this::state), disconnected.values().stream())
-        .sorted(Comparator.comparing(SwitchState::remote))
-        .toList();
-  }
-
-  /** A switch also has the later revisions that have not changed its flows. */
-  private SwitchState state(OpenflowConnection connection) {
-    var state = connection.state();
-    return state
-        .chassis()
-        .filter(chassis -> state.revision() > 0)
-        .map(
-            chassis ->
-                state.withRevision(
-                    Math.max(state.revision(), progress.installed(chassis).orElse(0))))
-        .orElse(state);
+    return states.list(open);
   }
 
   /** The chassis whose switches are connected, as a view. */

@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.flow.Action;
-import io.heddle.flow.Action.Zone;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
 import io.heddle.flow.Prerequisites;
+import io.heddle.flow.StatefulActions.Zone;
 import io.heddle.flow.Table;
 import io.heddle.flow.Translation;
 import io.heddle.openflow.message.FlowBytes;

@@ -22,12 +22,13 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.ConnectedDatapaths;
+import io.heddle.topology.PortLocations;
+import io.heddle.topology.PortLocations.Site;
+import io.heddle.topology.PortLocations.WhereaboutsOf;
 import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
-import io.heddle.topology.Topology.Site;
-import io.heddle.topology.Topology.WhereaboutsOf;
 import io.heddle.topology.Uplinks;
 import io.heddle.v1.PortBinding;
 import java.util.ArrayList;
@@ -93,7 +94,7 @@ final class FilteredPorts {
     if (!filters) {
       return;
     }
-    for (var uuid : network.related(Topology.PORTS_AT, site)) {
+    for (var uuid : network.related(PortLocations.PORTS_AT, site)) {
       var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
       var port = placed.port();
       var here =

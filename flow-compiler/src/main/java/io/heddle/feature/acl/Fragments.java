@@ -3,8 +3,6 @@ package io.heddle.feature.acl;
 import static io.heddle.flow.Action.load;
 
 import io.heddle.flow.Action;
-import io.heddle.flow.Action.Learn;
-import io.heddle.flow.Action.Spec;
 import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
 import io.heddle.flow.EgressTables.SessionBands;
@@ -14,6 +12,8 @@ import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
 import io.heddle.flow.Priority;
 import io.heddle.flow.Stage;
+import io.heddle.flow.StatefulActions.Learn;
+import io.heddle.flow.StatefulActions.Spec;
 import io.heddle.flow.Table;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;

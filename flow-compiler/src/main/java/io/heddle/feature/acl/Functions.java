@@ -1,8 +1,8 @@
 package io.heddle.feature.acl;
 
 import static io.heddle.flow.Action.load;
-import static io.heddle.flow.StoredFunction.POSITION;
-import static io.heddle.flow.StoredFunction.WIDTH;
+import static io.heddle.pipeline.StoredFunction.POSITION;
+import static io.heddle.pipeline.StoredFunction.WIDTH;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
@@ -17,7 +17,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
-import io.heddle.flow.StoredFunction;
+import io.heddle.pipeline.StoredFunction;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;

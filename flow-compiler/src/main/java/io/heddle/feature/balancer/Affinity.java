@@ -4,11 +4,11 @@ import static io.heddle.flow.Action.load;
 
 import com.google.common.hash.Hashing;
 import io.heddle.flow.Action;
-import io.heddle.flow.Action.Learn;
-import io.heddle.flow.Action.Spec;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
+import io.heddle.flow.StatefulActions.Learn;
+import io.heddle.flow.StatefulActions.Spec;
 import io.heddle.flow.Table;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;

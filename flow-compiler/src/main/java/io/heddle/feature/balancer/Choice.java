@@ -4,11 +4,11 @@ import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.resubmit;
 
 import io.heddle.flow.Action;
-import io.heddle.flow.Action.Multipath.Hash;
 import io.heddle.flow.Bits;
 import io.heddle.flow.DropCause;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
+import io.heddle.flow.GroupActions.Multipath.Hash;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.Punt;

@@ -29,7 +29,7 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Endpoint;
-import io.heddle.topology.Topology.Site;
+import io.heddle.topology.PortLocations.Site;
 import io.heddle.topology.Uplinks;
 import io.heddle.v1.LoadBalancer;
 import java.util.ArrayList;

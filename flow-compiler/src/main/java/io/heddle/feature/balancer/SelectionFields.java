@@ -1,7 +1,7 @@
 package io.heddle.feature.balancer;
 
 import io.heddle.feature.balancer.Services.Frontend;
-import io.heddle.flow.Action.Multipath.Hash;
+import io.heddle.flow.GroupActions.Multipath.Hash;
 import io.heddle.flow.IpAddress.Family;
 import java.util.Optional;
 import java.util.Set;

@@ -11,9 +11,9 @@ import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.WatchedExits;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
+import io.heddle.topology.PortLocations;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterPort;
-import io.heddle.topology.Topology;
 import io.heddle.topology.Uplinks;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -181,7 +181,7 @@ final class DynamicRouters {
               chassis ->
                   !network.ask(new Gateways.Failed(chassis))
                       && network
-                          .first(Uplinks.UPLINKS, new Topology.Site(to, chassis))
+                          .first(Uplinks.UPLINKS, new PortLocations.Site(to, chassis))
                           .isPresent());
     }
   }

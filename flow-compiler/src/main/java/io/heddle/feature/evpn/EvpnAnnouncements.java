@@ -21,10 +21,11 @@ import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Mac;
 import io.heddle.topology.EvpnSwitches;
 import io.heddle.topology.Nodes;
+import io.heddle.topology.PortLocations;
+import io.heddle.topology.PortLocations.Site;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Port;
-import io.heddle.topology.Topology.Site;
 import io.heddle.v1.AnnouncedMac;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -69,8 +70,8 @@ public final class EvpnAnnouncements implements Feature {
     if (settings.isRouted()) {
       return;
     }
-    for (var uuid : network.related(Topology.PORTS_AT, site)) {
-      var placed = network.ask(new Topology.WhereaboutsOf(uuid)).placed().orElseThrow();
+    for (var uuid : network.related(PortLocations.PORTS_AT, site)) {
+      var placed = network.ask(new PortLocations.WhereaboutsOf(uuid)).placed().orElseThrow();
       if (placed.binding().chassis().equals(site.chassis())) {
         emitPort(placed.port(), own, true, settings, network, out);
       }

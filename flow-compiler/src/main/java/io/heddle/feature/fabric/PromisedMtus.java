@@ -10,6 +10,7 @@ import io.heddle.model.problem.Impact;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.topology.PortLocations;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.ChassisName;
@@ -61,7 +62,7 @@ public final class PromisedMtus implements Feature {
       if (!network.related(Uplinks.NETWORK_PORTS, logicalSwitch).isEmpty()) {
         return Optional.empty();
       }
-      return network.related(Topology.CHASSIS_OF, logicalSwitch).stream()
+      return network.related(PortLocations.CHASSIS_OF, logicalSwitch).stream()
           .map(
               chassis ->
                   new Limit(

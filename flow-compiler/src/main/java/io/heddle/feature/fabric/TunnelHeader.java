@@ -5,13 +5,13 @@ import static io.heddle.flow.Action.move;
 import static io.heddle.flow.Action.set;
 
 import io.heddle.flow.Action;
-import io.heddle.flow.Action.Move;
 import io.heddle.flow.ArrivalTables.TunnelExemptBands;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
+import io.heddle.flow.PacketActions.Move;
 import io.heddle.flow.Table;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.TunnelType;

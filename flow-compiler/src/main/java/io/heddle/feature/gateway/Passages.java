@@ -7,8 +7,8 @@ import io.heddle.engine.Relation.Pair;
 import io.heddle.plan.Layer;
 import io.heddle.topology.ConnectedDatapaths.DomainOf;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
+import io.heddle.topology.PortLocations;
 import io.heddle.topology.Presence;
-import io.heddle.topology.Topology;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.List;
 import java.util.UUID;
@@ -64,7 +64,7 @@ public final class Passages {
       CHASSIS_IN.part(
           new Relation<>(
               "CHASSIS_WITH_PORTS",
-              Domain.keys(Topology.PORTS_AT),
+              Domain.keys(PortLocations.PORTS_AT),
               (site, network) ->
                   List.of(
                       new Pair<>(

@@ -4,13 +4,13 @@ import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Reads;
 import io.heddle.flow.Action;
-import io.heddle.flow.Action.FirstLive;
-import io.heddle.flow.Action.Spec;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
+import io.heddle.flow.GroupActions.FirstLive;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
+import io.heddle.flow.StatefulActions.Spec;
 import io.heddle.flow.Table;
 import io.heddle.model.net.WatchPort;
 import io.heddle.topology.Topology.ChassisKey;

@@ -7,7 +7,7 @@ import io.heddle.model.host.ServiceMonitors;
 import io.heddle.model.schema.RowSource;
 import io.heddle.rule.Templates;
 import io.heddle.topology.Endpoint;
-import io.heddle.topology.Topology;
+import io.heddle.topology.PortLocations;
 import io.heddle.v1.ChassisTemplateVar;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerHealthCheck;
@@ -279,7 +279,8 @@ public final class HealthChecks {
               .flatMap(uuid -> network.get(ServiceMonitor.class, uuid).stream())
               .allMatch(row -> !row.hasStatus() || row.getStatus().equals("online"))
           && network.index(LogicalSwitchPort.class, "name", target.port()).stream()
-              .anyMatch(uuid -> network.ask(new Topology.WhereaboutsOf(uuid)).placed().isPresent());
+              .anyMatch(
+                  uuid -> network.ask(new PortLocations.WhereaboutsOf(uuid)).placed().isPresent());
     }
   }
 }

@@ -23,11 +23,11 @@ import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Mac;
 import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.DuplicateAddresses;
-import io.heddle.topology.Topology;
+import io.heddle.topology.PortLocations;
+import io.heddle.topology.PortLocations.WhereaboutsOf;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Lookup;
 import io.heddle.topology.Topology.Port;
-import io.heddle.topology.Topology.WhereaboutsOf;
 import java.util.List;
 
 /**
@@ -84,7 +84,8 @@ public final class KnownUnicast implements Feature {
             .ask(new WhereaboutsOf(owner.uuid()))
             .placed()
             .map(placed -> placed.binding().chassis())
-            .filter(network.related(Topology.UNKNOWN_CHASSIS_OF, owner.logicalSwitch())::contains);
+            .filter(
+                network.related(PortLocations.UNKNOWN_CHASSIS_OF, owner.logicalSwitch())::contains);
     var both = List.of(toPort, toOthers);
     out.flow(
         layer,

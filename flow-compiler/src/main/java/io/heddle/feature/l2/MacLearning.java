@@ -6,8 +6,6 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.flow.Action;
-import io.heddle.flow.Action.Learn;
-import io.heddle.flow.Action.Spec;
 import io.heddle.flow.ArrivalTables.TunnelInBands;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
@@ -16,6 +14,8 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
+import io.heddle.flow.StatefulActions.Learn;
+import io.heddle.flow.StatefulActions.Spec;
 import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.Coverage;
@@ -23,6 +23,9 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
+import io.heddle.topology.PortLocations;
+import io.heddle.topology.PortLocations.Site;
+import io.heddle.topology.PortLocations.WhereaboutsOf;
 import io.heddle.topology.PortVlans.Passes;
 import io.heddle.topology.Remotes;
 import io.heddle.topology.Segments;
@@ -32,8 +35,6 @@ import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
-import io.heddle.topology.Topology.Site;
-import io.heddle.topology.Topology.WhereaboutsOf;
 import io.heddle.topology.Uplinks;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -124,8 +125,8 @@ public final class MacLearning implements Feature {
     return List.of(
         Rule.forEach(Domain.rows(LogicalSwitch.class), MacLearning::report),
         Rule.forEach(Domain.keys(Uplinks.UPLINKS), MacLearning::emitUplink),
-        Rule.forEach(Domain.keys(Topology.UNKNOWN_PORTS), MacLearning::emitPort),
-        Rule.forEach(Domain.keys(Topology.UNKNOWN_CHASSIS_OF), MacLearning::emitSwitch),
+        Rule.forEach(Domain.keys(PortLocations.UNKNOWN_PORTS), MacLearning::emitPort),
+        Rule.forEach(Domain.keys(PortLocations.UNKNOWN_CHASSIS_OF), MacLearning::emitSwitch),
         Rule.forEach(Domain.keys(Segments.LINKS_OF), MacLearning::emitLinked),
         Rule.forEach(Domain.keys(Segments.ENDS), MacLearning::emitLink),
         Rule.forEach(Domain.keys(FUNCTION_ENDS), MacLearning::emitFunction));
@@ -199,7 +200,7 @@ public final class MacLearning implements Feature {
   private static void emitFunction(UUID uuid, Reads network, Emission.Sink out) {
     var port = network.ask(new PortOf(uuid)).orElseThrow();
     if (port.behind() == Topology.Behind.VM
-        && !network.related(Topology.UNKNOWN_CHASSIS_OF, port.logicalSwitch()).isEmpty()) {
+        && !network.related(PortLocations.UNKNOWN_CHASSIS_OF, port.logicalSwitch()).isEmpty()) {
       var memory = network.ask(new MemoryOf(port.logicalSwitch()));
       emitHeard(port, learnSomewhere(port.name(), memory), network, out);
     }
@@ -223,7 +224,7 @@ public final class MacLearning implements Feature {
   }
 
   private static void emitLinked(UUID logicalSwitch, Reads network, Emission.Sink out) {
-    if (network.related(Topology.UNKNOWN_CHASSIS_OF, logicalSwitch).isEmpty()) {
+    if (network.related(PortLocations.UNKNOWN_CHASSIS_OF, logicalSwitch).isEmpty()) {
       emitSwitch(logicalSwitch, network, out);
     }
   }

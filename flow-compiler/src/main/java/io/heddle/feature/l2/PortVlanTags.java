@@ -16,11 +16,11 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
+import io.heddle.topology.PortLocations.Placed;
+import io.heddle.topology.PortLocations.WhereaboutsOf;
 import io.heddle.topology.PortVlans;
 import io.heddle.topology.Topology;
-import io.heddle.topology.Topology.Placed;
 import io.heddle.topology.Topology.PortOf;
-import io.heddle.topology.Topology.WhereaboutsOf;
 import java.util.List;
 import java.util.UUID;
 

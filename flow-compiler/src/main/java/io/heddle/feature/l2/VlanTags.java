@@ -17,9 +17,9 @@ import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
+import io.heddle.topology.PortLocations;
 import io.heddle.topology.PortVlans.Passes;
 import io.heddle.topology.Segments;
-import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.DatapathKey;
 import java.util.List;
 import java.util.UUID;
@@ -48,7 +48,7 @@ public final class VlanTags implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(new Domain.Once(), (once, network, out) -> emitDrops(out)),
-        Rule.forEach(Domain.keys(Topology.CHASSIS_OF), VlanTags::emitPassing),
+        Rule.forEach(Domain.keys(PortLocations.CHASSIS_OF), VlanTags::emitPassing),
         Rule.forEach(Domain.keys(Segments.LINKS_OF), VlanTags::emitLinked));
   }
 
@@ -73,7 +73,7 @@ public final class VlanTags implements Feature {
 
   /** Emits the flows of a switch that has links but no bound ports. */
   private static void emitLinked(UUID logicalSwitch, Reads network, Emission.Sink out) {
-    if (network.related(Topology.CHASSIS_OF, logicalSwitch).isEmpty()) {
+    if (network.related(PortLocations.CHASSIS_OF, logicalSwitch).isEmpty()) {
       emitPassing(logicalSwitch, network, out);
     }
   }

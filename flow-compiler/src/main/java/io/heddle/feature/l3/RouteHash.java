@@ -3,14 +3,14 @@ package io.heddle.feature.l3;
 import static io.heddle.flow.Action.load;
 
 import io.heddle.flow.Action;
-import io.heddle.flow.Action.Move;
-import io.heddle.flow.Action.Multipath;
-import io.heddle.flow.Action.Multipath.Hash;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
+import io.heddle.flow.GroupActions.Multipath;
+import io.heddle.flow.GroupActions.Multipath.Hash;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
+import io.heddle.flow.PacketActions.Move;
 import io.heddle.flow.Table;
 import io.heddle.packet.HeaderOffsets;
 import io.heddle.plan.Emission;

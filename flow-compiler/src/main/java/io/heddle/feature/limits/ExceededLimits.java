@@ -15,9 +15,9 @@ import io.heddle.model.problem.Impact;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.topology.PortLocations;
 import io.heddle.topology.Routing.RouterName;
 import io.heddle.topology.Segments;
-import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.ChassisName;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalRouter;
@@ -26,8 +26,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Reports networks that exceed the limits of Open vSwitch ({@link io.heddle.flow.Bounds}) before
- * packets are lost.
+ * Reports networks that exceed the limits of Open vSwitch ({@link io.heddle.pipeline.Bounds})
+ * before packets are lost.
  */
 public final class ExceededLimits implements Feature {
   private static final String TOO_LONG =
@@ -51,7 +51,7 @@ public final class ExceededLimits implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(Domain.keys(Topology.CHASSIS_OF), ExceededLimits::reportFlood),
+        Rule.forEach(Domain.keys(PortLocations.CHASSIS_OF), ExceededLimits::reportFlood),
         Rule.forEach(Domain.keys(Segments.LINKS_OF), ExceededLimits::reportSegment),
         Rule.forEach(Domain.rows(LogicalRouter.class), ExceededLimits::reportPath));
   }

@@ -13,11 +13,12 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Stage;
 import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.pipeline.SwitchNeeds.Need;
+import io.heddle.topology.PortLocations;
+import io.heddle.topology.PortLocations.Whereabouts;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Behind;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
-import io.heddle.topology.Topology.Whereabouts;
 import io.heddle.topology.Uplinks;
 import io.heddle.v1.Mirror;
 import java.util.Collection;
@@ -133,7 +134,7 @@ public final class Mirroring {
   public static final Relation<UUID, UUID> CHASSIS_OF_MIRROR =
       new Relation<>(
           "CHASSIS_OF_MIRROR",
-          Topology.WHEREABOUTS,
+          PortLocations.WHEREABOUTS,
           (Whereabouts port) ->
               port.placed()
                   .map(

@@ -7,12 +7,12 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.multicast.Audience.Part;
+import io.heddle.topology.PortLocations;
+import io.heddle.topology.PortLocations.Placed;
+import io.heddle.topology.PortLocations.WhereaboutsOf;
 import io.heddle.topology.Remotes;
-import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Behind;
-import io.heddle.topology.Topology.Placed;
 import io.heddle.topology.Topology.PortOf;
-import io.heddle.topology.Topology.WhereaboutsOf;
 import io.heddle.v1.IgmpGroup;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -50,7 +50,7 @@ final class Audiences {
   static final Relation<UUID, UUID> SNOOPED_PORTS =
       new Relation<>(
           "SNOOPED_PORTS",
-          Domain.keys(Topology.PLACED_PORTS),
+          Domain.keys(PortLocations.PLACED_PORTS),
           (uuid, network) -> {
             var port = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow().port();
             return network.ask(new Snoops(port.logicalSwitch()))

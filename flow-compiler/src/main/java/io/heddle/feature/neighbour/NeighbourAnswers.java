@@ -25,11 +25,11 @@ import io.heddle.topology.Addressing.Mac;
 import io.heddle.topology.ConnectedDatapaths.Routed;
 import io.heddle.topology.DuplicateAddresses;
 import io.heddle.topology.GlobalOptions;
+import io.heddle.topology.PortLocations.Placed;
+import io.heddle.topology.PortLocations.WhereaboutsOf;
 import io.heddle.topology.Topology.Behind;
 import io.heddle.topology.Topology.DatapathKey;
-import io.heddle.topology.Topology.Placed;
 import io.heddle.topology.Topology.Port;
-import io.heddle.topology.Topology.WhereaboutsOf;
 import java.util.List;
 
 /**

@@ -8,7 +8,6 @@ import static io.heddle.flow.Action.set;
 
 import io.heddle.engine.Domain;
 import io.heddle.flow.Action;
-import io.heddle.flow.Action.Move;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
@@ -16,6 +15,7 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.LookupTables.LookupBands;
 import io.heddle.flow.LookupTables.ReplyBands;
 import io.heddle.flow.Match;
+import io.heddle.flow.PacketActions.Move;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;

@@ -28,12 +28,12 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.GlobalOptions;
-import io.heddle.topology.Topology;
+import io.heddle.topology.PortLocations;
+import io.heddle.topology.PortLocations.Site;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.ChassisName;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.PortOf;
-import io.heddle.topology.Topology.Site;
 import io.heddle.topology.Uplinks;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
@@ -179,7 +179,7 @@ public final class ProviderNetworks implements Feature {
    */
   private static void reportAbsence(
       UUID logicalSwitch, SortedMap<String, String> names, Reads network, Emission.Sink out) {
-    var present = new TreeSet<>(network.related(Topology.CHASSIS_OF, logicalSwitch));
+    var present = new TreeSet<>(network.related(PortLocations.CHASSIS_OF, logicalSwitch));
     present.addAll(network.related(Gateways.GATEWAYS_OF, logicalSwitch));
     for (var chassis : present) {
       if (network.first(Uplinks.UPLINKS, new Site(logicalSwitch, chassis)).isEmpty()) {

@@ -1,10 +1,10 @@
 package io.heddle.openflow.update;
 
-import io.heddle.flow.Action.BackendUse;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.StatefulActions.BackendUse;
 import io.heddle.openflow.message.Notes;
 import java.nio.ByteBuffer;
 import java.util.HashMap;

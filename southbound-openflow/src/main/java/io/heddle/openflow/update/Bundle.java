@@ -1,8 +1,8 @@
 package io.heddle.openflow.update;
 
 import io.heddle.flow.Action;
-import io.heddle.flow.Action.BackendUse;
 import io.heddle.flow.Flow;
+import io.heddle.flow.StatefulActions.BackendUse;
 import io.heddle.openflow.message.FlowBytes;
 import io.heddle.openflow.message.MessageBuffer;
 import io.heddle.openflow.message.UnitEncoder;

@@ -1,12 +1,12 @@
 package io.heddle.openflow.update;
 
-import io.heddle.flow.Action.BackendUse;
-import io.heddle.flow.BackendZones;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.StatefulActions.BackendUse;
 import io.heddle.openflow.message.MessageBuffer;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.SwitchError;
+import io.heddle.pipeline.BackendZones;
 import io.heddle.plan.Unit;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.heddle.openflow.update;
 
 import io.heddle.flow.Action;
-import io.heddle.flow.Action.BackendUse;
-import io.heddle.flow.BackendZones;
+import io.heddle.flow.StatefulActions.BackendUse;
+import io.heddle.pipeline.BackendZones;
 import io.heddle.plan.Plans.PlanChange;
 import io.heddle.plan.Unit;
 import io.heddle.plan.UnitKey;

@@ -1,8 +1,8 @@
 package io.heddle.openflow.update;
 
 import io.heddle.flow.Action;
-import io.heddle.flow.Action.ZoneOwner;
 import io.heddle.flow.Flow;
+import io.heddle.flow.StatefulActions.ZoneOwner;
 import io.heddle.openflow.message.Notes;
 import io.heddle.openflow.message.Protocol;
 import java.nio.ByteBuffer;

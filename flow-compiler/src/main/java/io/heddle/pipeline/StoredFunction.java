@@ -1,4 +1,8 @@
-package io.heddle.flow;
+package io.heddle.pipeline;
+
+import io.heddle.flow.Bits;
+import io.heddle.flow.Field;
+import io.heddle.flow.Match;
 
 /** The bits of a connection's label that hold the ID of its group of network functions. */
 public final class StoredFunction {

@@ -1,4 +1,6 @@
-package io.heddle.flow;
+package io.heddle.pipeline;
+
+import io.heddle.flow.Action;
 
 /**
  * Limits of Open vSwitch on the processing of one packet (ofproto-dpif-xlate). It stops when one of

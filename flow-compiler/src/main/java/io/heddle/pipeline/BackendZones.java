@@ -1,6 +1,10 @@
-package io.heddle.flow;
+package io.heddle.pipeline;
 
-import io.heddle.flow.Action.BackendUse;
+import io.heddle.flow.Action;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flow;
+import io.heddle.flow.StatefulActions.BackendUse;
+import io.heddle.flow.Table;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

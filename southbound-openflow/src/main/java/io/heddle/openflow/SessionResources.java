@@ -1,0 +1,91 @@
+package io.heddle.openflow;
+
+import io.heddle.openflow.message.UnitEncoder;
+import io.heddle.plan.Plans;
+import io.heddle.punt.Injection;
+import io.heddle.punt.PacketInReceiver;
+import io.heddle.runtime.JoinQueue;
+import io.heddle.runtime.Scheduler;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The objects that the sessions with all switches share. Thread-safe. */
+final class SessionResources {
+  private final Plans plans;
+  private final PacketDuty.Shared packets;
+  private final OpenflowSettings settings;
+  private final Scheduler scheduler;
+  private final JoinQueue joins = new JoinQueue();
+  private final UnitEncoder encoder = new UnitEncoder(true);
+  private final UnitEncoder unlimitedEncoder = new UnitEncoder(false);
+  private final LongAdder unsampled = new LongAdder();
+  private final Map<UUID, LastSession> lastSessions = new ConcurrentHashMap<>();
+
+  SessionResources(
+      Plans plans, PacketDuty.Shared packets, OpenflowSettings settings, Scheduler scheduler) {
+    this.plans = plans;
+    this.packets = packets;
+    this.settings = settings;
+    this.scheduler = scheduler;
+  }
+
+  Scheduler scheduler() {
+    return scheduler;
+  }
+
+  Plans plans() {
+    return plans;
+  }
+
+  PacketDuty.Shared packets() {
+    return packets;
+  }
+
+  /** The switches that wait until their flows may be read. */
+  JoinQueue joins() {
+    return joins;
+  }
+
+  /** See {@link PacketInReceiver#afterFlows}. */
+  List<Injection> afterFlows() {
+    return packets.receiver().afterFlows();
+  }
+
+  OpenflowSettings settings() {
+    return settings;
+  }
+
+  /**
+   * @param limited whether the switch has meters
+   */
+  UnitEncoder encoder(boolean limited) {
+    return limited ? encoder : unlimitedEncoder;
+  }
+
+  /** Packets that the meters of all switches kept from being sampled. */
+  LongAdder unsampled() {
+    return unsampled;
+  }
+
+  LastSession lastSession(UUID chassis) {
+    return lastSessions.getOrDefault(chassis, LastSession.NONE);
+  }
+
+  void remember(UUID chassis, LastSession last) {
+    lastSessions.put(chassis, last);
+  }
+
+  /** Drops the last session of a deleted chassis. */
+  void forget(UUID chassis) {
+    lastSessions.remove(chassis);
+  }
+
+  /** Drops encoded flows that no session has used lately. */
+  void forgetOld() {
+    encoder.forgetOld();
+    unlimitedEncoder.forgetOld();
+  }
+}
