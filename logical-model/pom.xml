@@ -99,14 +99,11 @@
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.progress.Progress",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.activity.Readiness",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.problem.MatchCheck",
-              osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.counter.SwitchCounters",
-              osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.activity.OwnActivity",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.activity.LossyTunnels",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.observation.Observations",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.analysis.Reachability",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.analysis.AccessAnalysis",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.bgp.Announcements",
-              osgi.service;objectClass:List&lt;String&gt;="io.heddle.model.activity.LogLevels",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.tls.ListenerTls"
             </Provide-Capability>
           </instructions>

@@ -93,7 +93,6 @@ public final class CompileLoop implements Plans, AutoCloseable {
       this.pending.addAll(Network.all(newest));
     }
     thread.execute(this::compile);
-    progress.planned(() -> read(Network::hashes));
   }
 
   private void arrived(Snapshot after, List<Change> changes) {

@@ -6,7 +6,7 @@ import io.heddle.engine.Reads;
 import io.heddle.flow.Action;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.migration.KeptZones;
-import io.heddle.topology.PortLocations.Placed;
+import io.heddle.topology.BoundPorts.Placed;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.PortBinding;

@@ -105,7 +105,7 @@ public final class ConnectedDatapaths {
       var ports = new HashMap<UUID, Integer>();
       for (var member : network.ask(new Members(logicalSwitch))) {
         network
-            .counts(PortLocations.CHASSIS_OF, member)
+            .counts(BoundPorts.CHASSIS_OF, member)
             .forEach((chassis, count) -> ports.merge(chassis, count, Integer::sum));
       }
       int all = ports.values().stream().mapToInt(n -> n).sum();
@@ -124,7 +124,7 @@ public final class ConnectedDatapaths {
    * Whether a chassis is the designated chassis of a switch. When that changes, this answer changes
    * for only two chassis.
    */
-  public record AtHome(PortLocations.Site site) implements Query<Boolean> {
+  public record AtHome(BoundPorts.Site site) implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {
       return network.ask(new Home(site.logicalSwitch())).equals(Optional.of(site.chassis()));

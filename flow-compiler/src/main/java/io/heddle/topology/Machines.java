@@ -8,7 +8,7 @@ import io.heddle.model.gateway.ServedMachines;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.topology.Addressing.Claim;
 import io.heddle.topology.Addressing.Mac;
-import io.heddle.topology.PortLocations.Site;
+import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Uplinks.Uplink;
 import io.heddle.v1.LogicalSwitchPort;

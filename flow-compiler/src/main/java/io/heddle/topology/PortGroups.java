@@ -2,7 +2,7 @@ package io.heddle.topology;
 
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
-import io.heddle.topology.PortLocations.Whereabouts;
+import io.heddle.topology.BoundPorts.Whereabouts;
 import io.heddle.topology.Topology.Port;
 import java.util.Collection;
 import java.util.List;
@@ -75,7 +75,7 @@ public final class PortGroups {
   public static final Relation<UUID, Long> SETS_AT =
       new Relation<>(
           "SETS_AT",
-          PortLocations.WHEREABOUTS,
+          BoundPorts.WHEREABOUTS,
           (Whereabouts port) ->
               port.placed()
                   .filter(placed -> !placed.port().groups().isEmpty())

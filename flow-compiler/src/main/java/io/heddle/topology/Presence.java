@@ -36,7 +36,7 @@ public final class Presence {
   public record NetworksOf(UUID chassis) implements Query<Set<Layer>> {
     @Override
     public Set<Layer> answer(Reads network) {
-      var switches = new HashSet<>(network.related(PortLocations.SWITCHES_OF, chassis));
+      var switches = new HashSet<>(network.related(BoundPorts.SWITCHES_OF, chassis));
       switches.addAll(network.related(Machines.SWITCHES_BY_MACHINE, chassis));
       switches.addAll(network.related(SWITCHES, chassis));
       var layers = new HashSet<>(network.related(LAYERS, chassis));

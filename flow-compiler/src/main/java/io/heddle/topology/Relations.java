@@ -11,7 +11,7 @@ public final class Relations {
       Relation.all(
           List.of(GlobalOptions.OPTIONS, GlobalOptions.IPSEC),
           Topology.RELATIONS,
-          PortLocations.RELATIONS,
+          BoundPorts.RELATIONS,
           Routing.RELATIONS,
           Remotes.RELATIONS,
           Underlay.RELATIONS,

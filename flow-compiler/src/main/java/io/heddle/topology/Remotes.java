@@ -70,7 +70,7 @@ public final class Remotes {
           "OVN_CHASSIS_OF_SWITCH",
           Domain.keys(CHASSIS),
           (uuid, network) ->
-              network.related(PortLocations.SWITCHES_OF, uuid).stream()
+              network.related(BoundPorts.SWITCHES_OF, uuid).stream()
                   .map(logicalSwitch -> new Pair<>(logicalSwitch, uuid))
                   .toList());
 

@@ -7,7 +7,7 @@ import io.heddle.model.gateway.ServedMachines;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.host.VirtualPort;
 import io.heddle.model.schema.Row;
-import io.heddle.topology.PortLocations.WhereaboutsOf;
+import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.topology.Routing.RouterPortNamed;
 import io.heddle.topology.Topology.Behind;
 import io.heddle.topology.Topology.PortOf;

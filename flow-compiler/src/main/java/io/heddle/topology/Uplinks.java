@@ -6,7 +6,7 @@ import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.model.host.PortQueue;
 import io.heddle.model.host.RemoteChassis;
-import io.heddle.topology.PortLocations.Site;
+import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;

@@ -69,10 +69,8 @@ class RandomPlansTest {
   }
 
   private Planner planner() {
-    var reachability = new Reachability();
-    reachability.answerBy(new Reach(compiler));
-    var analysis = new AccessAnalysis();
-    analysis.answerBy(analyzer);
+    var reachability = Reachability.of(new Reach(compiler));
+    var analysis = AccessAnalysis.of(analyzer);
     return new Planner(reachability, analysis);
   }
 

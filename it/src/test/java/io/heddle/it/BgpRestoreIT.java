@@ -43,7 +43,7 @@ class BgpRestoreIT {
       """;
 
   @TempDir Path folder;
-  private final PlainController.Ports ports = PlainController.Ports.free();
+  private final LabMember.Ports ports = LabMember.Ports.free();
 
   @Test
   void restoredRowsFollowThePeerAndKeepTheirGuards() throws Exception {
@@ -72,15 +72,15 @@ class BgpRestoreIT {
     }
   }
 
-  private PlainController start(String data) throws Exception {
-    var controller = new PlainController(folder.resolve(data), ports);
+  private LabMember start(String data) throws Exception {
+    var controller = new LabMember(folder.resolve(data), ports);
     eventually(
         "the format is the newest",
         () -> FormatVersion.of(controller.store().snapshot()) == FormatVersion.VERSION);
     return controller;
   }
 
-  private void assertWorks(PlainController controller, GoBgp peer) throws IOException {
+  private void assertWorks(LabMember controller, GoBgp peer) throws IOException {
     becomes(List.of("10.2.0.0/16"), () -> learned(controller));
     eventually("the restored route is announced", () -> announces(peer));
     var drop =
@@ -93,7 +93,7 @@ class BgpRestoreIT {
     return peer.run("global rib").contains("203.0.113.0/24");
   }
 
-  private static List<String> learned(PlainController controller) {
+  private static List<String> learned(LabMember controller) {
     return controller.store().snapshot().rows(LearnedRoute.class).values().stream()
         .map(row -> row.as(LearnedRoute.class).getIpPrefix())
         .toList();

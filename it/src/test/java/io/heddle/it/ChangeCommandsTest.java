@@ -34,12 +34,12 @@ class ChangeCommandsTest {
       "- {kind: LogicalSwitchPort, name: vm1, logical_switch: blue, addresses: [dynamic]}\n";
 
   @TempDir Path folder;
-  private final PlainController.Ports ports = PlainController.Ports.free();
-  private PlainController controller;
+  private final LabMember.Ports ports = LabMember.Ports.free();
+  private LabMember controller;
 
   @BeforeEach
   void start() throws Exception {
-    controller = new PlainController(folder.resolve("data"), ports);
+    controller = new LabMember(folder.resolve("data"), ports);
   }
 
   @AfterEach

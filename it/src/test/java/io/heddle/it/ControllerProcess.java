@@ -1,6 +1,6 @@
 package io.heddle.it;
 
-import io.heddle.it.PlainController.Ports;
+import io.heddle.it.LabMember.Ports;
 import io.heddle.it.lab.ControllerNamespace;
 import io.heddle.tls.TlsFiles;
 import java.nio.file.Path;
@@ -56,7 +56,7 @@ public final class ControllerProcess implements AutoCloseable {
   /**
    * One of several members, not started yet.
    *
-   * @param member arguments for {@link PlainController.Member#of}
+   * @param member arguments for {@link LabMember.Member#of}
    */
   public static ControllerProcess member(Path folder, Ports ports, List<String> member) {
     return new ControllerProcess(folder, ports, List.of(), words(member), List.of());
@@ -71,7 +71,7 @@ public final class ControllerProcess implements AutoCloseable {
    * A member in a network namespace of its own, with TLS on all listeners.
    *
    * @param access the file that grants roles
-   * @param member arguments for {@link PlainController.Member#of}
+   * @param member arguments for {@link LabMember.Member#of}
    */
   static ControllerProcess member(
       Path folder,
@@ -130,7 +130,7 @@ public final class ControllerProcess implements AutoCloseable {
                 "" + ports.southbound()));
     arguments.addAll(more);
     var log = folder.resolve("controller-" + starts++ + ".log");
-    process = JavaProcess.start(log, prefix, java, PlainController.class, arguments);
+    process = JavaProcess.start(log, prefix, java, LabMember.class, arguments);
   }
 
   /** Waits until the controller is ready. */

@@ -3,7 +3,7 @@ package io.heddle.it;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.grpc.StatusRuntimeException;
-import io.heddle.it.PlainController.Ports;
+import io.heddle.it.LabMember.Ports;
 import io.heddle.it.lab.Lab;
 import io.heddle.model.FreePort;
 import io.heddle.tls.Pki;

@@ -112,14 +112,13 @@ class GuardedCommitsTest {
     var cluster = part(new TestCluster(folder));
     cluster.open("m1", "m2", "m3");
     cluster.await(view -> view.leader().isPresent());
-    var analysis = new AccessAnalysis();
+    var analysis = new AccessAnalysis(Optional::empty);
     for (var store :
         cluster.stores.values().stream()
             .sorted(Comparator.comparing(one -> !one.membership().view().leads()))
             .toList()) {
-      analysis = new AccessAnalysis();
       var analyzer = part(new Analyzer(Scheduler.system()));
-      analysis.answerBy(analyzer);
+      analysis = AccessAnalysis.of(analyzer);
       members.add(part(new GuardedStore(store, analysis, store.messenger(), Scheduler.system())));
       part(new GuardWatch(store, analyzer, members.size() == 3 ? problems : new Problems()));
       follower = store;
@@ -136,13 +135,13 @@ class GuardedCommitsTest {
                 Optional.of(follower.cluster()),
                 new Progress(),
                 problems,
-                new MatchCheck(),
+                new MatchCheck(text -> Optional.empty()),
                 CounterReader.NOTHING,
                 ActivityReader.NOTHING,
                 ConnectionReader.NOTHING,
-                new Reachability(),
+                new Reachability(Optional::empty),
                 analysis,
-                new LogLevels(),
+                LogLevels.FIXED,
                 history,
                 List::of,
                 settings))
@@ -353,7 +352,10 @@ class GuardedCommitsTest {
   void guardsCanBeDeletedWithoutTheAnalysis() throws Exception {
     try (var store =
         new GuardedStore(
-            follower, new AccessAnalysis(), MemberMessenger.NONE, Scheduler.system())) {
+            follower,
+            new AccessAnalysis(Optional::empty),
+            MemberMessenger.NONE,
+            Scheduler.system())) {
       members
           .get(0)
           .commit(

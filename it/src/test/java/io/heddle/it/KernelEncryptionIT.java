@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.heddle.it.PlainController.Ports;
+import io.heddle.it.LabMember.Ports;
 import io.heddle.it.lab.Capture;
 import io.heddle.it.lab.Command;
 import io.heddle.it.lab.Host;
@@ -92,7 +92,7 @@ class KernelEncryptionIT {
                                 "hv" + n, "192.0.2." + n, "--kernel", "--disk", "--mtu", "1500"),
                         task -> new Thread(task).start()))
             .toList();
-    part(new PlainController(folder.resolve("data"), ports));
+    part(new LabMember(folder.resolve("data"), ports));
     northbound = part(new Northbound(ports.grpc()));
     northbound.commit(
         """

@@ -34,9 +34,9 @@ class PasswordsTest {
   private static final String PEER =
       "- {kind: BgpPeer, name: leaf, address: 127.0.0.1, local_as: 65000, enabled: false, password: \"%s\"}";
 
-  private final PlainController.Ports ports = PlainController.Ports.free();
+  private final LabMember.Ports ports = LabMember.Ports.free();
   private Path folder;
-  private PlainController controller;
+  private LabMember controller;
   private String reader;
   private long changed;
 
@@ -48,7 +48,7 @@ class PasswordsTest {
     var roles =
         Files.write(folder.resolve("access"), List.of("admin loopback", token.line(Role.READ)));
     controller =
-        new PlainController(
+        new LabMember(
             folder.resolve("data"),
             ports,
             Optional.empty(),

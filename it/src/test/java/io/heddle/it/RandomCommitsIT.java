@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.compiler.Network;
 import io.heddle.feature.Features;
 import io.heddle.flow.Table;
-import io.heddle.it.PlainController.Ports;
+import io.heddle.it.LabMember.Ports;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import io.heddle.model.Rotation;
@@ -57,7 +57,7 @@ class RandomCommitsIT {
   void everySwitchHoldsExactlyTheCompiledFlows() throws Exception {
     int commits = Integer.getInteger("heddle.random.commits", commits());
     var ports = Ports.free();
-    try (var controller = new PlainController(folder.resolve("data"), ports);
+    try (var controller = new LabMember(folder.resolve("data"), ports);
         var lab = Lab.up(ports.ovsdb())) {
       var hosts = hosts(lab);
       commit(controller, false, switches());
@@ -109,7 +109,7 @@ class RandomCommitsIT {
         "external_ids:iface-id=p" + random.nextInt(PORTS));
   }
 
-  private Operation operation(PlainController controller) {
+  private Operation operation(LabMember controller) {
     var name = "p" + random.nextInt(PORTS);
     var known = controller.store().snapshot().index(LogicalSwitchPort.class, "name", name);
     if (!known.isEmpty() && random.nextInt(4) == 0) {
@@ -130,7 +130,7 @@ class RandomCommitsIT {
     return Edit.put(port.build());
   }
 
-  private boolean commit(PlainController controller, boolean mayFail, Operation... operations)
+  private boolean commit(LabMember controller, boolean mayFail, Operation... operations)
       throws Exception {
     var outcome =
         controller.store().commit(Edit.transaction(operations)).get(120, TimeUnit.SECONDS);
@@ -139,7 +139,7 @@ class RandomCommitsIT {
   }
 
   /** Reads the compiler between two of its steps, so that revision and flows match. */
-  private static void checkCompiler(PlainController controller, int commits) throws Exception {
+  private static void checkCompiler(LabMember controller, int commits) throws Exception {
     controller
         .compiler()
         .read(
@@ -182,7 +182,7 @@ class RandomCommitsIT {
     return Table.of(table).filter(Table::learned).isPresent();
   }
 
-  private static void awaitSettled(PlainController controller, String name, Host host) {
+  private static void awaitSettled(LabMember controller, String name, Host host) {
     var last = new ArrayList<Set<String>>();
     try {
       Northbound.await(
@@ -200,7 +200,7 @@ class RandomCommitsIT {
     }
   }
 
-  private static Set<String> compiled(PlainController controller, String name) {
+  private static Set<String> compiled(LabMember controller, String name) {
     var uuid =
         controller
             .store()

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.CompileLoop;
+import io.heddle.compiler.Network;
 import io.heddle.compiler.RandomHistory;
 import io.heddle.feature.Features;
 import io.heddle.model.Rotation;
@@ -92,7 +93,7 @@ class SamePlansIT {
   /** The hashes of a member's plan, which operators can see too. */
   private PlanHashes plan(String member) {
     try {
-      return progress.get(member).plans().get(120, TimeUnit.SECONDS);
+      return loops.get(member).read(Network::hashes).get(120, TimeUnit.SECONDS);
     } catch (Exception e) {
       throw new AssertionError("seed " + SEED, e);
     }

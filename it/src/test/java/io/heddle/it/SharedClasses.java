@@ -2,7 +2,7 @@ package io.heddle.it;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.heddle.it.PlainController.Ports;
+import io.heddle.it.LabMember.Ports;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -98,7 +98,7 @@ record SharedClasses(String path, List<String> options) {
     var left = folder.resolve("left.jsa");
     var first = new SharedClasses(path, List.of("-XX:ArchiveClassesAtExit=" + left));
     var log = folder.resolve("controller.log");
-    var controller = JavaProcess.start(first, log, PlainController.class, arguments(folder));
+    var controller = JavaProcess.start(first, log, LabMember.class, arguments(folder));
     controller.awaitReady();
     controller.stop();
     Files.move(left, archive, StandardCopyOption.REPLACE_EXISTING);

@@ -1,6 +1,6 @@
 package io.heddle.it;
 
-import io.heddle.it.PlainController.Ports;
+import io.heddle.it.LabMember.Ports;
 import io.heddle.it.lab.ControllerNamespace;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;

@@ -86,21 +86,20 @@ class TraceCommandTest {
         new CompileLoop(
             store, Features.ALL, progress, problems, new Announcements(), Scheduler.system());
     history = new CommitHistory(store, 10);
-    var reachability = new Reachability();
-    reachability.answerBy(new Reach(compiler));
+    var reachability = Reachability.of(new Reach(compiler));
     server =
         new GrpcServer(
             store,
             Optional.empty(),
             progress,
             problems,
-            new MatchCheck(),
+            new MatchCheck(text -> Optional.empty()),
             CounterReader.NOTHING,
             ActivityReader.NOTHING,
             ConnectionReader.NOTHING,
             reachability,
-            new AccessAnalysis(),
-            new LogLevels(),
+            new AccessAnalysis(Optional::empty),
+            LogLevels.FIXED,
             history,
             List::of,
             GrpcSettings.DEFAULT.withPort(0));

@@ -68,8 +68,8 @@ class WebServerTest {
             new Problems(),
             new OneMember(),
             new Readiness(Scheduler.system()::nanos),
-            new Reachability(),
-            new AccessAnalysis(),
+            new Reachability(Optional::empty),
+            new AccessAnalysis(Optional::empty),
             CounterReader.NOTHING,
             ActivityReader.NOTHING,
             ConnectionReader.NOTHING);

@@ -3,8 +3,10 @@ package io.heddle.openflow;
 import io.heddle.model.cluster.Generation;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.cluster.Ownership;
+import io.heddle.model.counter.CounterReader;
 import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Boards;
+import io.heddle.model.wiring.LaterParts.SwitchAnswers;
 import io.heddle.openflow.wire.ListenException;
 import io.heddle.openflow.wire.SwitchSockets;
 import io.heddle.plan.Plans;
@@ -12,7 +14,7 @@ import io.heddle.punt.PacketInReceiver;
 import io.heddle.runtime.Scheduler;
 
 /** The OpenFlow side of a member. */
-public final class OpenflowParts implements AutoCloseable {
+public final class OpenflowParts implements SwitchAnswers, AutoCloseable {
   private final OpenflowSouthbound southbound;
 
   /**
@@ -41,12 +43,20 @@ public final class OpenflowParts implements AutoCloseable {
             sockets,
             scheduler);
     southbound.start();
-    boards.counters().readBy(southbound);
-    boards.observations().overRateBy(southbound::unsampled);
   }
 
   public OpenflowSouthbound southbound() {
     return southbound;
+  }
+
+  @Override
+  public CounterReader counters() {
+    return southbound;
+  }
+
+  @Override
+  public long unsampled() {
+    return southbound.unsampled();
   }
 
   @Override

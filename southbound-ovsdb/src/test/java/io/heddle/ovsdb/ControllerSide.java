@@ -68,7 +68,7 @@ final class ControllerSide implements AutoCloseable {
             problems,
             ownership,
             settings,
-            new Observations(Scheduler.system().clock()),
+            new Observations(Scheduler.system().clock(), () -> 0),
             HostSockets.tcp(),
             Scheduler.system());
     southbound.start();
@@ -96,7 +96,7 @@ final class ControllerSide implements AutoCloseable {
             problems,
             ownership,
             settings,
-            new Observations(Scheduler.system().clock()),
+            new Observations(Scheduler.system().clock(), () -> 0),
             HostSockets.tcp(),
             Scheduler.system());
     eventually("its port is free", () -> starts(southbound));

@@ -36,7 +36,7 @@ class HostProbeTest {
             new Problems(),
             snapshot -> Ownership.sole("m1", 1),
             settings,
-            new Observations(Scheduler.system().clock()),
+            new Observations(Scheduler.system().clock(), () -> 0),
             Scheduler.system(),
             timer);
     try (var listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());

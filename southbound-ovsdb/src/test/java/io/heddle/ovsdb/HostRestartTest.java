@@ -169,7 +169,7 @@ class HostRestartTest {
             control.problems,
             snapshot -> Ownership.sole("m1", 1),
             OvsdbSettings.defaults().withListen(control.southbound().address()),
-            new Observations(Scheduler.system().clock()),
+            new Observations(Scheduler.system().clock(), () -> 0),
             HostSockets.tcp(),
             Scheduler.system());
     var taken = assertThrows(PortTakenException.class, second::start);

@@ -6,6 +6,7 @@ import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Boards;
+import io.heddle.model.wiring.LaterParts.CompilerAnswers;
 import io.heddle.plan.Plans;
 import io.heddle.punt.PacketInReceiver;
 import io.heddle.runtime.Assembly;
@@ -33,6 +34,7 @@ public final class Compiling {
     var parts =
         running.add(
             new CompilerParts(boards, store, membership, memberMessenger, Scheduler.system()));
+    running.onClose(context.registerService(CompilerAnswers.class, parts, null)::unregister);
     var names = new String[] {Plans.class.getName(), CompileLoop.class.getName()};
     running.onClose(context.registerService(names, parts.loop(), null)::unregister);
     running.onClose(

@@ -3,15 +3,21 @@ package io.heddle.compiler.wiring;
 import io.heddle.compiler.CheckedPacketIns;
 import io.heddle.compiler.CompileLoop;
 import io.heddle.compiler.EncapsulationChange;
+import io.heddle.compiler.Network;
 import io.heddle.compiler.PortStatus;
 import io.heddle.compiler.Reach;
 import io.heddle.expression.Expression;
 import io.heddle.feature.Features;
+import io.heddle.model.analysis.AccessAnalysis;
+import io.heddle.model.analysis.Reachability;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.cluster.Ownership;
+import io.heddle.model.problem.MatchCheck;
+import io.heddle.model.progress.PlanHashes;
 import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Boards;
+import io.heddle.model.wiring.LaterParts.CompilerAnswers;
 import io.heddle.punt.PacketInDispatcher;
 import io.heddle.punt.PacketInReceiver;
 import io.heddle.reach.Analyzer;
@@ -19,11 +25,14 @@ import io.heddle.reach.GuardWatch;
 import io.heddle.reach.WarmUp;
 import io.heddle.runtime.Assembly;
 import io.heddle.runtime.Scheduler;
+import java.util.concurrent.CompletableFuture;
 
 /** The compiler of a member, its analysis of all packets and its packet-in handlers. */
-public final class CompilerParts implements AutoCloseable {
+public final class CompilerParts implements CompilerAnswers, AutoCloseable {
   private final Assembly parts = new Assembly();
   private final CompileLoop loop;
+  private final Reach reach;
+  private final Analyzer analyzer;
   private final PacketInReceiver packetIns;
 
   /** Starts the parts; after a failure, none is left running. */
@@ -37,14 +46,12 @@ public final class CompilerParts implements AutoCloseable {
     var problems = boards.problems();
     var ownership = Ownership.of(membership);
     try {
-      boards.language().readBy(Expression::fault);
       loop =
           parts.add(
               new CompileLoop(
                   store, Features.ALL, progress, problems, boards.announcements(), scheduler));
-      boards.reachability().answerBy(new Reach(loop));
-      var analyzer = parts.add(new Analyzer(scheduler));
-      boards.analysis().answerBy(analyzer);
+      reach = new Reach(loop);
+      analyzer = parts.add(new Analyzer(scheduler));
       parts.add(new GuardWatch(store, analyzer, problems));
       parts.add(new WarmUp(store, progress, analyzer));
       var handlers =
@@ -73,6 +80,26 @@ public final class CompilerParts implements AutoCloseable {
 
   public PacketInReceiver packetIns() {
     return packetIns;
+  }
+
+  @Override
+  public Reachability.Source reachability() {
+    return reach;
+  }
+
+  @Override
+  public AccessAnalysis.Source analysis() {
+    return analyzer;
+  }
+
+  @Override
+  public MatchCheck.Reader language() {
+    return Expression::fault;
+  }
+
+  @Override
+  public CompletableFuture<PlanHashes> plans() {
+    return loop.read(Network::hashes);
   }
 
   @Override

@@ -21,10 +21,10 @@ import io.heddle.pipeline.Zones.SharedZoneOf;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
+import io.heddle.topology.BoundPorts;
+import io.heddle.topology.BoundPorts.Site;
+import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.topology.ConnectedDatapaths;
-import io.heddle.topology.PortLocations;
-import io.heddle.topology.PortLocations.Site;
-import io.heddle.topology.PortLocations.WhereaboutsOf;
 import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Port;
@@ -94,7 +94,7 @@ final class FilteredPorts {
     if (!filters) {
       return;
     }
-    for (var uuid : network.related(PortLocations.PORTS_AT, site)) {
+    for (var uuid : network.related(BoundPorts.PORTS_AT, site)) {
       var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
       var port = placed.port();
       var here =

@@ -26,8 +26,8 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.rule.RuleSet;
+import io.heddle.topology.BoundPorts;
 import io.heddle.topology.ConnectedDatapaths;
-import io.heddle.topology.PortLocations;
 import io.heddle.topology.Segments;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.DatapathKey;
@@ -80,7 +80,7 @@ public final class FilteredSwitches implements Feature {
     return List.of(
         Rule.forEach(new Domain.Once(), (once, network, out) -> emitPassed(out)),
         Rule.forEach(Domain.keys(SwitchNeeds.NEEDS), FilteredSwitches::emit),
-        Rule.forEach(Domain.keys(PortLocations.PORTS_AT), FilteredPorts::emitPorts),
+        Rule.forEach(Domain.keys(BoundPorts.PORTS_AT), FilteredPorts::emitPorts),
         Rule.forEach(Domain.keys(Uplinks.UPLINKS), FilteredPorts::emitUplink),
         Rule.forEach(Domain.keys(Topology.ROUTER_ENDS), FilteredPorts::emitRouter),
         Rule.forEach(Domain.keys(Segments.ENDS), FilteredPorts::emitLink),

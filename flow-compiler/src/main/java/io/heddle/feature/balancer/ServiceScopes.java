@@ -9,7 +9,7 @@ import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.balancer.Services.Scope;
 import io.heddle.feature.balancer.Services.Source;
 import io.heddle.rule.Templates;
-import io.heddle.topology.PortLocations;
+import io.heddle.topology.BoundPorts;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerGroup;
 import io.heddle.v1.LogicalRouter;
@@ -146,7 +146,7 @@ public final class ServiceScopes {
       routers = network.related(ROUTERS_OF_GROUPS, in.group());
     }
     return Stream.concat(
-        switches.stream().flatMap(uuid -> network.related(PortLocations.CHASSIS_OF, uuid).stream()),
+        switches.stream().flatMap(uuid -> network.related(BoundPorts.CHASSIS_OF, uuid).stream()),
         routers.stream().flatMap(uuid -> Templates.gateways(uuid, network)));
   }
 

@@ -22,7 +22,7 @@ import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
-import io.heddle.topology.PortLocations;
+import io.heddle.topology.BoundPorts;
 import io.heddle.topology.Topology.DatapathKey;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,7 +38,7 @@ final class UnlistedHairpins {
   /** Back ends for which the chassis of a port has the flows, for any chassis. */
   private static final Relation<Backend, UUID> LISTED =
       new Relation<>(
-          "LISTED_BACKENDS", Domain.keys(PortLocations.PLACED_PORTS), UnlistedHairpins::listed);
+          "LISTED_BACKENDS", Domain.keys(BoundPorts.PLACED_PORTS), UnlistedHairpins::listed);
 
   /**
    * Requests of a back end to itself.

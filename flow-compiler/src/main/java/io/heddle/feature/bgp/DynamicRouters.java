@@ -11,7 +11,7 @@ import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.WatchedExits;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
-import io.heddle.topology.PortLocations;
+import io.heddle.topology.BoundPorts;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Uplinks;
@@ -181,7 +181,7 @@ final class DynamicRouters {
               chassis ->
                   !network.ask(new Gateways.Failed(chassis))
                       && network
-                          .first(Uplinks.UPLINKS, new PortLocations.Site(to, chassis))
+                          .first(Uplinks.UPLINKS, new BoundPorts.Site(to, chassis))
                           .isPresent());
     }
   }

@@ -22,8 +22,8 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
-import io.heddle.topology.PortLocations;
-import io.heddle.topology.PortLocations.WhereaboutsOf;
+import io.heddle.topology.BoundPorts;
+import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ public final class Dhcp implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(Domain.keys(PortLocations.PLACED_PORTS), Dhcp::emit),
+        Rule.forEach(Domain.keys(BoundPorts.PLACED_PORTS), Dhcp::emit),
         Rule.forEach(Domain.rows(DhcpOptions.class), Dhcp::report));
   }
 

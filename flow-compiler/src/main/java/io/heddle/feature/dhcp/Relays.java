@@ -24,10 +24,10 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
+import io.heddle.topology.BoundPorts;
+import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.ConnectedDatapaths.Home;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
-import io.heddle.topology.PortLocations;
-import io.heddle.topology.PortLocations.Site;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.v1.DhcpRelay;
 import io.heddle.v1.LogicalSwitch;
@@ -74,8 +74,8 @@ public final class Relays implements Feature {
     }
     var limit = new ProtocolLimit(relay.get().router(), Protocol.DHCPV4_RELAY);
     emitAnswers(uuid, relay.get(), limit, network, out);
-    for (var chassis : network.related(PortLocations.CHASSIS_OF, uuid)) {
-      for (var port : network.related(PortLocations.PORTS_AT, new Site(uuid, chassis))) {
+    for (var chassis : network.related(BoundPorts.CHASSIS_OF, uuid)) {
+      for (var port : network.related(BoundPorts.PORTS_AT, new Site(uuid, chassis))) {
         if (!network.get(LogicalSwitchPort.class, port).orElseThrow().hasDhcpv4Options()) {
           var client = Dhcp.client(port, chassis, network);
           client.emit(client.broadcast(), limit, network, out);

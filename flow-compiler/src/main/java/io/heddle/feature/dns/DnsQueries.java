@@ -28,8 +28,8 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
-import io.heddle.topology.PortLocations;
-import io.heddle.topology.PortLocations.WhereaboutsOf;
+import io.heddle.topology.BoundPorts;
+import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.topology.Topology.Port;
 import io.heddle.v1.Dns;
 import io.heddle.v1.LogicalSwitch;
@@ -87,7 +87,7 @@ public final class DnsQueries implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(new Domain.Once(), (once, network, out) -> emit(out)),
-        Rule.forEach(Domain.keys(PortLocations.PLACED_PORTS), DnsQueries::emitPort),
+        Rule.forEach(Domain.keys(BoundPorts.PLACED_PORTS), DnsQueries::emitPort),
         Rule.forEach(Domain.rows(Dns.class), DnsQueries::report));
   }
 

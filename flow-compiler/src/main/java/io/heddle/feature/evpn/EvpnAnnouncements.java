@@ -19,10 +19,10 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Mac;
+import io.heddle.topology.BoundPorts;
+import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.EvpnSwitches;
 import io.heddle.topology.Nodes;
-import io.heddle.topology.PortLocations;
-import io.heddle.topology.PortLocations.Site;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Port;
@@ -70,8 +70,8 @@ public final class EvpnAnnouncements implements Feature {
     if (settings.isRouted()) {
       return;
     }
-    for (var uuid : network.related(PortLocations.PORTS_AT, site)) {
-      var placed = network.ask(new PortLocations.WhereaboutsOf(uuid)).placed().orElseThrow();
+    for (var uuid : network.related(BoundPorts.PORTS_AT, site)) {
+      var placed = network.ask(new BoundPorts.WhereaboutsOf(uuid)).placed().orElseThrow();
       if (placed.binding().chassis().equals(site.chassis())) {
         emitPort(placed.port(), own, true, settings, network, out);
       }

@@ -32,9 +32,9 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
-import io.heddle.topology.PortLocations;
-import io.heddle.topology.PortLocations.Placed;
-import io.heddle.topology.PortLocations.WhereaboutsOf;
+import io.heddle.topology.BoundPorts;
+import io.heddle.topology.BoundPorts.Placed;
+import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.topology.Topology.ChassisName;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
@@ -71,8 +71,8 @@ public final class Ports implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(Domain.keys(PortLocations.PLACED_PORTS), Ports::emit),
-        Rule.forEach(Domain.keys(PortLocations.CONTESTED_PORTS), Ports::reportConflictingClaims));
+        Rule.forEach(Domain.keys(BoundPorts.PLACED_PORTS), Ports::emit),
+        Rule.forEach(Domain.keys(BoundPorts.CONTESTED_PORTS), Ports::reportConflictingClaims));
   }
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {

@@ -10,7 +10,7 @@ import io.heddle.model.problem.Impact;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
-import io.heddle.topology.PortLocations;
+import io.heddle.topology.BoundPorts;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.ChassisName;
@@ -62,7 +62,7 @@ public final class PromisedMtus implements Feature {
       if (!network.related(Uplinks.NETWORK_PORTS, logicalSwitch).isEmpty()) {
         return Optional.empty();
       }
-      return network.related(PortLocations.CHASSIS_OF, logicalSwitch).stream()
+      return network.related(BoundPorts.CHASSIS_OF, logicalSwitch).stream()
           .map(
               chassis ->
                   new Limit(

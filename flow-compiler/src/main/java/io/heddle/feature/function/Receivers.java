@@ -18,8 +18,8 @@ import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
+import io.heddle.topology.BoundPorts;
 import io.heddle.topology.ConnectedDatapaths;
-import io.heddle.topology.PortLocations;
 import io.heddle.topology.Segments.CarryingPorts;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
@@ -52,7 +52,7 @@ final class Receivers {
   record Uncertain(UUID logicalSwitch) implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {
-      var ofVms = network.counts(PortLocations.UNKNOWN_CHASSIS_OF, logicalSwitch).values();
+      var ofVms = network.counts(BoundPorts.UNKNOWN_CHASSIS_OF, logicalSwitch).values();
       int links = network.ask(new CarryingPorts(logicalSwitch)).size();
       int physical = network.related(Uplinks.NETWORK_PORTS, logicalSwitch).size();
       // Floating IPs and forwarding groups lead to ports by addresses that these do not own.

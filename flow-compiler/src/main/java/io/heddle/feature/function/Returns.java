@@ -24,7 +24,7 @@ import io.heddle.model.net.PortAddresses;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
-import io.heddle.topology.PortLocations.Placed;
+import io.heddle.topology.BoundPorts.Placed;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Uplinks;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Stage;
 import io.heddle.model.net.WatchPort;
 import io.heddle.topology.Addressing;
-import io.heddle.topology.PortLocations.Site;
+import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.Remotes;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPortOf;

@@ -5,9 +5,9 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.plan.Layer;
+import io.heddle.topology.BoundPorts;
 import io.heddle.topology.ConnectedDatapaths.DomainOf;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
-import io.heddle.topology.PortLocations;
 import io.heddle.topology.Presence;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.List;
@@ -64,7 +64,7 @@ public final class Passages {
       CHASSIS_IN.part(
           new Relation<>(
               "CHASSIS_WITH_PORTS",
-              Domain.keys(PortLocations.PORTS_AT),
+              Domain.keys(BoundPorts.PORTS_AT),
               (site, network) ->
                   List.of(
                       new Pair<>(

@@ -23,7 +23,7 @@ import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
-import io.heddle.topology.PortLocations.Site;
+import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.ChassisName;
 import io.heddle.topology.Uplinks;

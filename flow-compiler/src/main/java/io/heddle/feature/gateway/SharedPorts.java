@@ -34,7 +34,7 @@ import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Mac;
-import io.heddle.topology.PortLocations.Site;
+import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.Remotes;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;

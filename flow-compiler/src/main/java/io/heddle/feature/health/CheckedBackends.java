@@ -29,7 +29,7 @@ import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Address;
-import io.heddle.topology.PortLocations.WhereaboutsOf;
+import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;

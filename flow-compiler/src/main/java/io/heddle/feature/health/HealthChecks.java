@@ -6,8 +6,8 @@ import io.heddle.flow.IpAddress;
 import io.heddle.model.host.ServiceMonitors;
 import io.heddle.model.schema.RowSource;
 import io.heddle.rule.Templates;
+import io.heddle.topology.BoundPorts;
 import io.heddle.topology.Endpoint;
-import io.heddle.topology.PortLocations;
 import io.heddle.v1.ChassisTemplateVar;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerHealthCheck;
@@ -280,7 +280,7 @@ public final class HealthChecks {
               .allMatch(row -> !row.hasStatus() || row.getStatus().equals("online"))
           && network.index(LogicalSwitchPort.class, "name", target.port()).stream()
               .anyMatch(
-                  uuid -> network.ask(new PortLocations.WhereaboutsOf(uuid)).placed().isPresent());
+                  uuid -> network.ask(new BoundPorts.WhereaboutsOf(uuid)).placed().isPresent());
     }
   }
 }

@@ -22,9 +22,9 @@ import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
+import io.heddle.topology.BoundPorts;
+import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.EvpnSwitches;
-import io.heddle.topology.PortLocations;
-import io.heddle.topology.PortLocations.Site;
 import io.heddle.topology.Segments;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.DatapathKey;
@@ -50,22 +50,22 @@ public final class Flooding implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(Domain.keys(PortLocations.CHASSIS_OF), Flooding::emitAll),
-        Rule.forEach(Domain.keys(PortLocations.UNKNOWN_CHASSIS_OF), Flooding::emitUnknown),
+        Rule.forEach(Domain.keys(BoundPorts.CHASSIS_OF), Flooding::emitAll),
+        Rule.forEach(Domain.keys(BoundPorts.UNKNOWN_CHASSIS_OF), Flooding::emitUnknown),
         Rule.forEach(Domain.keys(Segments.LINKS_OF), Flooding::emitWithoutPorts),
         Rule.forEach(Domain.keys(Uplinks.NETWORK_PORTS), Flooding::emitToNetwork),
-        toPorts(PortLocations.PORTS_AT, ReservedPorts.FLOOD),
-        toPorts(PortLocations.UNKNOWN_PORTS_AT, ReservedPorts.UNKNOWN),
+        toPorts(BoundPorts.PORTS_AT, ReservedPorts.FLOOD),
+        toPorts(BoundPorts.UNKNOWN_PORTS_AT, ReservedPorts.UNKNOWN),
         Rule.forEach(Domain.keys(EvpnSwitches.CONNECTED), Flooding::emitToNetwork));
   }
 
   private static void emitAll(UUID logicalSwitch, Reads network, Emission.Sink out) {
-    emit(logicalSwitch, PortLocations.CHASSIS_OF, ReservedPorts.FLOOD, network, out);
+    emit(logicalSwitch, BoundPorts.CHASSIS_OF, ReservedPorts.FLOOD, network, out);
   }
 
   /** Floods frames for unknown addresses to the ports that accept them. */
   private static void emitUnknown(UUID logicalSwitch, Reads network, Emission.Sink out) {
-    emit(logicalSwitch, PortLocations.UNKNOWN_CHASSIS_OF, ReservedPorts.UNKNOWN, network, out);
+    emit(logicalSwitch, BoundPorts.UNKNOWN_CHASSIS_OF, ReservedPorts.UNKNOWN, network, out);
     out.flow(
         new Layer.Datapath(logicalSwitch),
         Flow.of(
@@ -87,10 +87,10 @@ public final class Flooding implements Feature {
 
   /** Emits the flows of a switch that has no such ports itself. */
   private static void emitWithoutPorts(UUID logicalSwitch, Reads network, Emission.Sink out) {
-    if (network.related(PortLocations.CHASSIS_OF, logicalSwitch).isEmpty()) {
+    if (network.related(BoundPorts.CHASSIS_OF, logicalSwitch).isEmpty()) {
       emitAll(logicalSwitch, network, out);
     }
-    if (network.related(PortLocations.UNKNOWN_CHASSIS_OF, logicalSwitch).isEmpty()) {
+    if (network.related(BoundPorts.UNKNOWN_CHASSIS_OF, logicalSwitch).isEmpty()) {
       emitUnknown(logicalSwitch, network, out);
     }
   }

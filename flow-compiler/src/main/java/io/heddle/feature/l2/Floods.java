@@ -4,8 +4,8 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.pipeline.Bounds;
 import io.heddle.pipeline.SwitchNeeds.Need;
+import io.heddle.topology.BoundPorts;
 import io.heddle.topology.Nodes.Node;
-import io.heddle.topology.PortLocations;
 import io.heddle.topology.Segments;
 import io.heddle.topology.Segments.Linked;
 import java.util.HashMap;
@@ -130,7 +130,7 @@ public final class Floods {
     int copies = 0;
     var ports = new HashMap<UUID, Integer>();
     for (var one : switches) {
-      var counts = network.counts(PortLocations.CHASSIS_OF, one);
+      var counts = network.counts(BoundPorts.CHASSIS_OF, one);
       copies += counts.size();
       counts.forEach((chassis, count) -> ports.merge(chassis, count, Integer::sum));
     }

@@ -21,10 +21,10 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Mac;
+import io.heddle.topology.BoundPorts;
+import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.DuplicateAddresses;
-import io.heddle.topology.PortLocations;
-import io.heddle.topology.PortLocations.WhereaboutsOf;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Lookup;
 import io.heddle.topology.Topology.Port;
@@ -85,7 +85,7 @@ public final class KnownUnicast implements Feature {
             .placed()
             .map(placed -> placed.binding().chassis())
             .filter(
-                network.related(PortLocations.UNKNOWN_CHASSIS_OF, owner.logicalSwitch())::contains);
+                network.related(BoundPorts.UNKNOWN_CHASSIS_OF, owner.logicalSwitch())::contains);
     var both = List.of(toPort, toOthers);
     out.flow(
         layer,

@@ -14,7 +14,7 @@ import io.heddle.flow.Table;
 import io.heddle.model.net.WatchPort;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
-import io.heddle.topology.PortLocations.WhereaboutsOf;
+import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.Port;
 import java.util.LinkedHashMap;

@@ -23,9 +23,9 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
-import io.heddle.topology.PortLocations;
-import io.heddle.topology.PortLocations.Site;
-import io.heddle.topology.PortLocations.WhereaboutsOf;
+import io.heddle.topology.BoundPorts;
+import io.heddle.topology.BoundPorts.Site;
+import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.topology.PortVlans.Passes;
 import io.heddle.topology.Remotes;
 import io.heddle.topology.Segments;
@@ -125,8 +125,8 @@ public final class MacLearning implements Feature {
     return List.of(
         Rule.forEach(Domain.rows(LogicalSwitch.class), MacLearning::report),
         Rule.forEach(Domain.keys(Uplinks.UPLINKS), MacLearning::emitUplink),
-        Rule.forEach(Domain.keys(PortLocations.UNKNOWN_PORTS), MacLearning::emitPort),
-        Rule.forEach(Domain.keys(PortLocations.UNKNOWN_CHASSIS_OF), MacLearning::emitSwitch),
+        Rule.forEach(Domain.keys(BoundPorts.UNKNOWN_PORTS), MacLearning::emitPort),
+        Rule.forEach(Domain.keys(BoundPorts.UNKNOWN_CHASSIS_OF), MacLearning::emitSwitch),
         Rule.forEach(Domain.keys(Segments.LINKS_OF), MacLearning::emitLinked),
         Rule.forEach(Domain.keys(Segments.ENDS), MacLearning::emitLink),
         Rule.forEach(Domain.keys(FUNCTION_ENDS), MacLearning::emitFunction));
@@ -200,7 +200,7 @@ public final class MacLearning implements Feature {
   private static void emitFunction(UUID uuid, Reads network, Emission.Sink out) {
     var port = network.ask(new PortOf(uuid)).orElseThrow();
     if (port.behind() == Topology.Behind.VM
-        && !network.related(PortLocations.UNKNOWN_CHASSIS_OF, port.logicalSwitch()).isEmpty()) {
+        && !network.related(BoundPorts.UNKNOWN_CHASSIS_OF, port.logicalSwitch()).isEmpty()) {
       var memory = network.ask(new MemoryOf(port.logicalSwitch()));
       emitHeard(port, learnSomewhere(port.name(), memory), network, out);
     }
@@ -224,7 +224,7 @@ public final class MacLearning implements Feature {
   }
 
   private static void emitLinked(UUID logicalSwitch, Reads network, Emission.Sink out) {
-    if (network.related(PortLocations.UNKNOWN_CHASSIS_OF, logicalSwitch).isEmpty()) {
+    if (network.related(BoundPorts.UNKNOWN_CHASSIS_OF, logicalSwitch).isEmpty()) {
       emitSwitch(logicalSwitch, network, out);
     }
   }

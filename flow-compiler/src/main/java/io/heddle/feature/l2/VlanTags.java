@@ -17,7 +17,7 @@ import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
-import io.heddle.topology.PortLocations;
+import io.heddle.topology.BoundPorts;
 import io.heddle.topology.PortVlans.Passes;
 import io.heddle.topology.Segments;
 import io.heddle.topology.Topology.DatapathKey;
@@ -48,7 +48,7 @@ public final class VlanTags implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(new Domain.Once(), (once, network, out) -> emitDrops(out)),
-        Rule.forEach(Domain.keys(PortLocations.CHASSIS_OF), VlanTags::emitPassing),
+        Rule.forEach(Domain.keys(BoundPorts.CHASSIS_OF), VlanTags::emitPassing),
         Rule.forEach(Domain.keys(Segments.LINKS_OF), VlanTags::emitLinked));
   }
 
@@ -73,7 +73,7 @@ public final class VlanTags implements Feature {
 
   /** Emits the flows of a switch that has links but no bound ports. */
   private static void emitLinked(UUID logicalSwitch, Reads network, Emission.Sink out) {
-    if (network.related(PortLocations.CHASSIS_OF, logicalSwitch).isEmpty()) {
+    if (network.related(BoundPorts.CHASSIS_OF, logicalSwitch).isEmpty()) {
       emitPassing(logicalSwitch, network, out);
     }
   }

@@ -15,7 +15,7 @@ import io.heddle.model.problem.Impact;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
-import io.heddle.topology.PortLocations;
+import io.heddle.topology.BoundPorts;
 import io.heddle.topology.Routing.RouterName;
 import io.heddle.topology.Segments;
 import io.heddle.topology.Topology.ChassisName;
@@ -51,7 +51,7 @@ public final class ExceededLimits implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(Domain.keys(PortLocations.CHASSIS_OF), ExceededLimits::reportFlood),
+        Rule.forEach(Domain.keys(BoundPorts.CHASSIS_OF), ExceededLimits::reportFlood),
         Rule.forEach(Domain.keys(Segments.LINKS_OF), ExceededLimits::reportSegment),
         Rule.forEach(Domain.rows(LogicalRouter.class), ExceededLimits::reportPath));
   }

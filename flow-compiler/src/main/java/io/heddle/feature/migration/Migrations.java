@@ -20,9 +20,9 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
-import io.heddle.topology.PortLocations;
-import io.heddle.topology.PortLocations.Placed;
-import io.heddle.topology.PortLocations.WhereaboutsOf;
+import io.heddle.topology.BoundPorts;
+import io.heddle.topology.BoundPorts.Placed;
+import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.topology.Topology.Port;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ public final class Migrations implements Feature {
 
   @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.forEach(Domain.keys(PortLocations.CONTESTED_PORTS), Migrations::emit));
+    return List.of(Rule.forEach(Domain.keys(BoundPorts.CONTESTED_PORTS), Migrations::emit));
   }
 
   @Override

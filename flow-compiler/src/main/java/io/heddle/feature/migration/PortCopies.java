@@ -18,7 +18,7 @@ import io.heddle.flow.TransmissionTables.UplinkBands;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
-import io.heddle.topology.PortLocations.Placed;
+import io.heddle.topology.BoundPorts.Placed;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Uplinks;
 

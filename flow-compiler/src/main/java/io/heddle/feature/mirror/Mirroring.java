@@ -13,8 +13,8 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Stage;
 import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.pipeline.SwitchNeeds.Need;
-import io.heddle.topology.PortLocations;
-import io.heddle.topology.PortLocations.Whereabouts;
+import io.heddle.topology.BoundPorts;
+import io.heddle.topology.BoundPorts.Whereabouts;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Behind;
 import io.heddle.topology.Topology.Port;
@@ -134,7 +134,7 @@ public final class Mirroring {
   public static final Relation<UUID, UUID> CHASSIS_OF_MIRROR =
       new Relation<>(
           "CHASSIS_OF_MIRROR",
-          PortLocations.WHEREABOUTS,
+          BoundPorts.WHEREABOUTS,
           (Whereabouts port) ->
               port.placed()
                   .map(

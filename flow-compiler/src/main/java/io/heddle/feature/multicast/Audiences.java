@@ -7,9 +7,9 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.multicast.Audience.Part;
-import io.heddle.topology.PortLocations;
-import io.heddle.topology.PortLocations.Placed;
-import io.heddle.topology.PortLocations.WhereaboutsOf;
+import io.heddle.topology.BoundPorts;
+import io.heddle.topology.BoundPorts.Placed;
+import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.topology.Remotes;
 import io.heddle.topology.Topology.Behind;
 import io.heddle.topology.Topology.PortOf;
@@ -50,7 +50,7 @@ final class Audiences {
   static final Relation<UUID, UUID> SNOOPED_PORTS =
       new Relation<>(
           "SNOOPED_PORTS",
-          Domain.keys(PortLocations.PLACED_PORTS),
+          Domain.keys(BoundPorts.PLACED_PORTS),
           (uuid, network) -> {
             var port = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow().port();
             return network.ask(new Snoops(port.logicalSwitch()))

@@ -23,7 +23,7 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Mac;
-import io.heddle.topology.PortLocations.Site;
+import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Uplinks;
 import java.util.ArrayList;

@@ -23,7 +23,7 @@ import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
-import io.heddle.topology.PortLocations.Site;
+import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.Routing.RouterAddress;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.PortOf;

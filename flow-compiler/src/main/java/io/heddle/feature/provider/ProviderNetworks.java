@@ -27,9 +27,9 @@ import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
+import io.heddle.topology.BoundPorts;
+import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.GlobalOptions;
-import io.heddle.topology.PortLocations;
-import io.heddle.topology.PortLocations.Site;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.ChassisName;
 import io.heddle.topology.Topology.DatapathKey;
@@ -179,7 +179,7 @@ public final class ProviderNetworks implements Feature {
    */
   private static void reportAbsence(
       UUID logicalSwitch, SortedMap<String, String> names, Reads network, Emission.Sink out) {
-    var present = new TreeSet<>(network.related(PortLocations.CHASSIS_OF, logicalSwitch));
+    var present = new TreeSet<>(network.related(BoundPorts.CHASSIS_OF, logicalSwitch));
     present.addAll(network.related(Gateways.GATEWAYS_OF, logicalSwitch));
     for (var chassis : present) {
       if (network.first(Uplinks.UPLINKS, new Site(logicalSwitch, chassis)).isEmpty()) {

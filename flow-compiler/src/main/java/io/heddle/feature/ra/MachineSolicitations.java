@@ -17,7 +17,7 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
-import io.heddle.topology.PortLocations.Site;
+import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.DatapathKey;

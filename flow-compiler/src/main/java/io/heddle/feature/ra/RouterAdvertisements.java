@@ -22,8 +22,8 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
-import io.heddle.topology.PortLocations;
-import io.heddle.topology.PortLocations.WhereaboutsOf;
+import io.heddle.topology.BoundPorts;
+import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.v1.LogicalRouterPort;
@@ -67,7 +67,7 @@ public final class RouterAdvertisements implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(Domain.keys(AdvertisementQueries.ADVERTISERS_IN), RouterAdvertisements::emit),
-        Rule.forEach(Domain.keys(PortLocations.PLACED_PORTS), RouterAdvertisements::emitPort),
+        Rule.forEach(Domain.keys(BoundPorts.PLACED_PORTS), RouterAdvertisements::emitPort),
         Rule.forEach(Domain.rows(LogicalRouterPort.class), RouterAdvertisements::report));
   }
 

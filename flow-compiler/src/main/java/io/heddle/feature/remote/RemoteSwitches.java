@@ -19,9 +19,9 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
+import io.heddle.topology.BoundPorts;
 import io.heddle.topology.ConnectedDatapaths.DomainOf;
 import io.heddle.topology.Nodes;
-import io.heddle.topology.PortLocations;
 import io.heddle.topology.Presence;
 import io.heddle.topology.Remotes;
 import io.heddle.topology.Routing.RouterPortBehind;
@@ -113,7 +113,7 @@ public final class RemoteSwitches implements Feature {
 
   private static void report(UUID uuid, Reads network, Emission.Sink out) {
     var port = network.ask(new PortOf(uuid)).orElseThrow();
-    if (port.enabled() && network.ask(new PortLocations.WhereaboutsOf(uuid)).placed().isEmpty()) {
+    if (port.enabled() && network.ask(new BoundPorts.WhereaboutsOf(uuid)).placed().isEmpty()) {
       out.problem("LogicalSwitchPort", port.name(), NOWHERE);
     }
   }

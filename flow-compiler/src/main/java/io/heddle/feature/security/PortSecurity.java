@@ -21,7 +21,7 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
-import io.heddle.topology.PortLocations.WhereaboutsOf;
+import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.topology.Topology.PortOf;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -7,7 +7,7 @@ import static io.heddle.model.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.it.PlainController;
+import io.heddle.it.LabMember;
 import io.heddle.it.lab.Frr;
 import io.heddle.it.lab.GoBgp;
 import io.heddle.it.lab.Lab;
@@ -71,12 +71,12 @@ class BgpBench {
       """;
 
   @TempDir private Path folder;
-  private PlainController controller;
+  private LabMember controller;
   private int ports;
 
   @BeforeEach
   void start() throws Exception {
-    controller = new PlainController(folder.resolve("store"), PlainController.Ports.free());
+    controller = new LabMember(folder.resolve("store"), LabMember.Ports.free());
     eventually(
         "the format version",
         () -> FormatVersion.of(controller.store().snapshot()) >= FormatVersion.BGP);

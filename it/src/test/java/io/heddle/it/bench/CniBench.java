@@ -5,9 +5,9 @@ import static io.heddle.it.bench.BenchFigures.percentile;
 import static io.heddle.it.bench.BenchFigures.print;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.it.LabMember;
+import io.heddle.it.LabMember.Ports;
 import io.heddle.it.Northbound;
-import io.heddle.it.PlainController;
-import io.heddle.it.PlainController.Ports;
 import io.heddle.it.lab.Command;
 import io.heddle.it.lab.Lab;
 import io.heddle.kubernetes.Manifests;
@@ -37,7 +37,7 @@ class CniBench {
   @Test
   void besideTheBridgePlugin() throws Exception {
     var ports = Ports.free();
-    try (var controller = new PlainController(folder.resolve("data"), ports);
+    try (var controller = new LabMember(folder.resolve("data"), ports);
         var northbound = new Northbound(ports.grpc());
         var lab = Lab.up(ports.ovsdb());
         var cluster = new TestCluster(controller.store())) {

@@ -3,8 +3,8 @@ package io.heddle.it.bench;
 import static io.heddle.it.bench.BenchFigures.median;
 import static io.heddle.it.bench.BenchFigures.print;
 
-import io.heddle.it.PlainController;
-import io.heddle.it.PlainController.Ports;
+import io.heddle.it.LabMember;
+import io.heddle.it.LabMember.Ports;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import io.heddle.it.lab.Vm;
@@ -141,7 +141,7 @@ class ConnectionBench {
   @Timeout(1_200)
   void besideOvn() throws Exception {
     var ports = Ports.free();
-    try (var controller = new PlainController(folder.resolve("data"), ports);
+    try (var controller = new LabMember(folder.resolve("data"), ports);
         var lab = Lab.up(ports.ovsdb())) {
       var northbound = "tcp:127.0.0.1:" + ports.northbound();
       var near = lab.host("hv1", "192.0.2.1");

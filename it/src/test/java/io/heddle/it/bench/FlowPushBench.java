@@ -4,9 +4,9 @@ import static io.heddle.it.bench.BenchFigures.median;
 import static io.heddle.it.bench.BenchFigures.print;
 
 import io.heddle.compiler.TestNetwork;
+import io.heddle.it.LabMember;
+import io.heddle.it.LabMember.Ports;
 import io.heddle.it.Northbound;
-import io.heddle.it.PlainController;
-import io.heddle.it.PlainController.Ports;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import io.heddle.model.schema.Schema;
@@ -39,7 +39,7 @@ class FlowPushBench {
   @Timeout(600)
   void aHundredThousandFlows() throws Exception {
     var ports = Ports.free();
-    try (var controller = new PlainController(folder.resolve("data"), ports);
+    try (var controller = new LabMember(folder.resolve("data"), ports);
         var lab = Lab.up(ports.ovsdb())) {
       var host = lab.host("hv1", "192.0.2.1");
       Northbound.await("the host", PATIENCE, () -> host.vsctl("list-br").contains("br-int"));
@@ -86,7 +86,7 @@ class FlowPushBench {
             .build());
   }
 
-  private static void fill(PlainController controller) throws Exception {
+  private static void fill(LabMember controller) throws Exception {
     commit(controller, new ArrayList<>(List.of(TestNetwork.logicalSwitch("s0"), here(false))));
     commit(controller, TestNetwork.chassis("far", 1, "geneve"));
     for (int from = 0; from < PORTS; from += 5_000) {
@@ -99,8 +99,7 @@ class FlowPushBench {
     }
   }
 
-  private static long commit(PlainController controller, List<Operation> operations)
-      throws Exception {
+  private static long commit(LabMember controller, List<Operation> operations) throws Exception {
     var outcome = controller.store().commit(Edit.observation(operations)).get();
     if (outcome instanceof Outcome.Committed committed) {
       return committed.receipt().getRevision();
@@ -109,7 +108,7 @@ class FlowPushBench {
   }
 
   /** Returns the milliseconds until the host has confirmed the commit. */
-  private static double install(PlainController controller, Operation operation) throws Exception {
+  private static double install(LabMember controller, Operation operation) throws Exception {
     var hv1 =
         controller
             .store()

@@ -63,12 +63,12 @@ class GuardBench {
 
   @Test
   void commits() {
-    var analysis = new AccessAnalysis();
     try (var store = RaftStore.open(StoreSettings.alone(folder.resolve("store")));
         var analyzer = new Analyzer(Scheduler.system());
-        var guarded = new GuardedStore(store, analysis, MemberMessenger.NONE, Scheduler.system());
+        var guarded =
+            new GuardedStore(
+                store, AccessAnalysis.of(analyzer), MemberMessenger.NONE, Scheduler.system());
         var watch = new GuardWatch(store, analyzer, new Problems())) {
-      analysis.answerBy(analyzer);
       network().forEach(operations -> commit(store, Edit.observation(operations)));
       measure(
           "without guards, add an ACL",

@@ -4,9 +4,9 @@ import static io.heddle.it.bench.BenchFigures.median;
 import static io.heddle.it.bench.BenchFigures.percentile;
 import static io.heddle.it.bench.BenchFigures.print;
 
+import io.heddle.it.LabMember;
+import io.heddle.it.LabMember.Ports;
 import io.heddle.it.Northbound;
-import io.heddle.it.PlainController;
-import io.heddle.it.PlainController.Ports;
 import io.heddle.it.lab.Lab;
 import io.heddle.it.lab.Vm;
 import io.heddle.model.observation.ObservationOptions;
@@ -51,7 +51,7 @@ class ObservationBench {
   @Timeout(1_200)
   void withAndWithout() throws Exception {
     var ports = Ports.free();
-    try (var controller = new PlainController(folder.resolve("data"), ports);
+    try (var controller = new LabMember(folder.resolve("data"), ports);
         var lab = Lab.up(ports.ovsdb());
         var northbound = new Northbound(ports.grpc())) {
       var near = lab.host("hv1", "192.0.2.1");
@@ -74,7 +74,7 @@ class ObservationBench {
     }
   }
 
-  private static void observe(PlainController controller, Northbound northbound, boolean on) {
+  private static void observe(LabMember controller, Northbound northbound, boolean on) {
     var global = controller.store().snapshot().rows(NbGlobal.class).keySet().iterator().next();
     var options = NbGlobal.newBuilder().putOptions(ObservationOptions.OBSERVE, "" + on).build();
     northbound.install(Edit.update(global, options, "options"));

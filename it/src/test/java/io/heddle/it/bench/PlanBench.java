@@ -114,10 +114,8 @@ class PlanBench {
                 Scheduler.system());
         var analyzer = new Analyzer(Scheduler.system())) {
       progress.whenCompiled(store.snapshot().revision()).join();
-      var reachability = new Reachability();
-      reachability.answerBy(new Reach(loop));
-      var analysis = new AccessAnalysis();
-      analysis.answerBy(analyzer);
+      var reachability = Reachability.of(new Reach(loop));
+      var analysis = AccessAnalysis.of(analyzer);
       var planner = new Planner(reachability, analysis);
       time("a new ACL", planner, i -> Edit.transaction(allow(i, 5432)));
       time("an ACL that breaks a guard", planner, i -> Edit.transaction(allow(i, 22)));

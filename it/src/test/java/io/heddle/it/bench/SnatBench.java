@@ -2,8 +2,8 @@ package io.heddle.it.bench;
 
 import static io.heddle.it.bench.BenchFigures.print;
 
-import io.heddle.it.PlainController;
-import io.heddle.it.PlainController.Ports;
+import io.heddle.it.LabMember;
+import io.heddle.it.LabMember.Ports;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import java.nio.file.Path;
@@ -72,7 +72,7 @@ class SnatBench {
   @Timeout(1_200)
   void besideOvn() throws Exception {
     var ports = Ports.free();
-    try (var controller = new PlainController(folder.resolve("data"), ports);
+    try (var controller = new LabMember(folder.resolve("data"), ports);
         var lab = Lab.up(ports.ovsdb())) {
       var northbound = "tcp:127.0.0.1:" + ports.northbound();
       var gateway = lab.host("gw", "192.0.2.1");

@@ -2,10 +2,10 @@ package io.heddle.it.bench;
 
 import io.heddle.compiler.TestNetwork;
 import io.heddle.it.ControllerProcess;
+import io.heddle.it.LabMember;
+import io.heddle.it.LabMember.Member;
+import io.heddle.it.LabMember.Ports;
 import io.heddle.it.Northbound;
-import io.heddle.it.PlainController;
-import io.heddle.it.PlainController.Member;
-import io.heddle.it.PlainController.Ports;
 import io.heddle.it.packets.DummySwitch;
 import io.heddle.it.packets.SwitchPool;
 import io.heddle.model.FreePort;
@@ -65,7 +65,7 @@ final class ThreeMembersLoad implements AutoCloseable {
       members.processes.put(
           name,
           ControllerProcess.member(home, Ports.free(), arguments)
-              .with("-D" + PlainController.SETTLING + "=500"));
+              .with("-D" + LabMember.SETTLING + "=500"));
     }
     StoredMembers.write(stores, members.rows(spare));
     members.processes.values().forEach(ControllerProcess::launch);

@@ -1,8 +1,8 @@
 package io.heddle.it.bench;
 
+import io.heddle.it.LabMember;
+import io.heddle.it.LabMember.Ports;
 import io.heddle.it.Northbound;
-import io.heddle.it.PlainController;
-import io.heddle.it.PlainController.Ports;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import io.heddle.it.lab.Vm;
@@ -47,7 +47,7 @@ class TunnelBench {
   @Timeout(1_200)
   void besidePlainOpenVswitch() throws Exception {
     var ports = Ports.free();
-    try (var controller = new PlainController(folder.resolve("data"), ports);
+    try (var controller = new LabMember(folder.resolve("data"), ports);
         var northbound = new Northbound(ports.grpc());
         var lab = Lab.up(ports.ovsdb())) {
       northbound.commit(NETWORK);

@@ -4,8 +4,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
 import io.heddle.it.ControllerProcess;
-import io.heddle.it.PlainController;
-import io.heddle.it.PlainController.Ports;
+import io.heddle.it.LabMember;
+import io.heddle.it.LabMember.Ports;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import io.heddle.it.lab.Machine;
@@ -84,8 +84,8 @@ final class LabCluster implements AutoCloseable {
                   Files.writeString(folder.resolve("access"), "admin loopback\nadmin anybody\n"))
               .with(
                   "-Dorg.slf4j.simpleLogger.log.io.heddle.northbound.raft=info",
-                  "-D" + PlainController.STANDSTILL + "=" + STANDSTILL_MILLIS,
-                  "-D" + PlainController.LOG_FILE + "=" + LOG_FILE));
+                  "-D" + LabMember.STANDSTILL + "=" + STANDSTILL_MILLIS,
+                  "-D" + LabMember.LOG_FILE + "=" + LOG_FILE));
     }
   }
 

@@ -2,8 +2,8 @@ package io.heddle.it.compare;
 
 import com.google.gson.Gson;
 import com.google.gson.reflect.TypeToken;
+import io.heddle.it.LabMember;
 import io.heddle.it.Northbound;
-import io.heddle.it.PlainController;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import io.heddle.model.apply.StateMachine;
@@ -53,7 +53,7 @@ final class GuestLab implements AutoCloseable {
 
   private static final Duration PATIENCE = Duration.ofSeconds(120);
 
-  final PlainController controller;
+  final LabMember controller;
   private final Northbound northbound;
   private final Lab lab;
   private final Map<String, Host> hosts = new LinkedHashMap<>();
@@ -64,8 +64,8 @@ final class GuestLab implements AutoCloseable {
   private List<Guest> guests = List.of();
 
   GuestLab(Path data) throws Exception {
-    var ports = PlainController.Ports.free();
-    controller = new PlainController(data, ports);
+    var ports = LabMember.Ports.free();
+    controller = new LabMember(data, ports);
     northbound = new Northbound(ports.grpc());
     lab = Lab.up(ports.ovsdb());
     for (var name : Draft.HOSTS) {

@@ -11,9 +11,9 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.google.common.base.Splitter;
 import com.google.common.net.InetAddresses;
+import io.heddle.it.LabMember;
+import io.heddle.it.LabMember.Ports;
 import io.heddle.it.Northbound;
-import io.heddle.it.PlainController;
-import io.heddle.it.PlainController.Ports;
 import io.heddle.it.lab.Command;
 import io.heddle.it.lab.Lab;
 import io.heddle.it.lab.Vm;
@@ -108,7 +108,7 @@ class KernelNodesIT {
     var ports = Ports.free();
     lab = part(Lab.up(ports.ovsdb()));
     var booted = CompletableFuture.runAsync(() -> boot(ports.ovsdb()));
-    var controller = part(new PlainController(folder.resolve("data"), ports));
+    var controller = part(new LabMember(folder.resolve("data"), ports));
     var northbound = part(new Northbound(ports.grpc()));
     cluster = part(new TestCluster(controller.store()));
     cluster.apply(twoNodes());

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.heddle.it.LabMember;
+import io.heddle.it.LabMember.Ports;
 import io.heddle.it.Northbound;
-import io.heddle.it.PlainController;
-import io.heddle.it.PlainController.Ports;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LogicalSwitch;
@@ -43,7 +43,7 @@ class InvalidMatchIT {
   @Test
   void clientsLearnThePosition() throws Exception {
     var ports = Ports.free();
-    try (var controller = new PlainController(folder.resolve("data"), ports);
+    try (var controller = new LabMember(folder.resolve("data"), ports);
         var northbound = new Northbound(ports.grpc())) {
       northbound.commit(Edit.put(LogicalSwitch.newBuilder().setName("s1").build()));
       var nbctl = new Nbctl(ports.northbound());

@@ -1,6 +1,7 @@
 package io.heddle.it.simulation;
 
 import io.heddle.compiler.wiring.CompilerParts;
+import io.heddle.it.MemberBundles;
 import io.heddle.model.cluster.Generation;
 import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Boards;
@@ -11,7 +12,6 @@ import io.heddle.openflow.OpenflowSettings;
 import io.heddle.openflow.wire.ListenException;
 import io.heddle.ovsdb.OvsdbSettings;
 import io.heddle.ovsdb.OvsdbSouthbound;
-import io.heddle.runtime.Assembly;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.VirtualScheduler;
@@ -116,8 +116,8 @@ final class SimulatedMember {
   /** One run of the process. */
   final class Life {
     final VirtualScheduler scheduler = cluster.time().process();
-    final Boards boards = Boards.empty(scheduler);
-    private final Assembly parts = new Assembly();
+    private final MemberBundles parts = new MemberBundles();
+    final Boards boards = Boards.empty(parts, scheduler);
     private final Loop starting = scheduler.loop("start");
     private final SimulatedReplica replica;
     private final Duration pause;

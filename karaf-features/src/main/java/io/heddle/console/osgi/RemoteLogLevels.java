@@ -8,12 +8,17 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /** Lets clients of the API change levels of the log. */
-@Component(
-    service = {},
-    immediate = true)
-public final class RemoteLogLevels {
+@Component(service = LogLevels.class, immediate = true)
+public final class RemoteLogLevels implements LogLevels {
+  private final LogService logs;
+
   @Activate
-  public RemoteLogLevels(@Reference LogLevels levels, @Reference LogService logs) {
-    levels.setBy((logger, level) -> LogLevel.set(logs, logger, level));
+  public RemoteLogLevels(@Reference LogService logs) {
+    this.logs = logs;
+  }
+
+  @Override
+  public void set(String logger, String level) {
+    LogLevel.set(logs, logger, level);
   }
 }

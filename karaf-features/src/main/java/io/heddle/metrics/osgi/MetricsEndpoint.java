@@ -8,11 +8,11 @@ import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.activity.OwnActivity;
 import io.heddle.model.bgp.BgpState;
 import io.heddle.model.cluster.Cluster;
-import io.heddle.model.counter.SwitchCounters;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.store.Store;
+import io.heddle.model.wiring.Boards;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.access.Endpoint;
 import io.heddle.openflow.OpenflowSessions;
@@ -39,11 +39,11 @@ import org.slf4j.LoggerFactory;
  * that is in use is a problem and does not keep Heddle from starting.
  */
 @Component(
-    service = {},
+    service = OwnActivity.class,
     immediate = true,
     configurationPid = "io.heddle",
     configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class MetricsEndpoint {
+public final class MetricsEndpoint implements OwnActivity {
   /** Settings in etc/io.heddle.cfg. */
   @interface Config {
     String metrics_address() default "127.0.0.1";
@@ -57,7 +57,7 @@ public final class MetricsEndpoint {
   private static final String SOURCE = "metrics";
 
   private final Problems problems;
-  private final OwnActivity activity;
+  private final MemberReport report;
   private final Metrics metrics;
   private final Optional<MetricsServer> server;
 
@@ -71,22 +71,26 @@ public final class MetricsEndpoint {
       @Reference OpenflowSessions switches,
       @Reference OvsdbHosts hosts,
       @Reference LossyTunnels tunnels,
-      @Reference SwitchCounters counters,
+      @Reference Boards boards,
       @Reference BgpState bgp,
-      @Reference OwnActivity activity,
       @Reference AccessControl access,
       @Reference ListenerTls listenerTls)
       throws TlsException {
     this.problems = problems;
     var tls = listenerTls.door("metrics.tls", config.metrics_tls());
     var sources =
-        new Sources(store, progress, problems, cluster, switches, hosts, tunnels, counters, bgp);
+        new Sources(
+            store, progress, problems, cluster, switches, hosts, tunnels, boards.counters(), bgp);
     this.metrics = new Metrics(sources, Scheduler.system());
-    this.activity = activity;
-    activity.readBy(new MemberReport(sources));
+    this.report = new MemberReport(sources);
     var listen = new InetSocketAddress(config.metrics_address(), config.metrics_port());
     var endpoint = new Endpoint("metrics", cluster.self(), access);
     this.server = listen.getPort() == 0 ? Optional.empty() : serve(listen, endpoint, tls);
+  }
+
+  @Override
+  public MemberActivity read() {
+    return report.get();
   }
 
   private Optional<MetricsServer> serve(
@@ -106,7 +110,6 @@ public final class MetricsEndpoint {
   @Deactivate
   void stop() {
     server.ifPresent(MetricsServer::close);
-    activity.readBy(MemberActivity::getDefaultInstance);
     metrics.close();
     problems.replace(SOURCE, List.of());
   }

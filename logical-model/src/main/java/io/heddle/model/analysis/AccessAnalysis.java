@@ -6,13 +6,14 @@ import io.heddle.v1.AccessReport;
 import io.heddle.v1.GuardResult;
 import io.heddle.v1.Verification;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
- * Answers questions about all packets, for any snapshot, committed or not. The compiler registers
- * itself here when it starts. Before that, questions fail with {@link Store.UnavailableException}.
- * Any thread may ask.
+ * Answers questions about all packets, for any snapshot, committed or not. While no compiler runs,
+ * questions fail with {@link Store.UnavailableException}. Any thread may ask.
  */
 public final class AccessAnalysis {
   /** Answers the questions of {@link AccessAnalysis}. */
@@ -26,10 +27,18 @@ public final class AccessAnalysis {
     CompletableFuture<Verification> verify(Snapshot snapshot);
   }
 
-  private volatile Source source;
+  private final Supplier<Optional<Source>> source;
 
-  public void answerBy(Source now) {
-    source = now;
+  /**
+   * @param source empty while no compiler runs
+   */
+  public AccessAnalysis(Supplier<Optional<Source>> source) {
+    this.source = source;
+  }
+
+  /** Asks a compiler that runs already. */
+  public static AccessAnalysis of(Source source) {
+    return new AccessAnalysis(() -> Optional.of(source));
   }
 
   /** Returns the access that a change opens and closes, and the {@link #objections} to it. */
@@ -53,10 +62,12 @@ public final class AccessAnalysis {
   }
 
   private <T> CompletableFuture<T> ask(Function<Source, CompletableFuture<T>> question) {
-    var now = source;
-    return now == null
-        ? CompletableFuture.failedFuture(
-            Store.UnavailableException.untouched("the compiler has not started yet"))
-        : question.apply(now);
+    return source
+        .get()
+        .map(question)
+        .orElseGet(
+            () ->
+                CompletableFuture.failedFuture(
+                    Store.UnavailableException.untouched("the compiler has not started yet")));
   }
 }

@@ -10,10 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Answers whether a logical port reaches another one, and what a transaction would do to the flows.
- * The compiler registers itself here when it starts. Before that, questions fail.
+ * While no compiler runs, questions fail.
  */
 public final class Reachability {
   /** Something that happens to a packet on a host. */
@@ -133,23 +134,33 @@ public final class Reachability {
     }
   }
 
-  private volatile Source source =
+  private static final Source ABSENT =
       (words, watch) ->
           CompletableFuture.failedFuture(
               new IllegalStateException("the compiler has not started yet"));
 
-  public void answerBy(Source now) {
-    source = now;
+  private final Supplier<Optional<Source>> source;
+
+  /**
+   * @param source empty while no compiler runs
+   */
+  public Reachability(Supplier<Optional<Source>> source) {
+    this.source = source;
+  }
+
+  /** Asks a compiler that runs already. */
+  public static Reachability of(Source source) {
+    return new Reachability(() -> Optional.of(source));
   }
 
   /** Traces one packet; see {@link Source}. */
   public CompletableFuture<Answer> trace(String port, String packet, List<String> states) {
-    return source.trace(port, packet, states);
+    return source.get().orElse(ABSENT).trace(port, packet, states);
   }
 
   /** Tells what a transaction would do; see {@link Source}. */
   public CompletableFuture<Forecast> forecast(Transaction transaction, long revision) {
-    return source.forecast(transaction, revision);
+    return source.get().orElse(ABSENT).forecast(transaction, revision);
   }
 
   /** Returns the steps as lines of text, with a line before those of the reply. */
@@ -168,6 +179,6 @@ public final class Reachability {
 
   /** Asks a question; see {@link Source}. */
   public CompletableFuture<Answer> ask(List<String> words, Optional<Watch> watch) {
-    return source.ask(words, watch);
+    return source.get().orElse(ABSENT).ask(words, watch);
   }
 }

@@ -19,14 +19,18 @@ public final class Observations {
   private final Sums accepted;
   private final Sums refused;
   private final Sampling.Builder counters = Sampling.newBuilder();
-  private volatile LongSupplier overRate = () -> 0;
+  private final LongSupplier overRate;
 
-  public Observations(InstantSource clock) {
-    this(clock, ObservationLimits.SUMS, ObservationLimits.SUMS_PER_SENDER);
+  /**
+   * @param overRate the number of packets that the meters of hosts kept from being sampled
+   */
+  public Observations(InstantSource clock, LongSupplier overRate) {
+    this(clock, overRate, ObservationLimits.SUMS, ObservationLimits.SUMS_PER_SENDER);
   }
 
-  Observations(InstantSource clock, int sums, int perSender) {
+  Observations(InstantSource clock, LongSupplier overRate, int sums, int perSender) {
     this.clock = clock;
+    this.overRate = overRate;
     this.accepted = new Sums(sums, perSender);
     this.refused = new Sums(sums, perSender);
   }
@@ -71,11 +75,6 @@ public final class Observations {
   /** Counts a datagram that is malformed or not from a host. */
   public synchronized void refused() {
     counters.setRefused(counters.getRefused() + 1);
-  }
-
-  /** Sets the source of the number of packets that the meters of hosts kept from being sampled. */
-  public void overRateBy(LongSupplier source) {
-    overRate = source;
   }
 
   /** Returns this member's part of a report, for {@link ConnectionFilter#merge}. */

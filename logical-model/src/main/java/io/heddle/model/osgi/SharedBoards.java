@@ -1,13 +1,10 @@
 package io.heddle.model.osgi;
 
-import io.heddle.model.activity.LogLevels;
 import io.heddle.model.activity.LossyTunnels;
-import io.heddle.model.activity.OwnActivity;
 import io.heddle.model.activity.Readiness;
 import io.heddle.model.analysis.AccessAnalysis;
 import io.heddle.model.analysis.Reachability;
 import io.heddle.model.bgp.Announcements;
-import io.heddle.model.counter.SwitchCounters;
 import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.MatchCheck;
 import io.heddle.model.problem.Problems;
@@ -53,11 +50,13 @@ public final class SharedBoards {
   private static final Logger LOG = LoggerFactory.getLogger(SharedBoards.class);
 
   private final ListenerTls listenerTls;
+  private final RegisteredParts later;
 
   @Activate
   public SharedBoards(Config config, BundleContext context) {
     var scheduler = Scheduler.system();
-    var boards = Boards.empty(scheduler);
+    this.later = new RegisteredParts(context);
+    var boards = Boards.empty(later, scheduler);
     this.listenerTls = listenerTls(config);
     listenerTls.tls().ifPresent(tls -> boards.watch(tls, scheduler.clock()));
     context.registerService(Boards.class, boards, null);
@@ -65,14 +64,11 @@ public final class SharedBoards {
     context.registerService(Progress.class, boards.progress(), null);
     context.registerService(Readiness.class, boards.readiness(), null);
     context.registerService(MatchCheck.class, boards.language(), null);
-    context.registerService(OwnActivity.class, boards.activity(), null);
     context.registerService(Observations.class, boards.observations(), null);
     context.registerService(LossyTunnels.class, boards.tunnels(), null);
-    context.registerService(SwitchCounters.class, boards.counters(), null);
     context.registerService(Reachability.class, boards.reachability(), null);
     context.registerService(AccessAnalysis.class, boards.analysis(), null);
     context.registerService(Announcements.class, boards.announcements(), null);
-    context.registerService(LogLevels.class, boards.logLevels(), null);
     context.registerService(ListenerTls.class, listenerTls, null);
   }
 
@@ -103,6 +99,7 @@ public final class SharedBoards {
 
   @Deactivate
   void stop() {
+    later.close();
     listenerTls.tls().ifPresent(Tls::close);
   }
 }

@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds invalid match expressions, for interfaces that reject what cannot be implemented. The
- * compiler registers its parser when it starts. Before that, all expressions are accepted here, and
- * invalid ones are reported as problems later.
+ * Finds invalid match expressions, for interfaces that reject what cannot be implemented. While no
+ * compiler runs, all expressions are accepted here, and invalid ones are reported as problems
+ * later.
  */
 public final class MatchCheck {
   /** A parser of match expressions. */
@@ -28,10 +28,10 @@ public final class MatchCheck {
     Optional<String> fault(String text);
   }
 
-  private volatile Reader reader = text -> Optional.empty();
+  private final Reader reader;
 
-  public void readBy(Reader now) {
-    reader = now;
+  public MatchCheck(Reader reader) {
+    this.reader = reader;
   }
 
   /**

@@ -67,11 +67,22 @@ public final class Progress {
   /** Cached results of {@link #everywhere}; empty after each change. */
   private final Map<Boolean, Long> reached = new HashMap<>();
 
-  private volatile Supplier<CompletableFuture<PlanHashes>> plans =
-      () -> CompletableFuture.completedFuture(PlanHashes.NONE);
+  private final Supplier<CompletableFuture<PlanHashes>> plans;
   private Set<String> others = Set.of();
   private boolean divided;
   private long epoch;
+
+  /** Knows no hashes of plans. */
+  public Progress() {
+    this(() -> CompletableFuture.completedFuture(PlanHashes.NONE));
+  }
+
+  /**
+   * @param plans must not block
+   */
+  public Progress(Supplier<CompletableFuture<PlanHashes>> plans) {
+    this.plans = plans;
+  }
 
   private volatile Compiling compiling = new Compiling(0, 0);
 
@@ -106,11 +117,6 @@ public final class Progress {
   /** Returns the hosts that are connected with this member. */
   public ConnectedHosts hosts() {
     return hosts;
-  }
-
-  /** Sets the source of the plan hashes, which must not block. */
-  public void planned(Supplier<CompletableFuture<PlanHashes>> hashes) {
-    plans = hashes;
   }
 
   /** Returns the hashes of the plans that are compiled when they are computed. */

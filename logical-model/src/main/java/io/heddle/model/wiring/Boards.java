@@ -7,17 +7,21 @@ import io.heddle.model.activity.Readiness;
 import io.heddle.model.analysis.AccessAnalysis;
 import io.heddle.model.analysis.Reachability;
 import io.heddle.model.bgp.Announcements;
-import io.heddle.model.counter.SwitchCounters;
+import io.heddle.model.counter.CounterReader;
 import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.MatchCheck;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.progress.PlanHashes;
 import io.heddle.model.progress.Progress;
+import io.heddle.model.wiring.LaterParts.CompilerAnswers;
+import io.heddle.model.wiring.LaterParts.SwitchAnswers;
 import io.heddle.runtime.Scheduler;
 import io.heddle.tls.Tls;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +37,7 @@ public record Boards(
     OwnActivity activity,
     Observations observations,
     LossyTunnels tunnels,
-    SwitchCounters counters,
+    CounterReader counters,
     Reachability reachability,
     AccessAnalysis analysis,
     Announcements announcements,
@@ -41,20 +45,27 @@ public record Boards(
   private static final Logger LOG = LoggerFactory.getLogger(Boards.class);
 
   /** Returns the boards of a member that is starting. */
-  public static Boards empty(Scheduler scheduler) {
+  public static Boards empty(LaterParts later, Scheduler scheduler) {
     return new Boards(
         new Problems(),
-        new Progress(),
+        new Progress(
+            () ->
+                later
+                    .compiler()
+                    .map(CompilerAnswers::plans)
+                    .orElseGet(() -> CompletableFuture.completedFuture(PlanHashes.NONE))),
         new Readiness(scheduler::nanos),
-        new MatchCheck(),
-        new OwnActivity(),
-        new Observations(scheduler.clock()),
+        new MatchCheck(text -> later.compiler().flatMap(parts -> parts.language().fault(text))),
+        () -> later.activity().orElse(OwnActivity.UNKNOWN).read(),
+        new Observations(
+            scheduler.clock(), () -> later.switches().map(SwitchAnswers::unsampled).orElse(0L)),
         new LossyTunnels(),
-        new SwitchCounters(),
-        new Reachability(),
-        new AccessAnalysis(),
+        rows ->
+            later.switches().map(SwitchAnswers::counters).orElse(CounterReader.NOTHING).read(rows),
+        new Reachability(() -> later.compiler().map(CompilerAnswers::reachability)),
+        new AccessAnalysis(() -> later.compiler().map(CompilerAnswers::analysis)),
         new Announcements(),
-        new LogLevels());
+        (logger, level) -> later.logLevels().orElse(LogLevels.FIXED).set(logger, level));
   }
 
   /** Reloads the files when they change, and reports their faults until the TLS is closed. */

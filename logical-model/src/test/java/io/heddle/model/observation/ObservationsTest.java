@@ -36,7 +36,7 @@ class ObservationsTest {
   private final MemoryStore store = new MemoryStore();
   private final SampleNames names = new SampleNames(store.snapshot());
   private Instant now = Instant.ofEpochSecond(1_000_000);
-  private final Observations observations = new Observations(() -> now, 10, 4);
+  private final Observations observations = new Observations(() -> now, () -> 0, 10, 4);
 
   ObservationsTest() {
     store.subscribe(names::committed);

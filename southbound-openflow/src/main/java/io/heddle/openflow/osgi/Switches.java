@@ -4,6 +4,7 @@ import io.heddle.model.cluster.Generation;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Boards;
+import io.heddle.model.wiring.LaterParts.SwitchAnswers;
 import io.heddle.openflow.OpenflowParts;
 import io.heddle.openflow.OpenflowSessions;
 import io.heddle.openflow.OpenflowSettings;
@@ -11,6 +12,7 @@ import io.heddle.openflow.wire.ListenException;
 import io.heddle.openflow.wire.SwitchSockets;
 import io.heddle.plan.Plans;
 import io.heddle.punt.PacketInReceiver;
+import io.heddle.runtime.Assembly;
 import io.heddle.runtime.Scheduler;
 import io.heddle.tls.ListenerTls;
 import io.heddle.tls.TlsException;
@@ -22,7 +24,6 @@ import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -57,8 +58,7 @@ public final class Switches {
 
   private static final Logger LOG = LoggerFactory.getLogger(Switches.class);
 
-  private final OpenflowParts parts;
-  private final ServiceRegistration<OpenflowSessions> offered;
+  private final Assembly running = new Assembly();
 
   @Activate
   public Switches(
@@ -76,7 +76,7 @@ public final class Switches {
             .withListen(new InetSocketAddress(config.openflow_address(), config.openflow_port()))
             .withTls(listenerTls.door("openflow.tls", config.openflow_tls()));
     Generation.begin(store, row(membership.view().self(), config), Scheduler.system());
-    this.parts =
+    var parts =
         new OpenflowParts(
             boards,
             store,
@@ -86,7 +86,10 @@ public final class Switches {
             settings,
             SwitchSockets.tcp(),
             Scheduler.system());
-    this.offered = context.registerService(OpenflowSessions.class, parts.southbound(), null);
+    running.add(parts);
+    running.onClose(context.registerService(SwitchAnswers.class, parts, null)::unregister);
+    running.onClose(
+        context.registerService(OpenflowSessions.class, parts.southbound(), null)::unregister);
   }
 
   /**
@@ -134,7 +137,6 @@ public final class Switches {
 
   @Deactivate
   void stop() {
-    offered.unregister();
-    parts.close();
+    running.close();
   }
 }

@@ -36,7 +36,7 @@ class CollectorTest {
 
   private final MemoryStore store = new MemoryStore();
   private final Problems problems = new Problems();
-  private final Observations observations = new Observations(Scheduler.system().clock());
+  private final Observations observations = new Observations(Scheduler.system().clock(), () -> 0);
 
   private Collector collector(int port) {
     return new Collector(new InetSocketAddress(LOOPBACK, port), store, problems, observations);

@@ -65,8 +65,7 @@ class AbandonedCommitsTest {
     raft = RaftStore.open(StoreSettings.alone(folder).withCommitTimeout(Duration.ofMinutes(2)));
     var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
     raft.commit(Edit.observation(Edit.put(version))).join();
-    var analysis = new AccessAnalysis();
-    analysis.answerBy(new SlowAnalysis());
+    var analysis = AccessAnalysis.of(new SlowAnalysis());
     guarded = new GuardedStore(raft, analysis, MemberMessenger.NONE, Scheduler.system());
   }
 

@@ -137,8 +137,7 @@ class CommitTest {
   @Test
   void invalidMatchIsRefused() {
     served.commit(Edit.put(LogicalRouter.newBuilder().setName("r1").build()));
-    served.language.readBy(
-        text -> text.contains("(") ? Optional.of("no end") : Optional.<String>empty());
+    served.language = text -> text.contains("(") ? Optional.of("no end") : Optional.<String>empty();
     var refused =
         refused(
             Code.INVALID_ARGUMENT, Edit.transaction(aSwitch("s1"), Edit.put(policy(1, "(udp"))));
@@ -158,8 +157,7 @@ class CommitTest {
   @Test
   void invalidMatchesOfAclsAndQosRulesAreRefused() {
     served.commit(aSwitch("s1"));
-    served.language.readBy(
-        text -> text.contains("(") ? Optional.of("no end") : Optional.<String>empty());
+    served.language = text -> text.contains("(") ? Optional.of("no end") : Optional.<String>empty();
     var acl = Acl.newBuilder().addSwitches("s1").setDirection("to-lport").setAction("drop");
     var qos = Qos.newBuilder().addSwitches("s1").setDirection("to-lport");
     var refused =

@@ -272,15 +272,14 @@ class ReadTest {
     assertEquals(1, status.getChassis(1).getInstalled());
     assertEquals("", status.getChassis(1).getPlan(), "nobody compiles");
     var hv2 = UUID.fromString(get("Chassis", "hv2").getUuid());
-    served.progress.planned(
-        () -> CompletableFuture.completedFuture(new PlanHashes(1, Map.of(hv2, 0x1fL))));
+    served.plans = CompletableFuture.completedFuture(new PlanHashes(1, Map.of(hv2, 0x1fL)));
     status = served.api().getStatus(GetStatusRequest.getDefaultInstance());
     assertEquals(1, status.getPlanned());
     assertEquals(16, status.getPlan().length());
     assertEquals("", status.getChassis(0).getPlan());
     assertEquals("000000000000001f", status.getChassis(1).getPlan());
     // A long compilation does not delay the status.
-    served.progress.planned(CompletableFuture::new);
+    served.plans = new CompletableFuture<>();
     assertEquals(0, served.api().getStatus(GetStatusRequest.getDefaultInstance()).getPlanned());
     served.ready.set(false);
     eventually(

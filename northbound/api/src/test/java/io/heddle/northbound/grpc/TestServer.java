@@ -18,6 +18,7 @@ import io.heddle.model.counter.CounterReader;
 import io.heddle.model.observation.ConnectionReader;
 import io.heddle.model.problem.MatchCheck;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.progress.PlanHashes;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
@@ -42,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -53,9 +55,10 @@ import java.util.stream.Collectors;
  */
 public final class TestServer implements AutoCloseable {
   public final Store store;
-  public final Progress progress = new Progress();
+  volatile CompletableFuture<PlanHashes> plans = CompletableFuture.completedFuture(PlanHashes.NONE);
+  public final Progress progress = new Progress(() -> plans);
   public final Problems problems = new Problems();
-  final MatchCheck language = new MatchCheck();
+  volatile MatchCheck.Reader language = text -> Optional.empty();
   public final AtomicBoolean ready = new AtomicBoolean(true);
   final CommitHistory history;
   public final GrpcServer server;
@@ -79,8 +82,8 @@ public final class TestServer implements AutoCloseable {
         CommitHistory.DEFAULT_CAPACITY);
   }
 
-  public final Reachability reachability = new Reachability();
-  public final LogLevels logLevels = new LogLevels();
+  public volatile Optional<Reachability.Source> reachability = Optional.empty();
+  public volatile LogLevels logLevels = LogLevels.FIXED;
 
   /** The activity that the server reports. */
   public volatile ConnectionReader connections = ConnectionReader.NOTHING;
@@ -112,13 +115,13 @@ public final class TestServer implements AutoCloseable {
             store instanceof RaftStore raft ? Optional.of(raft.cluster()) : Optional.empty(),
             progress,
             problems,
-            language,
+            new MatchCheck(text -> language.fault(text)),
             rows -> counters.read(rows),
             () -> activity.read(),
             query -> connections.read(query),
-            reachability,
-            new AccessAnalysis(),
-            logLevels,
+            new Reachability(() -> reachability),
+            new AccessAnalysis(Optional::empty),
+            (logger, level) -> logLevels.set(logger, level),
             history,
             () -> ready.get() ? List.of() : List.of("a part is missing"),
             settings

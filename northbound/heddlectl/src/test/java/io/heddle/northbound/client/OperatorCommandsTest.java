@@ -267,7 +267,7 @@ class OperatorCommandsTest {
   void logSetsTheLevelOfTheServer() {
     assertTrue(run(1, "log", "debug").contains("cannot be changed here"));
     var set = new ArrayList<String>();
-    served.logLevels.setBy((logger, level) -> set.add(logger + " " + level));
+    served.logLevels = (logger, level) -> set.add(logger + " " + level);
     run(0, "log", "debug");
     run(0, "log", "DEFAULT", "io.heddle");
     assertEquals(List.of("ROOT debug", "io.heddle DEFAULT"), set);
@@ -284,25 +284,26 @@ class OperatorCommandsTest {
 
   @Test
   void traceSendsAnyPacket() {
-    served.reachability.answerBy(
-        new Reachability.Source() {
-          @Override
-          public CompletableFuture<Reachability.Answer> ask(
-              List<String> words, Optional<Reachability.Watch> watch) {
-            throw new AssertionError(words);
-          }
+    served.reachability =
+        Optional.of(
+            new Reachability.Source() {
+              @Override
+              public CompletableFuture<Reachability.Answer> ask(
+                  List<String> words, Optional<Reachability.Watch> watch) {
+                throw new AssertionError(words);
+              }
 
-          @Override
-          public CompletableFuture<Reachability.Answer> trace(
-              String port, String packet, List<String> states) {
-            if (packet.equals("nonsense")) {
-              return CompletableFuture.failedFuture(new IllegalArgumentException("no packet"));
-            }
-            var all = String.join(" ", port, packet, states.toString());
-            return CompletableFuture.completedFuture(
-                new Reachability.Answer(1, true, all, List.of(), "flows"));
-          }
-        });
+              @Override
+              public CompletableFuture<Reachability.Answer> trace(
+                  String port, String packet, List<String> states) {
+                if (packet.equals("nonsense")) {
+                  return CompletableFuture.failedFuture(new IllegalArgumentException("no packet"));
+                }
+                var all = String.join(" ", port, packet, states.toString());
+                return CompletableFuture.completedFuture(
+                    new Reachability.Answer(1, true, all, List.of(), "flows"));
+              }
+            });
     assertEquals(
         "vm1 arp [est, rpl]\nflows\n",
         run(0, "trace", "vm1", "--packet", "arp", "--ct", "est", "--ct", "rpl"));
@@ -336,7 +337,7 @@ class OperatorCommandsTest {
 
   @Test
   void traceExitsWithItsVerdict() {
-    served.reachability.answerBy(OperatorCommandsTest::echo);
+    served.reachability = Optional.of(OperatorCommandsTest::echo);
     assertEquals("vm1 vm2 tcp 443\n  hv1: a step\n", run(0, "trace", "vm1", "vm2", "tcp", "443"));
     assertEquals("vm1 vm3\n  hv1: a step\n", run(1, "trace", "vm1", "vm3"));
     assertTrue(run(0, "trace", "vm1", "vm2", "--size", "1500").startsWith("vm1 vm2 size 1500\n"));
@@ -344,7 +345,7 @@ class OperatorCommandsTest {
 
   @Test
   void traceWatchesTheSwitches() {
-    served.reachability.answerBy(OperatorCommandsTest::echo);
+    served.reachability = Optional.of(OperatorCommandsTest::echo);
     assertEquals(
         "vm1 vm2\nwatched PT3S\n  hv1: a step\n  the switches:\n  hv1: all flows, 2 packets\n",
         run(0, "trace", "vm1", "vm2", "--live"));
@@ -355,7 +356,7 @@ class OperatorCommandsTest {
 
   @Test
   void traceDrawsItsPath() throws Exception {
-    served.reachability.answerBy(OperatorCommandsTest::echo);
+    served.reachability = Optional.of(OperatorCommandsTest::echo);
     var printed = run(0, "trace", "vm1", "vm2", "--svg", "-");
     assertTrue(printed.startsWith("<svg ") && printed.endsWith("</svg>\n"), printed);
     var file = folder.resolve("path.svg");

@@ -62,7 +62,7 @@ class TraceTest {
         var client = new HeddleClient("127.0.0.1:" + served.server.port())) {
       var early = assertThrows(StatusRuntimeException.class, () -> client.trace(HTTPS));
       assertEquals(Code.FAILED_PRECONDITION, early.getStatus().getCode());
-      served.reachability.answerBy(TraceTest::echo);
+      served.reachability = Optional.of(TraceTest::echo);
       var answer = client.trace(HTTPS);
       assertEquals("vm1 vm2 tcp 443", answer.getVerdict());
       assertEquals("", answer.getFlows(), "only if they are requested");
@@ -72,9 +72,10 @@ class TraceTest {
       assertEquals(List.of("hv1: router r1"), List.copyOf(answer.getStepsList()));
       assertEquals(TraceStep.Kind.ROUTER, answer.getPath(0).getKind());
       assertFalse(answer.hasLive());
-      served.reachability.answerBy(
-          (words, watch) ->
-              CompletableFuture.failedFuture(new IllegalArgumentException("no such port")));
+      served.reachability =
+          Optional.of(
+              (words, watch) ->
+                  CompletableFuture.failedFuture(new IllegalArgumentException("no such port")));
       var refused = assertThrows(StatusRuntimeException.class, () -> client.trace(HTTPS));
       assertEquals(Code.INVALID_ARGUMENT, refused.getStatus().getCode());
       assertTrue(refused.getMessage().contains("no such port"), refused.getMessage());
@@ -85,7 +86,7 @@ class TraceTest {
   void namesAHostOnTheWayThatDoesNotWork() throws Exception {
     try (var served = new TestServer();
         var client = new HeddleClient("127.0.0.1:" + served.server.port())) {
-      served.reachability.answerBy(TraceTest::echo);
+      served.reachability = Optional.of(TraceTest::echo);
       served.problems.replace(
           "test",
           List.of(
@@ -104,7 +105,7 @@ class TraceTest {
   void watchesTheSwitchesOnRequest() throws Exception {
     try (var served = new TestServer();
         var client = new HeddleClient("127.0.0.1:" + served.server.port())) {
-      served.reachability.answerBy(TraceTest::echo);
+      served.reachability = Optional.of(TraceTest::echo);
       var request = HTTPS.toBuilder().setLive(true).setWatchSeconds(3);
       var live = client.trace(request.build()).getLive();
       assertEquals("hv1 lacks a flow", live.getVerdict());

@@ -27,7 +27,7 @@ class ClusterConnectionsTest {
 
   /** A member of three, of which m3 is down, with one sample to this port. */
   private ClusterConnections member(String name, int port) {
-    var own = new Observations(Scheduler.system().clock());
+    var own = new Observations(Scheduler.system().clock(), () -> 0);
     var address = AddressText.address("10.0.0.1");
     var mark = new Mark(Cause.NO_ROUTE, 0, 1, 1, 0);
     own.add(

@@ -23,7 +23,6 @@ import io.heddle.openflow.wire.SwitchSockets;
 import io.heddle.ovsdb.OvsdbSettings;
 import io.heddle.ovsdb.OvsdbSouthbound;
 import io.heddle.ovsdb.wire.HostSockets;
-import io.heddle.runtime.Assembly;
 import io.heddle.runtime.Scheduler;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsFiles;
@@ -38,8 +37,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Runs the parts of all bundles without the OSGi container, with the settings of a test. */
-public final class PlainController implements AutoCloseable {
+/** Calls the wiring of each bundle with the settings of a test, without the OSGi container. */
+public final class LabMember implements AutoCloseable {
   /** The ports of its listeners. */
   public record Ports(int openflow, int ovsdb, int grpc, int northbound, int southbound) {
     /** Returns ports that are free at the moment. */
@@ -115,13 +114,13 @@ public final class PlainController implements AutoCloseable {
   public static final String LOG_FILE = "heddle.it.log.file";
 
   private final Scheduler scheduler = Scheduler.system();
-  private final Assembly parts = new Assembly();
-  private final Boards boards = Boards.empty(scheduler);
+  private final MemberBundles parts = new MemberBundles();
+  private final Boards boards = Boards.empty(parts, scheduler);
   private final NorthboundParts northbound;
   private final CompilerParts compiler;
   private final OpenflowParts openflow;
 
-  public PlainController(Path data, Ports ports) throws Exception {
+  public LabMember(Path data, Ports ports) throws Exception {
     this(data, ports, Optional.empty(), AccessControl.withoutFile(), Optional.empty());
   }
 
@@ -130,7 +129,7 @@ public final class PlainController implements AutoCloseable {
    * @param access the roles of callers; closed with this controller
    * @param member its place in a cluster; empty for a single controller
    */
-  public PlainController(
+  public LabMember(
       Path data, Ports ports, Optional<Tls> tls, AccessControl access, Optional<Member> member)
       throws Exception {
     try {
@@ -185,7 +184,7 @@ public final class PlainController implements AutoCloseable {
       parts
           .add(new OvsdbSouthbound(boards, store, membership, hosts, HostSockets.tcp(), scheduler))
           .start();
-      parts.onClose(northbound::stopServing);
+      parts.<AutoCloseable>add(northbound::stopServing);
     } catch (Exception e) {
       close();
       throw e;
@@ -253,7 +252,7 @@ public final class PlainController implements AutoCloseable {
       member = Optional.of(Member.of(List.copyOf(more)));
     }
     var controller =
-        new PlainController(
+        new LabMember(
             Path.of(args[0]),
             new Ports(
                 Integer.parseInt(args[1]),
@@ -273,7 +272,7 @@ public final class PlainController implements AutoCloseable {
     return Path.of(words.pop());
   }
 
-  private static void end(PlainController controller) {
+  private static void end(LabMember controller) {
     try {
       controller.close();
     } catch (Exception e) {

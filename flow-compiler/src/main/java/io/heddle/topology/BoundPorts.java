@@ -25,8 +25,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Queries about the chassis and interfaces that switch ports are bound to. */
-public final class PortLocations {
-  private PortLocations() {}
+public final class BoundPorts {
+  private BoundPorts() {}
 
   /**
    * The interface that a port is bound to.
