@@ -1,6 +1,5 @@
 package io.heddle.compiler;
 
-import static io.heddle.model.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +10,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.HaChassis;
@@ -18,7 +18,6 @@ import io.heddle.v1.HaChassisGroup;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import io.heddle.v1.PortBinding;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -30,8 +29,9 @@ import org.junit.jupiter.api.Test;
 
 /** Ports that no interface of a chassis has. */
 class PortStatusTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
+  private final VirtualTime time = new VirtualTime(1);
+  private final Scheduler scheduler = time.process();
   private final MemoryStore store = new MemoryStore();
   private final Progress progress = new Progress();
   private PortStatus status;
@@ -49,7 +49,7 @@ class PortStatusTest {
             progress,
             snapshot -> Ownership.sole("m1", 1),
             (host, revision) -> CompletableFuture.completedFuture(null),
-            Scheduler.system());
+            scheduler);
   }
 
   @AfterEach
@@ -66,16 +66,13 @@ class PortStatusTest {
     return store.snapshot().index(LogicalSwitchPort.class, "name", name).iterator().next();
   }
 
-  private void await(String name, boolean up) throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (true) {
-      var row = store.snapshot().get(LogicalSwitchPort.class, port(name)).orElseThrow();
-      if (row.hasUp() && row.getUp() == up) {
-        return;
-      }
-      assertTrue(System.nanoTime() < deadline, name + " is not " + (up ? "up" : "down"));
-      Thread.sleep(5);
-    }
+  private void await(String name, boolean up) {
+    time.eventually(
+        name + " is " + (up ? "up" : "down"),
+        () -> {
+          var row = store.snapshot().get(LogicalSwitchPort.class, port(name)).orElseThrow();
+          return row.hasUp() && row.getUp() == up;
+        });
   }
 
   private static LogicalSwitchPort.Builder named(String name) {
@@ -83,7 +80,7 @@ class PortStatusTest {
   }
 
   @Test
-  void aMachineIsUpWhileAChassisServesIt() throws InterruptedException {
+  void aMachineIsUpWhileAChassisServesIt() {
     commit(
         Edit.put(HaChassisGroup.newBuilder().setName("g").build()),
         Edit.put(named("m").setType("external").setHaChassisGroup("g").build()));
@@ -97,7 +94,7 @@ class PortStatusTest {
   }
 
   @Test
-  void aSharedAddressIsUpWithTheVmThatHasIt() throws InterruptedException {
+  void aSharedAddressIsUpWithTheVmThatHasIt() {
     commit(
         Edit.put(named("a").build()),
         Edit.put(named("b").build()),
@@ -121,7 +118,7 @@ class PortStatusTest {
   }
 
   @Test
-  void aContainerIsDownWithoutThePortOfItsVm() throws InterruptedException {
+  void aContainerIsDownWithoutThePortOfItsVm() {
     commit(
         Edit.put(named("vm").build()),
         Edit.put(named("box").setParentName("vm").setTagRequest(7).build()),
@@ -145,7 +142,7 @@ class PortStatusTest {
   }
 
   @Test
-  void aPortWaitsForOtherChassisButNotForLong() throws InterruptedException {
+  void aPortWaitsForOtherChassisButNotForLong() {
     var hv1 = store.snapshot().index(Chassis.class, "name", "hv1").iterator().next();
     progress.divided(1, Set.of(), store.snapshot().rows(Chassis.class).keySet(), Set.of());
     progress.compiled(1_000);
@@ -156,13 +153,13 @@ class PortStatusTest {
   }
 
   @Test
-  void aPortComesUpWithARevisionThatChangesNoFlows() throws InterruptedException {
+  void aPortComesUpWithARevisionThatChangesNoFlows() {
     var chassis = store.snapshot().index(Chassis.class, "name", "hv1").iterator().next();
     progress.planChanged(chassis, store.snapshot().revision());
     progress.compiled(store.snapshot().revision());
     progress.installed(chassis, store.snapshot().revision());
     commit(Edit.put(named("a").build()), TestNetwork.bind("a", "hv1", 1));
-    eventually("the port waits", () -> progress.waiting() > 0);
+    time.eventually("the port waits", () -> progress.waiting() > 0);
     progress.compiled(store.snapshot().revision());
     await("a", true);
   }

@@ -1,7 +1,5 @@
 package io.heddle.compiler;
 
-import static io.heddle.model.Eventually.becomes;
-import static io.heddle.model.Eventually.stays;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.heddle.model.MemoryStore;
@@ -12,6 +10,7 @@ import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitchPort;
@@ -31,6 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RequestedChassisTest {
   private static final Duration QUIET = Duration.ofMillis(300);
 
+  private final VirtualTime time = new VirtualTime(1);
+  private final Scheduler scheduler = time.process();
   private final MemoryStore store = new MemoryStore();
   private final Progress progress = new Progress();
   private final PortStatus status =
@@ -39,7 +40,7 @@ class RequestedChassisTest {
           progress,
           snapshot -> Ownership.sole("m1", 1),
           (host, revision) -> CompletableFuture.completedFuture(null),
-          Scheduler.system());
+          scheduler);
 
   @BeforeEach
   void start() {
@@ -93,12 +94,12 @@ class RequestedChassisTest {
     request("hv1");
     commit(Edit.observation(TestNetwork.bind("p1", "hv2", 1)));
     confirm("hv2");
-    stays("it is down", QUIET, () -> !isUp());
+    time.stays("it is down", QUIET, () -> !isUp());
     commit(Edit.observation(TestNetwork.bind("p1", "hv1", 1)));
     confirm("hv1");
-    becomes(true, this::isUp);
+    time.becomes(true, this::isUp);
     commit(Edit.observation(TestNetwork.bind("p1", "hv2", 2)));
-    stays("it is up", QUIET, this::isUp);
+    time.stays("it is up", QUIET, this::isUp);
   }
 
   /**
@@ -111,13 +112,13 @@ class RequestedChassisTest {
     commit(Edit.observation(TestNetwork.bind("p1", "hv1", 1)));
     confirm("hv1");
     confirm("hv2");
-    becomes(true, this::isUp);
+    time.becomes(true, this::isUp);
     request("hv1");
-    stays("it is up where it was", QUIET, this::isUp);
+    time.stays("it is up where it was", QUIET, this::isUp);
     request("hv2");
-    becomes(false, this::isUp);
+    time.becomes(false, this::isUp);
     confirm("hv2");
-    becomes(true, this::isUp);
+    time.becomes(true, this::isUp);
   }
 
   /** Neutron reports a port that goes down to Nova, and removes its floating IP from the host. */
@@ -131,15 +132,15 @@ class RequestedChassisTest {
     commit(Edit.observation(TestNetwork.bind("p1", "hv2", 1)));
     confirm("hv1");
     confirm("hv2");
-    becomes(true, this::isUp);
+    time.becomes(true, this::isUp);
     if (announced) {
       var claims = store.snapshot().index(PortBinding.class, "chassis", chassis("hv2").toString());
       var arrived = PortBinding.newBuilder().setArrival(1).build();
       commit(Edit.observation(Edit.update(claims.iterator().next(), arrived, "arrival")));
-      stays("it is up after the VM has arrived", QUIET, this::isUp);
+      time.stays("it is up after the VM has arrived", QUIET, this::isUp);
     }
     request("hv2");
-    stays("it is up after the migration", QUIET, this::isUp);
+    time.stays("it is up after the migration", QUIET, this::isUp);
   }
 
   @Test
@@ -147,12 +148,12 @@ class RequestedChassisTest {
     request("rack7");
     commit(Edit.observation(TestNetwork.bind("p1", "hv1", 1)));
     confirm("hv1");
-    stays("it is down", QUIET, () -> !isUp());
+    time.stays("it is down", QUIET, () -> !isUp());
     var named = Chassis.newBuilder().setHostname("rack7").build();
     commit(Edit.observation(Edit.update(chassis("hv1"), named, "hostname")));
     confirm("hv1");
-    becomes(true, this::isUp);
+    time.becomes(true, this::isUp);
     commit(Edit.observation(TestNetwork.chassis("rack7", 7, "geneve")));
-    becomes(false, this::isUp);
+    time.becomes(false, this::isUp);
   }
 }

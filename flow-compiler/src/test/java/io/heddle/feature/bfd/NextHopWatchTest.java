@@ -1,8 +1,5 @@
 package io.heddle.feature.bfd;
 
-import static io.heddle.model.Eventually.becomes;
-import static io.heddle.model.Eventually.eventually;
-import static io.heddle.model.Eventually.stays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.flow.Punt;
@@ -17,8 +14,9 @@ import io.heddle.model.store.Edit;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInDispatcher;
 import io.heddle.punt.RoutedHost;
-import io.heddle.runtime.BackgroundTasks;
+import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Bfd;
 import io.heddle.v1.Division;
 import io.heddle.v1.PortBinding;
@@ -32,9 +30,6 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
@@ -47,6 +42,8 @@ class NextHopWatchTest {
   /** Tolerates pauses of a busy machine. */
   private static final BfdTiming OF_PEER = new BfdTiming(100_000, 100_000, 20);
 
+  private final VirtualTime time = new VirtualTime(1);
+  private final Scheduler scheduler = time.process();
   private final RoutedHost host = new RoutedHost();
   private final MemoryStore store = host.store();
   private final UUID chassis = host.chassis();
@@ -75,7 +72,7 @@ class NextHopWatchTest {
               new LossyTunnels(),
               localMessenger.of(name),
               snapshot -> Ownership.divided(name, 1, Map.of(owner.get(), 1)),
-              Scheduler.system());
+              scheduler);
       member.connected(chassis, peer::take);
       members.add(member);
     }
@@ -101,7 +98,7 @@ class NextHopWatchTest {
 
   @AfterEach
   void end() {
-    peer.clock.shutdownNow();
+    peer.clock.close();
     members.forEach(PacketInDispatcher::close);
   }
 
@@ -110,7 +107,7 @@ class NextHopWatchTest {
   }
 
   private void awaitStatus(String status) {
-    becomes(status, this::status);
+    time.becomes(status, this::status);
   }
 
   private void route() {
@@ -126,34 +123,34 @@ class NextHopWatchTest {
 
   /** The host 10.0.0.2. One member receives its packets, like the owner of its chassis. */
   private final class Peer {
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
+    private final Loop clock = scheduler.loop("peer");
     private BfdSession end;
     private final AtomicInteger heard = new AtomicInteger();
     private volatile int hearer;
 
     void start() {
       clock.execute(
-          () -> end = BfdSession.begin(99, OF_PEER, new SplittableRandom(1), System.nanoTime()));
-      BackgroundTasks.repeat(clock, this::tick, 10, 10, TimeUnit.MILLISECONDS);
+          () -> end = BfdSession.begin(99, OF_PEER, new SplittableRandom(1), scheduler.nanos()));
+      clock.every(Duration.ofMillis(10), this::tick);
     }
 
     private void tick() {
-      end.tick(System.nanoTime()).ifPresent(this::say);
+      end.tick(scheduler.nanos()).ifPresent(this::say);
     }
 
     BfdState state() throws Exception {
-      return clock.submit(() -> end.state()).get();
+      return end.state();
     }
 
     void stop() {
-      clock.shutdownNow();
+      clock.close();
     }
 
     void take(Injection injection) {
       assertEquals(Table.ROUTER_OUT, injection.table());
       var frame = injection.packet().bytes();
       var said = Arrays.copyOfRange(frame, frame.length - ControlPacket.LENGTH, frame.length);
-      if (!clock.isShutdown()) {
+      if (!clock.isClosed()) {
         clock.execute(() -> hear(ControlPacket.read(said).orElseThrow()));
       }
     }
@@ -161,7 +158,7 @@ class NextHopWatchTest {
     private void hear(ControlPacket said) {
       heard.incrementAndGet();
       if (end != null) {
-        end.received(said, System.nanoTime()).ifPresent(this::say);
+        end.received(said, scheduler.nanos()).ifPresent(this::say);
       }
     }
 
@@ -196,9 +193,9 @@ class NextHopWatchTest {
     awaitStatus("down");
     host.servedBy(HostController.OVN);
     // The members notice the change a moment later.
-    stays("nothing happens", Duration.ofMillis(500), () -> status().equals("down"));
+    time.stays("nothing happens", Duration.ofMillis(500), () -> status().equals("down"));
     host.commit(Edit.update(session, Bfd.newBuilder().setStatus("up").build(), "status"));
-    stays("the status stays", Duration.ofSeconds(1), () -> status().equals("up"));
+    time.stays("the status stays", Duration.ofSeconds(1), () -> status().equals("up"));
 
     host.servedBy(HostController.HEDDLE);
     awaitStatus("down");
@@ -210,7 +207,7 @@ class NextHopWatchTest {
     peer.start();
     awaitStatus("up");
     host.commit(Edit.delete(Bfd.class, session));
-    eventually("the peer knows", () -> peerIs(BfdState.DOWN));
+    time.eventually("the peer knows", () -> peerIs(BfdState.DOWN));
   }
 
   private boolean peerIs(BfdState state) {
@@ -243,7 +240,7 @@ class NextHopWatchTest {
   /** Waits longer than the detection time of both ends; the session must stay up. */
   private void assertSteady() throws Exception {
     int before = peer.heard.get();
-    eventually("the peer is sent to", () -> peer.heard.get() > before + 30);
+    time.eventually("the peer is sent to", () -> peer.heard.get() > before + 30);
     assertEquals(BfdState.UP, peer.state());
   }
 

@@ -1,12 +1,10 @@
 package io.heddle.feature.delegation;
 
-import static io.heddle.model.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.feature.dhcp.Message6;
 import io.heddle.flow.Punt;
-import io.heddle.model.Eventually;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Ownership;
@@ -17,17 +15,19 @@ import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInDispatcher;
 import io.heddle.punt.RoutedHost;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Uses a real store and a real clock. The test acts as the gateway's switch and as the server. */
 class PrefixRequestsTest {
+  private final VirtualTime time = new VirtualTime(1);
+  private final Scheduler scheduler = time.process();
   private final RoutedHost host = new RoutedHost();
   private final BlockingQueue<Injection> injected = new LinkedBlockingQueue<>();
 
@@ -40,7 +40,7 @@ class PrefixRequestsTest {
             new LossyTunnels(),
             MemberMessenger.NONE,
             s -> Ownership.sole("m1", 1),
-            Scheduler.system());
+            scheduler);
     member.connected(host.chassis(), injected::add);
     return member;
   }
@@ -58,10 +58,10 @@ class PrefixRequestsTest {
   }
 
   /** Waits for a message of this type, and answers it with the prefix. */
-  private Message6 serve(int type, PacketInDispatcher member) throws InterruptedException {
+  private Message6 serve(int type, PacketInDispatcher member) {
     while (true) {
-      var sent = injected.poll(Eventually.PATIENCE.toSeconds(), TimeUnit.SECONDS);
-      assertTrue(sent != null, "nothing was sent");
+      time.eventually("a packet is sent", () -> !injected.isEmpty());
+      var sent = injected.remove();
       var text = sent.packet().toString();
       assertTrue(
           text.startsWith(
@@ -110,7 +110,7 @@ class PrefixRequestsTest {
     try (var member = member()) {
       serve(Message6.SOLICIT, member);
       first = serve(Message6.REQUEST, member);
-      eventually("the prefix", () -> prefixes().equals(List.of("2001:db8:77::/64")));
+      time.eventually("the prefix", () -> prefixes().equals(List.of("2001:db8:77::/64")));
     }
     injected.clear();
     try (var member = member()) {

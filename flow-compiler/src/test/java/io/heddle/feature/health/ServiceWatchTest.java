@@ -1,8 +1,5 @@
 package io.heddle.feature.health;
 
-import static io.heddle.model.Eventually.becomes;
-import static io.heddle.model.Eventually.eventually;
-import static io.heddle.model.Eventually.stays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,7 +24,9 @@ import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInDispatcher;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.punt.RoutedHost;
+import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.topology.Addressing;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Division;
@@ -43,8 +42,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -71,6 +68,9 @@ class ServiceWatchTest {
     SILENT
   }
 
+  private final VirtualTime time = new VirtualTime(1);
+  private final Scheduler scheduler = time.process();
+
   /** Whether the switch returns packets to the controller. */
   private final AtomicBoolean connected = new AtomicBoolean(true);
 
@@ -87,7 +87,7 @@ class ServiceWatchTest {
   private final AtomicInteger resets = new AtomicInteger();
   private final List<String> statuses = new CopyOnWriteArrayList<>();
   private final List<PacketInDispatcher> members = new ArrayList<>();
-  private final ExecutorService answering = Executors.newSingleThreadExecutor();
+  private final Loop answering = scheduler.loop("back ends");
 
   ServiceWatchTest() {
     host.commit(Edit.put(ClusterVersion.newBuilder().setVersion(6).build()));
@@ -135,7 +135,7 @@ class ServiceWatchTest {
             new LossyTunnels(),
             new LocalMessenger().of(name),
             snapshot -> Ownership.divided(name, 1, Map.of(owner.get(), 1)),
-            Scheduler.system());
+            scheduler);
     member.connected(host.chassis(), injection -> answering.execute(() -> answer(injection)));
     members.add(member);
   }
@@ -143,7 +143,7 @@ class ServiceWatchTest {
   @AfterEach
   void end() {
     members.forEach(PacketInDispatcher::close);
-    answering.shutdownNow();
+    answering.close();
   }
 
   /** Answers as the VM, like Linux. */
@@ -225,52 +225,52 @@ class ServiceWatchTest {
 
   @Test
   void backEndsOnOvnsHostsAreNotProbed() {
-    eventually("a probe was sent", () -> probes.get() > 0);
+    time.eventually("a probe was sent", () -> probes.get() > 0);
     host.servedBy(HostController.OVN);
     int sent = probes.get();
-    stays("at most one was under way", Duration.ofSeconds(3), () -> probes.get() <= sent + 1);
+    time.stays("at most one was under way", Duration.ofSeconds(3), () -> probes.get() <= sent + 1);
 
     host.servedBy(HostController.HEDDLE);
-    eventually("probes are sent again", () -> probes.get() > sent + 1);
+    time.eventually("probes are sent again", () -> probes.get() > sent + 1);
   }
 
   @Test
   void theRowHasTheStateOfTheService() {
-    becomes("online", this::status);
+    time.becomes("online", this::status);
     assertTrue(resets.get() > 0, "the connection stayed open");
     vm.set(Vm.SILENT);
-    becomes("offline", this::status);
+    time.becomes("offline", this::status);
     vm.set(Vm.ACCEPTS);
-    becomes("online", this::status);
+    time.becomes("online", this::status);
     vm.set(Vm.REFUSES);
-    becomes("offline", this::status);
+    time.becomes("offline", this::status);
 
     var check = store.snapshot().rows(LoadBalancerHealthCheck.class).keySet().iterator().next();
     host.commit(Edit.delete(LoadBalancerHealthCheck.class, check));
-    becomes("none", this::status);
+    time.becomes("none", this::status);
   }
 
   @Test
   void answersFromAnotherChassisDoNotCount() {
-    becomes("online", this::status);
+    time.becomes("online", this::status);
     reporter.set(UUID.randomUUID());
-    becomes("offline", this::status);
+    time.becomes("offline", this::status);
   }
 
   @Test
   void datagramsNeedNoAnswer() {
-    becomes("online", this::status);
+    time.becomes("online", this::status);
     host.commit(Edit.delete(LoadBalancer.class, "tcp"));
     check("udp");
-    becomes("online", this::status);
+    time.becomes("online", this::status);
     vm.set(Vm.REFUSES);
-    becomes("offline", this::status);
+    time.becomes("offline", this::status);
     vm.set(Vm.SILENT);
-    becomes("online", this::status);
+    time.becomes("online", this::status);
     vm.set(Vm.REFUSES);
-    becomes("offline", this::status);
+    time.becomes("offline", this::status);
     vm.set(Vm.ECHOES);
-    becomes("online", this::status);
+    time.becomes("online", this::status);
   }
 
   /** The status of a port's own check. */
@@ -299,28 +299,28 @@ class ServiceWatchTest {
   void pingsCheckAPort() {
     host.commit(Edit.delete(LoadBalancer.class, "tcp"));
     checkPort("icmp", 0);
-    becomes("online", this::reported);
+    time.becomes("online", this::reported);
     vm.set(Vm.SILENT);
-    becomes("offline", this::reported);
+    time.becomes("offline", this::reported);
     vm.set(Vm.ACCEPTS);
-    becomes("online", this::reported);
+    time.becomes("online", this::reported);
     assertEquals("online", status());
   }
 
   /** A load balancer has the same service as a back end. */
   @Test
   void aPortSharesTheCheckOfABackEnd() {
-    becomes("online", this::status);
+    time.becomes("online", this::status);
     checkPort("tcp", 8080);
-    becomes("online", this::reported);
+    time.becomes("online", this::reported);
     vm.set(Vm.REFUSES);
-    becomes("offline", this::reported);
+    time.becomes("offline", this::reported);
     assertEquals(1, store.snapshot().rows(ServiceMonitor.class).size());
   }
 
   @Test
   void aChangeOfMembersChangesNoStatus() {
-    becomes("online", this::status);
+    time.becomes("online", this::status);
     statuses.clear();
     owner.set("b");
     host.commit(Edit.put(Division.newBuilder().putShares("b", 1).build()));
@@ -333,20 +333,20 @@ class ServiceWatchTest {
 
   private void assertSteady() {
     int before = probes.get();
-    eventually("the service is checked", () -> probes.get() > before + 2);
+    time.eventually("the service is checked", () -> probes.get() > before + 2);
     assertEquals("online", status());
   }
 
   @Test
   void aFaultOfTheConnectionChangesNoStatus() {
-    becomes("online", this::status);
+    time.becomes("online", this::status);
     vm.set(Vm.SILENT);
     int before = lost.get();
     connected.set(false);
-    eventually("probes and echoes are lost", () -> lost.get() > before + 4);
+    time.eventually("probes and echoes are lost", () -> lost.get() > before + 4);
     assertEquals("online", status());
     connected.set(true);
-    becomes("offline", this::status);
+    time.becomes("offline", this::status);
   }
 
   /** After a restart, the probes of all services do not come at once. */
@@ -355,17 +355,17 @@ class ServiceWatchTest {
     host.commit(Edit.delete(LoadBalancer.class, "tcp"));
     var backends = IntStream.range(0, MANY).mapToObj(i -> "10.0.0.2:" + (1000 + i));
     check("tcp", backends.collect(Collectors.joining(",")), 4);
-    eventually("all services are online", () -> online() == MANY);
+    time.eventually("all services are online", () -> online() == MANY);
 
     members.forEach(PacketInDispatcher::close);
     members.clear();
     int before = probes.get();
-    long started = System.nanoTime();
+    long started = scheduler.nanos();
     start("a");
-    eventually("a quarter is checked", () -> probes.get() > before + MANY / 4);
-    long quarter = System.nanoTime() - started;
+    time.eventually("a quarter is checked", () -> probes.get() > before + MANY / 4);
+    long quarter = scheduler.nanos() - started;
     assertTrue(quarter > TimeUnit.MILLISECONDS.toNanos(500), quarter + " ns");
-    eventually("all are checked", () -> probes.get() > before + MANY);
+    time.eventually("all are checked", () -> probes.get() > before + MANY);
     assertEquals(MANY, online());
   }
 
@@ -377,9 +377,9 @@ class ServiceWatchTest {
 
   @Test
   void aServiceWithoutAPortIsOffline() {
-    becomes("online", this::status);
+    time.becomes("online", this::status);
     UUID binding = store.snapshot().rows(PortBinding.class).keySet().iterator().next();
     host.commit(Edit.delete(PortBinding.class, binding));
-    becomes("offline", this::status);
+    time.becomes("offline", this::status);
   }
 }

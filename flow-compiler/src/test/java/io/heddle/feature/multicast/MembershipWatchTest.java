@@ -1,6 +1,5 @@
 package io.heddle.feature.multicast;
 
-import static io.heddle.model.Eventually.becomes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.Message;
@@ -23,6 +22,7 @@ import io.heddle.punt.PacketIns;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.punt.RoutedHost;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.IgmpGroup;
 import io.heddle.v1.LogicalSwitch;
@@ -46,6 +46,8 @@ class MembershipWatchTest {
   private static final String JOIN_1 = GROUP_1 + "16000000ef010101";
   private static final String LEAVE_1 = GROUP_1 + "17000000ef010101";
 
+  private final VirtualTime time = new VirtualTime(1);
+  private final Scheduler scheduler = time.process();
   private final RoutedHost host = new RoutedHost();
   private final Problems problems = new Problems();
   private final List<Injection> sent = new ArrayList<>();
@@ -91,7 +93,7 @@ class MembershipWatchTest {
             new LossyTunnels(),
             MemberMessenger.NONE,
             snapshot -> Ownership.sole("a", 1),
-            Scheduler.system());
+            scheduler);
     member.connected(host.chassis(), sent::add);
   }
 
@@ -120,7 +122,7 @@ class MembershipWatchTest {
   }
 
   private void sweepAfter(int seconds) {
-    watch.sweep(System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds));
+    watch.sweep(scheduler.nanos() + TimeUnit.SECONDS.toNanos(seconds));
   }
 
   @Test
@@ -131,9 +133,9 @@ class MembershipWatchTest {
     send(
         "eth 0a:02 > 33:33:00:00:00:16 ip6 fe80::2 > ff02::16 hops 1 icmp type 143 data"
             + " 0000000204000000ff15000000000000000000000000000104000000ff0200000000000000000001ff000002");
-    becomes(Set.of("239.1.1.1 IGMPv2", "239.1.1.2 IGMPv3", "ff15::1 MLDv2"), this::groups);
+    time.becomes(Set.of("239.1.1.1 IGMPv2", "239.1.1.2 IGMPv3", "ff15::1 MLDv2"), this::groups);
     send(LEAVE_1);
-    becomes(Set.of("239.1.1.2 IGMPv3", "ff15::1 MLDv2"), this::groups);
+    time.becomes(Set.of("239.1.1.2 IGMPv3", "ff15::1 MLDv2"), this::groups);
   }
 
   @Test
@@ -143,19 +145,19 @@ class MembershipWatchTest {
         new PuntedPacket(new Action.Punt(Punt.MULTICAST_GROUPS), Packet.parse(JOIN_1), registers);
     member.punted(UUID.randomUUID(), report, sent::add);
     send(GROUP_1 + "16000000ef010102");
-    becomes(Set.of("239.1.1.2 IGMPv2"), this::groups);
+    time.becomes(Set.of("239.1.1.2 IGMPv2"), this::groups);
   }
 
   /** A program that is restarted leaves a group and joins it again. */
   @Test
   void keepsVmsThatReturnAtOnce() {
     send(JOIN_1);
-    becomes(Set.of("239.1.1.1 IGMPv2"), this::groups);
+    time.becomes(Set.of("239.1.1.1 IGMPv2"), this::groups);
     send(LEAVE_1);
     send(JOIN_1);
     // Both are written before the next membership.
     send(GROUP_1 + "16000000ef010102");
-    becomes(Set.of("239.1.1.1 IGMPv2", "239.1.1.2 IGMPv2"), this::groups);
+    time.becomes(Set.of("239.1.1.1 IGMPv2", "239.1.1.2 IGMPv2"), this::groups);
   }
 
   /** Each host has an interface of its own for such a port. */
@@ -164,25 +166,25 @@ class MembershipWatchTest {
     var local = LogicalSwitchPort.newBuilder().setType("localport").build();
     host.commit(Edit.update(port, local, "type"));
     send(JOIN_1);
-    becomes(Set.of("239.1.1.1 IGMPv2"), this::groups);
+    time.becomes(Set.of("239.1.1.1 IGMPv2"), this::groups);
     sweepAfter(290);
     send(GROUP_1 + "16000000ef010102");
-    becomes(Set.of("239.1.1.1 IGMPv2", "239.1.1.2 IGMPv2"), this::groups);
+    time.becomes(Set.of("239.1.1.1 IGMPv2", "239.1.1.2 IGMPv2"), this::groups);
     sweepAfter(310);
-    becomes(Set.of(), this::groups);
+    time.becomes(Set.of(), this::groups);
   }
 
   @Test
   void writesNothingForRepeatedReports() {
     send(JOIN_1);
-    becomes(Set.of("239.1.1.1 IGMPv2"), this::groups);
+    time.becomes(Set.of("239.1.1.1 IGMPv2"), this::groups);
     long before = host.store().snapshot().revision();
     for (int i = 0; i < 100; i++) {
       send(JOIN_1);
     }
     // The writer works in order, so the next membership is written after all others.
     send(GROUP_1 + "16000000ef010102");
-    becomes(Set.of("239.1.1.1 IGMPv2", "239.1.1.2 IGMPv2"), this::groups);
+    time.becomes(Set.of("239.1.1.1 IGMPv2", "239.1.1.2 IGMPv2"), this::groups);
     assertEquals(before + 1, host.store().snapshot().revision());
   }
 
@@ -190,50 +192,50 @@ class MembershipWatchTest {
   void endsMembershipsThatAreNotReported() {
     configure("mcast_idle_timeout", "100");
     send(JOIN_1);
-    becomes(Set.of("239.1.1.1 IGMPv2"), this::groups);
+    time.becomes(Set.of("239.1.1.1 IGMPv2"), this::groups);
     sweepAfter(90);
     send(GROUP_1 + "16000000ef010102");
-    becomes(Set.of("239.1.1.1 IGMPv2", "239.1.1.2 IGMPv2"), this::groups);
+    time.becomes(Set.of("239.1.1.1 IGMPv2", "239.1.1.2 IGMPv2"), this::groups);
     sweepAfter(110);
-    becomes(Set.of(), this::groups);
+    time.becomes(Set.of(), this::groups);
   }
 
   @Test
   void keepsMembershipsWhenAnotherMemberTakesOver() {
     send(JOIN_1);
-    becomes(Set.of("239.1.1.1 IGMPv2"), this::groups);
+    time.becomes(Set.of("239.1.1.1 IGMPv2"), this::groups);
     member.disconnected(host.chassis(), sent::add);
     member.close();
     start();
     sweepAfter(290);
     send(GROUP_1 + "16000000ef010102");
-    becomes(Set.of("239.1.1.1 IGMPv2", "239.1.1.2 IGMPv2"), this::groups);
+    time.becomes(Set.of("239.1.1.1 IGMPv2", "239.1.1.2 IGMPv2"), this::groups);
     sweepAfter(310);
-    becomes(Set.of(), this::groups);
+    time.becomes(Set.of(), this::groups);
   }
 
   @Test
   void limitsTheNumberOfGroups() {
     configure("mcast_table_size", "2");
     send(GROUP_1 + "220000000000000304000000ef01010104000000ef01010204000000ef010103");
-    becomes(Set.of("239.1.1.1 IGMPv3", "239.1.1.2 IGMPv3"), this::groups);
-    becomes(
+    time.becomes(Set.of("239.1.1.1 IGMPv3", "239.1.1.2 IGMPv3"), this::groups);
+    time.becomes(
         List.of(
             "its VMs have joined 2 multicast groups, the limit in other_config:mcast_table_size,"
                 + " and can join no more; increase it"),
         () -> problems.list().stream().map(problem -> problem.message()).toList());
     send(LEAVE_1);
     send(GROUP_1 + "16000000ef010103");
-    becomes(Set.of("239.1.1.2 IGMPv3", "239.1.1.3 IGMPv2"), this::groups);
+    time.becomes(Set.of("239.1.1.2 IGMPv3", "239.1.1.3 IGMPv2"), this::groups);
   }
 
   @Test
   void forgetsAllWhenTheSwitchStopsSnooping() {
     send(JOIN_1);
-    becomes(Set.of("239.1.1.1 IGMPv2"), this::groups);
+    time.becomes(Set.of("239.1.1.1 IGMPv2"), this::groups);
     configure("mcast_snoop", "false");
     sweepAfter(0);
-    becomes(Set.of(), this::groups);
+    time.becomes(Set.of(), this::groups);
     send(JOIN_1);
     sweepAfter(0);
     assertEquals(Set.of(), groups());
@@ -243,7 +245,7 @@ class MembershipWatchTest {
   void passesOnQueriesAboutOneGroup() {
     var query = GROUP_1 + "11640000ef010101";
     send(query);
-    becomes(Set.of("mrouters IGMP"), this::groups);
+    time.becomes(Set.of("mrouters IGMP"), this::groups);
     sendFrom(999, query);
     assertEquals(
         List.of(Stage.AFTER_LOOKUP, Stage.DELIVERY), sent.stream().map(Injection::stage).toList());

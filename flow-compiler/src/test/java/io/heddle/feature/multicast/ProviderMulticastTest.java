@@ -1,11 +1,11 @@
 package io.heddle.feature.multicast;
 
-import static io.heddle.model.Eventually.becomes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
+import io.heddle.model.Eventually;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.cluster.MemberMessenger;
@@ -17,6 +17,7 @@ import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInDispatcher;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.trace.LearnedState;
 import io.heddle.trace.Trace;
 import io.heddle.trace.Tracer;
@@ -47,6 +48,8 @@ class ProviderMulticastTest {
   private static final String LEAVE =
       "01:00:5e:00:00:02 ip %s > 224.0.0.2 ttl 1 proto 2 data 17000000e9fc0005";
 
+  private final VirtualTime time = new VirtualTime(1);
+  private final Scheduler scheduler = time.process();
   private final MemoryStore store = new MemoryStore();
   private final TestScene scene = new TestScene(store, TestScene.Witness.NOBODY);
   private final List<Injection> queries = new CopyOnWriteArrayList<>();
@@ -60,7 +63,7 @@ class ProviderMulticastTest {
             new LossyTunnels(),
             MemberMessenger.NONE,
             snapshot -> Ownership.sole("a", 1),
-            Scheduler.system());
+            scheduler);
     member.connected(chassis(), queries::add);
     return member;
   }
@@ -103,7 +106,7 @@ class ProviderMulticastTest {
   }
 
   @Test
-  void theGatewayOfARouterLearnsTheGroupsOfMachines() throws InterruptedException {
+  void theGatewayOfARouterLearnsTheGroupsOfMachines() {
     List.of(
             "row ClusterVersion version=7",
             "host hv1 geneve 192.0.2.1",
@@ -120,12 +123,12 @@ class ProviderMulticastTest {
     try (var member = member()) {
       fromNetwork("hv1", join(1).replace("e9fc0005", "e9fc0006"), member);
       fromNetwork("hv2", join(1), member);
-      eventually(() -> groups().equals(List.of("233.252.0.5")));
+      await(() -> groups().equals(List.of("233.252.0.5")));
       fromNetwork("hv2", leave(1), member);
-      eventually(() -> groups().isEmpty());
+      await(() -> groups().isEmpty());
       // The machines are asked, or their memberships would expire.
       member.connected(host("hv2"), queries::add);
-      eventually(() -> queries.stream().anyMatch(query -> query.stage() == Stage.EGRESS));
+      await(() -> queries.stream().anyMatch(query -> query.stage() == Stage.EGRESS));
     }
   }
 
@@ -148,10 +151,8 @@ class ProviderMulticastTest {
         .toList();
   }
 
-  private static void eventually(BooleanSupplier condition) throws InterruptedException {
-    while (!condition.getAsBoolean()) {
-      Thread.sleep(10);
-    }
+  private void await(BooleanSupplier condition) {
+    assertTrue(time.runUntil(condition, Eventually.PATIENCE));
   }
 
   private static List<String> receivers(Trace trace) {
@@ -191,15 +192,15 @@ class ProviderMulticastTest {
     try (var member = member()) {
       report(7, join(7), others, member);
       report(290, join(290), others, member);
-      becomes(2, () -> store.snapshot().rows(IgmpGroup.class).size());
-      becomes(Set.of("v290", "v7"), this::hearSource);
-      becomes(true, () -> !queries.isEmpty());
+      time.becomes(2, () -> store.snapshot().rows(IgmpGroup.class).size());
+      time.becomes(Set.of("v290", "v7"), this::hearSource);
+      time.becomes(true, () -> !queries.isEmpty());
     }
     queries.clear();
     try (var other = member()) {
       report(7, join(7), others, other);
-      becomes(Set.of("v290", "v7"), this::hearSource);
-      becomes(true, () -> !queries.isEmpty());
+      time.becomes(Set.of("v290", "v7"), this::hearSource);
+      time.becomes(true, () -> !queries.isEmpty());
       var query = queries.get(0);
       var asked =
           Tracer.trace(
@@ -212,7 +213,7 @@ class ProviderMulticastTest {
       assertEquals(VMS, receivers(asked).stream().distinct().count());
       assertEquals(VMS, receivers(asked).size());
       report(290, leave(290), others, other);
-      becomes(Set.of("v7"), this::hearSource);
+      time.becomes(Set.of("v7"), this::hearSource);
     }
   }
 }

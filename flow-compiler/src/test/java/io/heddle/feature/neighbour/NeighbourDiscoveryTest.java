@@ -1,8 +1,6 @@
 package io.heddle.feature.neighbour;
 
-import static io.heddle.model.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.flow.Action;
@@ -10,7 +8,6 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Table;
-import io.heddle.model.Eventually;
 import io.heddle.model.LocalMessenger;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.activity.LossyTunnels;
@@ -28,6 +25,7 @@ import io.heddle.punt.PacketInDispatcher;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.punt.RoutedHost;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.GatewayChassis;
@@ -37,18 +35,20 @@ import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.MacBinding;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.StaticRoute;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Uses a real store and a real clock. The test acts as the switch. */
 class NeighbourDiscoveryTest {
+  private final VirtualTime time = new VirtualTime(1);
+  private final Scheduler scheduler = time.process();
   private final RoutedHost host = new RoutedHost();
   private final MemoryStore store = host.store();
   private final UUID chassis = host.chassis();
@@ -97,13 +97,12 @@ class NeighbourDiscoveryTest {
         injected::add);
   }
 
-  private Injection injection() throws InterruptedException {
-    var injection = injected.poll(Eventually.PATIENCE.toSeconds(), TimeUnit.SECONDS);
-    assertTrue(injection != null, "nothing was sent");
-    return injection;
+  private Injection injection() {
+    time.eventually("a packet is sent", () -> !injected.isEmpty());
+    return injected.remove();
   }
 
-  private String next() throws InterruptedException {
+  private String next() {
     var injection = injection();
     return injection.table() + " " + injection.packet();
   }
@@ -154,7 +153,7 @@ class NeighbourDiscoveryTest {
     assertEquals(
         text(Table.SWITCH_IN_CLASSIFY, "eth 0e:01 > 0c:99 ip 10.9.9.9 > 10.0.0.99 icmp echo"),
         next());
-    eventually("the row", () -> rows().size() == 1);
+    time.eventually("the row", () -> rows().size() == 1);
     var expected =
         MacBinding.newBuilder()
             .setLogicalPort("r1-s1")
@@ -213,7 +212,7 @@ class NeighbourDiscoveryTest {
                 .build()));
     assertEquals(text(Table.SWITCH_IN_LOOKUP, QUESTION), next());
     answer("10.0.0.99", "0c:99");
-    eventually("the row", () -> rows().size() == 1);
+    time.eventually("the row", () -> rows().size() == 1);
   }
 
   @Test
@@ -244,7 +243,7 @@ class NeighbourDiscoveryTest {
     want("10.0.0.99");
     assertEquals(text(Table.SWITCH_IN_LOOKUP, QUESTION), next());
     answer("10.0.0.99", "0c:99");
-    eventually("the one that was asked", () -> rows().size() == 1);
+    time.eventually("the one that was asked", () -> rows().size() == 1);
     assertEquals(before + 1, store.snapshot().revision());
   }
 
@@ -257,7 +256,7 @@ class NeighbourDiscoveryTest {
       Injector gone = injected::add;
       alone.connected(chassis, gone);
       alone.disconnected(chassis, gone);
-      TimeUnit.SECONDS.sleep(8);
+      time.runFor(Duration.ofSeconds(8));
       assertEquals(1, rows().size());
       assertEquals(List.of(), List.copyOf(injected));
     }
@@ -270,14 +269,14 @@ class NeighbourDiscoveryTest {
     learned("r1-s1");
     learned("gone");
     begin();
-    eventually("what no port has to go", () -> rows().size() == 1);
+    time.eventually("what no port has to go", () -> rows().size() == 1);
     assertEquals(text(Table.SWITCH_IN_LOOKUP, AGAIN), next());
     answer("10.0.0.99", "0c:99");
     for (int i = 1; i < NeighbourLimits.QUESTIONS; i++) {
       assertEquals(text(Table.SWITCH_IN_LOOKUP, AGAIN), next());
     }
     assertEquals(text(Table.SWITCH_IN_LOOKUP, QUESTION), next());
-    eventually("the row to go", () -> rows().isEmpty());
+    time.eventually("the row to go", () -> rows().isEmpty());
   }
 
   @Test
@@ -290,7 +289,7 @@ class NeighbourDiscoveryTest {
     }
     assertEquals(text(Table.SWITCH_IN_LOOKUP, QUESTION), next());
     answer("10.0.0.99", "0c:98");
-    eventually("the new MAC", () -> rows().get(0).getMac().equals("0c:00:00:00:00:98"));
+    time.eventually("the new MAC", () -> rows().get(0).getMac().equals("0c:00:00:00:00:98"));
   }
 
   @Test
@@ -306,14 +305,14 @@ class NeighbourDiscoveryTest {
     var there = new LinkedBlockingQueue<Injection>();
     neighbours.connected(gateway, there::add);
     neighbours.connected(chassis, injected::add);
-    eventually("the gateway asks", () -> !there.isEmpty());
+    time.eventually("the gateway asks", () -> !there.isEmpty());
     assertEquals(List.of(), List.copyOf(injected));
 
     neighbours.close();
     var remote = Chassis.newBuilder().putOtherConfig(RemoteChassis.KEY, "true").build();
     host.commit(Edit.update(gateway, remote, "other_config"));
     begin();
-    assertNull(injected.poll(3, TimeUnit.SECONDS));
+    time.stays("nothing is sent", Duration.ofSeconds(3), injected::isEmpty);
   }
 
   /** The physical network would send the router's packets to the chassis that has asked. */
@@ -337,7 +336,7 @@ class NeighbourDiscoveryTest {
     injected.clear();
     ownership = Ownership.divided("m1", 1, Map.of("m2", 100));
     begin();
-    assertNull(injected.poll(3, TimeUnit.SECONDS));
+    time.stays("nothing is sent", Duration.ofSeconds(3), injected::isEmpty);
   }
 
   /**
@@ -356,8 +355,8 @@ class NeighbourDiscoveryTest {
       punted = hearing;
       earshot.of("m3").send(NeighbourDiscovery.SOURCE, new byte[] {1, 2, 3});
       answer("10.0.0.99", "0c:99");
-      eventually("the row", () -> rows().size() == 1);
-      eventually("the packet that waited", () -> !injected.isEmpty());
+      time.eventually("the row", () -> rows().size() == 1);
+      time.eventually("the packet that waited", () -> !injected.isEmpty());
     }
     begin();
   }
@@ -372,16 +371,16 @@ class NeighbourDiscoveryTest {
         new LossyTunnels(),
         memberMessenger,
         s -> ownership,
-        Scheduler.system());
+        scheduler);
   }
 
   @Test
   void deletingARouterPortDeletesItsNeighbours() throws Exception {
     want("10.0.0.99");
     answer("10.0.0.99", "0c:99");
-    eventually("the row", () -> rows().size() == 1);
+    time.eventually("the row", () -> rows().size() == 1);
     host.commit(Edit.delete(LogicalRouterPort.class, "r1-s1"));
-    eventually("the row to go", () -> rows().isEmpty());
+    time.eventually("the row to go", () -> rows().isEmpty());
   }
 
   private void announce(String ip, String mac) {
@@ -398,7 +397,7 @@ class NeighbourDiscoveryTest {
     learned("r1-s1");
     announce("10.0.0.99", "0c:98");
     announce("10.0.0.98", "0c:98");
-    eventually("the new MAC", () -> rows().get(0).getMac().equals("0c:00:00:00:00:98"));
+    time.eventually("the new MAC", () -> rows().get(0).getMac().equals("0c:00:00:00:00:98"));
     assertEquals(1, rows().size());
     assertTrue(injected.stream().noneMatch(i -> i.packet().toString().contains("10.0.0.98")));
   }
@@ -408,9 +407,9 @@ class NeighbourDiscoveryTest {
     store.available(false);
     want("10.0.0.99");
     answer("10.0.0.99", "0c:99");
-    TimeUnit.NANOSECONDS.sleep(5 * NeighbourLimits.TICK.toNanos());
+    time.runFor(NeighbourLimits.TICK.multipliedBy(5));
     assertEquals(List.of(), rows());
     store.available(true);
-    eventually("the row", () -> rows().size() == 1);
+    time.eventually("the row", () -> rows().size() == 1);
   }
 }

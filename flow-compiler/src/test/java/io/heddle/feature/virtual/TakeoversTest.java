@@ -16,13 +16,13 @@ import io.heddle.model.store.Edit;
 import io.heddle.packet.Packet;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import io.heddle.v1.PortBinding;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -32,12 +32,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class TakeoversTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Packet ANNOUNCEMENT =
       Packet.parse("eth 0a:0a > broadcast arp request who-has 10.0.0.9 tell 10.0.0.9");
 
+  private final VirtualTime time = new VirtualTime(1);
+  private final Scheduler scheduler = time.process();
   private final MemoryStore store = new MemoryStore();
-  private final Takeovers takeovers = new Takeovers(store, Scheduler.system());
+  private final Takeovers takeovers = new Takeovers(store, scheduler);
 
   @BeforeEach
   void fill() {
@@ -99,16 +100,12 @@ class TakeoversTest {
     takeovers.punted(chassis, new PuntedPacket(why, ANNOUNCEMENT, registers), injection -> {});
   }
 
-  private void awaitHolder(String parent) throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (!row("v").getVirtualParent().equals(parent)) {
-      assertTrue(System.nanoTime() < deadline, row("v")::toString);
-      Thread.sleep(5);
-    }
+  private void awaitHolder(String parent) {
+    time.becomes(parent, () -> row("v").getVirtualParent());
   }
 
   @Test
-  void aHostCannotSpeakForTheVmsOfOthers() throws InterruptedException {
+  void aHostCannotSpeakForTheVmsOfOthers() {
     var holders = new CopyOnWriteArrayList<String>();
     try (var changes = store.subscribe((after, all) -> holders.add(row("v").getVirtualParent()))) {
       announces("a", "hv-c");
@@ -119,7 +116,7 @@ class TakeoversTest {
   }
 
   @Test
-  void theLastAnnouncementCounts() throws InterruptedException {
+  void theLastAnnouncementCounts() {
     announces("a");
     awaitHolder("a");
     long before = store.snapshot().revision();

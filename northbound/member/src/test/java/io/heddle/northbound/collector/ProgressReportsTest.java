@@ -3,14 +3,16 @@ package io.heddle.northbound.collector;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.Eventually;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.progress.Progress;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.VirtualTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -21,6 +23,9 @@ import org.junit.jupiter.api.Test;
 /** A member reports its progress to another: soon, and once for many confirmations. */
 class ProgressReportsTest {
   private static final UUID HV1 = new UUID(0, 1);
+
+  private final VirtualTime time = new VirtualTime(1);
+  private final Scheduler scheduler = time.process();
 
   /** Counts the messages from m1 to m2. */
   private final AtomicInteger messages = new AtomicInteger();
@@ -47,7 +52,7 @@ class ProgressReportsTest {
                 return () -> {};
               }
             },
-            Scheduler.system());
+            scheduler);
     telling =
         new ProgressReports(
             here,
@@ -63,9 +68,14 @@ class ProgressReportsTest {
                 return () -> {};
               }
             },
-            Scheduler.system());
+            scheduler);
     here.divided(5, Set.of("m2"), Set.of(), Set.of());
     here.connected(HV1);
+  }
+
+  private void await(CompletableFuture<?> installed) {
+    time.eventually("the revision is installed", installed::isDone);
+    installed.join();
   }
 
   @AfterEach
@@ -75,44 +85,44 @@ class ProgressReportsTest {
   }
 
   @Test
-  void newsIsSentAtOnceAndTheRestTwiceASecond() throws Exception {
-    long start = System.nanoTime();
+  void newsIsSentAtOnceAndTheRestTwiceASecond() {
+    long start = scheduler.nanos();
     for (int revision = 1; revision <= 20; revision++) {
       here.compiled(revision);
       there.compiled(revision);
       var installed = there.whenInstalled(revision);
       here.installed(HV1, revision);
-      installed.get(120, TimeUnit.SECONDS);
+      await(installed);
     }
-    long halfSeconds = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start) / 500;
+    long halfSeconds = TimeUnit.NANOSECONDS.toMillis(scheduler.nanos() - start) / 500;
     assertTrue(halfSeconds < 10, "each of them took the next telling of all");
     int sent = messages.get();
-    Eventually.eventually("reports get lost, so they are repeated", () -> messages.get() > sent);
+    time.eventually("reports get lost, so they are repeated", () -> messages.get() > sent);
   }
 
   @Test
-  void theOwnerOfAllChassisReportsToMembersWithoutAny() throws Exception {
+  void theOwnerOfAllChassisReportsToMembersWithoutAny() {
     there.divided(6, Set.of("m1"), Set.of(), Set.of());
     here.divided(6, Set.of(), Set.of(HV1), Set.of());
     here.compiled(1);
     there.compiled(1);
     here.installed(HV1, 1);
-    there.whenInstalled(1).get(120, TimeUnit.SECONDS);
+    await(there.whenInstalled(1));
   }
 
   @Test
-  void manyConfirmationsNeedFewMessages() throws Exception {
+  void manyConfirmationsNeedFewMessages() {
     here.compiled(10_000);
     there.compiled(10_000);
     for (int revision = 1; revision <= 10_000; revision++) {
       here.installed(HV1, revision);
     }
-    there.whenInstalled(10_000).get(120, TimeUnit.SECONDS);
+    await(there.whenInstalled(10_000));
     assertTrue(messages.get() < 5_000, "a word for each of " + messages.get());
     telling.close();
     int sent = messages.get();
     here.gone(HV1);
-    TimeUnit.MILLISECONDS.sleep(50);
+    time.runFor(Duration.ofSeconds(5));
     assertEquals(sent, messages.get());
   }
 }
