@@ -2,7 +2,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-down run build package image check test kernel kubernetes kubernetes-down migration storm upgrade oracle compare judge neutron bench soak fuzz setup
+.PHONY: help demo demo-down run build package image check test test-hosts kernel kubernetes kubernetes-down migration storm upgrade oracle compare judge neutron bench soak fuzz setup
 
 # Records that all packet files have passed; see PlayedFiles.
 list_played = cd flow-compiler/src/test/resources/packets && sha256sum -- *.packets >'$(CURDIR)/it/src/test/resources/$(1).sha256'
@@ -57,9 +57,14 @@ image: build ## a container image from Debian's packages, in distribution/target
 check: setup ## all tests but those with hosts or the distribution, the formatter and the linter; needs no root; ARGS are for Maven
 	@it/test --check $(ARGS)
 
-test: setup ## the tests of each change; ALL=1 adds the long ones, ROTATION=N repeats the samples and seeds of another run
+test: setup ## make check and a ping between two real hosts; ALL=1 adds all tests with hosts, ROTATION=N repeats the samples and seeds of another run
 	@it/precompile & it/setup test || echo 'Tests that need the missing packages fail. All others run.'; wait
-	@it/test
+	@it/test --quick
+	$(if $(filter-out 0,$(ALL)),@it/test --hosts)
+
+test-hosts: setup ## the tests with real hosts, OVN or the distribution; ALL=1 adds the long ones
+	@it/setup test || echo 'Tests that need the missing packages fail. All others run.'
+	@it/test --hosts
 
 kernel: setup ## all packet files and real traffic on the kernel datapaths of Debian 12 and 13, in QEMU; DEBIAN=13 takes one
 	@it/setup test
@@ -70,7 +75,7 @@ kernel: setup ## all packet files and real traffic on the kernel datapaths of De
 	done
 	$(if $(DEBIAN)$(ARGS),,@$(call list_played,played/kernel))
 
-oracle: setup ## all packet files on OVN; `make test` then repeats only changed ones and a sample
+oracle: setup ## all packet files on OVN; `make test-hosts` then repeats only changed ones and a sample
 	@it/setup test
 	@it/test -pl it -am -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dit.test=OraclePacketsIT -Doracle.all=true
 	@$(call list_played,oracle/played)

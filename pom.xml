@@ -37,7 +37,7 @@
     <unit.classes>4</unit.classes>
     <!-- The tags of the unit tests to run; empty for all. -->
     <unit.groups/>
-    <!-- The tags of the tests *IT to leave out; "make test" sets it. -->
+    <!-- The tags of the tests *IT to leave out; "make test-hosts" sets it. -->
     <it.skipped/>
     <!-- Warnings that Java 17 does not have, and that the profiles below turn off. -->
     <lint.newer/>
@@ -398,6 +398,8 @@
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-classfile,-try${lint.newer}</arg>
               <arg>-parameters</arg>
+              <!-- A source without a new class file would make each build compile all modules. -->
+              <arg>-Xpkginfo:always</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>

@@ -152,7 +152,30 @@
   </build>
 
   <profiles>
-    <!-- For "make test". -->
+    <!-- For "make test": a ping between two real hosts, after the unit tests. -->
+    <profile>
+      <id>smoke</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>smoke</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <test>TwoHostsIT#aPingCrossesGeneve</test>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- For "make test-hosts". -->
     <profile>
       <id>short-runs</id>
       <properties>

@@ -3,6 +3,7 @@ package io.heddle.it;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.heddle.it.LabMember.Ports;
+import io.heddle.model.store.Store;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,13 +36,19 @@ record SharedClasses(String path, List<String> options) {
     var path = System.getProperty("java.class.path");
     try (var files = Files.newDirectoryStream(TARGET, "*-tests.jar")) {
       for (var jar : files) {
-        return of(packed(path, jar));
+        if (isPackaged()) {
+          return of(packed(path, jar));
+        }
       }
-      // Without a jar of the tests there is no archive.
+      // A build that packages nothing has folders of classes, and so no archive.
       return new SharedClasses(path, List.of());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private static boolean isPackaged() {
+    return Store.class.getResource("Store.class").getProtocol().equals("jar");
   }
 
   /**

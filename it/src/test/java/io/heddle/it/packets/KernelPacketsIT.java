@@ -16,7 +16,7 @@ import org.junit.jupiter.api.TestFactory;
 /**
  * Runs the data files of the packet tests on the datapath of a real Linux kernel. A test also fails
  * if the kernel refuses a flow, or if steady traffic would keep passing ovs-vswitchd. {@code make
- * kernel} runs all files, and {@code make test} a few.
+ * kernel} runs all files, and {@code make test-hosts} a few.
  */
 class KernelPacketsIT {
   private static final String FEW =
