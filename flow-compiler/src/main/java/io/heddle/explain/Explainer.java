@@ -24,7 +24,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
- * Explains whether a port reaches another one. Sends the first packet of a connection and the reply
+ * Explains whether a port reaches another one. Sends two packets of a connection and their replies
  * through the compiled flows, with the packets that both VMs need first, and describes what happens
  * to them.
  */
@@ -42,7 +42,6 @@ public final class Explainer {
   private final PhysicalNetwork physical;
   private final FunctionHosts functions;
   private final Arrivals arrivals;
-  private final List<Step> steps = new ArrayList<>();
   private final List<Explanation.Leg> legs = new ArrayList<>();
   private final Set<String> assumptions = new LinkedHashSet<>();
   private final Predicate<IpAddress> announced;
@@ -71,17 +70,32 @@ public final class Explainer {
   public static Explanation explain(
       Snapshot snapshot, TracedNetwork network, Question question, Predicate<IpAddress> announced) {
     var explainer = new Explainer(snapshot, network, question, announced);
+    var found = explainer.decide();
+    var words = new TraceWords(explainer.places, network, explainer.physical);
+    var steps =
+        found.legs().stream().flatMap(leg -> words.steps(leg.reply(), leg.trace()).stream());
+    return new Explanation(
+        found.works(), found.verdict(), steps.toList(), found.legs(), found.assumptions());
+  }
+
+  /** Like {@link #explain} without BGP, but saves the time for describing the steps. */
+  public static Explanation withoutSteps(
+      Snapshot snapshot, TracedNetwork network, Question question) {
+    return new Explainer(snapshot, network, question, address -> false).decide();
+  }
+
+  private Explanation decide() {
     try {
-      return explainer.result(true, explainer.connect());
+      return result(true, connect());
     } catch (Departure departure) {
-      return explainer.result(true, departure.getMessage());
+      return result(true, departure.getMessage());
     } catch (Obstacle obstacle) {
-      return explainer.result(false, obstacle.getMessage());
+      return result(false, obstacle.getMessage());
     }
   }
 
   private Explanation result(boolean works, String verdict) {
-    return new Explanation(works, verdict, steps, legs, List.copyOf(assumptions));
+    return new Explanation(works, verdict, List.of(), legs, List.copyOf(assumptions));
   }
 
   /** Describes what happens to any packet. */
@@ -153,20 +167,22 @@ public final class Explainer {
       return arrivals.answered(route.destination());
     }
     var at = arrived.at();
-    var back = new Start(at.host().chassis(), at.ofport(), arrived.learned());
     var hopBack =
         new WayBack(snapshot, network, places, physical)
             .from(at, legs.get(legs.size() - 1).trace());
-    var reply = Probe.reply(question, at.packet(), hopBack.mac());
-    var returned =
-        send(true, hopBack, back, reply, Optional.of(from), Optional.of(chassis(binding)));
-    var replier = Probe.source(returned.at().packet());
-    if (!replier.equals(route.destination())) {
-      throw new Obstacle(
-          "the reply comes from %s instead of %s, so %s ignores it: it does not pass the translation again; add an SNAT rule for %s"
-              .formatted(
-                  replier.text(), route.destination().text(), from.name(), source.ip().text()));
+    var learned = reply(arrived, hopBack, asker, route);
+    // Connection tracking may treat the packets after the first reply differently.
+    var first = List.copyOf(legs);
+    legs.clear();
+    try {
+      var again = new Start(start.chassis(), start.ofport(), learned);
+      var later = follow(false, again, Probe.later(question, request), to.port(), receiver);
+      reply(later, hopBack, asker, route);
+    } catch (Obstacle obstacle) {
+      throw new Obstacle("the first packet and its reply pass, but then " + obstacle.getMessage());
     }
+    legs.clear();
+    legs.addAll(first);
     boolean unknownWayBack =
         arrivals.needsRoute(at)
             && Probe.source(at.packet()).equals(source.ip())
@@ -176,6 +192,27 @@ public final class Explainer {
       throw new Obstacle(verdict);
     }
     return verdict;
+  }
+
+  /** Follows the reply to a packet, and returns what the switches know afterwards. */
+  private LearnedState reply(Arrival request, Hop hop, Asker client, Route route)
+      throws Obstacle, Departure {
+    var at = request.at();
+    var back = new Start(at.host().chassis(), at.ofport(), request.learned());
+    var reply = Probe.reply(question, at.packet(), hop.mac());
+    var from = client.vm();
+    var returned = send(true, hop, back, reply, Optional.of(from), Optional.of(client.chassis()));
+    var replier = Probe.source(returned.at().packet());
+    if (!replier.equals(route.destination())) {
+      throw new Obstacle(
+          "the reply comes from %s instead of %s, so %s ignores it: it does not pass the translation again; add an SNAT rule for %s"
+              .formatted(
+                  replier.text(),
+                  route.destination().text(),
+                  from.name(),
+                  route.source().ip().text()));
+    }
+    return returned.learned();
   }
 
   private static UUID chassis(PortBinding binding) {
@@ -276,9 +313,7 @@ public final class Explainer {
   private void require(boolean reply, Hop hop) throws Obstacle {
     if (hop.failure().isPresent()) {
       var trace = hop.failure().get().trace();
-      steps.removeIf(step -> step.reply() == reply);
       legs.removeIf(leg -> leg.reply() == reply);
-      steps.addAll(new TraceWords(places, network, physical).steps(reply, trace));
       legs.add(new Explanation.Leg(reply, trace));
       assumptions.addAll(hop.failure().get().assumptions());
       throw new Obstacle(hop.failure().get().sentence());
@@ -302,7 +337,6 @@ public final class Explainer {
     var trace = physical.enter(start.chassis(), start.ofport(), start.learned(), packet);
     for (int crossing = 0; ; crossing++) {
       var now = trace;
-      steps.addAll(new TraceWords(places, network, physical).steps(reply, now));
       legs.add(new Explanation.Leg(reply, now));
       var arrived = now.arrivals().stream().filter(expected).findFirst();
       if (arrived.isPresent()) {

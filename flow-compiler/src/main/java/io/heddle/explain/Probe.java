@@ -15,7 +15,7 @@ final class Probe {
   private static final int CLIENT = 50_000;
 
   private static final int PING = 1;
-  private static final int SYN_ACK = 0x12;
+  private static final int ACK = 0x10;
   private static final int REPLY = 0;
   private static final int REPLY_IPV6 = 129;
 
@@ -38,6 +38,20 @@ final class Probe {
             : "%s %d > %d".formatted(question.protocol().word(), CLIENT, question.port()));
   }
 
+  /** The client's next packet, after it has got the reply to this one. */
+  static Packet later(Question question, Packet first) {
+    return first.get(Field.TCP_FLAGS).isEmpty()
+        ? first
+        : packet(
+            question,
+            first.get(Field.ETH_SRC).orElseThrow().low(),
+            first.get(Field.ETH_DST).orElseThrow().low(),
+            tag(first),
+            source(first),
+            destination(first),
+            "tcp %d > %d flags %d".formatted(CLIENT, question.port(), ACK));
+  }
+
   /** The beginning of a packet's text. */
   static String ethernet(long from, String to, int tag) {
     return "eth %s > %s %s".formatted(Address.mac(from), to, tag == 0 ? "" : "vlan " + tag + " ");
@@ -57,14 +71,17 @@ final class Probe {
     var transport =
         switch (question.protocol()) {
           case ICMP -> "icmp reply id " + HeaderOffsets.word(bytes, l4 + 4);
-          case TCP -> "tcp %d > %d flags %d".formatted(second, first, SYN_ACK);
+          case TCP ->
+              "tcp %d > %d flags %d"
+                  .formatted(
+                      second, first, received.get(Field.TCP_FLAGS).orElseThrow().low() | ACK);
           case UDP, SCTP -> "%s %d > %d".formatted(question.protocol().word(), second, first);
         };
     return packet(
         question,
         received.get(Field.ETH_DST).orElseThrow().low(),
         hop,
-        (int) received.get(Field.VLAN_TCI).orElseThrow().low() & 0xfff,
+        tag(received),
         address(received, family, family.destination()),
         address(received, family, family.source()),
         transport);
@@ -82,6 +99,10 @@ final class Probe {
 
   static IpAddress destination(Packet packet) {
     return address(packet, family(packet), family(packet).destination());
+  }
+
+  private static int tag(Packet packet) {
+    return (int) packet.get(Field.VLAN_TCI).orElseThrow().low() & 0xfff;
   }
 
   private static Family family(Packet packet) {

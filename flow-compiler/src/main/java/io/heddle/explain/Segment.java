@@ -63,7 +63,9 @@ final class Segment {
   }
 
   static boolean contains(Prefix network, IpAddress address) {
-    return network.contains(AddressText.ip(address.text()).orElseThrow());
+    var own = address(network);
+    return own.family() == address.family()
+        && own.network(network.length()).equals(address.network(network.length()));
   }
 
   static IpAddress address(Prefix prefix) {

@@ -55,7 +55,9 @@ public enum Flag {
   /**
    * The packet goes to a gateway that speaks OVN's dialect, with the MAC address of its next hop.
    */
-  REDIRECTED(17, Table.TO_GATEWAY, Table.REMOTE_OUT);
+  REDIRECTED(17, Table.TO_GATEWAY, Table.REMOTE_OUT),
+  /** The packet got the translated destination of its connection when it left a router. */
+  TRANSLATED_EARLY(18, Table.PHYSICAL_IN, Table.MIRROR_OUT);
 
   private final int number;
   private final Lifetime lifetime;

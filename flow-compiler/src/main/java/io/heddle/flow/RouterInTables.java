@@ -98,7 +98,7 @@ public sealed interface RouterInTables permits Table {
   /** Translates the destination of packets that enter a router by a gateway port. */
   Table ROUTER_IN_NAT =
       Table.at(Stage.ROUTER_ADMISSION, 10)
-          .matching(Field.HEADERS, DATAPATH, INPORT, CT_STATE, CT_ZONE)
+          .matching(Field.HEADERS, DATAPATH, INPORT, FLAGS, CT_STATE, CT_ZONE)
           .otherwiseNext()
           .recirculating()
           .banded(RouterNatBands.class)
@@ -126,6 +126,12 @@ public sealed interface RouterInTables permits Table {
 
     /** Replies of back ends to a translated source; below all other addresses. */
     Band SERVICE_SOURCES = Band.at(139);
+
+    /**
+     * Packets from inside that return with a translated destination; above logical addresses,
+     * because their connection is stored already.
+     */
+    Band TRANSLATED_EARLY = Band.at(30);
 
     /**
      * Packets for a VM whose own chassis translates its addresses; above the other logical

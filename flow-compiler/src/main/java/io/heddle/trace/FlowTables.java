@@ -90,8 +90,10 @@ final class FlowTables {
           }
         }
       }
-      for (int id : found.isEmpty() ? complete(clauses) : List.<Integer>of()) {
-        found.addAll(plain(rules, field -> field == CONJUNCTION ? id(id) : fields.apply(field)));
+      if (found.isEmpty() && !clauses.isEmpty()) {
+        for (int id : complete(clauses)) {
+          found.addAll(plain(rules, field -> field == CONJUNCTION ? id(id) : fields.apply(field)));
+        }
       }
       if (!found.isEmpty()) {
         return found;

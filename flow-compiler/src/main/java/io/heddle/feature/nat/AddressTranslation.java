@@ -110,6 +110,7 @@ public final class AddressTranslation implements Feature {
                 Rule.forEach(Domain.keys(NatKeys.INSIDES), AddressTranslation::emitInside),
                 Rule.forEach(Domain.keys(NatKeys.OWN), AddressTranslation::emitOwn),
                 Rule.forEach(Domain.keys(NatKeys.ENTRANCES), AddressTranslation::emitEntrance)),
+            EarlyTranslations.RULES,
             ExternalAddresses.RULES,
             ForcedSources.RULES,
             FormerGateways.RULES,

@@ -1,0 +1,62 @@
+package io.heddle.feature.nat;
+
+import static io.heddle.flow.Action.clear;
+import static io.heddle.flow.Action.ctClear;
+import static io.heddle.flow.Action.set;
+
+import io.heddle.engine.Domain;
+import io.heddle.flow.Action;
+import io.heddle.flow.Bits;
+import io.heddle.flow.ConnectionState;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flag;
+import io.heddle.flow.Flow;
+import io.heddle.flow.Match;
+import io.heddle.flow.RouterInTables.RouterNatBands;
+import io.heddle.flow.Table;
+import io.heddle.plan.Emission;
+import io.heddle.plan.Feature.Rule;
+import io.heddle.plan.Layer;
+import java.util.List;
+
+/**
+ * Connections from inside to an external address whose source no row translates. Their packets
+ * leave by the gateway port and enter there again. The first packet gets its logical destination
+ * when it enters, but later ones already when they leave, because their connection exists then.
+ *
+ * <p>The router must not take these for packets from outside to a logical address. It would store a
+ * second connection without a translation, which would get the replies of the first one.
+ */
+final class EarlyTranslations {
+  static final List<Rule<?>> RULES =
+      List.of(
+          Rule.forEach(new Domain.Once(), (once, network, out) -> emitLeaving(out)),
+          Rule.forEach(
+              Domain.keys(NatKeys.GATEWAYS),
+              (at, network, out) ->
+                  Gate.of(at, network).ifPresent(gate -> emitEntering(gate, out))));
+
+  private static final Bits TRANSLATED =
+      Bits.of(ConnectionState.TRACKED.bit() | ConnectionState.DESTINATION_TRANSLATED.bit());
+  private static final Bits REPLY = Bits.of(ConnectionState.REPLY.bit());
+
+  /** Above the flow for all tracked packets, and below those that drop packets. */
+  private static final int LEAVING = 60;
+
+  private EarlyTranslations() {}
+
+  private static void emitLeaving(Emission.Sink out) {
+    var requests = Match.ALL.and(Field.CT_STATE, TRANSLATED, TRANSLATED.or(REPLY));
+    var actions = List.<Action>of(ctClear(), clear(Flag.TRANSLATES), set(Flag.TRANSLATED_EARLY));
+    out.flow(new Layer.Pipeline(), Flow.of(Table.TRANSLATED, LEAVING, requests, actions).proceed());
+  }
+
+  private static void emitEntering(Gate gate, Emission.Sink out) {
+    var returned =
+        gate.entered().and(Field.ETH_SRC, gate.port().mac()).and(Flag.TRANSLATED_EARLY, true);
+    out.flow(
+        gate.layer(),
+        Flow.of(Table.ROUTER_IN_NAT, RouterNatBands.TRANSLATED_EARLY, returned)
+            .then(Table.ROUTER_IN_LOCAL));
+  }
+}
