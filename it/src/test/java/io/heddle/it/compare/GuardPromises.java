@@ -7,6 +7,7 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.reach.Analyzer;
 import io.heddle.v1.Guard;
+import io.heddle.v1.GuardResult;
 import io.heddle.v1.GuardResult.Verdict;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortGroup;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /** Writes the guards that real connections contradict, and finds those that hold nevertheless. */
@@ -43,17 +45,25 @@ final class GuardPromises {
     return guards.size();
   }
 
-  /** The promises of the guards that hold. */
-  List<Promise> holding(Analyzer analyzer) {
-    var all = List.copyOf(guards.keySet());
+  /** The promises of the guards with a rule that hold. */
+  CompletableFuture<List<Promise>> holding(String rule, Analyzer analyzer) {
+    var all = guards.keySet().stream().filter(guard -> guard.getRule().equals(rule)).toList();
     var rows = new ArrayList<Guard>();
     all.forEach(guard -> rows.add(guard.toBuilder().setName("" + rows.size()).build()));
     var guarded =
         StateMachine.preview(snapshot, Edit.transaction(rows.stream().map(Edit::put).toList()));
-    var results = analyzer.guards(guarded.snapshot()).join();
-    if (results.size() != all.size()) {
-      throw new AssertionError("the guards were refused: " + guarded.outcome());
-    }
+    return analyzer
+        .guards(guarded.snapshot())
+        .thenApply(
+            results -> {
+              if (results.size() != all.size()) {
+                throw new AssertionError("the guards were refused: " + guarded.outcome());
+              }
+              return promises(all, results);
+            });
+  }
+
+  private List<Promise> promises(List<Guard> all, List<GuardResult> results) {
     return results.stream()
         .filter(result -> result.getVerdict() == Verdict.HOLDS)
         .flatMap(

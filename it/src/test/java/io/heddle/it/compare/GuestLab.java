@@ -26,6 +26,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -121,10 +123,18 @@ final class GuestLab implements AutoCloseable {
     hosts.get(host).vsctl(words.strip().split(" "));
   }
 
+  /** At the same time, because each switch waits for Linux when its interfaces change. */
+  private void vsctlOnAll(UnaryOperator<String> words) {
+    hosts.keySet().stream()
+        .map(host -> CompletableFuture.runAsync(() -> vsctl(host, words.apply(host))))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+
   /** Replaces the network and its machines. */
   void build(GuestTrial trial) throws IOException {
     northbound.deleteNetworks();
-    hosts.keySet().forEach(host -> vsctl(host, unplugging(host) + mappings(host, trial)));
+    vsctlOnAll(host -> unplugging(host) + mappings(host, trial));
     guests = trial.guests();
     Northbound.await(
         "the hosts", PATIENCE, () -> snapshot().rows(Chassis.class).size() == hosts.size());
@@ -138,9 +148,7 @@ final class GuestLab implements AutoCloseable {
         guests.stream()
             .map(one -> Map.of("name", one.name(), "host", one.host(), "mac", one.machine().mac()));
     ask(Map.of("create", wanted.toList()), new TypeToken<Object>() {});
-    for (var host : hosts.keySet()) {
-      vsctl(host, "init" + on(host).map(GuestLab::plugging).collect(Collectors.joining()));
-    }
+    vsctlOnAll(host -> "init" + on(host).map(GuestLab::plugging).collect(Collectors.joining()));
     northbound.awaitUp(
         guests.stream().filter(one -> !one.isOutside()).map(Guest::name).toArray(String[]::new));
     northbound.awaitInstalled();

@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
@@ -34,9 +34,8 @@ final class Hearing {
   private final GuestLab lab;
   private final GuestTrial trial;
   private final boolean patient;
-  private final List<String> disagreements = new ArrayList<>();
+  private final List<CompletableFuture<List<String>>> disagreements = new ArrayList<>();
   private final Map<String, Integer> counts = new TreeMap<>();
-  private List<Attempt> attempts = List.of();
 
   /**
    * @param counts how many connections, guards, traces and sentences were compared
@@ -62,39 +61,58 @@ final class Hearing {
     lab.build(trial);
     var before = lab.snapshot();
     var after = GuestLab.preview(before, trial.change());
-    var report = analyse(analyzer -> analyzer.compare(before, after).join());
+    var planning = analyse(analyzer -> analyzer.compare(before, after));
+    var addresses = boot();
+    var attempts = attempts(addresses);
+    var earlier = new LinkedHashMap<Attempt, Result>();
+    connect(attempts, QUICK_SECONDS, earlier);
+    var report = planning.join();
     var plan = new PlanPromises(trial, report, before, after);
     count("truncated plans", report.getTruncated() ? 1 : 0);
     count("examples of plans", plan.examples(false).size());
-    var earlier = round(Map.of(), plan.examples(false));
+    round(addresses, Map.of(), earlier, plan.examples(false));
     lab.change(trial.change());
+    addresses = boot();
+    var later = new LinkedHashMap<Attempt, Result>();
+    connect(attempts, QUICK_SECONDS, later);
     var promises = new ArrayList<>(plan.examples(true));
     promises.addAll(plan.silence(earlier));
-    round(earlier, promises);
-    return new Outcome(disagreements, counts);
+    round(addresses, earlier, later, promises);
+    return new Outcome(
+        disagreements.stream().flatMap(some -> some.join().stream()).toList(), counts);
+  }
+
+  private Map<String, List<String>> boot() throws IOException {
+    return lab.boot(patient ? 6 : 2);
   }
 
   /**
    * @param earlier the results before the change; empty if that is now. Guards and traces are about
    *     the attempts with another result
+   * @param results those of the first try; gets those of all further ones
    */
-  private Map<Attempt, Result> round(Map<Attempt, Result> earlier, List<Promise> ofPlan)
+  private void round(
+      Map<String, List<String>> addresses,
+      Map<Attempt, Result> earlier,
+      Map<Attempt, Result> results,
+      List<Promise> ofPlan)
       throws IOException {
     var when = earlier.isEmpty() ? "before" : "after";
-    var addresses = lab.boot(patient ? 6 : 2);
-    attempts = attempts.isEmpty() ? attempts(addresses) : attempts;
-    var all = new LinkedHashSet<>(attempts);
-    ofPlan.forEach(promise -> all.add(promise.attempt()));
-    var results = new LinkedHashMap<Attempt, Result>();
-    connect(all, QUICK_SECONDS, results);
+    var examples = ofPlan.stream().map(Promise::attempt).filter(one -> !results.containsKey(one));
+    connect(examples.distinct().toList(), QUICK_SECONDS, results);
     for (double seconds : patient ? LONGER_SECONDS : List.of(QUICK_SECONDS)) {
-      connect(all.stream().filter(one -> !results.get(one).connected()).toList(), seconds, results);
+      connect(
+          results.keySet().stream().filter(one -> !results.get(one).connected()).toList(),
+          seconds,
+          results);
     }
     var news = new LinkedHashMap<>(results);
     news.entrySet().removeAll(earlier.entrySet());
     var traced = new ArrayList<>(news.keySet());
     Collections.shuffle(traced, new Random(trial.seed()));
     var guards = new GuardPromises(trial, lab.snapshot(), news);
+    var always = analyse(analyzer -> guards.holding("always-reaches", analyzer));
+    var never = analyse(analyzer -> guards.holding("never-reaches", analyzer));
     var traces =
         lab.controller
             .compiler()
@@ -104,7 +122,7 @@ final class Hearing {
                         .of(network, traced.subList(0, Math.min(TRACES, traced.size()))))
             .join();
     var promises = new ArrayList<>(ofPlan);
-    promises.addAll(analyse(guards::holding));
+    promises.addAll(always.join());
     promises.addAll(traces);
     for (double seconds : LONGER_SECONDS) {
       var doubted =
@@ -114,22 +132,29 @@ final class Hearing {
               .filter(attempt -> !results.get(attempt).connected());
       connect(doubted.distinct().toList(), seconds, results);
     }
-    promises.stream()
+    disagreements.add(CompletableFuture.completedFuture(broken(promises, results, when)));
+    // No repetition takes an arrival back, so the lab need not wait for these guards.
+    disagreements.add(never.thenApply(holding -> broken(holding, results, when)));
+    count("attempts", results.size());
+    count("connections", (int) results.values().stream().filter(Result::connected).count());
+    count("guards", guards.count());
+    count("traces", traces.size());
+  }
+
+  private static List<String> broken(
+      List<Promise> promises, Map<Attempt, Result> results, String when) {
+    return promises.stream()
         .filter(promise -> !promise.kept().test(results.get(promise.attempt())))
         .map(
             one ->
                 "%s%n    but %s the change, %s %s"
                     .formatted(one.text(), when, one.attempt(), results.get(one.attempt())))
-        .forEach(disagreements::add);
-    count("attempts", results.size());
-    count("connections", (int) results.values().stream().filter(Result::connected).count());
-    count("guards", guards.count());
-    count("traces", traces.size());
-    return results;
+        .toList();
   }
 
   /** Each question has an analyzer of its own, because the first one gets the most time. */
-  private static <V> V analyse(Function<Analyzer, V> question) {
+  private static <V> CompletableFuture<V> analyse(
+      Function<Analyzer, CompletableFuture<V>> question) {
     try (var analyzer = new Analyzer(Scheduler.system())) {
       return question.apply(analyzer);
     }

@@ -1,5 +1,6 @@
 package io.heddle.it.compare;
 
+import com.google.common.collect.Maps;
 import io.heddle.compiler.Network;
 import io.heddle.explain.Explainer;
 import io.heddle.explain.Explanation;
@@ -11,6 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,14 +25,18 @@ import java.util.regex.Pattern;
  * @param addresses those that each machine has
  */
 record TracePromises(GuestTrial trial, Map<String, List<String>> addresses) {
+  private static final int WORKERS = 3;
   private static final Pattern RECEIVER = Pattern.compile(".* reaches \\S+ \\(port (\\S+),.*");
   private static final Pattern ROUTE_BACK =
       Pattern.compile(".* physical network (\\S+) .* has a route to ([0-9a-f.:]+).*");
   private static final String UNHEARD = "\\S+ does not know that MAC address from other packets";
 
   List<Promise> of(Network network, Collection<Attempt> attempts) {
-    var fabric = TracedNetwork.of(network.snapshot(), chassis -> network.plan(chassis).toList());
-    var promises = new ArrayList<Promise>();
+    var snapshot = network.snapshot();
+    var plans = Maps.toMap(network.chassis(), chassis -> network.plan(chassis).toList());
+    var fabric = TracedNetwork.of(snapshot, plans::get);
+    var promises = new ArrayList<CompletableFuture<Optional<Promise>>>();
+    var workers = Executors.newFixedThreadPool(WORKERS);
     for (var attempt : attempts) {
       var client = trial.guest(attempt.from());
       if (client.listed()
@@ -38,11 +45,14 @@ record TracePromises(GuestTrial trial, Map<String, List<String>> addresses) {
         var protocol = Question.Protocol.valueOf(attempt.protocol().toUpperCase(Locale.ROOT));
         var question =
             new Question(client.name(), attempt.destination(), protocol, attempt.port(), 0);
-        promise(attempt, Explainer.explain(network.snapshot(), fabric, question))
-            .ifPresent(promises::add);
+        promises.add(
+            CompletableFuture.supplyAsync(
+                () -> promise(attempt, Explainer.withoutSteps(snapshot, fabric, question)),
+                workers));
       }
     }
-    return promises;
+    workers.shutdown();
+    return promises.stream().flatMap(one -> one.join().stream()).toList();
   }
 
   private Optional<Promise> promise(Attempt attempt, Explanation trace) {
