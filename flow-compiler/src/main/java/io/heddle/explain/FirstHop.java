@@ -104,13 +104,18 @@ final class FirstHop {
 
   /** ACLs apply to the requests of DHCP, but not to its answers. */
   private Optional<Failure> withoutLease() {
-    if (routes.lease(asker.source()).isEmpty()) {
+    long mac = asker.source().mac();
+    boolean six = routes.isFromDhcpv6(asker.source().ip());
+    if (!six && routes.lease(asker.source()).isEmpty()) {
       return Optional.empty();
     }
     var request =
         Packet.parse(
-            Probe.ethernet(asker.source().mac(), "broadcast", vm.tag())
-                + "ip 0.0.0.0 > 255.255.255.255 udp 68 > 67");
+            six
+                ? Probe.ethernet(mac, "33:33:00:01:00:02", vm.tag())
+                    + "ip6 %s > ff02::1:2 udp 546 > 547".formatted(VmRoutes.linkLocal(mac).text())
+                : Probe.ethernet(mac, "broadcast", vm.tag())
+                    + "ip 0.0.0.0 > 255.255.255.255 udp 68 > 67");
     var trace =
         Tracer.trace(network, LearnedState.NOTHING, asker.chassis(), asker.ofport(), request);
     return trace.handovers().stream().anyMatch(at -> at.why().reason() == Punt.DHCP)

@@ -1,11 +1,13 @@
 package io.heddle.explain;
 
 import io.heddle.explain.Segment.Router;
+import io.heddle.feature.dhcp.Dhcp;
 import io.heddle.feature.dhcp.LeasedRoutes;
 import io.heddle.feature.ra.RouterAdvertisement;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.state.Snapshot;
 import io.heddle.topology.Addressing;
 import io.heddle.v1.DhcpOptions;
@@ -82,6 +84,19 @@ final class VmRoutes {
         .flatMap(options -> LeasedRoutes.of(vm.port(), options, held.mac(), held.ip()));
   }
 
+  boolean isFromDhcpv6(IpAddress address) {
+    return Optional.of(vm.port())
+        .filter(port -> port.hasDhcpv6Options() && address.family() == Family.IPV6)
+        .flatMap(port -> snapshot.get(DhcpOptions.class, UUID.fromString(port.getDhcpv6Options())))
+        .filter(options -> Segment.contains(Prefix.of(options.getCidr()), address))
+        .filter(Dhcp::isStateful)
+        .isPresent();
+  }
+
+  static IpAddress linkLocal(long mac) {
+    return Addressing.ip(Address.eui64(LINK_LOCAL, Address.mac(mac)));
+  }
+
   /** Whether an address is in the subnet of an address that the VM does not get by DHCP. */
   private boolean inOtherSubnet(IpAddress destination) {
     return vm.held().stream()
@@ -125,7 +140,7 @@ final class VmRoutes {
                 .thenComparing(one -> !preferred.equals(Optional.of(one.mac()))))
         .map(
             best -> {
-              var via = Addressing.ip(Address.eui64(LINK_LOCAL, Address.mac(best.mac())));
+              var via = linkLocal(best.mac());
               long equal =
                   usable.stream().filter(one -> one.preference() == best.preference()).count();
               return new Way(

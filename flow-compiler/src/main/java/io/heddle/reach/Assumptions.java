@@ -5,15 +5,18 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.reach.network.HostRoutes;
 import io.heddle.reach.network.Party;
+import io.heddle.reach.network.PhysicalSegment;
 import io.heddle.reach.network.SwitchModel;
 import io.heddle.reach.network.Walk;
 import io.heddle.topology.PortVlans;
 import io.heddle.topology.UserspaceDatapath;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LoadBalancer;
+import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /** What a claim that holds takes for granted, because no row shows it. */
@@ -27,6 +30,14 @@ record Assumptions(Claim claim) implements Query<List<String>> {
     var all = new ArrayList<String>();
     if (leadsOut(claim.from(), network) && leadsOut(claim.to(), network)) {
       all.add("no machine outside forwards the packets");
+      if (network.ask(new SeveralNetworks())) {
+        all.add("physical networks with different names share no bridge or cable");
+      }
+    }
+    if (Stream.of(claim.from(), claim.to())
+        .flatMap(end -> end.switches(network).stream())
+        .anyMatch(in -> network.ask(new HasParents(in)))) {
+      all.add("VMs do not use the VLAN tags of their containers");
     }
     if (Stream.of(claim.from(), claim.to())
         .anyMatch(end -> end instanceof Party.Pods && end.switches(network).isEmpty())) {
@@ -43,6 +54,32 @@ record Assumptions(Claim claim) implements Query<List<String>> {
       all.add("frames have at most one VLAN tag");
     }
     return all;
+  }
+
+  private record SeveralNetworks() implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      return new Party.Outside()
+              .parts(network).stream()
+                  .map(part -> PhysicalSegment.of(part.of(), network).name())
+                  .distinct()
+                  .count()
+          > 1;
+    }
+  }
+
+  /** Whether a VM of a switch carries the frames of containers. */
+  private record HasParents(UUID logicalSwitch) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      return network
+          .index(LogicalSwitchPort.class, "logical_switch", logicalSwitch.toString())
+          .stream()
+          .flatMap(port -> network.get(LogicalSwitchPort.class, port).stream())
+          .anyMatch(
+              port ->
+                  !network.index(LogicalSwitchPort.class, "parent_name", port.getName()).isEmpty());
+    }
   }
 
   private static boolean leadsOut(Party end, Reads network) {

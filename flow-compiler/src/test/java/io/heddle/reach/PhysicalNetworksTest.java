@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.v1.GuardResult.Verdict;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Switches that share a physical network, and guards that name one. */
@@ -13,6 +14,22 @@ class PhysicalNetworksTest extends GuardedNetwork {
     scene.perform(
         "row LogicalSwitchPort name=%1$s-ln logical_switch=%1$s type=localnet addresses=unknown options.network_name=%2$s%3$s"
             .formatted(name, network, more));
+  }
+
+  @Test
+  void isolationNamesTheWaysThatNoRowShows() {
+    scene.perform("switch far");
+    scene.perform("port far1 on far at hv1 addresses \"0a:88 10.8.0.1\"");
+    scene.perform(
+        "row LogicalSwitchPort name=far-ln logical_switch=far type=localnet addresses=unknown options.network_name=far");
+    scene.perform(
+        "row LogicalSwitchPort name=inner logical_switch=far parent_name=db1 tag_request=4");
+    assertEquals(
+        List.of(
+            "no machine outside forwards the packets",
+            "physical networks with different names share no bridge or cable",
+            "VMs do not use the VLAN tags of their containers"),
+        guard("rule=never-reaches from=port:db1 to=port:far1").getAssumptionsList());
   }
 
   @Test

@@ -47,7 +47,7 @@ public final class Dhcp implements Feature {
   private static final IpAddress EVERYWHERE = IpAddress.of(new byte[] {-1, -1, -1, -1});
 
   /** ff02::1:2, all servers and relays (RFC 8415 section 7.1). */
-  private static final IpAddress SERVERS =
+  public static final IpAddress SERVERS =
       IpAddress.of(new byte[] {-1, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 2});
 
   @Override
@@ -111,6 +111,11 @@ public final class Dhcp implements Feature {
     }
   }
 
+  /** Whether clients get their addresses from a row for IPv6, and not only other settings. */
+  public static boolean isStateful(DhcpOptions ipv6) {
+    return Settings6.of(ipv6).settings().filter(Settings6::stateless).isEmpty();
+  }
+
   /** Reports a port whose clients get no answers, because they have no address of the network. */
   static void reportAddresses(LogicalSwitchPort row, Reads network, Emission.Sink out) {
     if (row.hasDhcpv4Options()) {
@@ -119,8 +124,7 @@ public final class Dhcp implements Feature {
     }
     if (row.hasDhcpv6Options()) {
       var options = network.require(DhcpOptions.class, row.getDhcpv6Options());
-      boolean stateless = Settings6.of(options).settings().filter(Settings6::stateless).isPresent();
-      if (!stateless || ClientAddresses.macs(row).isEmpty()) {
+      if (isStateful(options) || ClientAddresses.macs(row).isEmpty()) {
         reportAddresses(row, "dhcpv6_options", options, out);
       }
     }

@@ -2,6 +2,7 @@ package io.heddle.reach.network;
 
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
+import io.heddle.feature.dhcp.Dhcp;
 import io.heddle.feature.dhcp.OfferedRoutes;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
@@ -35,9 +36,14 @@ import java.util.stream.Stream;
  *
  * @param ways the packets that each next hop gets
  * @param leased the packets of VMs that use DHCP for IPv4
+ * @param leased6 the packets of VMs that get their IPv6 address by DHCP
  */
 public record HostRoutes(
-    Map<Next, Estimate> ways, List<Entry<Next>> entries, PacketSet leased, Direction direction) {
+    Map<Next, Estimate> ways,
+    List<Entry<Next>> entries,
+    PacketSet leased,
+    PacketSet leased6,
+    Direction direction) {
   /** A next hop. */
   record Next(Type type, Optional<PortClass> link, String words) {
     static final Next DIRECT =
@@ -65,7 +71,7 @@ public record HostRoutes(
    * The VMs that get the same from DHCP.
    *
    * @param others the addresses in the subnet whose ports do not
-   * @param routes empty if the row gives none: it is not valid, or for IPv6
+   * @param routes empty if the row gives none: it is not valid, for IPv6, or for another subnet
    */
   record Lease(UUID row, Subnet subnet, Optional<OfferedRoutes> routes, Set<IpAddress> others) {}
 
@@ -74,7 +80,7 @@ public record HostRoutes(
     @Override
     public List<Lease> answer(Reads network) {
       var all = new ArrayList<IpAddress>();
-      var byRow = new TreeMap<String, List<IpAddress>>();
+      var byRow = new TreeMap<String, List<List<IpAddress>>>();
       for (var ports : network.related(PortClass.ENDS, logicalSwitch)) {
         for (var uuid : network.related(PortClass.PORTS, ports)) {
           var row = network.get(LogicalSwitchPort.class, uuid).orElseThrow();
@@ -84,15 +90,13 @@ public record HostRoutes(
                 .filter(options -> !options.isEmpty())
                 .forEach(
                     options ->
-                        byRow
-                            .computeIfAbsent(options, none -> new ArrayList<>())
-                            .addAll(held.ips()));
+                        byRow.computeIfAbsent(options, none -> new ArrayList<>()).add(held.ips()));
           }
         }
       }
       var leases = new LinkedHashMap<List<Object>, Lease>();
       byRow.forEach(
-          (uuid, ips) -> {
+          (uuid, clients) -> {
             var row = network.require(DhcpOptions.class, uuid);
             var subnet = Packets.subnet(Prefix.of(row.getCidr()));
             var routes =
@@ -110,7 +114,23 @@ public record HostRoutes(
                             all.stream()
                                 .filter(subnet::contains)
                                 .collect(Collectors.toCollection(HashSet::new))));
-            ips.forEach(lease.others()::remove);
+            for (var ips : clients) {
+              ips.forEach(lease.others()::remove);
+              if (routes.isPresent() && ips.stream().noneMatch(subnet::contains)) {
+                // The client gets no answer.
+                ips.stream()
+                    .filter(ip -> ip.family() == Family.IPV4)
+                    .forEach(
+                        ip ->
+                            leases.put(
+                                List.of(ip),
+                                new Lease(
+                                    UUID.fromString(uuid),
+                                    Subnet.of(ip),
+                                    Optional.empty(),
+                                    Set.of())));
+              }
+            }
           });
       return List.copyOf(leases.values());
     }
@@ -142,7 +162,8 @@ public record HostRoutes(
                     next,
                     new Estimate(strict ? packets.minus(ambiguous) : packets.and(given), packets));
               });
-      return new HostRoutes(ways, table.entries, table.leased, direction);
+      return new HostRoutes(
+          ways, table.entries, table.leased, space.union(table.leased6), direction);
     }
   }
 
@@ -216,29 +237,45 @@ public record HostRoutes(
         });
   }
 
+  /** The first messages of DHCP clients. */
+  private record Requests(Family family) implements Query<PacketSet> {
+    @Override
+    public PacketSet answer(Reads network) {
+      var packets = Packets.of(network);
+      var space = packets.space;
+      var udp = packets.protocols(Packets.UDP).and(space.toGroups());
+      return family == Family.IPV4
+          ? udp.and(packets.from(68, 68))
+              .and(packets.to(67, 67))
+              .and(space.address(HeaderField.SOURCE, IpAddress.of(new byte[4])))
+              .and(
+                  space.address(HeaderField.DESTINATION, IpAddress.of(new byte[] {-1, -1, -1, -1})))
+          : udp.and(packets.from(546, 546))
+              .and(packets.to(547, 547))
+              .and(space.subnets(HeaderField.SOURCE, List.of(Packets.LINK_LOCAL)))
+              .and(space.address(HeaderField.DESTINATION, Dhcp.SERVERS));
+    }
+  }
+
   /** A VM whose DHCP requests are dropped may have no address. */
   List<Condition> served(PortClass port, Reads network) {
-    if (leased.isEmpty()) {
-      return List.of();
+    var space = leased.space();
+    var unserved = space.none();
+    for (var family : Family.values()) {
+      var clients = family == Family.IPV4 ? leased : leased6;
+      if (!clients.isEmpty()) {
+        var requests = network.ask(new Requests(family));
+        var rules = new Crossing(port.logicalSwitch(), network).rules(port, Direction.REQUEST);
+        unserved = requests.overlaps(rules.possible()) ? unserved : unserved.or(clients);
+      }
     }
-    var packets = Packets.of(network);
-    var space = packets.space;
-    var discover =
-        packets
-            .protocols(Packets.UDP)
-            .and(packets.from(68, 68))
-            .and(packets.to(67, 67))
-            .and(space.toGroups())
-            .and(space.address(HeaderField.SOURCE, IpAddress.of(new byte[4])))
-            .and(space.address(HeaderField.DESTINATION, IpAddress.of(new byte[] {-1, -1, -1, -1})));
-    if (discover.overlaps(
-        new Crossing(port.logicalSwitch(), network).rules(port, Direction.REQUEST).possible())) {
+    if (unserved.isEmpty()) {
       return List.of();
     }
     var row = Cause.row(LogicalSwitch.class, port.logicalSwitch());
     return List.of(
         Condition.of(
-            Estimate.exactly(space.all()).doubting(leased),
+            Estimate.exactly(space.all()).doubting(unserved),
             row,
             "",
             "has ACLs that drop the VM's DHCP requests",

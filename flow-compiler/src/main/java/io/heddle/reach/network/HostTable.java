@@ -1,6 +1,7 @@
 package io.heddle.reach.network;
 
 import io.heddle.engine.Reads;
+import io.heddle.feature.dhcp.Dhcp;
 import io.heddle.feature.ra.RouterAdvertisement;
 import io.heddle.flow.Bits;
 import io.heddle.flow.IpAddress;
@@ -31,6 +32,7 @@ final class HostTable {
 
   final List<Entry<Next>> entries = new ArrayList<>();
   final PacketSet leased;
+  final List<PacketSet> leased6 = new ArrayList<>();
 
   private final HostRoutes.Of key;
   private final Reads network;
@@ -69,6 +71,10 @@ final class HostTable {
         from(List.of(subnet))
             .minus(space.addresses(key.direction().source(), lease.others()))
             .minus(unlisted());
+    if (subnet.ip().family() == Family.IPV6
+        && Dhcp.isStateful(network.get(DhcpOptions.class, lease.row()).orElseThrow())) {
+      leased6.add(from);
+    }
     if (lease.routes().isEmpty()) {
       // DHCPv6 names neither a subnet nor a gateway.
       if (subnet.ip().family() == Family.IPV4 || (advertised.isEmpty() && outside.isEmpty())) {
