@@ -320,6 +320,12 @@ public sealed interface RoutingTables permits Table {
      */
     Band NEW_CONNECTIONS = Band.of(155, 156);
 
+    /**
+     * Packets for an external address in no network of the router; above other packets, which keep
+     * their next hop.
+     */
+    Band OUTLYING_ADDRESSES = Band.of(152, 153);
+
     /** Other packets, which keep the translation of their connection; below rows. */
     Band TRANSLATED_CONNECTIONS = Band.of(150, 151);
 

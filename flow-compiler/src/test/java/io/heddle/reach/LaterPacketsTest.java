@@ -32,13 +32,17 @@ class LaterPacketsTest extends GuardedNetwork {
     set LogicalRouterPort r-pub networks=198.51.100.1/24 networks=2001:db8::1/64
     row LoadBalancer name=l vips.198.51.100.1:80=10.0.2.99:80
     set LogicalRouter r load_balancer=l
+    row StaticRoute logical_router=r ip_prefix=::/0 nexthop=2001:db8::fe
+    row Nat routers=r type=dnat external_ip=203.0.113.21 logical_ip=10.0.2.21
+    row Nat routers=r type=dnat external_ip=2001:db8:f::21 logical_ip=fd00:2::21
     row Nat routers=r type=dnat_and_snat external_ip=198.51.100.21 logical_ip=10.0.2.21
     row Nat routers=r type=dnat_and_snat external_ip=2001:db8::21 logical_ip=fd00:2::21 logical_port=db1 external_mac=0a:99
     """
         .lines()
         .forEach(scene::perform);
     for (var client : List.of("web1", "web2")) {
-      for (var address : List.of("198.51.100.21", "2001:db8::21")) {
+      for (var address :
+          List.of("198.51.100.21", "2001:db8::21", "203.0.113.21", "2001:db8:f::21")) {
         assertEquals(
             "%s reaches %s (port db1, TCP port 22), and replies return".formatted(client, address),
             verdict(client + " " + address + " tcp 22"));

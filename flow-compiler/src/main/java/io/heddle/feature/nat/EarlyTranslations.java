@@ -11,12 +11,16 @@ import io.heddle.flow.ConnectionState;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
+import io.heddle.flow.IcmpErrors;
+import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
 import io.heddle.flow.RouterInTables.RouterNatBands;
+import io.heddle.flow.RoutingTables.GatewayBands;
 import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -44,6 +48,20 @@ final class EarlyTranslations {
   private static final int LEAVING = 60;
 
   private EarlyTranslations() {}
+
+  /**
+   * Makes an address in no network of the router the next hop of its packets. Once they have lost
+   * it as their destination, they would otherwise follow its route to the outside.
+   */
+  static void emitOutlying(Gate gate, IpAddress external, Emission.Sink out) {
+    var family = external.family();
+    var actions = new ArrayList<Action>();
+    actions.add(Action.move(family.destination(), family.nexthop()));
+    actions.addAll(gate.existing(Table.TRANSLATED));
+    var packets = external.in(family.destination(), gate.leaving());
+    IcmpErrors.including(Table.GATEWAY, GatewayBands.OUTLYING_ADDRESSES, packets, actions)
+        .forEach(flow -> out.flow(gate.layer(), flow));
+  }
 
   private static void emitLeaving(Emission.Sink out) {
     var requests = Match.ALL.and(Field.CT_STATE, TRANSLATED, TRANSLATED.or(REPLY));

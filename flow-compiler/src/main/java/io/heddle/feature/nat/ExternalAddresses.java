@@ -63,6 +63,13 @@ final class ExternalAddresses {
     held.emit(chassis, network, out);
     if (!network.related(NatKeys.OUTLYING, new RouterAddress(port.router(), held.ip())).isEmpty()) {
       held.emitReturn(port, held.ip().family().destination(), network, out);
+      places.all().stream()
+          .filter(
+              place ->
+                  place.port().equals(port.uuid())
+                      && !network.related(NatKeys.GATEWAYS, place).isEmpty())
+          .flatMap(place -> Gate.of(place, network).stream())
+          .forEach(gate -> EarlyTranslations.emitOutlying(gate, held.ip(), out));
     }
   }
 
