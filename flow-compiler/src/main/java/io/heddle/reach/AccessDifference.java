@@ -14,6 +14,7 @@ import io.heddle.reach.network.EndDecisions;
 import io.heddle.reach.network.Packets;
 import io.heddle.reach.network.Party;
 import io.heddle.reach.network.PortClass;
+import io.heddle.reach.network.Rewrites;
 import io.heddle.reach.network.SenderWalk;
 import io.heddle.reach.network.SenderWalk.Departures;
 import io.heddle.reach.network.SwitchModel;
@@ -67,6 +68,7 @@ final class AccessDifference {
   private final AccessModel model;
   private final Snapshot before;
   private final Snapshot after;
+  private final List<Rewrites> translations = new ArrayList<>();
   private boolean truncated;
 
   private AccessDifference(AccessModel model, Snapshot before, Snapshot after) {
@@ -84,6 +86,7 @@ final class AccessDifference {
     var is = model.read(after, network -> network.ask(new Profile.Of()));
     var space = is.outsideSources().space();
     var scope = new ChangeScope(was, is, space);
+    translations.addAll(scope.translations());
     var targets =
         limited(scope.targets, AnalysisLimits.COMPARISONS / Math.max(1, is.switches().size()));
     var senders = limited(scope.senders, AnalysisLimits.COMPARISONS);
@@ -193,7 +196,8 @@ final class AccessDifference {
       List<AccessChange> changes) {
     var changed = new LinkedHashMap<>(Maps.filterValues(all, packets -> !packets.isEmpty()));
     if (!changed.isEmpty()) {
-      var sentences = model.read(at, network -> Sentences.of(type, mode, changed, network));
+      var sentences =
+          model.read(at, network -> Sentences.of(type, mode, changed, translations, network));
       changes.addAll(sentences.getChangesList());
       truncated |= sentences.getTruncated();
     }

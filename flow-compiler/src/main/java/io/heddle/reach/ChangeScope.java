@@ -269,12 +269,18 @@ final class ChangeScope {
             packets.only(HeaderField.DESTINATION), this::findReceivers);
   }
 
-  private Set<Party> findReceivers(PacketSet addresses) {
+  /** The tables that translate destinations, before or after the change. */
+  Set<Rewrites> translations() {
     var tables = Sets.<Rewrites>newIdentityHashSet();
     for (var profile : List.of(before, after)) {
       profile.switches().values().forEach(in -> tables.add(in.services()));
       profile.routers().values().forEach(router -> tables.addAll(router.destinations()));
     }
+    return tables;
+  }
+
+  private Set<Party> findReceivers(PacketSet addresses) {
+    var tables = translations();
     var destinations = addresses;
     for (int left = -1; left != tables.size(); ) {
       left = tables.size();

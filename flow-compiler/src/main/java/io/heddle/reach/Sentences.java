@@ -1,5 +1,6 @@
 package io.heddle.reach;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
@@ -12,6 +13,7 @@ import io.heddle.reach.network.Party;
 import io.heddle.reach.network.Passage;
 import io.heddle.reach.network.PortClass;
 import io.heddle.reach.network.PortEnd;
+import io.heddle.reach.network.Rewrites;
 import io.heddle.reach.network.SenderWalk;
 import io.heddle.reach.network.Walk;
 import io.heddle.reach.network.Walk.Mode;
@@ -65,11 +67,22 @@ final class Sentences {
 
   /**
    * @param mode {@link Mode#CONVERSATION} for changes that concern only replies
+   * @param translations those of destinations in both snapshots
    */
   static AccessReport of(
-      AccessChange.Type type, Mode mode, Map<Ends, PacketSet> changes, Reads network) {
+      AccessChange.Type type,
+      Mode mode,
+      Map<Ends, PacketSet> changes,
+      List<Rewrites> translations,
+      Reads network) {
     var sentences = new Sentences(type, mode, network);
-    changes.forEach(sentences::add);
+    var everTranslated =
+        Suppliers.memoize(
+            () ->
+                Packets.space(network)
+                    .union(translations.stream().map(Rewrites::selected).toList())
+                    .or(network.ask(new Obligations.Translated())));
+    changes.forEach((ends, changed) -> sentences.add(ends, changed, everTranslated));
     return sentences.report();
   }
 
@@ -77,7 +90,7 @@ final class Sentences {
     return party.parts(network).stream().flatMap(part -> part.ports(network).stream()).toList();
   }
 
-  private void add(Ends ends, PacketSet changed) {
+  private void add(Ends ends, PacketSet changed, Supplier<PacketSet> everTranslated) {
     var receivers = ports(ends.to());
     var own =
         packets.space.subnets(
@@ -109,7 +122,7 @@ final class Sentences {
       boolean any =
           to.isEmpty()
               || (type == AccessChange.Type.NOT_DECIDED
-                  && direct.minus(own).overlaps(network.ask(new Obligations.Translated())));
+                  && direct.minus(own).overlaps(everTranslated.get()));
       add(
           ends,
           any ? receivers.stream().map(PortEnd::uuid).collect(Collectors.toSet()) : to,

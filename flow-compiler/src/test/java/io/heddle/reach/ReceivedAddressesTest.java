@@ -15,6 +15,20 @@ class ReceivedAddressesTest extends GuardedNetwork {
       "set LogicalSwitchPort db1 \"port_security=0a:00:00:00:00:21 10.0.2.21 fd00:2::21";
 
   @Test
+  void aPlanNamesTheTargetOfADeletedTranslationBesideAPortWithoutAddresses() {
+    scene.perform("port bare on front at hv1 addresses 0a:14");
+    scene.perform("row Nat routers=r type=dnat external_ip=203.0.113.13 logical_ip=10.0.1.13");
+    assertEquals(
+        List.of("port app1", "port bare"),
+        change("delete Nat external_ip=203.0.113.13").getChangesList().stream()
+            .filter(one -> one.getFrom().equals("group db") && one.getTo().startsWith("port "))
+            .map(one -> one.getTo())
+            .distinct()
+            .sorted()
+            .toList());
+  }
+
+  @Test
   void anAdvertisementGivesAVmAnAddress() {
     scene.perform("delete Acl name=closed");
     scene.perform(
