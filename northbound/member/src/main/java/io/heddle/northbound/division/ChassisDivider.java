@@ -129,8 +129,14 @@ public final class ChassisDivider implements AutoCloseable {
       Map<String, Integer> before, Map<String, Integer> wanted, Snapshot snapshot) {
     var kept = new TreeMap<>(before);
     kept.keySet().retainAll(wanted.keySet());
-    if (kept.isEmpty() || kept.equals(wanted)) {
+    if (before.isEmpty() || kept.equals(wanted)) {
       return wanted;
+    }
+    if (kept.isEmpty()) {
+      // All owners are lost, so any member that listens is better than none.
+      var listening = new TreeMap<>(wanted);
+      listening.keySet().removeIf(serving::mayHaveRestarted);
+      return listening.isEmpty() ? before : listening;
     }
     var next = new TreeMap<>(kept);
     var found = new TreeMap<String, String>();

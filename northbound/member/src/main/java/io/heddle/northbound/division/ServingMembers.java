@@ -124,13 +124,19 @@ final class ServingMembers implements AutoCloseable {
     return new Membership.View(view.self(), view.members(), live, view.leader(), view.term());
   }
 
+  /** Whether the last report of a member is too old to give it hosts. */
+  boolean mayHaveRestarted(String member) {
+    var report = reports.get(member);
+    return report != null && scheduler.nanos() - report.at() > FRESH.toNanos();
+  }
+
   /**
    * Why a member must not get the hosts that a larger share would move to it, if there is a reason.
    */
   Optional<String> obstacle(
       String member, Map<String, Integer> shares, Map<String, Integer> larger, Snapshot network) {
     var report = reports.get(member);
-    if (report != null && scheduler.nanos() - report.at() > FRESH.toNanos()) {
+    if (mayHaveRestarted(member)) {
       return Optional.of("it has not reported that it listens for hosts");
     }
     if (report != null && report.compiled() < required) {
