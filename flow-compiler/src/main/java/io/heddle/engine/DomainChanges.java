@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 
@@ -30,12 +31,9 @@ final class DomainChanges {
     }
   }
 
-  /** Whether {@link #in} may find keys. */
-  boolean concern(Domain<?> domain) {
-    if (domain instanceof Domain.Rows of) {
-      return rows.containsKey(of.kind());
-    }
-    return !(domain instanceof Domain.Keys<?> keys) || relations.get(keys.relation()).hasMoved();
+  /** The kinds of the changed rows. */
+  Set<Kind> kinds() {
+    return rows.keySet();
   }
 
   /**

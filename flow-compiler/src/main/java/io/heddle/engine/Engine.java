@@ -5,6 +5,8 @@ import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,9 +31,12 @@ public final class Engine {
 
   private final Graph graph = new Graph();
   private final Map<Relation<?, ?>, RelationState> relations = new LinkedHashMap<>();
-  private final Map<Facts<?, ?>, RelationUpdater> feeds = new LinkedHashMap<>();
-  private final List<PartitionState<?>> partitions = new ArrayList<>();
-  private final Families families;
+  private final Agenda<RelationUpdater> feeds = new Agenda<>();
+  private final Agenda<Roots<?, ?>> families = new Agenda<>();
+
+  /** The relations that have changed in this update; all in the first one. */
+  private final List<RelationState> moved = new ArrayList<>();
+
   private final OutdatedRoots outdatedRoots = new OutdatedRoots();
 
   /** Roots whose answers may have changed in this update, each once. */
@@ -45,13 +50,14 @@ public final class Engine {
    */
   public Engine(
       List<Relation<?, ?>> relations, List<Partition<?>> partitions, List<Roots<?, ?>> families) {
+    var updaters = new HashMap<Facts<?, ?>, RelationUpdater>();
     for (var relation : relations) {
       boolean links = partitions.stream().anyMatch(p -> p.links().contains(relation));
-      var values = new RelationState(relation, graph, links);
+      var updater = updaters.computeIfAbsent(relation.facts(), this::addFeed);
+      var values = new RelationState(relation, graph, links, updater::settled, this::moved);
       this.relations.put(relation, values);
-      feeds
-          .computeIfAbsent(relation.facts(), facts -> new RelationUpdater(facts, graph))
-          .add(values);
+      updater.add(values);
+      moved.add(values);
       graph.add(relation, values);
     }
     this.relations.forEach(
@@ -59,10 +65,18 @@ public final class Engine {
             relation.partOf().map(this.relations::get).ifPresent(values::contributeTo));
     for (var partition : partitions) {
       var parted = new PartitionState<>(partition, graph);
-      this.partitions.add(parted);
+      partition.links().stream()
+          .map(link -> updaters.get(link.facts()))
+          .max(Comparator.comparingInt(RelationUpdater::position))
+          .ifPresent(
+              last -> {
+                // Later relations may read the parts.
+                last.conclude(() -> parted.settle(this.relations));
+                partition.links().forEach(link -> feeds.watch(Domain.keys(link), last.position()));
+              });
       graph.add(partition, parted);
     }
-    this.families = new Families(families);
+    families.forEach(family -> this.families.add(family.domain(), family));
   }
 
   /** Number of queries run since the engine was created. */
@@ -94,24 +108,19 @@ public final class Engine {
       // Nothing was read yet.
       graph.expect(CELLS_PER_ROW * changes.size());
     }
-    feeds.values().forEach(RelationUpdater::unsettle);
     var arrivals = new DomainChanges(next, changes, relations);
-    partitions.forEach(PartitionState::unsettle);
-    for (var feed : feeds.values()) {
-      feed.settle(arrivals);
-      // Later relations may read the parts.
-      partitions.forEach(parted -> parted.settle(relations));
-    }
-    for (var family : families.concernedBy(arrivals)) {
-      arrivals.in(family.domain(), (key, exists) -> follow(family, key, exists));
-    }
+    arrivals.kinds().forEach(kind -> schedule(new Domain.Rows(kind)));
+    feeds.run(feed -> feed.settle(arrivals));
+    families.run(
+        family -> arrivals.in(family.domain(), (key, exists) -> follow(family, key, exists)));
     outdatedRoots.drain(
         memo -> {
           record(memo, memo.answer());
           graph.validate(memo);
         });
     var changed = changed();
-    relations.values().forEach(RelationState::endUpdate);
+    moved.forEach(RelationState::endUpdate);
+    moved.clear();
     graph.sweep();
     return changed;
   }
@@ -130,6 +139,22 @@ public final class Engine {
   /** Lets the next update drop the answer of {@link #ask}, and all that only this query read. */
   public void release(Query<?> query) {
     graph.abandon(query);
+  }
+
+  private RelationUpdater addFeed(Facts<?, ?> facts) {
+    var updater = new RelationUpdater(facts, graph, feeds, feeds.size());
+    feeds.add(facts.of(), updater);
+    return updater;
+  }
+
+  private void moved(Relation<?, ?> relation) {
+    moved.add(relations.get(relation));
+    schedule(Domain.keys(relation));
+  }
+
+  private void schedule(Domain<?> domain) {
+    feeds.schedule(domain);
+    families.schedule(domain);
   }
 
   private void record(Memo root, Optional<Object> before) {

@@ -9,17 +9,20 @@ import java.util.function.Consumer;
 /** Roots whose answers may be outdated, each once, in the order of their creation. */
 final class OutdatedRoots {
   private final BiConsumer<Optional<Object>, Object> answers;
+  private final Runnable filled;
   private List<Memo> memos = new ArrayList<>();
 
   OutdatedRoots() {
-    this((before, after) -> {});
+    this((before, after) -> {}, () -> {});
   }
 
   /**
    * @param answers receives a root's last answer, if any, and its new one when they differ. This
    *     happens in {@link #drain}, or earlier if another query reads the root.
+   * @param filled runs when the first root is added after {@link #drain}
    */
-  OutdatedRoots(BiConsumer<Optional<Object>, Object> answers) {
+  OutdatedRoots(BiConsumer<Optional<Object>, Object> answers, Runnable filled) {
+    this.filled = filled;
     this.answers = answers;
   }
 
@@ -29,6 +32,9 @@ final class OutdatedRoots {
 
   /** Adds a memo, which keeps track of whether it is here already. */
   void add(Memo memo) {
+    if (memos.isEmpty()) {
+      filled.run();
+    }
     memos.add(memo);
   }
 

@@ -16,7 +16,6 @@ final class PartitionState<N extends Comparable<N>> {
   private final Map<N, Map<N, Integer>> neighbours = new HashMap<>();
   private final Map<N, N> least = new HashMap<>();
   private final Map<N, Set<N>> members = new HashMap<>();
-  private boolean settled;
 
   PartitionState(Partition<N> partition, Graph graph) {
     this.partition = partition;
@@ -31,16 +30,9 @@ final class PartitionState<N extends Comparable<N>> {
     return members.getOrDefault(of(node), Set.of(node));
   }
 
-  void unsettle() {
-    settled = false;
-  }
-
-  /** Applies the changes of the links' relations, once all of these are complete in this update. */
+  /** Applies the changes of the links' relations, which must all be complete in this update. */
   void settle(Map<Relation<?, ?>, RelationState> relations) {
-    if (settled || !partition.links().stream().allMatch(of -> relations.get(of).settled())) {
-      return;
-    }
-    settled = true;
+
     var affected = new LinkedHashSet<N>();
     for (var relation : partition.links()) {
       for (var moved : relations.get(relation).moved()) {

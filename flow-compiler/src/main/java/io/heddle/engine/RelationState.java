@@ -13,6 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * The current contents of a relation: the values of each key, each with the number of subjects that
@@ -22,6 +24,8 @@ final class RelationState {
   private final Relation<?, ?> relation;
   private final Optional<Comparator<Object>> order;
   private final Graph graph;
+  private final BooleanSupplier settled;
+  private final Consumer<Relation<?, ?>> changed;
 
   /**
    * There are very many keys, and most have one value; their maps are immutable single-entry maps.
@@ -46,18 +50,27 @@ final class RelationState {
 
   private List<Moved> moved = new ArrayList<>();
 
-  private boolean settled;
   private Optional<RelationState> union = Optional.empty();
 
   /** A pair that was added or removed in this update. */
   record Moved(Pair<?, ?> pair, boolean added) {}
 
+  /**
+   * @param changed is called at the first change in each update but the first
+   */
   @SuppressWarnings("unchecked")
-  RelationState(Relation<?, ?> relation, Graph graph, boolean links) {
+  RelationState(
+      Relation<?, ?> relation,
+      Graph graph,
+      boolean links,
+      BooleanSupplier settled,
+      Consumer<Relation<?, ?>> changed) {
     this.relation = relation;
     this.order = relation.order().map(o -> (Comparator<Object>) o);
     this.graph = graph;
     this.links = links;
+    this.settled = settled;
+    this.changed = changed;
   }
 
   /** Counts each pair in a union as well. */
@@ -67,11 +80,7 @@ final class RelationState {
 
   /** Whether the relation can be read. */
   boolean settled() {
-    return settled;
-  }
-
-  void unsettle() {
-    settled = false;
+    return settled.getAsBoolean();
   }
 
   /** Ends the update. Creates new collections, because cleared ones would keep their capacity. */
@@ -80,10 +89,6 @@ final class RelationState {
     firstKeys = List.of();
     keysBefore = new LinkedHashMap<>();
     moved = new ArrayList<>();
-  }
-
-  void settle() {
-    settled = true;
   }
 
   Set<?> of(Object key) {
@@ -115,11 +120,6 @@ final class RelationState {
    */
   List<Moved> moved() {
     return moved;
-  }
-
-  /** Whether {@link #forEachKeyChange} may find keys. */
-  boolean hasMoved() {
-    return !firstKeys.isEmpty() || !keysBefore.isEmpty();
   }
 
   /** Passes on the keys that were added (true) or removed (false) in this update. */
@@ -183,6 +183,9 @@ final class RelationState {
       moved.add(new Moved(pair, before == 0));
     }
     if (!fresh) {
+      if (keysBefore.isEmpty()) {
+        changed.accept(relation);
+      }
       keysBefore.putIfAbsent(pair.key(), !counts.isEmpty());
       touch(Graph.Asked.COUNTS, pair.key());
       if (other) {

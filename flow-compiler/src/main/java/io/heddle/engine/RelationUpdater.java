@@ -9,30 +9,46 @@ final class RelationUpdater {
   private final Facts<?, ?> facts;
   private final Graph graph;
   private final List<RelationState> relations = new ArrayList<>();
-  private final OutdatedRoots outdatedRoots =
-      new OutdatedRoots((before, after) -> move(before, Optional.of(after)));
+  private final Agenda<?> agenda;
+  private final int position;
+  private final OutdatedRoots outdatedRoots;
+  private final List<Runnable> conclusions = new ArrayList<>();
 
-  RelationUpdater(Facts<?, ?> facts, Graph graph) {
+  /**
+   * @param position its own in the agenda
+   */
+  RelationUpdater(Facts<?, ?> facts, Graph graph, Agenda<?> agenda, int position) {
     this.facts = facts;
     this.graph = graph;
+    this.agenda = agenda;
+    this.position = position;
+    this.outdatedRoots =
+        new OutdatedRoots(
+            (before, after) -> move(before, Optional.of(after)), () -> agenda.schedule(position));
+  }
+
+  int position() {
+    return position;
   }
 
   void add(RelationState relation) {
     relations.add(relation);
   }
 
-  /**
-   * Marks the relations as not readable until {@link #settle}. Meanwhile only earlier relations can
-   * be read.
-   */
-  void unsettle() {
-    relations.forEach(RelationState::unsettle);
+  /** Adds work that follows each {@link #settle}. */
+  void conclude(Runnable work) {
+    conclusions.add(work);
+  }
+
+  /** Whether the relations can be read. During an update, only earlier relations can. */
+  boolean settled() {
+    return agenda.hasPassed(position);
   }
 
   void settle(DomainChanges domainChanges) {
     domainChanges.in(facts.of(), (subject, exists) -> follow(facts, subject, exists));
     outdatedRoots.drain(graph::validate);
-    relations.forEach(RelationState::settle);
+    conclusions.forEach(Runnable::run);
   }
 
   @SuppressWarnings("unchecked")
