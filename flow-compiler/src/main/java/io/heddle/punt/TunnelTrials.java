@@ -87,6 +87,9 @@ public final class TunnelTrials {
 
   /** The trials that have not ended, ordered by chassis. */
   public Map<Trial, CompletableFuture<Void>> open() {
+    if (open.isEmpty()) {
+      return Map.of();
+    }
     return open.entrySet().stream()
         .sorted(Map.Entry.comparingByKey(Comparator.comparing(Trial::chassis)))
         .collect(ImmutableMap.toImmutableMap(Map.Entry::getKey, Map.Entry::getValue));

@@ -38,6 +38,7 @@ final class HostSession implements OvsdbConnection.Listener {
   private final HostAdmission admission;
   private final HostStatus status;
   private final HostControl control;
+  private final ParsedSettings settings = new ParsedSettings();
   private final HostComparison comparison = new HostComparison(HostState.empty());
 
   /** The chassis under which the session is in {@link SessionContext#byChassis}. */
@@ -176,7 +177,7 @@ final class HostSession implements OvsdbConnection.Listener {
       status.publish(claimed, new HostProblems().add(Impact.OUTAGE, List.of(empty)));
       return;
     }
-    var request = JoinRequest.of(root.get());
+    var request = settings.of(root.get());
     claim(request.systemId());
     // Before the snapshot, which must contain these changes.
     var changes = registered.map(context.changes()::take);

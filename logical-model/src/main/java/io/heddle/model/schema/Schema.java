@@ -9,6 +9,7 @@ import io.heddle.v1.RowsProto;
 import io.heddle.v1.SchemaProto;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ public final class Schema {
   private static final Schema ROWS = new Schema(RowsProto.getDescriptor());
 
   private final Map<String, Kind> byName = new LinkedHashMap<>();
-  private final Map<Class<?>, Kind> byType = new LinkedHashMap<>();
+  private final IdentityHashMap<Class<?>, Kind> byType = new IdentityHashMap<>();
   private final Map<Kind, List<Reference>> references = new HashMap<>();
   private final Map<Kind, List<Allocation>> pools = new HashMap<>();
 

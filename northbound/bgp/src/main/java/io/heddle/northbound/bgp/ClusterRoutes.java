@@ -24,7 +24,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 
 /**
  * Merges the routes of all members into {@link Speaker#received}, so that no member's way to a peer
@@ -218,14 +217,14 @@ final class ClusterRoutes implements AutoCloseable {
   /** Whether a route that no member here has is known not to exist. */
   private boolean isComplete(boolean settled, Set<UUID> uncovered, List<MemberRoutes> members) {
     var own = exchange.own();
-    var sharing =
-        members.stream()
-            .filter(member -> !member.sessions().isEmpty())
-            .map(MemberRoutes::member)
-            .collect(Collectors.toSet());
+
     var unknown = new HashSet<>(membership.view().live());
     unknown.remove(own.member());
-    unknown.removeAll(sharing);
+    for (var member : members) {
+      if (!member.sessions().isEmpty()) {
+        unknown.remove(member.member());
+      }
+    }
     unshared.follow(uncovered.isEmpty() ? Set.of() : unknown);
     long now = clock.getAsLong();
     // The leader may write the routes of a new peer, and be lost before it has shared them.

@@ -22,14 +22,21 @@ import java.util.stream.Collectors;
 record SessionProblems(
     Map<UUID, PeerProfile> peers, List<MemberRoutes> members, UnsharedSessions unshared) {
   List<Problem> list() {
-    return peers.keySet().stream().flatMap(peer -> of(peer).stream()).toList();
+    var all = new ArrayList<Problem>();
+    for (var peer : peers.keySet()) {
+      of(peer).ifPresent(all::add);
+    }
+    return all;
   }
 
   private Optional<Problem> of(UUID peer) {
     var down = new TreeMap<String, PeerSession>();
-    members.stream()
-        .filter(one -> !one.session(peer).getFault().isEmpty())
-        .forEach(one -> down.put(one.member(), one.session(peer)));
+    for (var one : members) {
+      var session = one.session(peer);
+      if (!session.getFault().isEmpty()) {
+        down.put(one.member(), session);
+      }
+    }
     if (down.isEmpty()) {
       return Optional.empty();
     }
