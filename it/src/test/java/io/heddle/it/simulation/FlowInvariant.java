@@ -1,21 +1,15 @@
 package io.heddle.it.simulation;
 
-import io.heddle.compiler.Network;
-import io.heddle.feature.Features;
-import io.heddle.plan.Unit;
 import io.heddle.runtime.BackgroundTasks;
-import io.heddle.v1.Chassis;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * "Installed" is true: once a member says so of a revision, each switch has the flows of that
- * revision or a later one. A compiler of its own gives the expected flows.
+ * revision or a later one.
  */
 final class FlowInvariant {
   /** The time that a host may need to reach its owner after a fault between them. */
@@ -24,26 +18,10 @@ final class FlowInvariant {
   /** The time that an owner waits for a host that has not reached it yet, less a margin. */
   private static final Duration AWAITED = Duration.ofSeconds(9);
 
-  private static final int USUAL_FLOWS = 2_000;
-
   private record Way(SimulatedHost host, SimulatedMember member) {}
 
-  private record Plan(List<Unit> units, long hash) {
-    static Plan of(List<Unit> units) {
-      var cookies = new HashSet<Long>(USUAL_FLOWS);
-      units.forEach(unit -> unit.flows().forEach(flow -> cookies.add(flow.cookie())));
-      return new Plan(units, FlowInvariant.hash(cookies));
-    }
-  }
-
   private final SimulatedCluster cluster;
-  private final Network network = new Network(Features.ALL);
-
-  /** By the name of a host and the hash of its plan, the newest revision with that plan. */
-  private final Map<String, Map<Long, Long>> plans = new HashMap<>();
-
-  /** By the name of a host. Most revisions change few plans. */
-  private final Map<String, Plan> newest = new HashMap<>();
+  private final ExpectedFlows expected;
 
   private final Map<Way, Duration> broken = new HashMap<>();
 
@@ -55,7 +33,7 @@ final class FlowInvariant {
 
   FlowInvariant(SimulatedCluster cluster) {
     this.cluster = cluster;
-    cluster.log().observe(this::compile);
+    this.expected = new ExpectedFlows(cluster.log());
   }
 
   /** Notes the faults of hosts. To be called often, and after each fault. */
@@ -86,8 +64,8 @@ final class FlowInvariant {
   /** The hosts among these that lack the flows of the newest revision, in words. */
   List<String> lacking(List<SimulatedHost> hosts) {
     return hosts.stream()
-        .filter(host -> revision(host) != cluster.log().newest().revision())
-        .map(host -> host.name() + " has the flows of revision " + revision(host))
+        .filter(host -> !expected.areOn(host, cluster.log().newest().revision()))
+        .map(host -> host.name() + " lacks the flows of the newest revision")
         .toList();
   }
 
@@ -101,58 +79,18 @@ final class FlowInvariant {
             life ->
                 BackgroundTasks.whenComplete(
                     life.boards.progress().whenInstalled(revision),
-                    (nothing, failure) -> {
-                      cluster
-                          .story()
-                          .tell(member.name() + " reports revision " + revision + " as installed");
-                      watch();
-                      for (var host : cluster.hosts()) {
-                        if (revision(host) < revision
-                            && excused.getOrDefault(host, Duration.ZERO).compareTo(asked) < 0) {
-                          cluster
-                              .story()
-                              .fail(
-                                  member.name()
-                                      + " reports revision "
-                                      + revision
-                                      + " as installed, but "
-                                      + host.name()
-                                      + " has the flows of "
-                                      + revision(host));
-                        }
-                      }
-                    }));
+                    (nothing, failure) -> installed(member, revision, asked)));
   }
 
-  /** The newest revision whose plan the host's switch has; 0 if there is none. */
-  private long revision(SimulatedHost host) {
-    return plans
-        .getOrDefault(host.name(), Map.of())
-        .getOrDefault(hash(host.bridge().cookies()), 0L);
-  }
-
-  private void compile(SimulatedLog.Entry entry) {
-    var changes = entry.result().changes();
-    if (changes.isEmpty()) {
-      return;
-    }
-    var after = entry.result().snapshot();
-    network.update(after.valid(), entry.before().validChanges(after, changes));
-    for (var chassis : after.rows(Chassis.class).values()) {
-      if (network.placed(chassis.uuid())) {
-        var units = network.plan(chassis.uuid()).toList();
-        var last = newest.get(chassis.name());
-        var plan = last != null && last.units().equals(units) ? last : Plan.of(units);
-        newest.put(chassis.name(), plan);
-        plans
-            .computeIfAbsent(chassis.name(), name -> new HashMap<>())
-            .put(plan.hash(), after.revision());
+  private void installed(SimulatedMember member, long revision, Duration asked) {
+    var report = member.name() + " reports revision " + revision + " as installed";
+    cluster.story().tell(report);
+    watch();
+    for (var host : cluster.hosts()) {
+      if (excused.getOrDefault(host, Duration.ZERO).compareTo(asked) < 0
+          && !expected.areOn(host, revision)) {
+        cluster.story().fail(report + ", but " + host.name() + " lacks its flows");
       }
     }
-  }
-
-  /** Cookies are hashes already. */
-  private static long hash(Set<Long> cookies) {
-    return cookies.stream().mapToLong(Long::longValue).sum();
   }
 }

@@ -3,7 +3,9 @@ package io.heddle.it.simulation;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.runtime.VirtualTime;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -24,6 +26,7 @@ final class SimulatedCluster {
   private final SimulatedLog log;
   private final List<SimulatedHost> hosts;
   private final List<SimulatedPeer> peers;
+  private final Map<SimulatedHost, Optional<SimulatedMember>> owners = new HashMap<>();
 
   /** Creates the machines. Members and hosts do not run before {@link #start}. */
   SimulatedCluster(long seed, int size, int hostCount) {
@@ -33,6 +36,7 @@ final class SimulatedCluster {
     this.members =
         IntStream.rangeClosed(1, size).mapToObj(n -> new SimulatedMember(n, this)).toList();
     this.log = new SimulatedLog(members.stream().map(SimulatedMember::name).toList(), story);
+    log.observe(entry -> owners.clear());
     this.hosts =
         IntStream.rangeClosed(1, hostCount).mapToObj(n -> new SimulatedHost(n, this)).toList();
     this.peers = IntStream.rangeClosed(1, PEERS).mapToObj(n -> new SimulatedPeer(n, this)).toList();
@@ -82,6 +86,10 @@ final class SimulatedCluster {
 
   /** The member that owns a host in the newest revision. */
   Optional<SimulatedMember> owner(SimulatedHost host) {
+    return owners.computeIfAbsent(host, this::findOwner);
+  }
+
+  private Optional<SimulatedMember> findOwner(SimulatedHost host) {
     var name = Ownership.of(log.newest(), "", false).owner(host.name());
     return members.stream().filter(member -> name.equals(Optional.of(member.name()))).findFirst();
   }

@@ -29,6 +29,8 @@ final class SimulatedHost {
   private static final Duration RECONFIGURING = Duration.ofMillis(30);
 
   private final int number;
+  private final String name;
+  private final String address;
   private final SimulatedCluster cluster;
   private final VirtualScheduler scheduler;
   private final Loop thread;
@@ -43,6 +45,8 @@ final class SimulatedHost {
 
   SimulatedHost(int number, SimulatedCluster cluster) {
     this.number = number;
+    this.name = "hv" + number;
+    this.address = "192.0.2." + (100 + number);
     this.cluster = cluster;
     this.scheduler = cluster.time().process();
     this.thread = scheduler.loop("ovs");
@@ -88,11 +92,11 @@ final class SimulatedHost {
   }
 
   String name() {
-    return "hv" + number;
+    return name;
   }
 
   String address() {
-    return "192.0.2." + (100 + number);
+    return address;
   }
 
   SimulatedSwitch bridge() {

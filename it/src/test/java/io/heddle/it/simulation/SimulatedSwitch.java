@@ -54,6 +54,7 @@ final class SimulatedSwitch {
   /** The member that became master with each generation ID. */
   private final Map<Long, String> masters = new HashMap<>();
 
+  private long cookieSum;
   private OptionalLong generation = OptionalLong.empty();
 
   SimulatedSwitch(SimulatedHost host, long datapathId, Story story) {
@@ -69,8 +70,9 @@ final class SimulatedSwitch {
     return new Connection(end, controller);
   }
 
-  Set<Long> cookies() {
-    return flows.keySet();
+  /** A hash of the flows, because cookies are hashes already. */
+  long cookieSum() {
+    return cookieSum;
   }
 
   /** The addresses of the members that get packet-ins. */
@@ -81,6 +83,7 @@ final class SimulatedSwitch {
   /** Forgets all that ovs-vswitchd has in memory. */
   void clear() {
     flows.clear();
+    cookieSum = 0;
     meters.clear();
     summaries.clear();
     tunnelOptions.clear();
@@ -93,6 +96,7 @@ final class SimulatedSwitch {
     flows.clear();
     // An empty match.
     flows.put(FOREIGN_COOKIE, mod.writeShort(1).writeShort(4).writeZero(4));
+    cookieSum = FOREIGN_COOKIE;
   }
 
   /** Calls the observer with the address of each member that changes flows. */
@@ -290,16 +294,18 @@ final class SimulatedSwitch {
     private void apply(ByteBuf mod) {
       if (mod.getByte(1) == Protocol.GROUP_MOD) {
         summaries.group(mod);
-      } else if (mod.getByte(25) == Protocol.FLOW_ADD) {
-        flows.put(mod.getLong(8), mod);
-      } else {
-        flows.computeIfPresent(
-            mod.getLong(8),
-            (cookie, flow) ->
-                flow.getByte(24) == mod.getByte(24)
-                        || mod.getUnsignedByte(24) == Protocol.ALL_TABLES
-                    ? null
-                    : flow);
+        return;
+      }
+      long cookie = mod.getLong(8);
+      var present = flows.get(cookie);
+      if (mod.getByte(25) == Protocol.FLOW_ADD) {
+        flows.put(cookie, mod);
+        cookieSum += present == null ? cookie : 0;
+      } else if (present != null
+          && (present.getByte(24) == mod.getByte(24)
+              || mod.getUnsignedByte(24) == Protocol.ALL_TABLES)) {
+        flows.remove(cookie);
+        cookieSum -= cookie;
       }
     }
 

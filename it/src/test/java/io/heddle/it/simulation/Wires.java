@@ -79,7 +79,11 @@ final class Wires {
 
   /** Whether packets pass quickly in both directions. */
   boolean isGood(String one, String other) {
-    return passes(one, other) && passes(other, one) && !bad.contains(one) && !bad.contains(other);
+    return passes(one, other) && passes(other, one) && !isSpoiled(one, other);
+  }
+
+  private boolean isSpoiled(String one, String other) {
+    return !bad.isEmpty() && (bad.contains(one) || bad.contains(other));
   }
 
   /**
@@ -229,7 +233,7 @@ final class Wires {
     }
 
     private boolean isBad() {
-      return bad.contains(from) || bad.contains(to);
+      return isSpoiled(from, to);
     }
 
     private void transmit(Duration longest) {
