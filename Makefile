@@ -2,7 +2,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-down run build package image check test test-hosts kernel kubernetes kubernetes-down migration storm upgrade oracle compare judge neutron bench soak fuzz setup
+.PHONY: help demo demo-down run build package image check test test-hosts kernel kubernetes kubernetes-down migration simulate storm upgrade oracle compare judge neutron bench soak fuzz setup
 
 # Records that all packet files have passed; see PlayedFiles.
 list_played = cd flow-compiler/src/test/resources/packets && sha256sum -- *.packets >'$(CURDIR)/it/src/test/resources/$(1).sha256'
@@ -29,6 +29,9 @@ migration: setup ## move a network from OVN to three members with TLS and back u
 	@it/setup migration
 	@$(if $(DISTRIBUTION),,it/build)
 	@it/migration/migration $(if $(filter-out 0,$(ONCE)),--once)
+
+simulate: setup ## further seeds of the cluster's simulation; SEEDS=20000 sets their number, SEED the first one, THREADS the cores
+	@it/simulate
 
 storm: setup ## three members with TLS under traffic and random faults; SEED, SEEDS=10 for several, DURATION=300 seconds, FAULTS=kill,pause
 	@it/setup storm
