@@ -134,7 +134,9 @@ class RandomPlansTest {
     var problemsBefore = problems();
     Planner.Planned planned;
     try {
-      planned = planner().plan(transaction, before.revision());
+      var planner = planner();
+      planned =
+          planner.plan(transaction, planner.forecast(transaction, before.revision()).join()).join();
     } catch (Planner.RefusedException refused) {
       assertEquals(refused.refusal(), commit(transaction));
       return false;

@@ -55,7 +55,8 @@ final class ConsoleChanges {
     var planner =
         new Planner(command.service(Reachability.class), command.service(AccessAnalysis.class));
     try {
-      return available(() -> planner.plan(transaction, revision));
+      var forecast = available(() -> planner.forecast(transaction, revision).join());
+      return available(() -> planner.plan(transaction, forecast).join());
     } catch (Planner.RefusedException refused) {
       throw ConsoleCommits.refusal(refused.refusal().violations());
     }

@@ -138,7 +138,9 @@ class PlanBench {
     var times = new double[REPETITIONS];
     for (int i = 0; i < REPETITIONS; i++) {
       long start = System.nanoTime();
-      var plan = planner.plan(change.apply(i), store.snapshot().revision()).plan();
+      var transaction = change.apply(i);
+      var forecast = planner.forecast(transaction, store.snapshot().revision()).join();
+      var plan = planner.plan(transaction, forecast).join().plan();
       times[i] = (System.nanoTime() - start) / 1e6;
       assertTrue(plan.getHostsCount() > 0, what);
     }

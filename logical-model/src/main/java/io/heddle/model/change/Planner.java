@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
@@ -65,14 +66,21 @@ public record Planner(Reachability compiler, AccessAnalysis analysis) {
   }
 
   /**
-   * Plans a transaction, and waits for the compiler and the analysis meanwhile.
+   * Tries a transaction out. The future fails if the compiler is not available.
    *
-   * @param revision the plan is for this revision or a later one
-   * @throws RefusedException if the transaction is invalid or a precondition is not met
-   * @throws java.util.concurrent.CompletionException if the compiler is not available
+   * @param revision the forecast is for this revision or a later one
    */
-  public Planned plan(Transaction transaction, long revision) {
-    var forecast = compiler.forecast(transaction, revision).join();
+  public CompletableFuture<Forecast> forecast(Transaction transaction, long revision) {
+    return compiler.forecast(transaction, revision);
+  }
+
+  /**
+   * Makes the plan from a transaction's forecast. It compares the rows on the caller's thread,
+   * which should not be the compiler's. The future completes with the analysis.
+   *
+   * @throws RefusedException if the transaction is invalid or a precondition is not met
+   */
+  public CompletableFuture<Planned> plan(Transaction transaction, Forecast forecast) {
     var result = forecast.result();
     if (result.outcome() instanceof Outcome.Refused refused) {
       throw new RefusedException(refused);
@@ -97,7 +105,8 @@ public record Planner(Reachability compiler, AccessAnalysis analysis) {
         plan.setForeignRows(foreign);
       }
     }
-    return new Planned(plan.setAccess(access.join()).build(), transaction, receipt);
+    return access.thenApply(
+        report -> new Planned(plan.setAccess(report).build(), transaction, receipt));
   }
 
   private static void addProblems(Forecast forecast, ChangePlan.Builder plan) {

@@ -84,7 +84,8 @@ final class ChangeRequests {
   private PlanResponse plan(PlanRequest request, boolean seesSecrets, long revision) {
     var asked = request.getTransaction();
     try {
-      var tried = planner.plan(seesSecrets ? asked : Secrets.randomIn(asked), revision);
+      var shown = seesSecrets ? asked : Secrets.randomIn(asked);
+      var tried = planner.plan(shown, planner.forecast(shown, revision).join()).join();
       var planned = new Planner.Planned(tried.plan(), asked, tried.receipt());
       var response = PlanResponse.newBuilder().setPlan(planned.plan());
       return (request.getSave() ? response.setSaved(planned.saved()) : response).build();
