@@ -46,16 +46,17 @@ class KubernetesBench {
     translate(objects);
     try (var store = RaftStore.open(StoreSettings.alone(folder));
         var reconciler =
-            new Reconciler(store, TestCluster.SETTINGS, "m1", RowWriter.OPERATIONS, () -> {})) {
+            new Reconciler(
+                store, TestCluster.SETTINGS, TestCluster.AUTHOR, RowWriter.OPERATIONS, () -> {})) {
       var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
       store.commit(Edit.observation(Edit.put(version))).get();
       long start = System.nanoTime();
-      reconciler.update(TestCluster.read(objects));
+      reconciler.update(TestCluster.read(objects)).join();
       print(
           "from objects to %,d committed rows: %.1f s",
           store.snapshot().allRows().values().stream().mapToInt(Map::size).sum(), seconds(start));
       assertEquals(List.of(), reconciler.faults());
-      reconciler.update(Map.of());
+      reconciler.update(Map.of()).join();
       addPods(reconciler);
     }
   }
@@ -78,7 +79,7 @@ class KubernetesBench {
       Map<ObjectId, Optional<ClusterObject>> pod =
           TestCluster.read(List.of(pod("ns" + i % NAMESPACES, "new" + i, "a", i % nodes())));
       long start = System.nanoTime();
-      reconciler.update(pod);
+      reconciler.update(pod).join();
       times[i] = seconds(start) * 1000;
     }
     print(

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
 
 /** Keeps the rows of a store equal to what Kubernetes' objects need. Not safe for threads. */
 public final class Reconciler implements AutoCloseable {
@@ -30,7 +30,7 @@ public final class Reconciler implements AutoCloseable {
   public Reconciler(
       Store store,
       Translation.Settings settings,
-      String member,
+      RowWriter.Author author,
       int operations,
       Runnable committed) {
     this.store = store;
@@ -42,7 +42,7 @@ public final class Reconciler implements AutoCloseable {
             });
     var rows = new DesiredRows();
     this.translation = new Translation(settings, rows);
-    this.writer = new RowWriter(store, rows, member, operations);
+    this.writer = new RowWriter(store, rows, author, operations);
   }
 
   /**
@@ -50,16 +50,15 @@ public final class Reconciler implements AutoCloseable {
    * all others.
    *
    * @param objects the changed objects; empty for deleted ones
-   * @throws ExecutionException if the store is unavailable; the next call continues
+   * @return see {@link RowWriter#write}
    */
-  public void update(Map<ObjectId, Optional<ClusterObject>> objects)
-      throws InterruptedException, ExecutionException {
+  public CompletableFuture<Void> update(Map<ObjectId, Optional<ClusterObject>> objects) {
     for (var changes = commits.poll(); changes != null; changes = commits.poll()) {
       changes.forEach(translation::changed);
       changes.forEach(writer::changed);
     }
     translation.update(objects, store.snapshot());
-    writer.write();
+    return writer.write();
   }
 
   /** Has the next update try the rows again that the store has refused. */

@@ -1,7 +1,8 @@
 package io.heddle.kubernetes;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.heddle.kubernetes.api.ApiServer;
+import io.heddle.kubernetes.object.ClusterObject;
+import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.rows.Translation;
 import io.heddle.kubernetes.store.Fault;
@@ -13,14 +14,17 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.BackgroundTasks;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,69 +49,108 @@ public final class Watcher implements AutoCloseable {
   private final Problems problems;
   private final ApiServer.Location location;
   private final Translation.Settings settings;
-  private final Semaphore wakeUps = new Semaphore(0);
+  private final Scheduler scheduler;
+  private final Loop thread;
+  private final AtomicBoolean due = new AtomicBoolean();
   private final Membership.Subscription views;
-  private final Thread thread = BackgroundTasks.daemon("heddle-kubernetes").newThread(this::run);
+
+  // Used only by the thread.
+  private Optional<Term> term = Optional.empty();
+  private String reported = "";
+
+  /** Whether a turn waits for the store, or pauses after a failure. */
+  private boolean busy;
 
   public Watcher(
       Store store,
       Membership membership,
       Problems problems,
       ApiServer.Location location,
-      Translation.Settings settings) {
+      Translation.Settings settings,
+      Scheduler scheduler) {
     this.store = store;
     this.membership = membership;
     this.problems = problems;
     this.location = location;
     this.settings = settings;
-    this.views = membership.subscribe(view -> wakeUps.release());
+    this.scheduler = scheduler;
+    this.thread = scheduler.loop("heddle-kubernetes");
     // The client finds its parts through this loader, and its threads inherit it.
-    thread.setContextClassLoader(Watcher.class.getClassLoader());
-    thread.start();
+    thread.execute(
+        () -> Thread.currentThread().setContextClassLoader(Watcher.class.getClassLoader()));
+    this.views = membership.subscribe(view -> wake());
+    thread.repeat(Duration.ZERO, PAUSE, this::wake);
   }
 
-  private void run() {
-    var reported = "";
+  @Override
+  public void close() {
+    views.close();
+    scheduler.await(CompletableFuture.runAsync(this::stop, thread), STOP);
+  }
+
+  private void stop() {
+    thread.close();
+    endTerm();
+    problems.replace(SOURCE, List.of());
+  }
+
+  private void wake() {
+    if (due.compareAndSet(false, true)) {
+      thread.execute(this::turn);
+    }
+  }
+
+  private void turn() {
+    if (busy || !due.getAndSet(false)) {
+      return;
+    }
+    busy = true;
     try {
-      while (true) {
-        try {
-          if (membership.view().leads()) {
-            lead(membership.view());
-          }
-          problems.replace(SOURCE, List.of());
-          pause();
-        } catch (ExecutionException | RuntimeException failure) {
-          if (!reported.equals(failure.toString())) {
-            LOG.error("Cannot follow Kubernetes; starting again", failure);
-          }
-          reported = failure.toString();
-          problems.replace(
-              SOURCE, List.of(outage("the watcher fails: " + failure + "; see the log")));
-          Thread.sleep(PAUSE.toMillis());
-        }
-      }
-    } catch (InterruptedException closed) {
+      BackgroundTasks.whenComplete(work(), (nothing, failure) -> ended(failure), thread);
+    } catch (RuntimeException | Error failure) {
+      ended(failure);
+    }
+  }
+
+  private CompletableFuture<Void> work() {
+    var view = membership.view();
+    if (term.filter(running -> running.continuesIn(view)).isEmpty()) {
+      endTerm();
+      term = Optional.of(view).filter(Membership.View::leads).map(Term::new);
       problems.replace(SOURCE, List.of());
     }
+    return term.map(Term::work).orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 
-  private void lead(Membership.View elected) throws InterruptedException, ExecutionException {
-    try (var server = new ApiServer(location, expected(), wakeUps::release)) {
-      while (leads(elected) && !server.isCurrent()) {
-        report(server, List.of());
-        pause();
-      }
-      if (!leads(elected)) {
-        return;
-      }
-      // The addresses of pods must be those that the former leader has committed last.
-      store.fresh().get();
-      try (var reconciler =
-          new Reconciler(store, settings, elected.self(), RowWriter.OPERATIONS, wakeUps::release)) {
-        LOG.info("Follows Kubernetes at {}", server);
-        follow(elected, server, reconciler);
-      }
+  private void ended(Throwable failure) {
+    if (failure == null) {
+      resume();
+      return;
     }
+    thread.after(PAUSE, this::resume);
+    var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    if (cause instanceof RowWriter.UnwrittenException) {
+      var why = "rows cannot be written: " + cause.getMessage();
+      problems.replace(SOURCE, List.of(outage(why + "; check heddlectl cluster")));
+      return;
+    }
+    if (!reported.equals(cause.toString())) {
+      LOG.error("Cannot follow Kubernetes; starting again", cause);
+    }
+    reported = cause.toString();
+    problems.replace(SOURCE, List.of(outage("the watcher fails: " + cause + "; see the log")));
+    endTerm();
+  }
+
+  private void resume() {
+    busy = false;
+    turn();
+  }
+
+  private void endTerm() {
+    var ended = term;
+    term = Optional.empty();
+    ended.ifPresent(Term::close);
   }
 
   private Set<ObjectKind> expected() {
@@ -117,40 +160,6 @@ public final class Watcher implements AutoCloseable {
             .anyMatch(owner -> owner.startsWith(kind.text() + " "))
         ? Set.of(kind)
         : Set.of();
-  }
-
-  private void follow(Membership.View elected, ApiServer server, Reconciler reconciler)
-      throws InterruptedException {
-    var objects = server.take();
-    long retried = System.nanoTime();
-    while (leads(elected) && !server.isDead()) {
-      if (System.nanoTime() - retried > RETRY.toNanos()) {
-        retried = System.nanoTime();
-        reconciler.retry();
-      }
-      try {
-        reconciler.update(objects);
-        report(server, reconciler.faults());
-        pause();
-      } catch (ExecutionException failure) {
-        var why = "rows cannot be written: " + failure.getCause().getMessage();
-        problems.replace(SOURCE, List.of(outage(why + "; check heddlectl cluster")));
-        Thread.sleep(PAUSE.toMillis());
-      }
-      objects = server.isCurrent() ? server.take() : Map.of();
-    }
-  }
-
-  /** In another term, another member may have allocated addresses meanwhile. */
-  private boolean leads(Membership.View elected) {
-    var view = membership.view();
-    return view.leads() && view.term() == elected.term();
-  }
-
-  private void pause() throws InterruptedException {
-    if (wakeUps.tryAcquire(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
-      wakeUps.drainPermits();
-    }
   }
 
   private void report(ApiServer server, List<Fault> faults) {
@@ -166,10 +175,58 @@ public final class Watcher implements AutoCloseable {
     return new Problem(Impact.OUTAGE, "Kubernetes", "watcher", message);
   }
 
-  @Override
-  public void close() {
-    views.close();
-    thread.interrupt();
-    Uninterruptibles.joinUninterruptibly(thread, STOP);
+  /** One connection to the API server, in one term of this member as the leader. */
+  private final class Term {
+    private final Membership.View elected;
+    private final ApiServer server = new ApiServer(location, expected(), Watcher.this::wake);
+    private Optional<Reconciler> reconciler = Optional.empty();
+    private long retried;
+
+    Term(Membership.View elected) {
+      this.elected = elected;
+    }
+
+    /** In another term, another member may have allocated addresses meanwhile. */
+    boolean continuesIn(Membership.View view) {
+      return view.leads() && view.term() == elected.term() && !server.isDead();
+    }
+
+    CompletableFuture<Void> work() {
+      if (reconciler.isPresent()) {
+        return update(reconciler.get(), server.isCurrent() ? server.take() : Map.of());
+      }
+      if (server.isCurrent()) {
+        // The addresses of pods must be those that the former leader has committed last.
+        return store.fresh().thenComposeAsync(newest -> begin(), thread);
+      }
+      report(server, List.of());
+      return CompletableFuture.completedFuture(null);
+    }
+
+    void close() {
+      reconciler.ifPresent(Reconciler::close);
+      server.close();
+    }
+
+    private CompletableFuture<Void> begin() {
+      if (!continuesIn(membership.view())) {
+        return CompletableFuture.completedFuture(null);
+      }
+      var author = new RowWriter.Author(elected.self(), scheduler.clock(), thread);
+      var rows = new Reconciler(store, settings, author, RowWriter.OPERATIONS, Watcher.this::wake);
+      reconciler = Optional.of(rows);
+      retried = scheduler.nanos();
+      LOG.info("Follows Kubernetes at {}", server);
+      return update(rows, server.take());
+    }
+
+    private CompletableFuture<Void> update(
+        Reconciler rows, Map<ObjectId, Optional<ClusterObject>> objects) {
+      if (scheduler.nanos() - retried > RETRY.toNanos()) {
+        retried = scheduler.nanos();
+        rows.retry();
+      }
+      return rows.update(objects).thenRun(() -> report(server, rows.faults()));
+    }
   }
 }

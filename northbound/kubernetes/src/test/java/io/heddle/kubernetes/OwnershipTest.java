@@ -8,10 +8,12 @@ import static io.heddle.kubernetes.Manifests.service;
 import static io.heddle.kubernetes.Manifests.slice;
 import static io.heddle.kubernetes.Manifests.twoNodes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
+import io.heddle.kubernetes.store.RowWriter;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.TestRows;
 import io.heddle.model.schema.FormatVersion;
@@ -29,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 /** Checks how the watcher's rows get into a store that it shares with other clients. */
@@ -136,7 +139,9 @@ class OwnershipTest {
   void writingContinuesAfterTheStoreWasUnavailable() {
     cluster.apply(twoNodes());
     traced.store.available(false);
-    assertThrows(AssertionError.class, () -> cluster.apply(pod("shop/a", "n1", "")));
+    var failure =
+        assertThrows(CompletionException.class, () -> cluster.apply(pod("shop/a", "n1", "")));
+    assertInstanceOf(RowWriter.UnwrittenException.class, failure.getCause());
 
     traced.store.available(true);
     cluster.settle();

@@ -11,14 +11,17 @@ import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.store.Store;
 import io.heddle.v1.LogicalSwitchPort;
+import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 
 /** Gives objects to the watcher's translation without an API server, and writes its rows. */
 public final class TestCluster implements AutoCloseable {
+  public static final RowWriter.Author AUTHOR =
+      new RowWriter.Author("m1", Clock.systemUTC(), Runnable::run);
+
   public static final Translation.Settings SETTINGS =
       WatcherSettings.translation("", "6640", "6653");
 
@@ -34,7 +37,7 @@ public final class TestCluster implements AutoCloseable {
   TestCluster(Store store, int operations) {
     this.store = store;
     this.operations = operations;
-    this.reconciler = new Reconciler(store, SETTINGS, "m1", operations, () -> {});
+    this.reconciler = new Reconciler(store, SETTINGS, AUTHOR, operations, () -> {});
   }
 
   /** Adds or replaces the objects in a YAML list. */
@@ -65,7 +68,7 @@ public final class TestCluster implements AutoCloseable {
   /** Starts anew with all objects but these, as a new leader does. */
   void restartWithout(String yaml) {
     reconciler.close();
-    reconciler = new Reconciler(store, SETTINGS, "m1", operations, () -> {});
+    reconciler = new Reconciler(store, SETTINGS, AUTHOR, operations, () -> {});
     objects.keySet().removeAll(read(Manifests.parse(yaml)).keySet());
     update(new LinkedHashMap<>(objects));
   }
@@ -78,19 +81,15 @@ public final class TestCluster implements AutoCloseable {
   public void update(Map<ObjectId, Optional<ClusterObject>> changes) {
     objects.putAll(changes);
     objects.values().removeIf(Optional::isEmpty);
-    try {
-      reconciler.update(changes);
-      for (int round = 0; round < 3; round++) {
-        long revision = store.snapshot().revision();
-        reconciler.update(Map.of());
-        if (store.snapshot().revision() == revision) {
-          return;
-        }
+    reconciler.update(changes).join();
+    for (int round = 0; round < 3; round++) {
+      long revision = store.snapshot().revision();
+      reconciler.update(Map.of()).join();
+      if (store.snapshot().revision() == revision) {
+        return;
       }
-      fail("the rows do not settle");
-    } catch (InterruptedException | ExecutionException e) {
-      throw new AssertionError(e);
     }
+    fail("the rows do not settle");
   }
 
   Reconciler reconciler() {

@@ -17,6 +17,7 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.Row;
 import io.heddle.model.store.Store.Subscription;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.LogicalSwitchPort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -99,7 +100,8 @@ class WatcherTest {
         membership,
         problems,
         WatcherSettings.location(config.toString(), ""),
-        TestCluster.SETTINGS);
+        TestCluster.SETTINGS,
+        Scheduler.system());
   }
 
   private List<String> pods() {
@@ -143,6 +145,20 @@ class WatcherTest {
       server.halfLists = false;
       becomes(List.of(), problems::list);
       assertEquals(revision, store.snapshot().revision());
+    }
+  }
+
+  @Test
+  void writesTheRowsWhenTheStoreIsBack() throws IOException {
+    try (var unused = start()) {
+      becomes(List.of("a", "b", "c"), this::pods);
+      store.available(false);
+      server.apply(pod("shop/d", "n2", ""));
+      eventually("the failure is reported", () -> reports("rows cannot be written"));
+
+      store.available(true);
+      becomes(List.of("a", "b", "c", "d"), this::pods);
+      becomes(List.of(), problems::list);
     }
   }
 

@@ -5,6 +5,7 @@ import io.heddle.kubernetes.WatcherSettings;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.store.Store;
+import io.heddle.runtime.Scheduler;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -54,7 +55,8 @@ public final class Kubernetes {
                 config.openflow_port(),
                 config.ovsdb_port(),
                 config.cluster_port(),
-                config.cluster_members()));
+                config.cluster_members()),
+            Scheduler.system());
   }
 
   @Deactivate

@@ -11,14 +11,16 @@ import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
 import io.heddle.v1.Origin;
 import io.heddle.v1.Transaction;
-import java.time.Instant;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 
 /**
  * Commits the difference between the desired rows and the store. A row that the store refuses
@@ -27,6 +29,22 @@ import java.util.concurrent.ExecutionException;
 public final class RowWriter {
   /** The most operations in one transaction, so that other clients do not wait long. */
   public static final int OPERATIONS = 5_000;
+
+  /**
+   * The member that writes.
+   *
+   * @param member its name, for the audit log
+   * @param clock for the audit log
+   * @param thread calls all methods of the writer, which continues there after each commit
+   */
+  public record Author(String member, Clock clock, Executor thread) {}
+
+  /** The store is unavailable, or has refused a transaction without naming a row. */
+  public static final class UnwrittenException extends RuntimeException {
+    UnwrittenException(Throwable cause) {
+      super(cause.getMessage(), cause);
+    }
+  }
 
   private static final int BYTES = 8 << 20;
 
@@ -37,7 +55,7 @@ public final class RowWriter {
 
   private final Store store;
   private final DesiredRows desired;
-  private final String member;
+  private final Author author;
   private final int operations;
 
   /** Rows that were refused. Each is tried again when it changes, or by {@link #retry}. */
@@ -51,13 +69,12 @@ public final class RowWriter {
   /**
    * Starts with a comparison of all owned rows.
    *
-   * @param member this member's name, for the audit log
    * @param operations the most operations in one transaction
    */
-  public RowWriter(Store store, DesiredRows desired, String member, int operations) {
+  public RowWriter(Store store, DesiredRows desired, Author author, int operations) {
     this.store = store;
     this.desired = desired;
-    this.member = member;
+    this.author = author;
     this.operations = operations;
     var snapshot = store.snapshot();
     for (var kind : OwnedRows.KINDS) {
@@ -84,59 +101,72 @@ public final class RowWriter {
   }
 
   /**
-   * Writes all differences. If it fails, the next call continues.
-   *
-   * @throws ExecutionException if the store is unavailable
+   * Writes all differences. No other method may be called until the future completes. After an
+   * {@link UnwrittenException}, the next call continues.
    */
-  public void write() throws InterruptedException, ExecutionException {
+  public CompletableFuture<Void> write() {
     var rows = desired.takeUnchecked();
-    boolean done = false;
-    try {
-      for (var uuid : rows.keySet()) {
-        kept.remove(uuid);
-        refused.computeIfPresent(uuid, (u, old) -> old.row.equals(desired.row(u)) ? old : null);
-      }
-      while (!done) {
-        done = write(rows, operations);
-      }
-    } finally {
-      if (!done) {
-        rows.forEach(desired::check);
-      }
+    for (var uuid : rows.keySet()) {
+      kept.remove(uuid);
+      refused.computeIfPresent(uuid, (u, old) -> old.row.equals(desired.row(u)) ? old : null);
     }
+    return write(rows, operations)
+        .whenComplete(
+            (nothing, failure) -> {
+              if (failure != null) {
+                rows.forEach(desired::check);
+              }
+            });
   }
 
   /**
-   * Returns false if rows were refused, so that the others must be written without them.
-   *
    * @param most the most operations in one transaction
    */
-  private boolean write(Map<UUID, Kind> rows, int most)
-      throws InterruptedException, ExecutionException {
+  private CompletableFuture<Void> write(Map<UUID, Kind> rows, int most) {
     compared += rows.size();
     var difference = new RowDifference(desired, store.snapshot(), refused.keySet(), rows);
     difference.kept().forEach(this::keep);
-    var steps = difference.steps(most).stream().filter(step -> !stays(step)).toList();
-    for (int from = 0; from < steps.size(); ) {
-      var rest = steps.subList(from, steps.size());
-      var batch = batch(rest, most);
-      if (store.commit(transaction(batch)).get() instanceof Outcome.Refused refusal) {
-        if (refusal.reason() != Outcome.Reason.GUARD) {
-          setAside(batch, refusal);
-          return false;
-        }
-        var culprits = GuardRefusals.culprits(refusal, batch, rest, store.snapshot());
-        if (culprits.isEmpty()) {
-          return write(rows, (batch.size() + 1) / 2);
-        }
-        culprits.forEach(
-            (step, why) ->
-                refused.put(step.uuid(), obstacle(step, why, step.operation().hasDelete())));
-        return false;
-      }
-      from += batch.size();
+    return commit(
+        rows, difference.steps(most).stream().filter(step -> !stays(step)).toList(), most);
+  }
+
+  /** Commits one batch after the other. After a refusal, it compares the rows again. */
+  private CompletableFuture<Void> commit(Map<UUID, Kind> rows, List<Step> steps, int most) {
+    if (steps.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
     }
-    return true;
+    var batch = batch(steps, most);
+    return store
+        .commit(transaction(batch))
+        .handleAsync(RowWriter::known, author.thread())
+        .thenCompose(
+            outcome -> {
+              if (outcome instanceof Outcome.Refused refusal) {
+                return write(
+                    rows, blame(refusal, batch, steps) ? operations : (batch.size() + 1) / 2);
+              }
+              return commit(rows, steps.subList(batch.size(), steps.size()), most);
+            });
+  }
+
+  private static Outcome known(Outcome outcome, Throwable failure) {
+    if (failure != null) {
+      throw new UnwrittenException(
+          failure instanceof CompletionException ? failure.getCause() : failure);
+    }
+    return outcome;
+  }
+
+  /** Sets the refused rows aside. Returns false if only a smaller batch can show them. */
+  private boolean blame(Outcome.Refused refusal, List<Step> batch, List<Step> steps) {
+    if (refusal.reason() != Outcome.Reason.GUARD) {
+      setAside(batch, refusal);
+      return true;
+    }
+    var culprits = GuardRefusals.culprits(refusal, batch, steps, store.snapshot());
+    culprits.forEach(
+        (step, why) -> refused.put(step.uuid(), obstacle(step, why, step.operation().hasDelete())));
+    return !culprits.isEmpty();
   }
 
   private boolean stays(Step step) {
@@ -156,14 +186,15 @@ public final class RowWriter {
   }
 
   private Transaction transaction(List<Step> steps) {
-    var now = Instant.now();
+    var now = author.clock().instant();
     var time = Timestamp.newBuilder().setSeconds(now.getEpochSecond()).setNanos(now.getNano());
     return Edit.transaction(steps.stream().map(Step::operation).toList()).toBuilder()
-        .setOrigin(Origin.newBuilder().setTime(time).setDoor("kubernetes").setMember(member))
+        .setOrigin(
+            Origin.newBuilder().setTime(time).setDoor("kubernetes").setMember(author.member()))
         .build();
   }
 
-  private void setAside(List<Step> batch, Outcome.Refused refusal) throws ExecutionException {
+  private void setAside(List<Step> batch, Outcome.Refused refusal) {
     int before = refused.size();
     for (var violation : refusal.violations()) {
       // A violation without an operation is that of a row which refers to a deleted one.
@@ -179,7 +210,7 @@ public final class RowWriter {
       }
     }
     if (refused.size() == before) {
-      throw new ExecutionException(new IllegalStateException(refusal.violations().toString()));
+      throw new UnwrittenException(new IllegalStateException(refusal.violations().toString()));
     }
   }
 
