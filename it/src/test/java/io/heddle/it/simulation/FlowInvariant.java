@@ -46,9 +46,12 @@ final class FlowInvariant {
         if (!host.runs() || !cluster.wires().isGood(host.address(), member.address())) {
           broken.put(way, now);
         }
-        if (!owner.equals(Optional.of(member)) || member.life().isEmpty()) {
+        boolean owns = owner.equals(Optional.of(member));
+        if (!owns || member.life().isEmpty()) {
           unowned.put(way, now);
-        } else if (mayBeGone(way, now)) {
+        }
+        // The last report of a stopped owner counts until the next division.
+        if (owns && mayBeGone(way, now)) {
           excused.put(host, now);
         }
       }
