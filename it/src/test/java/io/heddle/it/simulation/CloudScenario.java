@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.heddle.model.state.Outcome;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.PortBinding;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** A {@link Tenant} changes its network, while VMs use DHCP and peers exchange routes. */
@@ -72,6 +74,11 @@ final class CloudScenario implements Scenario {
         lacking.add("port " + port.getName() + " is " + (port.getUp() ? "up" : "down"));
       }
     }
+    for (var host : cluster.hosts()) {
+      if (!claims(host).equals(Set.copyOf(host.vms()))) {
+        lacking.add(host.name() + " has " + host.vms() + ", but claims " + claims(host));
+      }
+    }
     lacking.addAll(routes.lacking());
     if (!dhcp.map(DhcpInvariant::areServed).orElse(true)) {
       lacking.add("a VM gets no DHCP");
@@ -80,5 +87,15 @@ final class CloudScenario implements Scenario {
       lacking.add("a client waits for its commit");
     }
     return lacking;
+  }
+
+  /** The ports that a host claims in the rows, also those that do not exist. */
+  private Set<String> claims(SimulatedHost host) {
+    var rows = cluster.log().newest();
+    return rows.index(Chassis.class, "name", host.name()).stream()
+        .flatMap(chassis -> rows.index(PortBinding.class, "chassis", chassis.toString()).stream())
+        .flatMap(uuid -> rows.get(PortBinding.class, uuid).stream())
+        .map(PortBinding::getLogicalPort)
+        .collect(Collectors.toSet());
   }
 }

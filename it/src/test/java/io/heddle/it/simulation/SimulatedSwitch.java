@@ -70,6 +70,10 @@ final class SimulatedSwitch {
     return new Connection(end, controller);
   }
 
+  Set<Long> cookies() {
+    return flows.keySet();
+  }
+
   /** A hash of the flows, because cookies are hashes already. */
   long cookieSum() {
     return cookieSum;
