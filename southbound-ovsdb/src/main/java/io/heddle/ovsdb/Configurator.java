@@ -1,11 +1,12 @@
 package io.heddle.ovsdb;
 
+import io.heddle.model.relation.Operation;
 import io.heddle.ovsdb.host.HostEdit;
 import io.heddle.ovsdb.host.HostRows.OpenVSwitch;
 import io.heddle.ovsdb.host.HostState;
 import io.heddle.ovsdb.wire.ConnectionEnd;
 import io.heddle.ovsdb.wire.OvsdbConnection;
-import io.heddle.ovsdb.wire.RowEdit;
+import io.heddle.ovsdb.wire.RowEdits;
 import io.heddle.ovsdb.wire.TransactionRefusedException;
 import io.heddle.runtime.BackgroundTasks;
 import java.time.Duration;
@@ -128,15 +129,15 @@ final class Configurator {
   private void transact(List<HostEdit> edits) {
     busy = true;
     expected = false;
-    var operations = new ArrayList<RowEdit>();
-    operations.add(new RowEdit.Remark("heddle: " + edits.size() + " changes"));
+    var operations = new ArrayList<Operation>();
+    operations.add(new Operation.Comment("heddle: " + edits.size() + " changes"));
     for (int i = 0; i < edits.size(); i++) {
       operations.addAll(edits.get(i).operations(i));
     }
     long before = awaited;
     boolean counted = root.isPresent() && edits.stream().anyMatch(HostEdit::affectsSwitch);
     if (counted) {
-      operations.add(new RowEdit.Increment("Open_vSwitch", root.get().uuid(), "next_cfg"));
+      operations.add(RowEdits.increment("Open_vSwitch", root.get().uuid(), "next_cfg"));
       awaited = Long.MAX_VALUE;
     }
     LOG.debug("{}: {}", connection, edits);

@@ -1,7 +1,11 @@
 package io.heddle.it.simulation;
 
 import com.google.common.collect.Sets;
-import io.heddle.ovsdb.wire.RowEdit;
+import io.heddle.model.relation.Atom;
+import io.heddle.model.relation.Datum;
+import io.heddle.model.relation.Mutation;
+import io.heddle.model.relation.Operation;
+import io.heddle.ovsdb.wire.RowEdits;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.ovsdb.wire.TableChanges;
 import io.heddle.ovsdb.wire.TransactionRefusedException;
@@ -14,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** The Open_vSwitch database of a host, with the constraints that Heddle's edits can meet. */
@@ -54,12 +57,12 @@ final class HostDatabase {
   }
 
   /** Applies all edits or none. */
-  void transact(List<RowEdit> edits) {
+  void transact(List<Operation> edits) {
     var before = copy();
-    var named = new HashMap<RowEdit.NewRow, UUID>();
+    var named = new HashMap<UUID, UUID>();
     for (var edit : edits) {
-      if (edit instanceof RowEdit.Insert insert) {
-        named.put(insert.id(), insert(insert.table(), RowValues.of()));
+      if (edit instanceof Operation.Insert insert) {
+        named.put(insert.uuid(), insert(insert.table(), RowValues.of()));
       }
     }
     edits.forEach(edit -> apply(edit, named));
@@ -107,58 +110,41 @@ final class HostDatabase {
     return new TableChanges(changes);
   }
 
-  private void apply(RowEdit edit, Map<RowEdit.NewRow, UUID> named) {
-    if (edit instanceof RowEdit.Insert insert) {
+  private void apply(Operation operation, Map<UUID, UUID> named) {
+    if (operation instanceof Operation.Insert insert) {
       insert
-          .values()
-          .columns()
-          .forEach(
-              (column, value) ->
-                  set(insert.table(), named.get(insert.id()), column, resolved(value, named)));
-    } else if (edit instanceof RowEdit.Update update) {
-      update
-          .values()
-          .columns()
-          .forEach(
-              (column, value) -> set(update.table(), update.row(), column, resolved(value, named)));
-    } else if (edit instanceof RowEdit.Include include) {
-      change(
-          include.table(),
-          include.row(),
-          row ->
-              row.with(
-                  include.column(),
-                  Set.copyOf(
-                      Sets.union(
-                          row.references(include.column()),
-                          (Set<?>) resolved(include.elements(), named)))));
-    } else if (edit instanceof RowEdit.Put put) {
-      change(
-          put.table(),
-          put.row(),
-          row -> {
-            var all = new HashMap<>(row.map(put.column()));
-            put.entries()
-                .forEach((key, value) -> all.putIfAbsent("" + key, "" + resolved(value, named)));
-            return row.with(put.column(), all);
-          });
-    } else if (edit instanceof RowEdit.Exclude exclude) {
-      change(
-          exclude.table(),
-          exclude.row(),
-          row -> without(row, exclude.column(), exclude.elements()));
-    } else if (edit instanceof RowEdit.Increment add) {
-      change(
-          add.table(),
-          add.row(),
-          row -> row.with(add.column(), row.number(add.column()).orElse(0) + 1));
-    } else if (edit instanceof RowEdit.Delete delete) {
-      rows(delete.table()).remove(delete.row());
+          .row()
+          .forEach((c, v) -> set(insert.table(), named.get(insert.uuid()), c, resolved(v, named)));
+    } else if (operation instanceof Operation.Update update) {
+      var row = RowEdits.row(update.where());
+      update.row().forEach((c, v) -> set(update.table(), row, c, resolved(v, named)));
+    } else if (operation instanceof Operation.Mutate mutate) {
+      var row = RowEdits.row(mutate.where());
+      for (var mutation : mutate.mutations()) {
+        rows(mutate.table())
+            .computeIfPresent(row, (uuid, values) -> mutated(values, mutation, named));
+      }
+    } else if (operation instanceof Operation.Delete delete) {
+      rows(delete.table()).remove(RowEdits.row(delete.where()));
     }
   }
 
-  private void change(String table, UUID row, UnaryOperator<RowValues> change) {
-    rows(table).computeIfPresent(row, (uuid, values) -> change.apply(values));
+  private RowValues mutated(RowValues row, Mutation mutation, Map<UUID, UUID> named) {
+    var column = mutation.column();
+    var argument = RowValues.of().with(column, resolved(mutation.argument(), named));
+    if (mutation.mutator() == Mutation.Mutator.DELETE) {
+      return without(
+          row,
+          column,
+          mutation.argument().keys().stream().map(Atom::plain).collect(Collectors.toSet()));
+    } else if (mutation.mutator() == Mutation.Mutator.ADD) {
+      return row.with(column, row.number(column).orElse(0) + argument.number(column).orElseThrow());
+    } else if (mutation.argument() instanceof Datum.Pairs) {
+      var all = new HashMap<>(argument.map(column));
+      all.putAll(row.map(column));
+      return row.with(column, all);
+    }
+    return row.with(column, Sets.union(row.references(column), argument.references(column)));
   }
 
   private RowValues without(RowValues row, String column, Set<?> elements) {
@@ -174,10 +160,14 @@ final class HostDatabase {
     return row.with(column, Set.copyOf(Sets.difference(row.references(column), elements)));
   }
 
-  private static Object resolved(Object value, Map<RowEdit.NewRow, UUID> named) {
-    if (value instanceof Set<?> set) {
-      return set.stream().map(element -> resolved(element, named)).collect(Collectors.toSet());
+  private static Datum resolved(Datum value, Map<UUID, UUID> named) {
+    if (value instanceof Datum.Ids set) {
+      return new Datum.Ids(
+          Set.copyOf(set.ids().stream().map(id -> named.getOrDefault(id, id)).toList()));
     }
-    return value instanceof RowEdit.NewRow row ? named.get(row) : value;
+    return value instanceof Datum.Pairs map
+        ? new Datum.Pairs(
+            map.pairs().mapValues(atom -> resolved(Datum.of(atom), named).keys().get(0)))
+        : value;
   }
 }

@@ -4,7 +4,7 @@ import static io.heddle.it.simulation.SimulatedOvnController.REMOTE;
 
 import io.heddle.model.migration.HostController;
 import io.heddle.model.migration.Migrations;
-import io.heddle.ovsdb.wire.RowEdit;
+import io.heddle.ovsdb.wire.RowEdits;
 import io.heddle.runtime.Loop;
 import java.time.Duration;
 import java.util.List;
@@ -104,7 +104,7 @@ final class MovingHost {
       host.setKey(
           REMOTE,
           host.key(SAVED_REMOTE).or(() -> host.key(REMOTE)).orElseThrow(),
-          new RowEdit.Exclude("Bridge", host.bridgeRow(), "controller", controllers));
+          RowEdits.exclude("Bridge", host.bridgeRow(), "controller", controllers));
       ovn.start();
     }
   }

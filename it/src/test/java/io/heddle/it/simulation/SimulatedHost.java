@@ -2,8 +2,9 @@ package io.heddle.it.simulation;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.heddle.model.relation.Operation;
 import io.heddle.ovsdb.OvsdbSettings;
-import io.heddle.ovsdb.wire.RowEdit;
+import io.heddle.ovsdb.wire.RowEdits;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.ovsdb.wire.TableChanges;
 import io.heddle.runtime.Loop;
@@ -117,10 +118,10 @@ final class SimulatedHost {
   }
 
   /** Sets such a value, in one transaction with the other edits. */
-  void setKey(String name, String value, RowEdit... others) {
+  void setKey(String name, String value, Operation... others) {
     var edits = new ArrayList<>(List.of(others));
-    edits.add(new RowEdit.Exclude(ROOT, root, "external_ids", Set.of(name)));
-    edits.add(new RowEdit.Put(ROOT, root, "external_ids", Map.of(name, value)));
+    edits.add(RowEdits.exclude(ROOT, root, "external_ids", Set.of(name)));
+    edits.add(RowEdits.put(ROOT, root, "external_ids", Map.of(name, value)));
     transact(edits);
   }
 
@@ -129,7 +130,7 @@ final class SimulatedHost {
     var target = "tcp:" + member.address() + ":" + OvsdbSettings.OVSDB_PORT;
     if (rows("Manager").values().stream().noneMatch(row -> row.text("target").equals(target))) {
       var row = database.insert("Manager", RowValues.of().with("target", target));
-      transact(List.of(new RowEdit.Include(ROOT, root, "manager_options", Set.of(row))));
+      transact(List.of(RowEdits.include(ROOT, root, "manager_options", Set.of(row))));
     }
   }
 
@@ -163,12 +164,12 @@ final class SimulatedHost {
   void addPort(String name, RowValues ofPort, RowValues ofInterface) {
     var row = port(name, ofInterface);
     ofPort.columns().forEach((column, value) -> database.set("Port", row, column, value));
-    transact(List.of(new RowEdit.Include("Bridge", bridgeRow, "ports", Set.of(row))));
+    transact(List.of(RowEdits.include("Bridge", bridgeRow, "ports", Set.of(row))));
   }
 
   void unplug(String port) {
     var rows = Maps.filterValues(database.rows("Port"), row -> row.text("name").equals(port));
-    transact(List.of(new RowEdit.Exclude("Bridge", bridgeRow, "ports", Set.copyOf(rows.keySet()))));
+    transact(List.of(RowEdits.exclude("Bridge", bridgeRow, "ports", Set.copyOf(rows.keySet()))));
   }
 
   /** The ports that its interfaces claim. */
@@ -193,7 +194,7 @@ final class SimulatedHost {
     monitors.put(end, listener);
   }
 
-  void transact(List<RowEdit> edits) {
+  void transact(List<Operation> edits) {
     database.transact(edits);
     publish();
     thread.after(

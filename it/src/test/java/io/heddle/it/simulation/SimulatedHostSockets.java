@@ -1,11 +1,11 @@
 package io.heddle.it.simulation;
 
+import io.heddle.model.relation.Operation;
 import io.heddle.model.store.Store.Listener;
 import io.heddle.ovsdb.OvsdbSettings;
 import io.heddle.ovsdb.wire.ConnectionEnd;
 import io.heddle.ovsdb.wire.HostSockets;
 import io.heddle.ovsdb.wire.OvsdbConnection;
-import io.heddle.ovsdb.wire.RowEdit;
 import io.heddle.ovsdb.wire.TableChanges;
 import io.heddle.ovsdb.wire.TransactionRefusedException;
 import io.heddle.runtime.Loop;
@@ -147,7 +147,7 @@ final class SimulatedHostSockets implements HostSockets {
     }
 
     @Override
-    public CompletableFuture<Void> transact(List<RowEdit> edits) {
+    public CompletableFuture<Void> transact(List<Operation> edits) {
       return call(() -> host.transact(edits));
     }
 

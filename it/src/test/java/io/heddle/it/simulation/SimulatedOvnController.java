@@ -1,7 +1,7 @@
 package io.heddle.it.simulation;
 
 import com.google.common.collect.Maps;
-import io.heddle.ovsdb.wire.RowEdit;
+import io.heddle.ovsdb.wire.RowEdits;
 import io.heddle.ovsdb.wire.RowValues;
 import java.time.Duration;
 import java.util.List;
@@ -95,8 +95,7 @@ final class SimulatedOvnController {
       host.bridge().takeForeignFlows();
       host.transact(
           List.of(
-              new RowEdit.Put(
-                  "Bridge", host.bridgeRow(), "external_ids", Map.of("ovn-nb-cfg", "1"))));
+              RowEdits.put("Bridge", host.bridgeRow(), "external_ids", Map.of("ovn-nb-cfg", "1"))));
     }
   }
 
@@ -106,7 +105,7 @@ final class SimulatedOvnController {
             host.rows("Port"), port -> isUnknown(port.map("external_ids").get(CHASSIS)));
     if (!unknown.isEmpty()) {
       var ports = Set.copyOf(unknown.keySet());
-      host.transact(List.of(new RowEdit.Exclude("Bridge", host.bridgeRow(), "ports", ports)));
+      host.transact(List.of(RowEdits.exclude("Bridge", host.bridgeRow(), "ports", ports)));
     }
   }
 

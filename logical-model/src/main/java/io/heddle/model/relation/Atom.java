@@ -90,6 +90,17 @@ public sealed interface Atom extends Comparable<Atom> {
 
   AtomType type();
 
+  /** Returns the value as a String, Long, UUID, Boolean or Double. */
+  default Object plain() {
+    return switch (type()) {
+      case STRING -> ((Text) this).value;
+      case INTEGER -> ((Whole) this).value;
+      case UUID -> ((Id) this).value;
+      case BOOLEAN -> ((Truth) this).value;
+      case REAL -> ((Real) this).value;
+    };
+  }
+
   static Atom of(long value) {
     return new Whole(value);
   }

@@ -1,8 +1,10 @@
 package io.heddle.model.relation;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** One of the conditions that a row must meet (RFC 7047 section 5.1, {@code <condition>}). */
@@ -12,6 +14,11 @@ public sealed interface Clause {
 
   /** A condition that all rows or no rows meet, as monitors may contain it. */
   record Constant(boolean met) implements Clause {}
+
+  /** Returns the conditions that select one row. */
+  static List<Clause> only(UUID row) {
+    return List.of(new Comparison(TableSchema.UUID, Function.EQUAL, Datum.of(Atom.of(row))));
+  }
 
   enum Function {
     LESS("<"),

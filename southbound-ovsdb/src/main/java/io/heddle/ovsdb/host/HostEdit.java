@@ -1,11 +1,8 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.ovsdb.wire.RowEdit;
-import io.heddle.ovsdb.wire.RowEdit.Exclude;
-import io.heddle.ovsdb.wire.RowEdit.Include;
-import io.heddle.ovsdb.wire.RowEdit.Insert;
-import io.heddle.ovsdb.wire.RowEdit.NewRow;
-import io.heddle.ovsdb.wire.RowEdit.Update;
+import io.heddle.model.relation.Operation;
+import io.heddle.model.relation.Operation.Insert;
+import io.heddle.ovsdb.wire.RowEdits;
 import io.heddle.ovsdb.wire.RowValues;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +19,7 @@ public sealed interface HostEdit {
    *
    * @param number distinguishes the new rows of several edits in one transaction
    */
-  List<RowEdit> operations(int number);
+  List<Operation> operations(int number);
 
   /** Whether the edit follows ports that come and go, so that a high rate is normal. */
   default boolean followsPorts() {
@@ -45,107 +42,108 @@ public sealed interface HostEdit {
   /** Creates a bridge with its local port. */
   record CreateBridge(UUID root, String name, RowValues columns) implements HostEdit {
     @Override
-    public List<RowEdit> operations(int number) {
-      var bridge = new NewRow("bridge" + number);
+    public List<Operation> operations(int number) {
+      var bridge = RowEdits.newRow("bridge" + number);
       return List.of(
           interfaceRow(number, RowValues.of().with("name", name).with("type", "internal")),
           portRow(number, RowValues.of().with("name", name)),
-          new Insert(
+          RowEdits.insert(
               "Bridge",
               bridge,
-              columns.with("name", name).with("ports", Set.of(new NewRow("port" + number)))),
-          new Include("Open_vSwitch", root, "bridges", Set.of(bridge)));
+              columns.with("name", name).with("ports", Set.of(RowEdits.newRow("port" + number)))),
+          RowEdits.include("Open_vSwitch", root, "bridges", Set.of(bridge)));
     }
   }
 
   /** Sets columns of a bridge. */
   record SetBridge(UUID bridge, RowValues columns) implements HostEdit {
     @Override
-    public List<RowEdit> operations(int number) {
-      return List.of(new Update("Bridge", bridge, columns));
+    public List<Operation> operations(int number) {
+      return List.of(RowEdits.update("Bridge", bridge, columns));
     }
   }
 
   /** Makes Open vSwitch report the capabilities of datapaths of this type. */
   record AddDatapath(UUID root, String type) implements HostEdit {
     @Override
-    public List<RowEdit> operations(int number) {
-      var datapath = new NewRow("datapath" + number);
+    public List<Operation> operations(int number) {
+      var datapath = RowEdits.newRow("datapath" + number);
       return List.of(
-          new Insert("Datapath", datapath, RowValues.of()),
-          new RowEdit.Put("Open_vSwitch", root, "datapaths", Map.of(type, datapath)));
+          RowEdits.insert("Datapath", datapath, RowValues.of()),
+          RowEdits.put("Open_vSwitch", root, "datapaths", Map.of(type, datapath)));
     }
   }
 
   /** Sets one of Open vSwitch's own settings; the others stay. */
   record SetSetting(UUID root, String key, String value) implements HostEdit {
     @Override
-    public List<RowEdit> operations(int number) {
+    public List<Operation> operations(int number) {
       return List.of(
-          new Exclude("Open_vSwitch", root, "other_config", Set.of(key)),
-          new RowEdit.Put("Open_vSwitch", root, "other_config", Map.of(key, value)));
+          RowEdits.exclude("Open_vSwitch", root, "other_config", Set.of(key)),
+          RowEdits.put("Open_vSwitch", root, "other_config", Map.of(key, value)));
     }
   }
 
   record AddController(UUID bridge, RowValues columns) implements HostEdit {
     @Override
-    public List<RowEdit> operations(int number) {
-      var controller = new Insert("Controller", new NewRow("controller" + number), columns);
+    public List<Operation> operations(int number) {
+      var controller =
+          RowEdits.insert("Controller", RowEdits.newRow("controller" + number), columns);
       return mentioned(controller, "Bridge", bridge, "controller");
     }
   }
 
   record SetController(UUID controller, RowValues columns) implements HostEdit {
     @Override
-    public List<RowEdit> operations(int number) {
-      return List.of(new Update("Controller", controller, columns));
+    public List<Operation> operations(int number) {
+      return List.of(RowEdits.update("Controller", controller, columns));
     }
   }
 
   /** Removes a controller from a bridge. The database deletes a row without references. */
   record RemoveController(UUID bridge, UUID controller) implements HostEdit {
     @Override
-    public List<RowEdit> operations(int number) {
-      return List.of(new Exclude("Bridge", bridge, "controller", Set.of(controller)));
+    public List<Operation> operations(int number) {
+      return List.of(RowEdits.exclude("Bridge", bridge, "controller", Set.of(controller)));
     }
   }
 
   /** Adds Heddle's set of IPFIX collectors, with these columns of its exporter. */
   record AddCollectors(UUID bridge, RowValues columns) implements HostEdit {
     @Override
-    public List<RowEdit> operations(int number) {
+    public List<Operation> operations(int number) {
       return SampleExport.added(bridge, columns, number);
     }
   }
 
   record RemoveCollectors(UUID set) implements HostEdit {
     @Override
-    public List<RowEdit> operations(int number) {
-      return List.of(new RowEdit.Delete(SampleExport.SETS, set));
+    public List<Operation> operations(int number) {
+      return List.of(RowEdits.delete(SampleExport.SETS, set));
     }
   }
 
   /** Adds a manager that the host's database connects to. */
   record AddManagerRow(UUID root, RowValues columns) implements HostEdit {
     @Override
-    public List<RowEdit> operations(int number) {
-      var manager = new Insert("Manager", new NewRow("manager" + number), columns);
+    public List<Operation> operations(int number) {
+      var manager = RowEdits.insert("Manager", RowEdits.newRow("manager" + number), columns);
       return mentioned(manager, "Open_vSwitch", root, "manager_options");
     }
   }
 
   record SetManagerRow(UUID manager, RowValues columns) implements HostEdit {
     @Override
-    public List<RowEdit> operations(int number) {
-      return List.of(new Update("Manager", manager, columns));
+    public List<Operation> operations(int number) {
+      return List.of(RowEdits.update("Manager", manager, columns));
     }
   }
 
   /** Removes a manager. The database deletes a row without references. */
   record RemoveManagerRow(UUID root, UUID manager) implements HostEdit {
     @Override
-    public List<RowEdit> operations(int number) {
-      return List.of(new Exclude("Open_vSwitch", root, "manager_options", Set.of(manager)));
+    public List<Operation> operations(int number) {
+      return List.of(RowEdits.exclude("Open_vSwitch", root, "manager_options", Set.of(manager)));
     }
   }
 
@@ -157,26 +155,26 @@ public sealed interface HostEdit {
    */
   record AddPort(UUID bridge, String name, RowValues port, RowValues columns) implements HostEdit {
     @Override
-    public List<RowEdit> operations(int number) {
+    public List<Operation> operations(int number) {
       return List.of(
           interfaceRow(number, columns.with("name", name)),
           portRow(number, port.with("name", name)),
-          new Include("Bridge", bridge, "ports", Set.of(new NewRow("port" + number))));
+          RowEdits.include("Bridge", bridge, "ports", Set.of(RowEdits.newRow("port" + number))));
     }
   }
 
   /** Sets a tunnel port's external_ids. */
   record MarkPort(UUID port, Map<String, String> marks) implements HostEdit {
     @Override
-    public List<RowEdit> operations(int number) {
-      return List.of(new Update("Port", port, RowValues.of().with("external_ids", marks)));
+    public List<Operation> operations(int number) {
+      return List.of(RowEdits.update("Port", port, RowValues.of().with("external_ids", marks)));
     }
   }
 
   /** Sets the VLAN of a port. */
   record TagPort(UUID port, OptionalInt tag, Optional<String> outerTag) implements HostEdit {
     @Override
-    public List<RowEdit> operations(int number) {
+    public List<Operation> operations(int number) {
       var columns =
           RowValues.of()
               .with("tag", tag.isPresent() ? Set.of((long) tag.getAsInt()) : Set.of())
@@ -184,7 +182,7 @@ public sealed interface HostEdit {
               .with(
                   "other_config",
                   outerTag.map(type -> Map.of("qinq-ethtype", type)).orElse(Map.of()));
-      return List.of(new Update("Port", port, columns));
+      return List.of(RowEdits.update("Port", port, columns));
     }
   }
 
@@ -196,18 +194,18 @@ public sealed interface HostEdit {
   record SetKeys(String table, UUID row, Set<String> keys, Map<String, String> values)
       implements HostEdit {
     @Override
-    public List<RowEdit> operations(int number) {
-      var exclude = new Exclude(table, row, "external_ids", keys);
+    public List<Operation> operations(int number) {
+      var exclude = RowEdits.exclude(table, row, "external_ids", keys);
       return values.isEmpty()
           ? List.of(exclude)
-          : List.of(exclude, new RowEdit.Put(table, row, "external_ids", values));
+          : List.of(exclude, RowEdits.put(table, row, "external_ids", values));
     }
   }
 
   record SetInterface(UUID row, RowValues columns) implements HostEdit {
     @Override
-    public List<RowEdit> operations(int number) {
-      return List.of(new Update("Interface", row, columns));
+    public List<Operation> operations(int number) {
+      return List.of(RowEdits.update("Interface", row, columns));
     }
   }
 
@@ -220,7 +218,7 @@ public sealed interface HostEdit {
   record MarkInterface(UUID row, Set<String> keys, Map<String, String> values, long after)
       implements OfPorts {
     @Override
-    public List<RowEdit> operations(int number) {
+    public List<Operation> operations(int number) {
       return new SetKeys("Interface", row, keys, values).operations(number);
     }
   }
@@ -228,38 +226,37 @@ public sealed interface HostEdit {
   /** Removes a port from a bridge. The database deletes a port and interface without references. */
   record RemovePort(UUID bridge, UUID port) implements HostEdit {
     @Override
-    public List<RowEdit> operations(int number) {
-      return List.of(new Exclude("Bridge", bridge, "ports", Set.of(port)));
+    public List<Operation> operations(int number) {
+      return List.of(RowEdits.exclude("Bridge", bridge, "ports", Set.of(port)));
     }
   }
 
   /** Gives a port a row of table QoS without queues. */
   record AddShaping(UUID port, RowValues columns) implements OfPorts {
     @Override
-    public List<RowEdit> operations(int number) {
-      var row = new NewRow("qos" + number);
+    public List<Operation> operations(int number) {
+      var row = RowEdits.newRow("qos" + number);
       return List.of(
-          new Insert("QoS", row, columns),
-          new Update("Port", port, RowValues.of().with("qos", Set.of(row))));
+          RowEdits.insert("QoS", row, columns),
+          RowEdits.update("Port", port, RowValues.of().with("qos", Set.of(row))));
     }
   }
 
   record SetShaping(UUID row, RowValues columns) implements OfPorts {
     @Override
-    public List<RowEdit> operations(int number) {
-      return List.of(new Update("QoS", row, columns));
+    public List<Operation> operations(int number) {
+      return List.of(RowEdits.update("QoS", row, columns));
     }
   }
 
   /** Deletes a row of table QoS, which the given ports use. */
   record RemoveShaping(UUID row, List<UUID> ports) implements OfPorts {
     @Override
-    public List<RowEdit> operations(int number) {
+    public List<Operation> operations(int number) {
       return Stream.concat(
               ports.stream()
-                  .<RowEdit>map(
-                      port -> new Update("Port", port, RowValues.of().with("qos", Set.of()))),
-              Stream.of(new RowEdit.Delete("QoS", row)))
+                  .map(port -> RowEdits.update("Port", port, RowValues.of().with("qos", Set.of()))),
+              Stream.of(RowEdits.delete("QoS", row)))
           .toList();
     }
   }
@@ -267,18 +264,18 @@ public sealed interface HostEdit {
   /** Adds a queue to a row of table QoS, under an ID that is free. */
   record AddQueue(UUID shaping, long id, RowValues columns) implements OfPorts {
     @Override
-    public List<RowEdit> operations(int number) {
-      var row = new NewRow("queue" + number);
+    public List<Operation> operations(int number) {
+      var row = RowEdits.newRow("queue" + number);
       return List.of(
-          new Insert("Queue", row, columns),
-          new RowEdit.Put("QoS", shaping, "queues", Map.of(id, row)));
+          RowEdits.insert("Queue", row, columns),
+          RowEdits.put("QoS", shaping, "queues", Map.of(id, row)));
     }
   }
 
   record SetQueue(UUID row, RowValues columns) implements OfPorts {
     @Override
-    public List<RowEdit> operations(int number) {
-      return List.of(new Update("Queue", row, columns));
+    public List<Operation> operations(int number) {
+      return List.of(RowEdits.update("Queue", row, columns));
     }
   }
 
@@ -289,11 +286,11 @@ public sealed interface HostEdit {
    */
   record RemoveQueue(UUID row, Map<UUID, Set<Long>> uses) implements OfPorts {
     @Override
-    public List<RowEdit> operations(int number) {
+    public List<Operation> operations(int number) {
       return Stream.concat(
               uses.entrySet().stream()
-                  .<RowEdit>map(use -> new Exclude("QoS", use.getKey(), "queues", use.getValue())),
-              Stream.of(new RowEdit.Delete("Queue", row)))
+                  .map(use -> RowEdits.exclude("QoS", use.getKey(), "queues", use.getValue())),
+              Stream.of(RowEdits.delete("Queue", row)))
           .toList();
     }
   }
@@ -301,26 +298,26 @@ public sealed interface HostEdit {
   /** Adds the settings of a connection tracking zone to a datapath. */
   record AddZone(UUID datapath, long zone, RowValues columns) implements OfPorts {
     @Override
-    public List<RowEdit> operations(int number) {
-      var row = new NewRow("zone" + number);
+    public List<Operation> operations(int number) {
+      var row = RowEdits.newRow("zone" + number);
       return List.of(
-          new Insert("CT_Zone", row, columns),
-          new RowEdit.Put("Datapath", datapath, "ct_zones", Map.of(zone, row)));
+          RowEdits.insert("CT_Zone", row, columns),
+          RowEdits.put("Datapath", datapath, "ct_zones", Map.of(zone, row)));
     }
   }
 
   record SetZone(UUID row, RowValues columns) implements OfPorts {
     @Override
-    public List<RowEdit> operations(int number) {
-      return List.of(new Update("CT_Zone", row, columns));
+    public List<Operation> operations(int number) {
+      return List.of(RowEdits.update("CT_Zone", row, columns));
     }
   }
 
   /** Removes the settings of a zone. The database deletes a row without references. */
   record RemoveZone(UUID datapath, long zone) implements OfPorts {
     @Override
-    public List<RowEdit> operations(int number) {
-      return List.of(new Exclude("Datapath", datapath, "ct_zones", Set.of(zone)));
+    public List<Operation> operations(int number) {
+      return List.of(RowEdits.exclude("Datapath", datapath, "ct_zones", Set.of(zone)));
     }
   }
 
@@ -328,18 +325,18 @@ public sealed interface HostEdit {
    * Inserts a row together with a reference to it; without one the database would delete it at
    * once.
    */
-  private static List<RowEdit> mentioned(Insert row, String table, UUID owner, String column) {
-    return List.of(row, new Include(table, owner, column, Set.of(row.id())));
+  private static List<Operation> mentioned(Insert row, String table, UUID owner, String column) {
+    return List.of(row, RowEdits.include(table, owner, column, Set.of(row.uuid())));
   }
 
   private static Insert interfaceRow(int number, RowValues columns) {
-    return new Insert("Interface", new NewRow("interface" + number), columns);
+    return RowEdits.insert("Interface", RowEdits.newRow("interface" + number), columns);
   }
 
   private static Insert portRow(int number, RowValues columns) {
-    return new Insert(
+    return RowEdits.insert(
         "Port",
-        new NewRow("port" + number),
-        columns.with("interfaces", Set.of(new NewRow("interface" + number))));
+        RowEdits.newRow("port" + number),
+        columns.with("interfaces", Set.of(RowEdits.newRow("interface" + number))));
   }
 }

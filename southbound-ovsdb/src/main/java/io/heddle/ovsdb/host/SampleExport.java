@@ -1,9 +1,8 @@
 package io.heddle.ovsdb.host;
 
 import io.heddle.model.observation.ObservationOptions;
-import io.heddle.ovsdb.wire.RowEdit;
-import io.heddle.ovsdb.wire.RowEdit.Insert;
-import io.heddle.ovsdb.wire.RowEdit.NewRow;
+import io.heddle.model.relation.Operation;
+import io.heddle.ovsdb.wire.RowEdits;
 import io.heddle.ovsdb.wire.RowValues;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,13 +65,13 @@ public record SampleExport(
   }
 
   /** The operations that add the set. */
-  static List<RowEdit> added(UUID bridge, RowValues columns, int number) {
-    var exporter = new NewRow("exporter" + number);
+  static List<Operation> added(UUID bridge, RowValues columns, int number) {
+    var exporter = RowEdits.newRow("exporter" + number);
     return List.of(
-        new Insert(EXPORTERS, exporter, columns),
-        new Insert(
+        RowEdits.insert(EXPORTERS, exporter, columns),
+        RowEdits.insert(
             SETS,
-            new NewRow("collectors" + number),
+            RowEdits.newRow("collectors" + number),
             RowValues.of()
                 .with("id", ObservationOptions.COLLECTOR_SET)
                 .with("bridge", bridge)

@@ -156,8 +156,8 @@ final class SharedPorts {
       }
       var columns = columns(own.get(), protocol.get());
       var row = port.row();
-      if (!row.type().equals(columns.columns().get("type"))
-          || !row.options().equals(columns.columns().get("options"))
+      if (!row.type().equals(columns.text("type"))
+          || !row.options().equals(columns.map("options"))
           || !row.ofportRequest().equals(OptionalInt.of(protocol.get().ofport()))) {
         edits.add(new HostEdit.SetInterface(row.uuid(), columns));
       }

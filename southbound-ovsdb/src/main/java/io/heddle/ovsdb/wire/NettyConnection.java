@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.util.concurrent.FutureCallback;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
+import io.heddle.model.relation.Operation;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.tls.TlsPeer;
 import io.netty.channel.Channel;
@@ -23,7 +24,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.opendaylight.ovsdb.lib.jsonrpc.JsonRpcEndpoint;
 import org.opendaylight.ovsdb.lib.message.MonitorRequest;
 import org.opendaylight.ovsdb.lib.message.OvsdbRPC;
-import org.opendaylight.ovsdb.lib.message.TransactBuilder;
 import org.opendaylight.ovsdb.lib.message.UpdateNotification;
 import org.opendaylight.ovsdb.lib.schema.DatabaseSchema;
 import org.slf4j.Logger;
@@ -161,9 +161,8 @@ final class NettyConnection implements OvsdbConnection {
   }
 
   @Override
-  public CompletableFuture<Void> transact(List<RowEdit> edits) {
-    var transaction = new TransactBuilder(schema.join());
-    edits.forEach(edit -> transaction.addOperation(OvsdbValues.operation(schema.join(), edit)));
+  public CompletableFuture<Void> transact(List<Operation> edits) {
+    var transaction = LibraryTransaction.of(schema.join(), edits);
     return call(rpc.transact(transaction)).thenAccept(this::requireDone);
   }
 

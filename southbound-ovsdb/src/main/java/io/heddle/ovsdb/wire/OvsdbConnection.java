@@ -1,5 +1,6 @@
 package io.heddle.ovsdb.wire;
 
+import io.heddle.model.relation.Operation;
 import io.heddle.runtime.Scheduler;
 import io.heddle.tls.TlsPeer;
 import java.net.InetSocketAddress;
@@ -60,11 +61,12 @@ public interface OvsdbConnection {
   CompletableFuture<Void> monitor(Map<String, Set<String>> columns);
 
   /**
-   * Applies all edits in one transaction.
+   * Applies comments and operations of {@link RowEdits} in one transaction. Columns that the host's
+   * schema lacks are left out.
    *
    * @return fails with {@link TransactionRefusedException} if the host's database refuses it
    */
-  CompletableFuture<Void> transact(List<RowEdit> edits);
+  CompletableFuture<Void> transact(List<Operation> edits);
 
   /**
    * Sends an echo request. The future completes with the reply; it fails if the connection ends

@@ -1,10 +1,11 @@
 package io.heddle.ovsdb.wire;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.heddle.ovsdb.wire.RowEdit.NewRow;
+import io.heddle.model.relation.Atom;
+import io.heddle.model.relation.Datum;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -12,25 +13,11 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.opendaylight.ovsdb.lib.message.TableUpdate.RowUpdate;
 import org.opendaylight.ovsdb.lib.notation.Column;
-import org.opendaylight.ovsdb.lib.notation.Condition;
-import org.opendaylight.ovsdb.lib.notation.Function;
-import org.opendaylight.ovsdb.lib.notation.Mutator;
 import org.opendaylight.ovsdb.lib.notation.Row;
-import org.opendaylight.ovsdb.lib.operations.Comment;
-import org.opendaylight.ovsdb.lib.operations.Delete;
-import org.opendaylight.ovsdb.lib.operations.Insert;
-import org.opendaylight.ovsdb.lib.operations.Mutate;
-import org.opendaylight.ovsdb.lib.operations.Operation;
-import org.opendaylight.ovsdb.lib.operations.Update;
-import org.opendaylight.ovsdb.lib.schema.ColumnSchema;
 import org.opendaylight.ovsdb.lib.schema.DatabaseSchema;
 import org.opendaylight.ovsdb.lib.schema.GenericTableSchema;
 
-/**
- * Converts between the ovsdb library's types and plain values. The library's generics are mostly
- * raw.
- */
-@SuppressWarnings({"rawtypes", "unchecked"})
+/** Converts the rows that the ovsdb library has read to Heddle's values. */
 final class OvsdbValues {
   private OvsdbValues() {}
 
@@ -62,123 +49,53 @@ final class OvsdbValues {
   }
 
   private static RowValues values(Row<GenericTableSchema> row) {
-    var values = new HashMap<String, Object>();
+    var values = new HashMap<String, Datum>();
     for (Column<GenericTableSchema, ?> column : row.getColumns()) {
-      values.put(column.getSchema().getName(), plain(column.getData()));
+      values.put(column.getSchema().getName(), datum(column.getData()));
     }
     return new RowValues(values);
   }
 
-  private static Object plain(Object value) {
-    if (value instanceof Set<?> set) {
-      var plain = new LinkedHashSet<>();
-      set.forEach(element -> plain.add(plain(element)));
-      return plain;
-    }
+  /** Converts a value of the library, or a plain one as for {@link RowValues#with}. */
+  static Datum datum(Object value) {
     if (value instanceof Map<?, ?> map) {
-      var plain = new LinkedHashMap<>();
-      map.forEach((k, v) -> plain.put(plain(k), plain(v)));
-      return plain;
+      Datum pairs = Datum.Pairs.EMPTY;
+      for (var entry : map.entrySet()) {
+        pairs = pairs.with(atom(entry.getKey()), atom(entry.getValue()));
+      }
+      return pairs;
     }
-    if (value instanceof org.opendaylight.ovsdb.lib.notation.UUID uuid) {
-      return UUID.fromString(uuid.toString());
+    if (!(value instanceof Set<?> set)) {
+      return Datum.of(atom(value));
     }
-    if (value == null) {
-      throw new IllegalArgumentException("a column has no value of its type");
+    Datum atoms = Datum.Atoms.EMPTY;
+    var ids = new ArrayList<UUID>();
+    for (var element : set) {
+      var atom = atom(element);
+      if (atom instanceof Atom.Id id) {
+        ids.add(id.value());
+      } else {
+        atoms = atoms.with(atom);
+      }
     }
-    return value;
+    return ids.isEmpty() ? atoms : new Datum.Ids(Set.copyOf(ids));
   }
 
-  static Operation operation(DatabaseSchema schema, RowEdit edit) {
-    if (edit instanceof RowEdit.Insert insert) {
-      var table = table(schema, insert.table());
-      var operation = new Insert<>(table).withId(insert.id().id());
-      known(table, insert.values()).forEach((c, v) -> operation.value(c, notation(v)));
-      return operation;
+  private static Atom atom(Object value) {
+    if (value instanceof String text) {
+      return Atom.of(text);
+    } else if (value instanceof Long whole) {
+      return new Atom.Whole(whole);
+    } else if (value instanceof org.opendaylight.ovsdb.lib.notation.UUID uuid) {
+      return Atom.of(UUID.fromString(uuid.toString()));
+    } else if (value instanceof UUID uuid) {
+      return Atom.of(uuid);
+    } else if (value instanceof Boolean truth) {
+      return new Atom.Truth(truth);
+    } else if (value instanceof Double real) {
+      return new Atom.Real(real);
     }
-    if (edit instanceof RowEdit.Update update) {
-      var table = table(schema, update.table());
-      var operation = new Update<>(table);
-      known(table, update.values()).forEach((c, v) -> operation.set(c, notation(v)));
-      operation.addCondition(is(update.row()));
-      return operation;
-    }
-    if (edit instanceof RowEdit.Include include) {
-      return mutate(
-          schema,
-          include.table(),
-          include.row(),
-          include.column(),
-          Mutator.INSERT,
-          include.elements());
-    }
-    if (edit instanceof RowEdit.Put put) {
-      return mutate(schema, put.table(), put.row(), put.column(), Mutator.INSERT, put.entries());
-    }
-    if (edit instanceof RowEdit.Exclude exclude) {
-      return mutate(
-          schema,
-          exclude.table(),
-          exclude.row(),
-          exclude.column(),
-          Mutator.DELETE,
-          exclude.elements());
-    }
-    if (edit instanceof RowEdit.Increment add) {
-      return mutate(schema, add.table(), add.row(), add.column(), Mutator.SUM, 1L);
-    }
-    if (edit instanceof RowEdit.Delete delete) {
-      var operation = new Delete<>(table(schema, delete.table()));
-      operation.addCondition(is(delete.row()));
-      return operation;
-    }
-    return new Comment(((RowEdit.Remark) edit).text());
-  }
-
-  private static Operation mutate(
-      DatabaseSchema schema, String table, UUID row, String column, Mutator how, Object value) {
-    var tableSchema = table(schema, table);
-    var operation = new Mutate<>(tableSchema);
-    operation.addMutation(tableSchema.column(column), how, notation(value));
-    operation.addCondition(is(row));
-    return operation;
-  }
-
-  private static Condition is(UUID row) {
-    return new Condition("_uuid", Function.EQUALS, notation(row));
-  }
-
-  private static Map<ColumnSchema, Object> known(GenericTableSchema table, RowValues values) {
-    var known = new LinkedHashMap<ColumnSchema, Object>();
-    values
-        .columns()
-        .forEach(
-            (name, value) -> {
-              if (table.hasColumn(name)) {
-                known.put(table.column(name), value);
-              }
-            });
-    return known;
-  }
-
-  private static Object notation(Object value) {
-    if (value instanceof UUID uuid) {
-      return new org.opendaylight.ovsdb.lib.notation.UUID(uuid.toString());
-    }
-    if (value instanceof NewRow row) {
-      return new org.opendaylight.ovsdb.lib.notation.UUID(row.id());
-    }
-    if (value instanceof Set<?> set) {
-      var notation = new LinkedHashSet<>();
-      set.forEach(element -> notation.add(notation(element)));
-      return notation;
-    }
-    if (value instanceof Map<?, ?> map) {
-      var notation = new LinkedHashMap<>();
-      map.forEach((k, v) -> notation.put(notation(k), notation(v)));
-      return notation;
-    }
-    return value;
+    throw new IllegalArgumentException("a column has no value of its type");
   }
 
   /** Returns the requested columns that exist in the schema. */
@@ -186,7 +103,7 @@ final class OvsdbValues {
     return wanted.stream().filter(table(schema, table)::hasColumn).collect(Collectors.toSet());
   }
 
-  private static GenericTableSchema table(DatabaseSchema schema, String name) {
+  static GenericTableSchema table(DatabaseSchema schema, String name) {
     return (GenericTableSchema) (Object) schema.table(name, GenericTableSchema.class);
   }
 }

@@ -1,10 +1,13 @@
 package io.heddle.ovsdb.host;
 
 import com.google.common.collect.Sets;
+import io.heddle.model.relation.Atom;
+import io.heddle.model.relation.Datum;
+import io.heddle.model.relation.Mutation;
+import io.heddle.model.relation.Operation;
 import io.heddle.ovsdb.host.HostRows.Bridge;
 import io.heddle.ovsdb.host.HostRows.Port;
-import io.heddle.ovsdb.wire.RowEdit;
-import io.heddle.ovsdb.wire.RowEdit.NewRow;
+import io.heddle.ovsdb.wire.RowEdits;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.ovsdb.wire.TableChanges;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * An in-memory model of a host's database. Tests insert rows, Heddle's edits change them, and a
@@ -143,70 +147,74 @@ final class InMemoryHost {
 
   /** Applies the edits as one transaction. */
   void carryOut(List<HostEdit> edits) {
-    var operations = new ArrayList<RowEdit>();
+    var operations = new ArrayList<Operation>();
     for (int i = 0; i < edits.size(); i++) {
       operations.addAll(edits.get(i).operations(i));
     }
-    var named = new HashMap<NewRow, UUID>();
+    var named = new HashMap<UUID, UUID>();
     for (var operation : operations) {
-      if (operation instanceof RowEdit.Insert insert) {
-        named.put(insert.id(), insert(insert.table(), RowValues.of()));
+      if (operation instanceof Operation.Insert insert) {
+        named.put(insert.uuid(), insert(insert.table(), RowValues.of()));
       }
     }
     operations.forEach(operation -> perform(operation, named));
     vswitchd();
   }
 
-  private void perform(RowEdit operation, Map<NewRow, UUID> named) {
-    if (operation instanceof RowEdit.Insert insert) {
+  private void perform(Operation operation, Map<UUID, UUID> named) {
+    if (operation instanceof Operation.Insert insert) {
       insert
-          .values()
-          .columns()
-          .forEach((c, v) -> set(insert.table(), named.get(insert.id()), c, resolved(v, named)));
-    } else if (operation instanceof RowEdit.Update update) {
-      update
-          .values()
-          .columns()
-          .forEach((c, v) -> set(update.table(), update.row(), c, resolved(v, named)));
-    } else if (operation instanceof RowEdit.Include include) {
-      include(
-          include.table(),
-          include.row(),
-          include.column(),
-          (Set<?>) resolved(include.elements(), named));
-    } else if (operation instanceof RowEdit.Put put) {
-      var all =
-          new HashMap<Object, Object>(tables.get(put.table()).get(put.row()).map(put.column()));
-      put.entries().forEach((key, value) -> all.putIfAbsent(key, resolved(value, named)));
-      set(put.table(), put.row(), put.column(), all);
-    } else if (operation instanceof RowEdit.Delete delete) {
-      tables.get(delete.table()).remove(delete.row());
-    } else if (operation instanceof RowEdit.Exclude exclude
-        && Set.of("queues", "other_config", "external_ids", "ct_zones")
-            .contains(exclude.column())) {
-      var rest =
-          new HashMap<Object, Object>(
-              tables.get(exclude.table()).get(exclude.row()).map(exclude.column()));
-      exclude.elements().forEach(key -> rest.remove(key.toString()));
-      set(exclude.table(), exclude.row(), exclude.column(), rest);
-    } else if (operation instanceof RowEdit.Exclude exclude) {
-      var rest =
-          new HashSet<>(
-              tables.get(exclude.table()).get(exclude.row()).references(exclude.column()));
-      rest.removeAll(exclude.elements());
-      set(exclude.table(), exclude.row(), exclude.column(), rest);
-      var target = exclude.column().equals("ports") ? "Port" : "Controller";
-      exclude.elements().forEach(row -> tables.get(target).remove(row));
+          .row()
+          .forEach((c, v) -> set(insert.table(), named.get(insert.uuid()), c, resolved(v, named)));
+    } else if (operation instanceof Operation.Update update) {
+      var row = RowEdits.row(update.where());
+      update.row().forEach((c, v) -> set(update.table(), row, c, resolved(v, named)));
+    } else if (operation instanceof Operation.Mutate mutate) {
+      var row = RowEdits.row(mutate.where());
+      for (var mutation : mutate.mutations()) {
+        tables.get(mutate.table()).compute(row, (uuid, values) -> mutated(values, mutation, named));
+      }
+    } else if (operation instanceof Operation.Delete delete) {
+      tables.get(delete.table()).remove(RowEdits.row(delete.where()));
     }
   }
 
-  private static Object resolved(Object value, Map<NewRow, UUID> named) {
-    if (value instanceof Set<?> set) {
-      var resolved = new HashSet<>();
-      set.forEach(element -> resolved.add(resolved(element, named)));
-      return resolved;
+  private RowValues mutated(RowValues row, Mutation mutation, Map<UUID, UUID> named) {
+    var column = mutation.column();
+    var argument = RowValues.of().with(column, resolved(mutation.argument(), named));
+    if (mutation.mutator() == Mutation.Mutator.DELETE) {
+      return without(
+          row,
+          column,
+          mutation.argument().keys().stream().map(Atom::plain).collect(Collectors.toSet()));
+    } else if (mutation.argument() instanceof Datum.Pairs) {
+      var all = new HashMap<>(argument.map(column));
+      all.putAll(row.map(column));
+      return row.with(column, all);
     }
-    return value instanceof NewRow row ? named.get(row) : value;
+    return row.with(column, Sets.union(row.references(column), argument.references(column)));
+  }
+
+  private RowValues without(RowValues row, String column, Set<?> elements) {
+    if (Set.of("queues", "other_config", "external_ids", "ct_zones").contains(column)) {
+      var rest = new HashMap<>(row.map(column));
+      elements.forEach(key -> rest.remove(key.toString()));
+      return row.with(column, rest);
+    }
+    var target = column.equals("ports") ? "Port" : "Controller";
+    elements.forEach(child -> tables.get(target).remove(child));
+    return row.with(column, Sets.difference(row.references(column), elements));
+  }
+
+  private static Datum resolved(Datum value, Map<UUID, UUID> named) {
+    if (value instanceof Datum.Ids set) {
+      return new Datum.Ids(
+          Set.copyOf(set.ids().stream().map(id -> named.getOrDefault(id, id)).toList()));
+    }
+    return value instanceof Datum.Pairs map
+        ? new Datum.Pairs(
+            map.pairs().mapValues(atom -> resolved(Datum.of(atom), named).keys().get(0)))
+        : value;
   }
 
   private void vswitchd() {

@@ -69,7 +69,7 @@ final class CaveatConditions {
           entry("Load_Balancer vips", (all, row) -> all.userspace && isSet(row, "vips")),
           entry(
               "Logical_Router options:chassis",
-              (all, row) -> "".equals(row.entries("options").get("chassis"))),
+              (all, row) -> "".equals(row.map("options").get("chassis"))),
           entry("Logical_Router_Port enabled", (all, row) -> isDisabled(row)),
           entry(
               "Logical_Switch other_config:broadcast-arps-to-all-routers",
@@ -181,7 +181,7 @@ final class CaveatConditions {
   }
 
   private boolean limitsProtocols(DatabaseRow meter) {
-    return rows("Copp").anyMatch(row -> row.entries("meters").containsValue(meter.text("name")));
+    return rows("Copp").anyMatch(row -> row.map("meters").containsValue(meter.text("name")));
   }
 
   /** OVN learns MAC addresses at ports with "unknown", and at localnet ports only on request. */

@@ -89,7 +89,7 @@ public final class MigrationCheck {
     }
     var key = Schema.rows().kind(LogicalSwitchPort.class).column("tunnel_key");
     for (var binding : network.southbound().rows("Port_Binding")) {
-      if (binding.number("tunnel_key") > key.allocated().orElseThrow().getMax()) {
+      if (binding.number("tunnel_key").orElse(0) > key.allocated().orElseThrow().getMax()) {
         findings.add(
             Impact.FAILURE,
             "PortBinding",

@@ -6,6 +6,7 @@ import io.heddle.model.ovn.OvnDatabase;
 import io.heddle.model.ovn.northbound.OvnColumn;
 import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.model.relation.Atom;
+import io.heddle.model.relation.Clause;
 import io.heddle.model.relation.Datum;
 import io.heddle.model.relation.Mutation;
 import io.heddle.model.relation.Operation;
@@ -134,7 +135,7 @@ final class NorthboundImport {
 
   private List<Operation> edits(
       Place place, Optional<DatabaseRow> original, Optional<OvsdbRow> copy) {
-    var where = Values.only(place.uuid());
+    var where = Clause.only(place.uuid());
     if (original.isEmpty()) {
       return copy.isEmpty() ? List.of() : List.of(new Operation.Delete(place.table(), where));
     }
@@ -190,7 +191,7 @@ final class NorthboundImport {
     return network
         .binding(OvnNetwork.REDIRECT + row.text("name"))
         .filter(binding -> binding.text("type").equals("chassisredirect"))
-        .map(binding -> Atom.of(String.valueOf(binding.number("tunnel_key"))))
+        .map(binding -> Atom.of(String.valueOf(binding.number("tunnel_key").orElse(0))))
         .map(key -> value.with(Atom.of(RemoteChassis.REDIRECT_KEY), key))
         .orElse(value);
   }
@@ -205,7 +206,7 @@ final class NorthboundImport {
     var column = kind.column("tunnel_key");
     var held = snapshot.row(kind, row.uuid()).map(copy -> column.value(copy.value()));
     return (OWNERS.containsKey(table) ? binding(row) : network.datapath(row.uuid()))
-        .map(binding -> (int) binding.number("tunnel_key"))
+        .map(binding -> (int) binding.number("tunnel_key").orElse(0))
         .filter(key -> key <= column.allocated().orElseThrow().getMax())
         .filter(key -> !held.equals(Optional.of(key)))
         .map(

@@ -153,7 +153,8 @@ public final class OvnNetwork {
   }
 
   Stream<DatabaseRow> encaps(DatabaseRow chassis) {
-    return chassis.references("encaps").stream().flatMap(e -> southbound.row(ENCAP, e).stream());
+    return chassis.sortedReferences("encaps").stream()
+        .flatMap(e -> southbound.row(ENCAP, e).stream());
   }
 
   /** Returns whether a chassis belongs to another availability zone. */

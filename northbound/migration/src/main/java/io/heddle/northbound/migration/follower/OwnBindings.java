@@ -167,7 +167,7 @@ final class OwnBindings extends PortStep {
     }
     round.update(binding, Map.of(ADDITIONAL, Values.rows(chassis)), ADDITIONAL);
     if (!Set.copyOf(activated).equals(Set.copyOf(before))) {
-      var options = binding.entries("options");
+      var options = new HashMap<>(binding.map("options"));
       options.put(RemoteBindings.ACTIVATED, String.join(",", activated));
       options.remove(RemoteBindings.ACTIVATED, "");
       round.update(binding, Map.of("options", Values.pairs(options)), "options");

@@ -52,7 +52,8 @@ final class OwnHosts extends WholeStep {
   /** Returns the UUID of OVN's row. */
   private UUID register(Round round, Chassis own, Encap encap) {
     var registered = network.southbound().find(OvnNetwork.CHASSIS, own.getName());
-    var settings = registered.map(row -> row.entries("other_config")).orElseGet(this::features);
+    var settings =
+        new HashMap<>(registered.map(row -> row.map("other_config")).orElseGet(this::features));
     for (var key : RemoteHosts.HOST_SETTINGS) {
       if (own.containsOtherConfig(key) || settings.containsKey(key)) {
         settings.put(key, own.getOtherConfigOrDefault(key, ""));
@@ -102,7 +103,7 @@ final class OwnHosts extends WholeStep {
     var all =
         network.chassis().stream()
             .filter(chassis -> !OvnNetwork.isOfOtherZone(chassis))
-            .map(chassis -> chassis.entries("other_config"))
+            .map(chassis -> chassis.map("other_config"))
             .toList();
     var common = new TreeMap<String, String>(all.isEmpty() ? Map.of() : all.get(0));
     all.forEach(settings -> common.keySet().removeIf(key -> !"true".equals(settings.get(key))));
@@ -116,7 +117,9 @@ final class OwnHosts extends WholeStep {
     round
         .find(ChassisPrivate.class, "chassis", own.uuid().toString())
         .map(row -> row.as(ChassisPrivate.class))
-        .filter(installed -> installed.getNbCfg() > state.map(s -> s.number("nb_cfg")).orElse(0L))
+        .filter(
+            installed ->
+                installed.getNbCfg() > state.map(s -> s.number("nb_cfg").orElse(0)).orElse(0L))
         .ifPresent(
             installed -> {
               values.put("nb_cfg", Values.number(installed.getNbCfg()));

@@ -40,7 +40,11 @@ final class ProbeResults extends WholeStep {
     var protocol = original.text("protocol").isEmpty() ? "tcp" : original.text("protocol");
     var key =
         String.join(
-            ",", original.text(PORT), ip.orElse(""), "" + original.number("port"), protocol);
+            ",",
+            original.text(PORT),
+            ip.orElse(""),
+            "" + original.number("port").orElse(0),
+            protocol);
     var uuid = ServiceMonitors.uuid(key);
     var own = round.snapshot().get(ServiceMonitor.class, uuid);
     var status = own.map(ServiceMonitor::getStatus).orElse("");
@@ -52,7 +56,7 @@ final class ProbeResults extends WholeStep {
           ServiceMonitor.newBuilder()
               .setLogicalPort(original.text(PORT))
               .setIp(ip.get())
-              .setPort((int) original.number("port"))
+              .setPort((int) original.number("port").orElse(0))
               .setProtocol(protocol)
               .setChassisName(host);
       original.get(STATUS).only().ifPresent(set -> result.setStatus(original.text(STATUS)));

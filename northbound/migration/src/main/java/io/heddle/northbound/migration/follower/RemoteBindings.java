@@ -49,7 +49,7 @@ final class RemoteBindings extends PortStep {
             .filter(b -> b.text("type").isEmpty() && b.get("parent_port").isEmpty());
     var missing =
         binding.stream()
-            .flatMap(b -> Stream.of("chassis", "additional_chassis").map(b::references))
+            .flatMap(b -> Stream.of("chassis", "additional_chassis").map(b::sortedReferences))
             .flatMap(List::stream)
             .flatMap(chassis -> network.chassisName(chassis).stream())
             .filter(round::isOfOvn)

@@ -81,7 +81,7 @@ final class RemoteHosts extends WholeStep {
 
   private void copy(Round round, DatabaseRow original, Optional<Row> copy) {
     var held = copy.map(row -> row.as(Chassis.class)).orElse(Chassis.getDefaultInstance());
-    var settings = original.entries("other_config");
+    var settings = new TreeMap<>(original.map("other_config"));
     settings.keySet().retainAll(HOST_SETTINGS);
     settings.values().removeIf(String::isEmpty);
     var wanted =

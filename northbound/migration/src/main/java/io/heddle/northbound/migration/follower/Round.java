@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.migration.HostController;
 import io.heddle.model.migration.Migrations;
+import io.heddle.model.relation.Clause;
 import io.heddle.model.relation.DatabaseSchema;
 import io.heddle.model.relation.Datum;
 import io.heddle.model.relation.Operation;
@@ -119,7 +120,7 @@ final class Round {
     var changed =
         io.vavr.collection.HashMap.ofAll(values)
             .filter((column, value) -> has(old, column) && !old.get(column).equals(value));
-    var where = new ArrayList<>(Values.only(old.uuid()));
+    var where = new ArrayList<>(Clause.only(old.uuid()));
     Stream.of(guards)
         .filter(column -> has(old, column))
         .forEach(column -> where.add(Values.equal(column, old.get(column))));
@@ -133,7 +134,7 @@ final class Round {
   }
 
   void delete(DatabaseRow old) {
-    writes.add(new Operation.Delete(old.table().name(), Values.only(old.uuid())));
+    writes.add(new Operation.Delete(old.table().name(), Clause.only(old.uuid())));
   }
 
   /**

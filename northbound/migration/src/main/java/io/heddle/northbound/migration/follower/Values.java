@@ -3,10 +3,8 @@ package io.heddle.northbound.migration.follower;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Clause;
 import io.heddle.model.relation.Datum;
-import io.heddle.model.relation.TableSchema;
 import io.heddle.model.relation.UuidSets;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
@@ -49,9 +47,5 @@ final class Values {
 
   static Clause equal(String column, Datum value) {
     return new Clause.Comparison(column, Clause.Function.EQUAL, value);
-  }
-
-  static List<Clause> only(UUID uuid) {
-    return List.of(equal(TableSchema.UUID, row(uuid)));
   }
 }

@@ -38,7 +38,7 @@ public final class Replica implements AutoCloseable {
   private final DatabaseAddress address;
   private final Indexes indexes;
   private final Queue<JsonArray> updates = new ConcurrentLinkedQueue<>();
-  private final OvsdbConnection connection;
+  private final ReplicaConnection connection;
   private final DatabaseRows server;
   private final DatabaseRows rows;
 
@@ -54,7 +54,8 @@ public final class Replica implements AutoCloseable {
     this.address = address;
     this.indexes = indexes;
     Consumer<JsonArray> queue = updates::add;
-    this.connection = new OvsdbConnection(address, tls, queue.andThen(update -> news.run()), news);
+    this.connection =
+        new ReplicaConnection(address, tls, queue.andThen(update -> news.run()), news);
     try {
       this.server = monitor(SERVER, table -> Optional.of(STATE));
       checkServer();
@@ -114,7 +115,7 @@ public final class Replica implements AutoCloseable {
       throw new IOException("it is not connected to its cluster");
     }
     var cluster = state.reference("cid");
-    long index = state.number("index");
+    long index = state.number("index").orElse(0);
     if (cluster.isPresent() && indexes.byCluster.merge(cluster.get(), index, Math::max) > index) {
       throw new IOException("it is behind other members of its cluster");
     }

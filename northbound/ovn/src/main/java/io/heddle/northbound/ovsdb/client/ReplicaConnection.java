@@ -36,7 +36,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /** A connection to an OVSDB server (RFC 7047), for one thread that waits for each reply. */
-public final class OvsdbConnection implements AutoCloseable {
+final class ReplicaConnection implements AutoCloseable {
   private final ByteStream stream;
   private final Consumer<JsonArray> updates;
   private final Runnable ended;
@@ -56,7 +56,7 @@ public final class OvsdbConnection implements AutoCloseable {
    * @param updates gets the parameters of each notification "update2", on another thread
    * @param ended called when the connection has ended
    */
-  OvsdbConnection(
+  ReplicaConnection(
       DatabaseAddress address, Optional<Tls> tls, Consumer<JsonArray> updates, Runnable ended)
       throws IOException {
     this.stream = ByteStream.open(address, tls);
@@ -89,7 +89,7 @@ public final class OvsdbConnection implements AutoCloseable {
     json.endArray().flush();
     return request("transact", params.toString()).getAsJsonArray().asList().stream()
         .filter(result -> result instanceof JsonObject object && object.has("error"))
-        .map(OvsdbConnection::error)
+        .map(ReplicaConnection::error)
         .findFirst();
   }
 
