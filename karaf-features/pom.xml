@@ -217,10 +217,46 @@
     </resources>
     <plugins>
       <plugin>
+        <groupId>org.xolstice.maven.plugins</groupId>
+        <artifactId>protobuf-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>page-types</id>
+            <goals>
+              <goal>compile-custom</goal>
+            </goals>
+            <configuration>
+              <protoSourceRoot>${project.parent.basedir}/northbound/common/src/main/proto</protoSourceRoot>
+              <includes>
+                <include>heddle/web/*.proto</include>
+              </includes>
+              <attachProtoSources>false</attachProtoSources>
+              <pluginId>ts_proto</pluginId>
+              <pluginExecutable>${project.basedir}/web/node_modules/.bin/protoc-gen-ts_proto</pluginExecutable>
+              <!-- Only types, in the form of the JSON that WebData prints. -->
+              <pluginParameter>onlyTypes=true,snakeToCamel=false,forceLong=string,useDate=string,stringEnums=true,enumsAsLiterals=true,unrecognizedEnum=false</pluginParameter>
+              <outputDirectory>${project.build.directory}/page-types</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.1.0</version>
         <executions>
+          <execution>
+            <id>page-tools</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <exec executable="${project.basedir}/web/install" failonerror="true"/>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <id>page</id>
             <phase>generate-resources</phase>

@@ -1,8 +1,12 @@
 // Keeps the page current. It asks the controller for its pulse several times a second, and views load their data again
 // when the pulse has changed.
+
+import type { Answer, Pulse } from "heddle/web/page";
 import { useEffect, useState } from "preact/hooks";
-import type { Answers, Pulse } from "./data";
 import { type Parameters, query } from "./route";
+
+/** The type of each answer, by its name in the URL. */
+type Answers = Required<Answer>;
 
 const PULSE_MS = 300;
 const PULSE_TIMEOUT_MS = 4000;

@@ -1,7 +1,9 @@
 // Elements that several views have. All text from the controller becomes text nodes, never markup.
+
+import type { NamedRow } from "heddle/v1/observation";
+import type { Hit, Port, Problem } from "heddle/web/page";
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
-import type { Hit, NamedRow, Port, Problem } from "./data";
 import { kindName, number, sentence } from "./format";
 import { Icon, type IconName, kindIcon } from "./icons";
 import type { Loaded } from "./live";
@@ -83,7 +85,8 @@ export function Table({ columns, name, children }: { columns: string[]; name: st
   );
 }
 
-export function RowLink({ row }: { row: NamedRow }) {
+export function RowLink({ row }: { row: NamedRow | undefined }) {
+  if (!row) return null;
   return (
     <a class="name" href={rowHref(row)} title={`${kindName(row.kind)} ${row.name}`}>
       {row.name}
@@ -118,21 +121,24 @@ export function Shortened({ shown, total, children }: { shown: number; total: nu
 export function Hits({ hits, kinds = false }: { hits: Hit[]; kinds?: boolean }) {
   return (
     <ul class="list">
-      {hits.map(({ row, detail }) => (
-        <li key={row.uuid}>
-          <a class="hit" href={rowHref(row)}>
-            <Icon name={kindIcon(row.kind)} />
-            <span class="name">{row.name}</span>
-            <code>{detail}</code>
-            {kinds && <Badge tone="plain">{kindName(row.kind)}</Badge>}
-          </a>
-        </li>
-      ))}
+      {hits.map(
+        ({ row, detail }) =>
+          row && (
+            <li key={row.uuid}>
+              <a class="hit" href={rowHref(row)}>
+                <Icon name={kindIcon(row.kind)} />
+                <span class="name">{row.name}</span>
+                <code>{detail}</code>
+                {kinds && <Badge tone="plain">{kindName(row.kind)}</Badge>}
+              </a>
+            </li>
+          ),
+      )}
     </ul>
   );
 }
 
-const IMPACTS: Record<Problem["impact"], Tone> = {
+const IMPACTS: Record<string, Tone> = {
   security: "bad",
   outage: "bad",
   failure: "bad",
@@ -148,7 +154,7 @@ export function ProblemList({ problems }: { problems: Problem[] }) {
         const [, fault = problem.message, remedy] = /^(.*); (.*)$/s.exec(problem.message) ?? [];
         return (
           <li class="problem" key={`${problem.kind} ${problem.name} ${problem.message}`}>
-            <Badge tone={IMPACTS[problem.impact]}>{sentence(problem.impact)}</Badge>
+            <Badge tone={IMPACTS[problem.impact] ?? "plain"}>{sentence(problem.impact)}</Badge>
             <div>
               <span class="muted">{kindName(problem.kind)}</span>{" "}
               {problem.row ? <RowLink row={problem.row} /> : <span class="name">{problem.name}</span>}

@@ -1,6 +1,7 @@
 // The URL holds the view and all selections, as in #/trace?from=a&to=b.
+
+import type { NamedRow } from "heddle/v1/observation";
 import { useEffect, useState } from "preact/hooks";
-import type { NamedRow } from "./data";
 
 export type Parameters = Record<string, string | undefined>;
 

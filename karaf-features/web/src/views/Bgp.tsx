@@ -1,10 +1,11 @@
-import type { Peer, Routes, Session } from "../data";
+import type { BgpPaths, BgpSession } from "heddle/v1/activity";
+import type { Peer } from "heddle/web/page";
 import { ago, number, sentence, useNow } from "../format";
 import { useData } from "../live";
 import { Await, Badge, Card, Empty, Filter, Heading, RowLink, Shortened, Table, type ViewProps } from "../parts";
 import { changed } from "../route";
 
-function SessionCells({ member, session, now }: { member: string; session: Session; now: number }) {
+function SessionCells({ member, session, now }: { member: string; session: BgpSession; now: number }) {
   const up = session.state === "Established";
   return (
     <>
@@ -15,7 +16,7 @@ function SessionCells({ member, session, now }: { member: string; session: Sessi
       <td>{session.since && ago(session.since, now)}</td>
       <td>{number(session.announced)}</td>
       <td>{number(session.received)}</td>
-      <td>{up ? session.capabilities?.join(", ") : sentence(session.last_error ?? "")}</td>
+      <td>{up ? session.capabilities.join(", ") : sentence(session.last_error)}</td>
     </>
   );
 }
@@ -27,14 +28,14 @@ function PeerTable({ peers }: { peers: Peer[] }) {
     <Table name="Peers" columns={["Peer", "AS", "Member", "State", "Since", "Announced", "Received", "Details"]}>
       {peers.flatMap(({ row, address, as, enabled, sessions }) =>
         (enabled && sessions.length > 0 ? sessions : [undefined]).map((of) => (
-          <tr key={`${row.uuid} ${of?.member}`}>
+          <tr key={`${row?.uuid} ${of?.member}`}>
             <td>
               <RowLink row={row} />
               <code class="second">{address}</code>
             </td>
             <td>{as}</td>
-            {of ? (
-              <SessionCells {...of} now={now} />
+            {of?.session ? (
+              <SessionCells member={of.member} session={of.session} now={now} />
             ) : (
               <td colSpan={6}>{enabled ? "No member reports a session." : "Disabled"}</td>
             )}
@@ -45,8 +46,8 @@ function PeerTable({ peers }: { peers: Peer[] }) {
   );
 }
 
-function RouteTable({ routes, received }: { routes: Routes; received: boolean }) {
-  const { paths = [], listed = 0, destinations = 0 } = routes;
+function RouteTable({ routes, received }: { routes: BgpPaths; received: boolean }) {
+  const { paths, listed, destinations } = routes;
   if (paths.length === 0) return <Empty icon="router" title="No such routes." />;
   return (
     <>
@@ -54,23 +55,21 @@ function RouteTable({ routes, received }: { routes: Routes; received: boolean })
         name="Routes"
         columns={["Network", "Next hop", "MED", "Communities", "Peers", received ? "Used by" : "Source"]}
       >
-        {paths.map(
-          ({ vrf, destination, next_hop, metric, communities, peers, source, routers = [], switches = [] }) => (
-            <tr key={`${vrf} ${destination} ${next_hop} ${peers}`}>
-              <td>
-                <code>{destination}</code>
-                {vrf && <span class="second">VRF {vrf}</span>}
-              </td>
-              <td>
-                <code>{next_hop}</code>
-              </td>
-              <td>{number(metric)}</td>
-              <td>{communities?.join(" ") ?? "–"}</td>
-              <td>{peers?.join(", ") ?? "–"}</td>
-              <td>{source ?? ([...routers, ...switches].join(", ") || "–")}</td>
-            </tr>
-          ),
-        )}
+        {paths.map(({ vrf, destination, next_hop, metric, communities, peers, source, routers, switches }) => (
+          <tr key={`${vrf} ${destination} ${next_hop} ${peers}`}>
+            <td>
+              <code>{destination}</code>
+              {vrf && <span class="second">VRF {vrf}</span>}
+            </td>
+            <td>
+              <code>{next_hop}</code>
+            </td>
+            <td>{number(metric)}</td>
+            <td>{communities.join(" ") || "–"}</td>
+            <td>{peers.join(", ") || "–"}</td>
+            <td>{source || [...routers, ...switches].join(", ") || "–"}</td>
+          </tr>
+        ))}
       </Table>
       <Shortened shown={listed} total={destinations}>
         Enter a network to see others.
@@ -108,7 +107,7 @@ export function Bgp({ parameters }: ViewProps) {
     <>
       <Heading title="BGP" text="The sessions of all members with the routers of the data centre." />
       <Await loaded={useData("peers", {}, { every: 700 })}>
-        {(peers) =>
+        {({ peers }) =>
           peers.length === 0 ? (
             <Empty icon="provider" title="No BGP peers.">
               A row of the kind BgpPeer makes each member connect to a router.

@@ -1,4 +1,4 @@
-import type { Commit, Difference } from "../data";
+import type { Difference, HistoryEntry } from "heddle/v1/changes";
 import { ago, kindName, number, sentence, useNow } from "../format";
 import { useData } from "../live";
 import { Await, Badge, Card, Empty, Heading, Shortened, type Tone, type ViewProps } from "../parts";
@@ -9,31 +9,32 @@ const PAGE = 100;
 
 const TONES: Record<string, Tone> = { ADDED: "good", CHANGED: "warn", DELETED: "bad" };
 
-function total({ added = 0, changed = 0, deleted = 0 }: Difference): number {
+function total({ added, changed, deleted }: Omit<Difference, "rows">): number {
   return added + changed + deleted;
 }
 
-function Entry({ commit, open, now }: { commit: Commit; open: boolean; now: number }) {
+function Entry({ commit, open, now }: { commit: HistoryEntry; open: boolean; now: number }) {
   const { revision, origin, difference, undoes } = commit;
-  const first = difference.rows?.[0];
+  if (!difference) return null;
+  const first = difference.rows[0];
   const others = total(difference) - 1;
   return (
     <a class="commit" href={changed({ revision })} aria-current={open}>
       <span class="name">
-        {first && `${kindName(first.kind)} ${first.name ?? ""}`}
+        {first && `${kindName(first.kind)} ${first.name}`}
         {others > 0 && <span class="muted"> and {number(others)} more</span>}
       </span>
       <span class="sums">
-        {difference.added && <ins>+{number(difference.added)}</ins>}
-        {difference.changed && <b>~{number(difference.changed)}</b>}
-        {difference.deleted && <del>−{number(difference.deleted)}</del>}
+        {difference.added > 0 && <ins>+{number(difference.added)}</ins>}
+        {difference.changed > 0 && <b>~{number(difference.changed)}</b>}
+        {difference.deleted > 0 && <del>−{number(difference.deleted)}</del>}
       </span>
       <span class="second">
         {[
           `Revision ${revision}`,
           origin?.time && ago(origin.time, now),
           origin ? [origin.who, origin.door].filter(Boolean).join(" by ") : "Heddle",
-          undoes && `rolls back ${undoes}`,
+          undoes !== "0" && `rolls back ${undoes}`,
           commit.confirm_by && "awaits confirmation",
         ]
           .filter(Boolean)
@@ -47,20 +48,20 @@ function Changes({ revision }: { revision: string }) {
   return (
     <Card title={`Revision ${revision}`}>
       <Await loaded={useData("commit", { revision }, { paused: true })}>
-        {({ rows = [], ...sums }) => (
+        {({ rows, ...sums }) => (
           <>
             {rows.length === 0 && <Empty icon="commits" title="It changed no configuration." />}
             <ul class="list">
               {rows.map((row) => (
                 <li class="change" key={row.uuid}>
                   <p>
-                    <Badge tone={TONES[row.type] ?? "plain"}>{sentence(row.type.toLowerCase())}</Badge>
+                    {row.type && <Badge tone={TONES[row.type] ?? "plain"}>{sentence(row.type.toLowerCase())}</Badge>}
                     <span class="muted">{kindName(row.kind)}</span>
                     <a class="name" href={row.type === "DELETED" ? undefined : rowHref(row)}>
-                      {row.name ?? row.uuid}
+                      {row.name || row.uuid}
                     </a>
                   </p>
-                  {row.fields?.map(({ name, removed = [], added = [] }) => (
+                  {row.fields.map(({ name, removed, added }) => (
                     <div key={name}>
                       {removed.map((value) => (
                         <del key={value}>{`− ${name}: ${value}`}</del>
@@ -89,7 +90,7 @@ export function Commits({ parameters: { revision, before } }: ViewProps) {
     <>
       <Heading title="Commits" text="Recent changes of the configuration, the newest first." />
       <Await loaded={useData("commits", { before })}>
-        {(commits) => {
+        {({ commits }) => {
           const open = revision ?? commits[0]?.revision;
           return open === undefined ? (
             <Empty icon="commits" title="No commits." />

@@ -1,4 +1,4 @@
-import type { Connection, End, Connections as Report } from "../data";
+import type { ConnectionEnd, ConnectionReport, ObservedConnection } from "heddle/v1/observation";
 import { ago, count, number, sentence, useNow } from "../format";
 import { Icon } from "../icons";
 import { useData } from "../live";
@@ -6,7 +6,8 @@ import { Await, Badge, Card, Empty, Filter, Heading, RowLink, Table, type Tone, 
 import { changed, href, select } from "../route";
 
 const LIMIT = 200;
-const TONES: Record<Connection["verdict"], Tone> = {
+const TONES: Record<ObservedConnection["verdict"], Tone> = {
+  UNKNOWN: "plain",
   ACCEPTED: "good",
   DROPPED: "bad",
   REJECTED: "bad",
@@ -17,34 +18,34 @@ const TRACEABLE = ["icmp", "tcp", "udp", "sctp"];
 /** A trace sends a fresh, small packet from the port's own address, which these causes do not drop. */
 const UNTRACEABLE = ["security-of-sender", "no-connection", "too-large", "ttl-expired"];
 
-function isOn({ sampling }: Report): boolean {
-  return Boolean(sampling.everywhere || sampling.switches);
+function isOn({ sampling }: ConnectionReport): boolean {
+  return Boolean(sampling?.everywhere || sampling?.switches);
 }
 
 /** The trace of a connection. A trace begins at a port, and with the port's own addresses. */
-function traceHref({ source, destination, protocol, port, cause }: Connection): string | undefined {
-  if (source.row?.kind !== "LogicalSwitchPort" || !TRACEABLE.includes(protocol) || UNTRACEABLE.includes(cause)) {
+function traceHref({ source, destination, protocol, port, cause }: ObservedConnection): string | undefined {
+  if (source?.row?.kind !== "LogicalSwitchPort" || !TRACEABLE.includes(protocol) || UNTRACEABLE.includes(cause)) {
     return undefined;
   }
   // For a name, the trace prefers IPv4.
-  const own = destination.row?.kind === "LogicalSwitchPort" && cause !== "security-of-receiver";
-  const named = own && !destination.address?.includes(":");
-  const to = named ? destination.row?.name : destination.address;
-  return href("trace", { from: source.row.name, to, protocol, port: port?.toString() });
+  const own = destination?.row?.kind === "LogicalSwitchPort" && cause !== "security-of-receiver";
+  const named = own && !destination.address.includes(":");
+  const to = named ? destination.row?.name : destination?.address;
+  return href("trace", { from: source.row.name, to, protocol, port: port ? `${port}` : undefined });
 }
 
-function EndCell({ end }: { end: End }) {
-  const name = end.row ? <RowLink row={end.row} /> : end.interface;
+function EndCell({ end }: { end: ConnectionEnd | undefined }) {
+  const name = end?.row ? <RowLink row={end.row} /> : end?.interface;
   return (
     <td>
-      {name ?? <code class="name">{end.address ?? "–"}</code>}
-      {name && <code class="second">{end.address}</code>}
+      {name || <code class="name">{end?.address || "–"}</code>}
+      {name && <code class="second">{end?.address}</code>}
     </td>
   );
 }
 
-function Line({ connection, now }: { connection: Connection; now: number }) {
-  const { verdict, protocol, port, row, network, host, last } = connection;
+function Line({ connection, now }: { connection: ObservedConnection; now: number }) {
+  const { verdict, protocol, port, row, network, host, last = "" } = connection;
   const trace = traceHref(connection);
   const reason = sentence(connection.reason);
   const place = [network && `in ${network.name}`, host && `on ${host}`].filter(Boolean).join(" ");
@@ -57,7 +58,7 @@ function Line({ connection, now }: { connection: Connection; now: number }) {
       <EndCell end={connection.source} />
       <EndCell end={connection.destination} />
       <td>
-        {protocol.startsWith("0x") ? protocol : protocol.toUpperCase()} {port}
+        {protocol.startsWith("0x") ? protocol : protocol.toUpperCase()} {port || ""}
       </td>
       <td>
         {byRule ? <RowLink row={row} /> : reason}
@@ -80,10 +81,18 @@ function Line({ connection, now }: { connection: Connection; now: number }) {
 }
 
 /** Lines are ordered by their first packet, so that they stay in place while their counts grow. */
-export function ConnectionTable({ report, none, paused }: { report: Report; none: string; paused?: boolean }) {
+export function ConnectionTable({
+  report,
+  none,
+  paused,
+}: {
+  report: ConnectionReport;
+  none: string;
+  paused?: boolean;
+}) {
   const now = useNow(paused);
-  const lines = [...(report.connections ?? [])].sort(
-    (one, other) => Date.parse(other.first) - Date.parse(one.first) || one.id.localeCompare(other.id),
+  const lines = [...report.connections].sort(
+    (one, other) => Date.parse(other.first ?? "") - Date.parse(one.first ?? "") || one.id.localeCompare(other.id),
   );
   if (lines.length > 0) {
     return (
@@ -97,14 +106,14 @@ export function ConnectionTable({ report, none, paused }: { report: Report; none
       </Table>
     );
   }
-  if (isOn(report) && !report.sampling.records) {
+  if (isOn(report) && report.sampling?.records === "0") {
     return (
       <Empty icon="connections" title="No sample has arrived yet.">
         If this lasts while the network has traffic, let the hosts reach the controller on UDP port 4739.
       </Empty>
     );
   }
-  if (report.silent_members) {
+  if (report.silent_members.length > 0) {
     return <Empty icon="connections" title={`No answer from ${report.silent_members.join(", ")}.`} />;
   }
   return isOn(report) ? (
@@ -116,9 +125,9 @@ export function ConnectionTable({ report, none, paused }: { report: Report; none
   );
 }
 
-function Sampling({ report }: { report: Report }) {
-  const { everywhere, switches = 0, one_in, rate, lost, over_rate, evicted } = report.sampling;
-  if (!isOn(report)) return <footer>Observation is off.</footer>;
+function Sampling({ report }: { report: ConnectionReport }) {
+  if (!report.sampling || !isOn(report)) return <footer>Observation is off.</footer>;
+  const { everywhere, switches, one_in, rate, lost, over_rate, evicted } = report.sampling;
   return (
     <footer class="facts">
       {report.truncated && <span>The {LIMIT} most recent; filter to see others</span>}
@@ -126,11 +135,13 @@ function Sampling({ report }: { report: Report }) {
       <span>
         Sampling 1 in {number(one_in)}, up to {number(rate)} a second per meter
       </span>
-      <span>{count(Number(lost ?? 0), "record")} lost</span>
-      <span>{count(Number(over_rate ?? 0), "packet")} over the rate</span>
-      {evicted && <span>{count(Number(evicted), "line")} evicted</span>}
-      {(lost || over_rate || Number(one_in) > 1) && <span>An accepted line may lack the sample of a later drop</span>}
-      {report.silent_members && <Badge tone="warn">No answer from {report.silent_members.join(", ")}</Badge>}
+      <span>{count(Number(lost), "record")} lost</span>
+      <span>{count(Number(over_rate), "packet")} over the rate</span>
+      {evicted !== "0" && <span>{count(Number(evicted), "line")} evicted</span>}
+      {(lost !== "0" || over_rate !== "0" || Number(one_in) > 1) && (
+        <span>An accepted line may lack the sample of a later drop</span>
+      )}
+      {report.silent_members.length > 0 && <Badge tone="warn">No answer from {report.silent_members.join(", ")}</Badge>}
     </footer>
   );
 }

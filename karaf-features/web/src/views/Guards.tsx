@@ -1,16 +1,21 @@
-import type { Guard } from "../data";
+import type { GuardResult } from "heddle/v1/access";
 import { sentence } from "../format";
 import { useData } from "../live";
 import { Await, Badge, Card, Empty, Heading, Table, type Tone } from "../parts";
 import { href, rowHref } from "../route";
 
-const VERDICTS: Record<Guard["verdict"], [string, Tone]> = {
+const VERDICTS: Record<GuardResult["verdict"], [string, Tone]> = {
+  UNKNOWN: ["Unknown", "plain"],
   HOLDS: ["Holds", "good"],
   BROKEN: ["Broken", "bad"],
   NOT_DECIDED: ["Not decided", "warn"],
 };
 
-function Line({ guard: { guard, verdict, statement, reason, row, example, refuses, assumptions } }: { guard: Guard }) {
+function Line({
+  guard: { guard, verdict, statement, reason, row, example, refuses, assumptions },
+}: {
+  guard: GuardResult;
+}) {
   const [text, tone] = VERDICTS[verdict];
   return (
     <tr>
@@ -27,7 +32,7 @@ function Line({ guard: { guard, verdict, statement, reason, row, example, refuse
         <span class="second">
           {reason} {row && <a href={rowHref(row)}>Show the row</a>}
         </span>
-        {assumptions && <span class="second">Assumed: {assumptions.join("; ")}.</span>}
+        {assumptions.length > 0 && <span class="second">Assumed: {assumptions.join("; ")}.</span>}
       </td>
       <td>{refuses ? "Refuses" : "Warns"}</td>
       <td>
@@ -47,7 +52,7 @@ export function Guards() {
       <Heading title="Guards" text="Statements about all packets. Each commit is checked against them." />
       <Card>
         <Await loaded={useData("guards")}>
-          {(guards) =>
+          {({ guards }) =>
             guards.length === 0 ? (
               <Empty icon="guard" title="No guards.">
                 A row of the kind <code>Guard</code> states what must always or never be reachable.

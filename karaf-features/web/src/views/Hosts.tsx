@@ -1,4 +1,4 @@
-import type { Host } from "../data";
+import type { Host } from "heddle/web/page";
 import { number, sentence } from "../format";
 import { useData } from "../live";
 import { Await, Badge, Card, Empty, Filter, Heading, RowLink, Shortened, Table, type ViewProps } from "../parts";
@@ -26,7 +26,7 @@ function HostTable({ hosts }: { hosts: Host[] }) {
         columns={["Host", "State", "Tunnels", "Ports", "Flows", "Revision", "Open vSwitch", "Member"]}
       >
         {shown.map((host) => (
-          <tr key={host.row.uuid}>
+          <tr key={host.row?.uuid}>
             <td>
               <RowLink row={host.row} />
             </td>
@@ -39,7 +39,7 @@ function HostTable({ hosts }: { hosts: Host[] }) {
             <td>{number(host.ports)}</td>
             <td>{host.activity?.openflow && number(host.activity.flows)}</td>
             <td>{host.activity?.openflow && number(host.activity.installed)}</td>
-            <td>{host.activity?.open_vswitch ?? "–"}</td>
+            <td>{host.activity?.open_vswitch || "–"}</td>
             <td>{host.member}</td>
           </tr>
         ))}
@@ -80,7 +80,7 @@ export function Hosts({ parameters }: ViewProps) {
               <div class="fields">
                 <Filter name="q" label="Filter" hint="Name or address" parameters={parameters} />
               </div>
-              <HostTable hosts={hosts.filter((h) => `${h.row.name} ${h.tunnels}`.toLowerCase().includes(text))} />
+              <HostTable hosts={hosts.filter((h) => `${h.row?.name} ${h.tunnels}`.toLowerCase().includes(text))} />
             </Card>
           </>
         )}

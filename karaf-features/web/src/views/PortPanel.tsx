@@ -24,7 +24,7 @@ function Ports({ box, parameters }: { box: Box } & ViewProps) {
             {total === 0 && <Empty icon="port" title="No ports." />}
             <ul class="list">
               {ports.map((port, i) => (
-                <Fragment key={port.row.uuid}>
+                <Fragment key={port.row?.uuid}>
                   {owner.switch && port.namespace !== (ports[i - 1]?.namespace ?? "") && (
                     <li class="group">Namespace {port.namespace}</li>
                   )}

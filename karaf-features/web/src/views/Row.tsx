@@ -1,5 +1,6 @@
+import type { NamedRow } from "heddle/v1/observation";
+import type { Row as RowData } from "heddle/web/page";
 import { Fragment } from "preact";
-import type { NamedRow, Row as RowData } from "../data";
 import { count, kindName, kindNames, number } from "../format";
 import { Icon } from "../icons";
 import { useData } from "../live";
@@ -24,7 +25,12 @@ function connections({ kind, name, uuid }: NamedRow): Parameters | undefined {
   }
 }
 
-function Actions({ data: { row, port } }: { data: RowData }) {
+interface RowProps {
+  row: NamedRow;
+  data: RowData;
+}
+
+function Actions({ row, data: { port } }: RowProps) {
   const filter = connections(row);
   return (
     <>
@@ -61,15 +67,15 @@ function Counter({ uuid }: { uuid: string }) {
     <>
       <dt>Decided about</dt>
       <dd>
-        {data ? count(data.packets, "packet") : "…"}
-        {data?.replies ? ` and ${count(data.replies, "reply", "replies")}` : ""}
+        {data ? count(Number(data.packets), "packet") : "…"}
+        {data && data.replies !== "0" ? ` and ${count(Number(data.replies), "reply", "replies")}` : ""}
         {data?.silent.length ? <span class="muted">no answer from {data.silent.join(", ")}</span> : null}
       </dd>
     </>
   );
 }
 
-function Fields({ data: { row, port, fields, created, version } }: { data: RowData }) {
+function Fields({ row, data: { port, fields, created, version } }: RowProps) {
   return (
     <dl>
       {port && (
@@ -107,7 +113,7 @@ function Fields({ data: { row, port, fields, created, version } }: { data: RowDa
       </dd>
       <dt>Revisions</dt>
       <dd class="inline">
-        <a href={href("commits", { revision: `${created}` })}>created in {number(created)}</a>
+        <a href={href("commits", { revision: created })}>created in {number(created)}</a>
         {version !== created && <span class="muted">last changed in {number(version)}</span>}
       </dd>
     </dl>
@@ -117,31 +123,33 @@ function Fields({ data: { row, port, fields, created, version } }: { data: RowDa
 export function Row({ parameters: { kind, id } }: ViewProps) {
   return (
     <Await loaded={useData("row", { kind, id })}>
-      {(data) => (
-        <>
-          <Heading title={data.row.name} text={kindName(data.row.kind)}>
-            <Actions data={data} />
-          </Heading>
-          {data.problems.length > 0 && (
-            <Card title="Problems">
-              <ProblemList problems={data.problems} />
+      {(data) =>
+        data.row && (
+          <>
+            <Heading title={data.row.name} text={kindName(data.row.kind)}>
+              <Actions row={data.row} data={data} />
+            </Heading>
+            {data.problems.length > 0 && (
+              <Card title="Problems">
+                <ProblemList problems={data.problems} />
+              </Card>
+            )}
+            <Card title="Fields">
+              <Fields row={data.row} data={data} />
             </Card>
-          )}
-          <Card title="Fields">
-            <Fields data={data} />
-          </Card>
-          {data.related.map((related) => (
-            <Card
-              key={related.kind + related.field}
-              title={related.field ? kindNames(related.kind) : "ACLs of its switch and groups"}
-              more={<span class="muted">{number(related.total)}</span>}
-            >
-              <Hits hits={related.hits} />
-              <Shortened shown={related.hits.length} total={related.total} />
-            </Card>
-          ))}
-        </>
-      )}
+            {data.related.map((related) => (
+              <Card
+                key={related.kind + related.field}
+                title={related.field ? kindNames(related.kind) : "ACLs of its switch and groups"}
+                more={<span class="muted">{number(related.total)}</span>}
+              >
+                <Hits hits={related.hits} />
+                <Shortened shown={related.hits.length} total={related.total} />
+              </Card>
+            ))}
+          </>
+        )
+      }
     </Await>
   );
 }

@@ -1,5 +1,5 @@
+import type { Topology as TopologyData } from "heddle/web/page";
 import { useMemo, useRef, useState } from "preact/hooks";
-import type { Topology as TopologyData } from "../data";
 import { count } from "../format";
 import { useData } from "../live";
 import { Await, Empty, Heading, type ViewProps } from "../parts";
@@ -26,6 +26,8 @@ function store(places: Places): void {
   }
 }
 
+const BOXES = { ROUTER: "router", SWITCH: "switch", PROVIDER: "provider" } as const;
+
 function boxes({ nodes, namespaces }: TopologyData, places: Places): Box[] {
   const groups = namespaces.map(({ name, ports, up }) => ({
     id: namespaceId(name),
@@ -35,7 +37,8 @@ function boxes({ nodes, namespaces }: TopologyData, places: Places): Box[] {
     ports,
     up,
   }));
-  return [...nodes, ...groups].map((node) => ({ ...node, place: places.get(node.id) ?? [0, 0] }));
+  const networks = nodes.map((node) => ({ ...node, type: BOXES[node.type] }));
+  return [...networks, ...groups].map((node) => ({ ...node, place: places.get(node.id) ?? [0, 0] }));
 }
 
 function Network({ topology, tidied, parameters }: { topology: TopologyData; tidied: number } & ViewProps) {
@@ -49,7 +52,10 @@ function Network({ topology, tidied, parameters }: { topology: TopologyData; tid
   const opened = all[open];
   // A namespace has no links of its own. While it is open, they lead to the switches of its pods.
   const pods = topology.namespaces[open - topology.nodes.length]?.switches ?? [];
-  const links = [...topology.links, ...pods.map((node): [number, number] => [node, open])];
+  const links = [
+    ...topology.links.map(({ one, other }): [number, number] => [one, other]),
+    ...pods.map((node): [number, number] => [node, open]),
+  ];
   if (all.length === 0) return <Empty icon="topology" title="There are no switches or routers yet." />;
   return (
     <div class="topology">
@@ -63,7 +69,7 @@ export function Topology({ parameters }: ViewProps) {
   const loaded = useData("topology");
   const [tidied, setTidied] = useState(0);
   const nodes = loaded.data?.nodes ?? [];
-  const routers = nodes.filter((node) => node.type === "router").length;
+  const routers = nodes.filter((node) => node.type === "ROUTER").length;
   const text = `${count(routers, "router")} and ${count(nodes.length - routers, "switch", "switches")}.`;
   return (
     <>

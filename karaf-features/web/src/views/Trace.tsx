@@ -1,5 +1,5 @@
+import type { Trace as TraceData } from "heddle/web/page";
 import { useEffect, useState } from "preact/hooks";
-import type { Trace as TraceData } from "../data";
 import { kindName, sentence } from "../format";
 import { Icon, kindIcon } from "../icons";
 import { useData } from "../live";
@@ -27,7 +27,7 @@ function EndField(props: { label: string; hint: string; value: string; set: (val
       />
       <datalist id={`ends-${props.label}`}>
         {data?.hits.slice(0, 20).map(({ row, detail }) => (
-          <option key={row.uuid} value={row.name} label={detail} />
+          <option key={row?.uuid} value={row?.name} label={detail} />
         ))}
       </datalist>
     </label>
@@ -88,7 +88,7 @@ function Verdict({ trace: { works, verdict, assumptions, refusing }, title }: { 
         <p>{verdict.replace(/^(the|router|no) /, sentence)}</p>
         {assumptions.length > 0 && <p class="muted">Assumed: {assumptions.join("; ")}.</p>}
       </div>
-      {refusing && (
+      {refusing?.row && (
         <a class="deciding" href={rowHref(refusing.row)}>
           <span>
             <Icon name={kindIcon(refusing.row.kind)} />

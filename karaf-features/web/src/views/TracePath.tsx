@@ -1,6 +1,7 @@
 // Draws the way of a packet: one box for each host, with the switches, routers and rules that the packet passes there.
+
+import type { Step } from "heddle/web/page";
 import { Fragment } from "preact";
-import type { Step } from "../data";
 import { kindName, sentence } from "../format";
 import { Icon, type IconName, kindIcon } from "../icons";
 import { RowLink } from "../parts";

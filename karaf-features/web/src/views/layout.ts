@@ -1,6 +1,6 @@
 // Places the nodes of the topology on a grid. The first layout is that of a spanning tree. After that a node keeps its
 // place, and new nodes take free places near their neighbours.
-import type { Topology } from "../data";
+import type { Topology } from "heddle/web/page";
 
 /** In columns and rows. A column may be a half. */
 export type Place = [column: number, row: number];
@@ -113,7 +113,7 @@ class Grid {
 export function layout(topology: Topology, before: Places): Places {
   const { nodes, links } = topology;
   const neighbours = nodes.map((): number[] => []);
-  for (const [one, other] of links) {
+  for (const { one, other } of links) {
     neighbours[one]?.push(other);
     neighbours[other]?.push(one);
   }
@@ -129,7 +129,7 @@ export function layout(topology: Topology, before: Places): Places {
       grid.putBelow(block, before.get(nodes[old]?.id ?? "") ?? [0, 0]);
     }
   }
-  const roots = ["provider", "router", "switch"].flatMap((type) =>
+  const roots = (["PROVIDER", "ROUTER", "SWITCH"] as const).flatMap((type) =>
     nodes.flatMap((node, i) => (node.type === type ? [i] : [])),
   );
   grid.append(packed(trees(topology, neighbours, roots, taken)));

@@ -4,26 +4,18 @@ import io.heddle.model.activity.ActivityReport;
 import io.heddle.model.net.Subnet;
 import io.heddle.model.observation.RowNames;
 import io.heddle.model.schema.Row;
+import io.heddle.northbound.page.Page;
 import io.heddle.v1.BgpPaths;
 import io.heddle.v1.BgpPeer;
-import io.heddle.v1.BgpSession;
-import io.heddle.v1.NamedRow;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The peers of BGP with the sessions of all members, and the routes of this member. */
 final class BgpData {
-  /**
-   * @param sessions of the members that have answered
-   */
-  record Peer(NamedRow row, String address, long as, boolean enabled, List<Session> sessions) {}
-
-  record Session(String member, BgpSession session) {}
-
   private BgpData() {}
 
-  static CompletableFuture<List<Peer>> peers(WebSources sources) {
+  static CompletableFuture<List<Page.Peer>> peers(WebSources sources) {
     return sources
         .activity()
         .read()
@@ -47,7 +39,7 @@ final class BgpData {
         sources.activity().bgp().paths(received, network, WebLimits.PAGE));
   }
 
-  private static Peer peer(Row row, ActivityReport report) {
+  private static Page.Peer peer(Row row, ActivityReport report) {
     var peer = row.as(BgpPeer.class);
     var sessions =
         report.members().stream()
@@ -55,11 +47,21 @@ final class BgpData {
                 member ->
                     member.getBgpSessionsList().stream()
                         .filter(session -> session.getPeer().equals(peer.getName()))
-                        .map(session -> new Session(member.getMember(), session)))
+                        .map(
+                            session ->
+                                Page.MemberSession.newBuilder()
+                                    .setMember(member.getMember())
+                                    .setSession(session)
+                                    .build()))
             .toList();
     int as = peer.getPeerAs() == 0 ? peer.getLocalAs() : peer.getPeerAs();
     boolean enabled = !peer.hasEnabled() || peer.getEnabled();
-    return new Peer(
-        RowNames.of(row), peer.getAddress(), Integer.toUnsignedLong(as), enabled, sessions);
+    return Page.Peer.newBuilder()
+        .setRow(RowNames.of(row))
+        .setAddress(peer.getAddress())
+        .setAs(as)
+        .setEnabled(enabled)
+        .addAllSessions(sessions)
+        .build();
   }
 }

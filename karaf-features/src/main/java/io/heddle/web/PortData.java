@@ -5,58 +5,49 @@ import io.heddle.model.net.PortAddresses;
 import io.heddle.model.observation.RowNames;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.northbound.page.Page;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitchPort;
-import io.heddle.v1.NamedRow;
 import io.heddle.v1.PortBinding;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 
-/**
- * A port of a switch.
- *
- * @param state "up", "down" or "disabled"
- * @param namespace that of its pod; empty for other ports
- */
-record PortData(
-    NamedRow row,
-    String type,
-    String state,
-    List<String> addresses,
-    List<NamedRow> hosts,
-    String namespace) {
+/** The ports of switches. */
+final class PortData {
+  private PortData() {}
 
-  record Page(int total, List<PortData> ports) {}
-
-  static PortData of(Row row, Snapshot snapshot) {
+  static Page.Port of(Row row, Snapshot snapshot) {
     var port = row.as(LogicalSwitchPort.class);
-    return new PortData(
-        RowNames.of(row),
-        port.getType(),
-        state(port),
-        PortAddresses.of(port).stream()
-            .filter(PortAddresses.Known.class::isInstance)
-            .flatMap(known -> ((PortAddresses.Known) known).ips().stream())
-            .limit(WebLimits.VALUES)
-            .map(Address::toString)
-            .toList(),
-        snapshot.index(PortBinding.class, "logical_port", port.getName()).stream()
-            .flatMap(uuid -> snapshot.get(PortBinding.class, uuid).stream())
-            .flatMap(at -> snapshot.row(Chassis.class, UUID.fromString(at.getChassis())).stream())
-            .sorted(Comparator.comparing(Row::name))
-            .limit(WebLimits.VALUES)
-            .map(RowNames::of)
-            .toList(),
-        namespace(port));
+    return Page.Port.newBuilder()
+        .setRow(RowNames.of(row))
+        .setType(port.getType())
+        .setState(state(port))
+        .addAllAddresses(
+            PortAddresses.of(port).stream()
+                .filter(PortAddresses.Known.class::isInstance)
+                .flatMap(known -> ((PortAddresses.Known) known).ips().stream())
+                .limit(WebLimits.VALUES)
+                .map(Address::toString)
+                .toList())
+        .addAllHosts(
+            snapshot.index(PortBinding.class, "logical_port", port.getName()).stream()
+                .flatMap(uuid -> snapshot.get(PortBinding.class, uuid).stream())
+                .flatMap(
+                    at -> snapshot.row(Chassis.class, UUID.fromString(at.getChassis())).stream())
+                .sorted(Comparator.comparing(Row::name))
+                .limit(WebLimits.VALUES)
+                .map(RowNames::of)
+                .toList())
+        .setNamespace(namespace(port))
+        .build();
   }
 
   /**
    * Parameters: "switch" with a UUID or "namespace"; "q" for a part of the name or addresses, and
    * "offset".
    */
-  static Page page(Snapshot snapshot, Request request) {
+  static Page.Ports page(Snapshot snapshot, Request request) {
     var namespace = request.text("namespace");
     var text = request.text("q").strip().toLowerCase(Locale.ROOT);
     var rows =
@@ -74,13 +65,15 @@ record PortData(
                         row -> RowNames.isPod(row.as(LogicalSwitchPort.class)))
                     .thenComparing(row -> row.as(LogicalSwitchPort.class).getName()))
             .toList();
-    return new Page(
-        found.size(),
-        found.stream()
-            .skip(request.number("offset"))
-            .limit(WebLimits.PAGE)
-            .map(row -> of(row, snapshot))
-            .toList());
+    return Page.Ports.newBuilder()
+        .setTotal(found.size())
+        .addAllPorts(
+            found.stream()
+                .skip(request.number("offset"))
+                .limit(WebLimits.PAGE)
+                .map(row -> of(row, snapshot))
+                .toList())
+        .build();
   }
 
   static String namespace(LogicalSwitchPort port) {

@@ -9,51 +9,24 @@ import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.schema.Uuids;
 import io.heddle.model.state.Snapshot;
+import io.heddle.northbound.page.Page;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LogicalSwitchPort;
-import io.heddle.v1.NamedRow;
 import io.heddle.v1.RowRef;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/**
- * One row with all that belongs to it.
- *
- * @param port the state of a switch's port
- * @param related the rows that refer to it, and the ACLs of a port
- */
-record RowData(
-    NamedRow row,
-    long created,
-    long version,
-    List<Field> fields,
-    Optional<PortData> port,
-    List<Related> related,
-    List<SystemData.ShownProblem> problems) {
-
-  /**
-   * A field that is set. It has either texts or rows.
-   *
-   * @param total the number of values, also of those that are left out
-   */
-  record Field(String name, int total, List<String> texts, List<NamedRow> rows) {}
-
-  /**
-   * @param field the field by which the rows refer to this one; empty for the ACLs of a port
-   */
-  record Related(String kind, String field, int total, List<Search.Hit> hits) {}
-
-  /** Packets about which an ACL has decided, and the hosts that did not answer. */
-  record Counter(long packets, long replies, List<String> silent) {}
+/** One row with all that belongs to it. */
+final class RowData {
+  private RowData() {}
 
   /** Parameters: "kind", and "id" with a UUID or a name. */
-  static RowData of(WebSources sources, Request request) {
+  static Page.Row of(WebSources sources, Request request) {
     var snapshot = sources.store().snapshot();
     var row =
         kind(request.text("kind"))
@@ -61,37 +34,44 @@ record RowData(
             .orElseThrow(
                 () -> new Refusal(404, "There is no such row, or several have this name."));
     var port = Optional.of(row).filter(found -> found.value() instanceof LogicalSwitchPort);
-    return new RowData(
-        RowNames.of(row),
-        row.created(),
-        row.version(),
-        row.kind().columns().stream()
-            .map(column -> field(column, row, snapshot))
-            .filter(field -> field.total() > 0)
-            .toList(),
-        port.map(found -> PortData.of(found, snapshot)),
-        Stream.concat(port.map(found -> acls(found, snapshot)).stream(), referring(row, snapshot))
-            .filter(related -> related.total() > 0)
-            .toList(),
-        sources.problems().byRow().stream()
-            .filter(problem -> problem.kind().equals(row.kind().name()))
-            .map(problem -> SystemData.shown(problem, snapshot))
-            .filter(problem -> problem.row().equals(Optional.of(RowNames.of(row))))
-            .toList());
+    var shown =
+        Page.Row.newBuilder()
+            .setRow(RowNames.of(row))
+            .setCreated(row.created())
+            .setVersion(row.version())
+            .addAllFields(
+                row.kind().columns().stream()
+                    .map(column -> field(column, row, snapshot))
+                    .filter(field -> field.getTotal() > 0)
+                    .toList())
+            .addAllRelated(
+                Stream.concat(
+                        port.map(found -> acls(found, snapshot)).stream(), referring(row, snapshot))
+                    .filter(related -> related.getTotal() > 0)
+                    .toList())
+            .addAllProblems(
+                sources.problems().byRow().stream()
+                    .filter(problem -> problem.kind().equals(row.kind().name()))
+                    .map(problem -> SystemData.shown(problem, snapshot))
+                    .filter(problem -> problem.getRow().equals(RowNames.of(row)))
+                    .toList());
+    port.map(found -> PortData.of(found, snapshot)).ifPresent(shown::setPort);
+    return shown.build();
   }
 
   /** Parameter: "id" with the UUID of an ACL. */
-  static CompletableFuture<Counter> counter(WebSources sources, Request request) {
+  static CompletableFuture<Page.Counter> counter(WebSources sources, Request request) {
     var uuid = UUID.fromString(request.text("id"));
     return sources
         .counters()
         .read(Set.of(uuid))
         .thenApply(
             report ->
-                new Counter(
-                    report.of(uuid).packets(),
-                    report.of(uuid).replyPackets(),
-                    report.silent(RemoteChassis.others(sources.store().snapshot()))));
+                Page.Counter.newBuilder()
+                    .setPackets(report.of(uuid).packets())
+                    .setReplies(report.of(uuid).replyPackets())
+                    .addAllSilent(report.silent(RemoteChassis.others(sources.store().snapshot())))
+                    .build());
   }
 
   static Optional<Kind> kind(String name) {
@@ -120,23 +100,22 @@ record RowData(
     return column.isDefault(row.value()) ? Stream.of() : column.texts(row.value()).stream();
   }
 
-  private static Field field(Column column, Row row, Snapshot snapshot) {
+  private static Page.Field field(Column column, Row row, Snapshot snapshot) {
     var all = values(column, row).toList();
     var shown = all.subList(0, Math.min(all.size(), WebLimits.VALUES));
     var target = column.references().flatMap(RowData::kind);
-    return target.isEmpty()
-        ? new Field(column.name(), all.size(), shown, List.of())
-        : new Field(
-            column.name(),
-            all.size(),
-            List.of(),
-            shown.stream()
-                .flatMap(uuid -> named(target.get(), uuid, snapshot).stream())
-                .map(RowNames::of)
-                .toList());
+    var field = Page.Field.newBuilder().setName(column.name()).setTotal(all.size());
+    if (target.isEmpty()) {
+      return field.addAllTexts(shown).build();
+    }
+    shown.stream()
+        .flatMap(uuid -> named(target.get(), uuid, snapshot).stream())
+        .map(RowNames::of)
+        .forEach(field::addRows);
+    return field.build();
   }
 
-  private static Stream<Related> referring(Row row, Snapshot snapshot) {
+  private static Stream<Page.Related> referring(Row row, Snapshot snapshot) {
     return Schema.rows().kinds().stream()
         .flatMap(
             kind ->
@@ -152,7 +131,7 @@ record RowData(
   }
 
   /** The ACLs of a port's switch and groups. */
-  private static Related acls(Row row, Snapshot snapshot) {
+  private static Page.Related acls(Row row, Snapshot snapshot) {
     var port = row.as(LogicalSwitchPort.class);
     var acls = new HashSet<>(snapshot.index(Acl.class, "switches", port.getLogicalSwitch()));
     port.getPortGroupsList()
@@ -160,7 +139,7 @@ record RowData(
     return related(Schema.rows().kind(Acl.class), "", acls, snapshot);
   }
 
-  private static Related related(Kind kind, String field, Set<UUID> uuids, Snapshot snapshot) {
+  private static Page.Related related(Kind kind, String field, Set<UUID> uuids, Snapshot snapshot) {
     var order =
         Comparator.<Row>comparingInt(row -> row.value() instanceof Acl acl ? -acl.getPriority() : 0)
             .thenComparing(RowNames::name);
@@ -169,8 +148,13 @@ record RowData(
             .flatMap(uuid -> snapshot.row(kind, uuid).stream())
             .sorted(order)
             .limit(WebLimits.PAGE)
-            .map(row -> new Search.Hit(RowNames.of(row), Search.detail(row)))
+            .map(Search::hit)
             .toList();
-    return new Related(kind.name(), field, uuids.size(), hits);
+    return Page.Related.newBuilder()
+        .setKind(kind.name())
+        .setField(field)
+        .setTotal(uuids.size())
+        .addAllHits(hits)
+        .build();
   }
 }

@@ -9,13 +9,13 @@ import io.heddle.model.observation.RowNames;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
+import io.heddle.northbound.page.Page;
 import io.heddle.v1.Acl;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
-import io.heddle.v1.NamedRow;
 import io.heddle.v1.PortBinding;
 import java.lang.ref.SoftReference;
 import java.util.Collection;
@@ -36,13 +36,6 @@ import java.util.stream.Stream;
 
 /** Finds rows by a part of their name, UUID, IP address or MAC address, or by a network. */
 final class Search {
-  /**
-   * @param detail its addresses, or what else sets it apart
-   */
-  record Hit(NamedRow row, String detail) {}
-
-  record Hits(int total, List<Hit> hits) {}
-
   /**
    * @param words all that is searched, in lower case, each between line breaks
    */
@@ -88,7 +81,7 @@ final class Search {
   private SoftReference<Map<UUID, Entry>> entries = new SoftReference<>(Map.of());
 
   /** Parameters: the text "q", and "ends" for only what a trace can begin or end at. */
-  Hits find(Snapshot snapshot, Request request) {
+  Page.Hits find(Snapshot snapshot, Request request) {
     var typed = request.text("q").strip();
     var text = canonical(typed).toLowerCase(Locale.ROOT);
     var network = Prefix.parse(typed).filter(prefix -> typed.contains("/"));
@@ -108,15 +101,20 @@ final class Search {
                 entry -> entry.words().contains(whole) ? 0 : entry.words().contains(begun) ? 1 : 2)
             .thenComparingInt(entry -> rank(entry.row()))
             .thenComparing(Entry::name);
-    return new Hits(
-        found.size(),
-        Ordering.from(order).leastOf(found, WebLimits.PAGE).stream()
-            .map(entry -> new Hit(RowNames.of(entry.row()), detail(entry.row())))
-            .toList());
+    return Page.Hits.newBuilder()
+        .setTotal(found.size())
+        .addAllHits(
+            Ordering.from(order).leastOf(found, WebLimits.PAGE).stream()
+                .map(entry -> hit(entry.row()))
+                .toList())
+        .build();
   }
 
-  /** The addresses of a row, or the main fields of a rule. */
-  static String detail(Row row) {
+  static Page.Hit hit(Row row) {
+    return Page.Hit.newBuilder().setRow(RowNames.of(row)).setDetail(detail(row)).build();
+  }
+
+  private static String detail(Row row) {
     if (row.value() instanceof Acl acl) {
       return shortened(
           "%s, priority %d, %s: %s"

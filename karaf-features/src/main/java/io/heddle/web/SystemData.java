@@ -9,6 +9,7 @@ import io.heddle.model.observation.RowNames;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.northbound.page.Page;
 import io.heddle.northbound.view.ChassisView;
 import io.heddle.v1.Acl;
 import io.heddle.v1.Chassis;
@@ -17,7 +18,6 @@ import io.heddle.v1.HostActivity;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
-import io.heddle.v1.NamedRow;
 import io.heddle.v1.PortBinding;
 import java.time.Duration;
 import java.util.Comparator;
@@ -32,45 +32,6 @@ import java.util.function.Supplier;
 
 /** The state of the controller, its members and its hosts. */
 final class SystemData {
-  /**
-   * What the page asks for several times a second, to learn of changes.
-   *
-   * @param problemsTag changes with the problems
-   * @param lacking why the member is not ready
-   */
-  record Pulse(
-      String member,
-      long revision,
-      long compiled,
-      List<String> lacking,
-      int problems,
-      int problemsTag,
-      Map<String, Integer> rows) {}
-
-  /**
-   * @param row empty if the problem is not about a row that can be found
-   */
-  record ShownProblem(
-      String impact, String kind, String name, String message, Optional<NamedRow> row) {}
-
-  record ProblemList(int total, List<ShownProblem> problems) {}
-
-  /**
-   * @param member the member that controls it; empty if it is connected to none
-   */
-  record Host(
-      NamedRow row,
-      boolean remote,
-      List<String> tunnels,
-      int ports,
-      String member,
-      Optional<HostActivity> activity) {}
-
-  record Member(
-      String name, String address, String role, boolean live, boolean self, long revision) {}
-
-  record Hosts(List<Host> hosts, List<Member> members) {}
-
   private static final List<Class<? extends Message>> COUNTED =
       List.of(
           Chassis.class,
@@ -91,22 +52,23 @@ final class SystemData {
         Suppliers.memoizeWithExpiration(sources.problems()::list, Duration.ofMillis(200));
   }
 
-  Pulse pulse() {
+  Page.Pulse pulse() {
     var snapshot = sources.store().snapshot();
     var rows = new TreeMap<String, Integer>();
     COUNTED.forEach(type -> rows.put(type.getSimpleName(), snapshot.rows(type).size()));
     var all = problems.get();
-    return new Pulse(
-        sources.cluster().self(),
-        snapshot.revision(),
-        sources.progress().compiled(),
-        sources.readiness().lacking(),
-        all.size(),
-        all.hashCode(),
-        rows);
+    return Page.Pulse.newBuilder()
+        .setMember(sources.cluster().self())
+        .setRevision(snapshot.revision())
+        .setCompiled(sources.progress().compiled())
+        .addAllLacking(sources.readiness().lacking())
+        .setProblems(all.size())
+        .setProblemsTag(all.hashCode())
+        .putAllRows(rows)
+        .build();
   }
 
-  ProblemList problems(Request request) {
+  Page.Problems problems(Request request) {
     var snapshot = sources.store().snapshot();
     var words = request.text("q").strip().toLowerCase(Locale.ROOT);
     var found =
@@ -122,11 +84,13 @@ final class SystemData {
                         .toLowerCase(Locale.ROOT)
                         .contains(words))
             .toList();
-    return new ProblemList(
-        found.size(), found.stream().limit(WebLimits.LIST).map(p -> shown(p, snapshot)).toList());
+    return Page.Problems.newBuilder()
+        .setTotal(found.size())
+        .addAllProblems(found.stream().limit(WebLimits.LIST).map(p -> shown(p, snapshot)).toList())
+        .build();
   }
 
-  static ShownProblem shown(Problem problem, Snapshot snapshot) {
+  static Page.Problem shown(Problem problem, Snapshot snapshot) {
     var row =
         RowData.kind(problem.kind())
             .flatMap(
@@ -135,19 +99,29 @@ final class SystemData {
                         .row()
                         .flatMap(uuid -> snapshot.row(kind, uuid))
                         .or(() -> RowData.named(kind, problem.name(), snapshot)));
-    return new ShownProblem(
-        problem.impact().text(),
-        problem.kind(),
-        problem.name(),
-        problem.message(),
-        row.map(RowNames::of));
+    var shown =
+        Page.Problem.newBuilder()
+            .setImpact(problem.impact().text())
+            .setKind(problem.kind())
+            .setName(problem.name())
+            .setMessage(problem.message());
+    row.map(RowNames::of).ifPresent(shown::setRow);
+    return shown.build();
   }
 
-  CompletableFuture<Hosts> hosts() {
-    return sources.activity().read().thenApply(report -> new Hosts(hosts(report), members()));
+  CompletableFuture<Page.Hosts> hosts() {
+    return sources
+        .activity()
+        .read()
+        .thenApply(
+            report ->
+                Page.Hosts.newBuilder()
+                    .addAllHosts(hosts(report))
+                    .addAllMembers(members())
+                    .build());
   }
 
-  private List<Host> hosts(ActivityReport report) {
+  private List<Page.Host> hosts(ActivityReport report) {
     var snapshot = sources.store().snapshot();
     var seen = new HashMap<String, Map.Entry<String, HostActivity>>();
     for (var member : report.members()) {
@@ -161,28 +135,32 @@ final class SystemData {
             row -> {
               var uuid = row.uuid().toString();
               var at = Optional.ofNullable(seen.get(uuid));
-              return new Host(
-                  RowNames.of(row),
-                  RemoteChassis.is(row),
-                  ChassisView.encaps(row, snapshot),
-                  snapshot.index(PortBinding.class, "chassis", uuid).size(),
-                  at.map(Map.Entry::getKey).orElse(""),
-                  at.map(Map.Entry::getValue));
+              var shown =
+                  Page.Host.newBuilder()
+                      .setRow(RowNames.of(row))
+                      .setRemote(RemoteChassis.is(row))
+                      .addAllTunnels(ChassisView.encaps(row, snapshot))
+                      .setPorts(snapshot.index(PortBinding.class, "chassis", uuid).size())
+                      .setMember(at.map(Map.Entry::getKey).orElse(""));
+              at.map(Map.Entry::getValue).ifPresent(shown::setActivity);
+              return shown.build();
             })
         .toList();
   }
 
-  private List<Member> members() {
+  private List<Page.Member> members() {
     return sources.cluster().members().stream()
         .map(
             member ->
-                new Member(
-                    member.name(),
-                    member.address().orElse(""),
-                    member.leads() ? "leader" : member.votes() ? "follower" : "catching up",
-                    member.live(),
-                    member.name().equals(sources.cluster().self()),
-                    member.told().map(Cluster.Reached::revision).orElse(0L)))
+                Page.Member.newBuilder()
+                    .setName(member.name())
+                    .setAddress(member.address().orElse(""))
+                    .setRole(
+                        member.leads() ? "leader" : member.votes() ? "follower" : "catching up")
+                    .setLive(member.live())
+                    .setSelf(member.name().equals(sources.cluster().self()))
+                    .setRevision(member.told().map(Cluster.Reached::revision).orElse(0L))
+                    .build())
         .toList();
   }
 }

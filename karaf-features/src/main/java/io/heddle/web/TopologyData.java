@@ -6,14 +6,13 @@ import io.heddle.model.net.Prefix;
 import io.heddle.model.observation.RowNames;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.northbound.page.Page;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -23,23 +22,9 @@ import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * Routers and switches with their links, the oldest first. Ports are only counted.
- *
- * @param links pairs of positions in the list of nodes
- */
-record TopologyData(List<Node> nodes, List<List<Integer>> links, List<Namespace> namespaces) {
-  /**
-   * @param type "router", "switch", or "provider" for a switch with a physical network
-   * @param detail the physical network, or the subnet that a router has there
-   * @param ports those of VMs and pods
-   */
-  record Node(String id, String name, String type, String detail, int ports, int up) {}
-
-  /**
-   * @param switches the positions of the switches with its pods
-   */
-  record Namespace(String name, int ports, int up, Set<Integer> switches) {}
+/** Routers and switches with their links. */
+final class TopologyData {
+  private TopologyData() {}
 
   /** What is known about a node or a namespace so far. */
   private static final class Sum {
@@ -55,7 +40,7 @@ record TopologyData(List<Node> nodes, List<List<Integer>> links, List<Namespace>
     }
   }
 
-  static TopologyData of(Snapshot snapshot) {
+  static Page.Topology of(Snapshot snapshot) {
     var rows =
         Stream.concat(
                 snapshot.rows(LogicalRouter.class).values().stream(),
@@ -66,11 +51,17 @@ record TopologyData(List<Node> nodes, List<List<Integer>> links, List<Namespace>
     rows.forEach(row -> places.put(row.uuid().toString(), places.size()));
     var sums = Stream.generate(Sum::new).limit(rows.size()).toList();
     var namespaces = new TreeMap<String, Sum>();
-    var links = new HashSet<List<Integer>>();
+    var links =
+        new TreeSet<>(
+            Comparator.comparingInt(Page.Link::getOne).thenComparingInt(Page.Link::getOther));
     BiConsumer<Integer, String> link =
         (one, uuid) -> {
           int other = places.get(uuid);
-          links.add(List.of(Math.min(one, other), Math.max(one, other)));
+          links.add(
+              Page.Link.newBuilder()
+                  .setOne(Math.min(one, other))
+                  .setOther(Math.max(one, other))
+                  .build());
         };
     for (var row : snapshot.rows(LogicalSwitchPort.class).values()) {
       var port = row.as(LogicalSwitchPort.class);
@@ -104,32 +95,43 @@ record TopologyData(List<Node> nodes, List<List<Integer>> links, List<Namespace>
           .ifPresent(
               peer -> link.accept(places.get(port.getLogicalRouter()), peer.getLogicalRouter()));
     }
-    return new TopologyData(
-        IntStream.range(0, rows.size()).mapToObj(i -> node(rows.get(i), sums.get(i))).toList(),
-        links.stream()
-            .sorted(
-                Comparator.<List<Integer>>comparingInt(ends -> ends.get(0))
-                    .thenComparingInt(ends -> ends.get(1)))
-            .toList(),
-        namespaces.entrySet().stream().map(e -> namespace(e.getKey(), e.getValue())).toList());
+    return Page.Topology.newBuilder()
+        .addAllNodes(
+            IntStream.range(0, rows.size()).mapToObj(i -> node(rows.get(i), sums.get(i))).toList())
+        .addAllLinks(links)
+        .addAllNamespaces(
+            namespaces.entrySet().stream().map(e -> namespace(e.getKey(), e.getValue())).toList())
+        .build();
   }
 
-  private static Namespace namespace(String name, Sum sum) {
-    return new Namespace(name, sum.ports, sum.up, sum.switches);
+  private static Page.Namespace namespace(String name, Sum sum) {
+    return Page.Namespace.newBuilder()
+        .setName(name)
+        .setPorts(sum.ports)
+        .setUp(sum.up)
+        .addAllSwitches(sum.switches)
+        .build();
   }
 
-  private static Node node(Row row, Sum sum) {
+  private static Page.Node node(Row row, Sum sum) {
     var type =
         row.value() instanceof LogicalRouter
-            ? "router"
-            : sum.physical.isEmpty() ? "switch" : "provider";
+            ? Page.Node.Type.ROUTER
+            : sum.physical.isEmpty() ? Page.Node.Type.SWITCH : Page.Node.Type.PROVIDER;
     var subnet =
         sum.subnets.stream()
             .findFirst()
             .flatMap(Prefix::parse)
             .map(prefix -> Address.of(prefix.network()) + "/" + prefix.length());
     var detail = sum.physical.isEmpty() ? subnet.orElse("") : sum.physical;
-    return new Node(row.uuid().toString(), row.name(), type, detail, sum.ports, sum.up);
+    return Page.Node.newBuilder()
+        .setId(row.uuid().toString())
+        .setName(row.name())
+        .setType(type)
+        .setDetail(detail)
+        .setPorts(sum.ports)
+        .setUp(sum.up)
+        .build();
   }
 
   private static <T extends Message> Optional<T> named(

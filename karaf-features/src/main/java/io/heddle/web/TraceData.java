@@ -4,11 +4,10 @@ import io.heddle.model.analysis.Reachability;
 import io.heddle.model.observation.RowNames;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.northbound.page.Page;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LogicalRouterPolicy;
-import io.heddle.v1.NamedRow;
 import io.heddle.v1.StaticRoute;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -16,33 +15,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/**
- * The way of a packet and of its reply.
- *
- * @param refusing the row that dropped or rejected the packet, if one did
- */
-record TraceData(
-    boolean works,
-    String verdict,
-    List<Step> steps,
-    List<String> assumptions,
-    Optional<Search.Hit> refusing) {
-
-  /**
-   * @param kind a {@link Reachability.StepKind} in lower case
-   * @param refuses whether it is the decision of that row
-   */
-  record Step(
-      boolean reply,
-      String host,
-      String kind,
-      String text,
-      Optional<NamedRow> row,
-      boolean refuses,
-      List<String> flows) {}
+/** The way of a packet and of its reply. */
+final class TraceData {
+  private TraceData() {}
 
   /** Parameters: "from", and either "packet" or "to", "protocol" and "port". */
-  static CompletableFuture<TraceData> of(WebSources sources, Request request) {
+  static CompletableFuture<Page.Trace> of(WebSources sources, Request request) {
     var packet = request.text("packet");
     var words =
         Stream.of("from", "to", "protocol", "port")
@@ -55,29 +33,28 @@ record TraceData(
         .thenApply(answer -> of(answer, sources.store().snapshot()));
   }
 
-  private static TraceData of(Reachability.Answer answer, Snapshot snapshot) {
-    var steps = new ArrayList<Step>();
-    var refusing = Optional.<Row>empty();
+  private static Page.Trace of(Reachability.Answer answer, Snapshot snapshot) {
+    var trace =
+        Page.Trace.newBuilder()
+            .setWorks(answer.works())
+            .setVerdict(answer.verdict())
+            .addAllAssumptions(answer.assumptions());
     for (var step : answer.steps()) {
       var row = row(step, snapshot);
-      boolean refuses = !answer.works() && row.filter(TraceData::refuses).isPresent();
-      refusing = refuses ? row : refusing;
-      steps.add(
-          new Step(
-              step.reply(),
-              step.host(),
-              step.kind().name().toLowerCase(Locale.ROOT),
-              step.text(),
-              row.map(RowNames::of),
-              refuses,
-              step.flows()));
+      var refusing = row.filter(found -> !answer.works() && refuses(found));
+      var shown =
+          Page.Step.newBuilder()
+              .setReply(step.reply())
+              .setHost(step.host())
+              .setKind(step.kind().name().toLowerCase(Locale.ROOT))
+              .setText(step.text())
+              .setRefuses(refusing.isPresent())
+              .addAllFlows(step.flows());
+      row.map(RowNames::of).ifPresent(shown::setRow);
+      refusing.map(Search::hit).ifPresent(trace::setRefusing);
+      trace.addSteps(shown);
     }
-    return new TraceData(
-        answer.works(),
-        answer.verdict(),
-        steps,
-        answer.assumptions(),
-        refusing.map(row -> new Search.Hit(RowNames.of(row), Search.detail(row))));
+    return trace.build();
   }
 
   /** The row that decided, or the switch or router that the text names. */

@@ -1,71 +1,46 @@
 package io.heddle.web;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
-import com.google.gson.JsonSerializer;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
 import io.heddle.model.change.PastChanges;
+import io.heddle.northbound.page.Page;
+import io.heddle.northbound.page.Page.Answer.DataCase;
 import io.heddle.northbound.view.ConnectionsView;
-import io.heddle.northbound.view.RowJson;
 import io.heddle.v1.ConnectionQuery;
 import io.heddle.v1.ConnectionReport;
 import io.heddle.v1.Difference;
+import io.heddle.v1.GuardResult;
 import io.heddle.v1.HistoryEntry;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
-/**
- * Answers the page's requests for data, as JSON. The format belongs to the page of the same version
- * (karaf-features/web/src/data.ts), and is no API.
- */
+/** Answers the page's requests for data with the messages of page.proto, as JSON. */
 final class WebData {
-  private static final Gson GSON =
-      new GsonBuilder()
-          .registerTypeHierarchyAdapter(
-              Message.class, (JsonSerializer<Message>) (message, type, c) -> RowJson.of(message))
-          .registerTypeHierarchyAdapter(
-              Optional.class,
-              (JsonSerializer<Optional<?>>) (value, type, c) -> c.serialize(value.orElse(null)))
-          .create();
+  private static final JsonFormat.Printer JSON =
+      JsonFormat.printer()
+          .preservingProtoFieldNames()
+          .alwaysPrintFieldsWithNoPresence()
+          .omittingInsignificantWhitespace();
 
   private final WebSources sources;
   private final Search search = new Search();
   private final Semaphore slow = new Semaphore(WebLimits.SLOW_REQUESTS);
-  private final Map<String, Function<Request, Object>> answers;
+  private final SystemData system;
 
   private Optional<Judged> guards = Optional.empty();
 
-  private record Judged(long configuration, CompletableFuture<?> results) {}
+  private record Judged(long configuration, CompletableFuture<List<GuardResult>> results) {}
 
   WebData(WebSources sources) {
     this.sources = sources;
-    var store = sources.store();
-    var system = new SystemData(sources);
-    this.answers =
-        Map.ofEntries(
-            Map.entry("pulse", request -> system.pulse()),
-            Map.entry("problems", system::problems),
-            Map.entry("hosts", request -> await(system::hosts)),
-            Map.entry("peers", request -> await(() -> BgpData.peers(sources))),
-            Map.entry("routes", request -> await(() -> BgpData.routes(sources, request))),
-            Map.entry("search", request -> search.find(store.snapshot(), request)),
-            Map.entry("row", request -> RowData.of(sources, request)),
-            Map.entry("counter", request -> await(() -> RowData.counter(sources, request))),
-            Map.entry("topology", request -> TopologyData.of(store.snapshot())),
-            Map.entry("ports", request -> PortData.page(store.snapshot(), request)),
-            Map.entry("trace", request -> await(() -> TraceData.of(sources, request))),
-            Map.entry("connections", request -> await(() -> connections(request))),
-            Map.entry("guards", request -> await(this::guards)),
-            Map.entry("commits", this::commits),
-            Map.entry("commit", this::commit));
+    this.system = new SystemData(sources);
   }
 
   /**
@@ -73,10 +48,37 @@ final class WebData {
    * @throws IllegalArgumentException if a parameter is invalid
    */
   String answer(String name, Request request) {
-    if (!answers.containsKey(name)) {
-      throw new Refusal(404, "There is no such data.");
+    var field = Page.Answer.getDescriptor().findFieldByName(name);
+    var data = field == null ? DataCase.DATA_NOT_SET : DataCase.forNumber(field.getNumber());
+    try {
+      return JSON.print((Message) answer(data, request).getField(field));
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("the answer has no JSON form", e);
     }
-    return GSON.toJson(answers.get(name).apply(request));
+  }
+
+  private Page.Answer.Builder answer(DataCase data, Request request) {
+    var answer = Page.Answer.newBuilder();
+    var store = sources.store();
+    return switch (data) {
+      case PULSE -> answer.setPulse(system.pulse());
+      case PROBLEMS -> answer.setProblems(system.problems(request));
+      case HOSTS -> answer.setHosts(await(system::hosts));
+      case PEERS ->
+          answer.setPeers(Page.Peers.newBuilder().addAllPeers(await(() -> BgpData.peers(sources))));
+      case ROUTES -> answer.setRoutes(await(() -> BgpData.routes(sources, request)));
+      case SEARCH -> answer.setSearch(search.find(store.snapshot(), request));
+      case ROW -> answer.setRow(RowData.of(sources, request));
+      case COUNTER -> answer.setCounter(await(() -> RowData.counter(sources, request)));
+      case TOPOLOGY -> answer.setTopology(TopologyData.of(store.snapshot()));
+      case PORTS -> answer.setPorts(PortData.page(store.snapshot(), request));
+      case TRACE -> answer.setTrace(await(() -> TraceData.of(sources, request)));
+      case CONNECTIONS -> answer.setConnections(await(() -> connections(request)));
+      case GUARDS -> answer.setGuards(Page.Guards.newBuilder().addAllGuards(await(this::guards)));
+      case COMMITS -> answer.setCommits(Page.Commits.newBuilder().addAllCommits(commits(request)));
+      case COMMIT -> answer.setCommit(commit(request));
+      case DATA_NOT_SET -> throw new Refusal(404, "There is no such data.");
+    };
   }
 
   private CompletableFuture<ConnectionReport> connections(Request request) {
@@ -95,7 +97,7 @@ final class WebData {
   }
 
   /** Commits wait for the same analysis, so all browsers share one answer for a configuration. */
-  private synchronized CompletableFuture<?> guards() {
+  private synchronized CompletableFuture<List<GuardResult>> guards() {
     var snapshot = sources.store().snapshot();
     long configuration = snapshot.history.newest();
     if (guards.isEmpty()
@@ -130,13 +132,13 @@ final class WebData {
    * Waits for the compiler or for other members. Work that outlasts its request keeps its place, so
    * browsers cannot queue work for the compiler, and threads remain for quick requests.
    */
-  private Object await(Supplier<CompletableFuture<?>> work) {
+  private <T> T await(Supplier<CompletableFuture<T>> work) {
     if (!slow.tryAcquire()) {
       throw new Refusal(503, "The controller is busy.");
     }
     try {
       return CompletableFuture.completedFuture(work)
-          .thenCompose(begin -> begin.get().thenApply(Object.class::cast))
+          .thenCompose(Supplier::get)
           .whenComplete((answer, failure) -> slow.release())
           .get(WebLimits.ANSWER_TIME.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
