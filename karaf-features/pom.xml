@@ -282,9 +282,9 @@
         <artifactId>maven-bundle-plugin</artifactId>
         <configuration>
           <instructions>
-            <!-- Without the launcher, which runs before the container and has its own jar. The views are copied
-                 from the northbound bundle, because they return objects of the Gson that is embedded here. -->
-            <Private-Package>io.heddle.console.*,io.heddle.metrics.*,io.heddle.web.*,io.heddle.readiness.*,io.heddle.northbound.view</Private-Package>
+            <!-- Without the launcher, which runs before the container and has its own jar. The views and their commands are
+                 copied from the northbound bundle, because views return objects of the Gson that is embedded here. -->
+            <Private-Package>io.heddle.console.*,io.heddle.metrics.*,io.heddle.web.*,io.heddle.readiness.*,io.heddle.northbound.view,io.heddle.northbound.command</Private-Package>
             <Export-Package/>
             <_noimportjava>true</_noimportjava>
             <!-- Embedded, because its bundle requires javax.annotation, which no bundle provides. -->

@@ -1,11 +1,10 @@
 package io.heddle.console;
 
+import io.heddle.model.change.ConfirmationTime;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.problem.WrittenRows;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.store.Store;
-import io.heddle.northbound.view.HistoryView;
-import io.heddle.northbound.view.Terminal;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -66,20 +65,15 @@ public final class Apply extends HeddleCommand {
 
   @Override
   void run(Session session) throws Exception {
-    var transaction = ConsoleCommits.confirmWithin(ConsoleChanges.read(file, prune, owner), within);
-    var receipt = ConsoleCommits.commit(this, session, transaction);
-    var console = session.getConsole();
-    int written = Math.min(transaction.getOperationsCount(), receipt.getRowsCount());
-    var pruned =
-        transaction.getOwner().isEmpty() ? "" : ", pruned " + (receipt.getRowsCount() - written);
-    console.printf("Wrote %d rows%s; revision %d.%n", written, pruned, receipt.getRevision());
-    console.print(HistoryView.reminder(receipt, Terminal.CONSOLE));
+    var rows = ConsoleChanges.read(file, prune, owner);
+    var receipt =
+        changes().apply(rows, ConsoleChanges.given(within).map(ConfirmationTime::seconds));
     awaitCompiled(receipt.getRevision());
     var snapshot = service(Store.class).snapshot();
     for (var problem :
         WrittenRows.problems(snapshot, receipt.getRowsList(), service(Problems.class))) {
       var line = problem.kind() + " " + problem.name() + ": " + problem.message();
-      console.println("Warning: " + lines(line));
+      session.getConsole().println("Warning: " + lines(line));
     }
   }
 

@@ -4,10 +4,7 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
 import io.heddle.model.store.Store;
 import io.heddle.model.store.Store.UnavailableException;
-import io.heddle.northbound.rowfile.PrivateFile;
-import io.heddle.northbound.rowfile.UnusableFile;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.heddle.northbound.command.CommandFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -47,17 +44,11 @@ public final class Backup extends HeddleCommand {
 
   @Override
   void run(Session session) throws Exception {
-    if (Files.isDirectory(Path.of(file))) {
-      throw new IllegalArgumentException(file + " is a folder; name a file in it");
-    }
+    CommandFiles.refuseFolder(file);
     var store = service(Store.class);
     var snapshot = staleOk ? store.snapshot() : fresh(store);
     var target = Path.of(file).toAbsolutePath();
-    try {
-      PrivateFile.write(target, out -> SnapshotFile.write(snapshot, out));
-    } catch (IOException e) {
-      throw new IllegalArgumentException(UnusableFile.unwritable(target, e), e);
-    }
+    CommandFiles.write(target, out -> SnapshotFile.write(snapshot, out));
     session.getConsole().printf("Wrote revision %d to %s.%n", snapshot.revision(), target);
   }
 

@@ -5,6 +5,7 @@ import io.heddle.model.analysis.Reachability;
 import io.heddle.model.change.PastChanges;
 import io.heddle.model.change.Planner;
 import io.heddle.model.store.Store;
+import io.heddle.northbound.command.CommandFiles;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.v1.Transaction;
 import java.nio.file.Path;
@@ -17,25 +18,21 @@ final class ConsoleChanges {
   private ConsoleChanges() {}
 
   /**
-   * Reads the transaction of a file.
+   * Reads the rows of a file.
    *
    * @param owner empty for the file's own
    */
-  static Transaction read(String file, boolean prune, String owner) {
-    if (!owner.isEmpty() && !prune) {
-      throw new IllegalArgumentException("--owner needs --prune");
+  static RowFile read(String file, boolean prune, String owner) {
+    var rows = CommandFiles.rows(Optional.of(Path.of(file)), prune, given(owner));
+    if (rows.transaction().getObservation()) {
+      throw new IllegalArgumentException(file + ": only Heddle itself can write observations");
     }
-    try {
-      var path = Path.of(file);
-      var rows = RowFile.read(path);
-      if (rows.transaction().getObservation()) {
-        throw new IllegalArgumentException(file + ": only Heddle itself can write observations");
-      }
-      var given = Optional.of(owner).filter(name -> !name.isEmpty());
-      return (prune ? rows.pruning(given, Optional.of(path)) : rows).transaction();
-    } catch (RowFile.MalformedException e) {
-      throw new IllegalArgumentException(e.getMessage(), e);
-    }
+    return rows;
+  }
+
+  /** Karaf leaves an option empty if it is not given. */
+  static Optional<String> given(String option) {
+    return Optional.of(option).filter(text -> !text.isEmpty());
   }
 
   /** The history with every commit that was acknowledged before. */
@@ -58,7 +55,7 @@ final class ConsoleChanges {
       var forecast = available(() -> planner.forecast(transaction, revision).join());
       return available(() -> planner.plan(transaction, forecast).join());
     } catch (Planner.RefusedException refused) {
-      throw ConsoleCommits.refusal(refused.refusal().violations());
+      throw LocalController.refusal(refused.refusal().violations());
     }
   }
 

@@ -2,6 +2,7 @@ package io.heddle.console;
 
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.rowfile.KindNames;
+import java.util.List;
 import java.util.UUID;
 import org.apache.karaf.shell.api.action.Argument;
 import org.apache.karaf.shell.api.action.Command;
@@ -34,8 +35,7 @@ public final class Delete extends HeddleCommand {
         isUuid()
             ? Edit.delete(known.type(), UUID.fromString(name))
             : Edit.delete(known.type(), name);
-    long revision = ConsoleCommits.commit(this, session, Edit.transaction(delete)).getRevision();
-    session.getConsole().printf("Deleted; revision %d.%n", revision);
+    changes().delete(List.of(delete.getDelete()));
   }
 
   private boolean isUuid() {

@@ -1,5 +1,6 @@
 package io.heddle.console;
 
+import io.heddle.northbound.command.ChangeCommands;
 import io.heddle.northbound.view.Terminal;
 import java.util.List;
 import org.apache.karaf.shell.api.action.Action;
@@ -30,6 +31,10 @@ abstract class HeddleCommand implements Action {
   /** Makes text with several lines safe to print, and removes its last line break. */
   static String lines(String text) {
     return Terminal.CONSOLE.safe(String.join("\n", text.lines().toList()));
+  }
+
+  final ChangeCommands changes() {
+    return new LocalController(this, session).commands(false);
   }
 
   final BundleContext context() {

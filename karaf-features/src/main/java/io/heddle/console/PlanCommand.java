@@ -1,19 +1,13 @@
 package io.heddle.console;
 
-import io.heddle.northbound.rowfile.PrivateFile;
-import io.heddle.northbound.rowfile.UnusableFile;
-import io.heddle.northbound.view.PlanView;
-import io.heddle.northbound.view.RowJson;
-import io.heddle.northbound.view.Terminal;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.apache.karaf.shell.api.action.Argument;
 import org.apache.karaf.shell.api.action.Command;
 import org.apache.karaf.shell.api.action.Completion;
 import org.apache.karaf.shell.api.action.Option;
 import org.apache.karaf.shell.api.action.lifecycle.Service;
+import org.apache.karaf.shell.api.console.Session;
 import org.apache.karaf.shell.support.completers.FileCompleter;
 
 /** {@code heddle:plan}. */
@@ -23,7 +17,7 @@ import org.apache.karaf.shell.support.completers.FileCompleter;
     name = "plan",
     description = "Shows what heddle:apply would do with a file, and changes nothing",
     detailedDescription = "classpath:apply.txt")
-public final class PlanCommand extends QueryCommand {
+public final class PlanCommand extends HeddleCommand {
   @Argument(
       name = "file",
       description = "A JSON or YAML file on the controller's machine",
@@ -52,25 +46,20 @@ public final class PlanCommand extends QueryCommand {
           "Save the plan for heddle:apply, which refuses it once the configuration has changed")
   private String out = "";
 
+  @Option(name = "--json", description = "Print JSON")
+  private boolean json;
+
   @Override
   List<String> trailing() {
     return trailing;
   }
 
   @Override
-  Answer answer() {
-    var planned = ConsoleChanges.plan(this, ConsoleChanges.read(file, prune, owner));
-    if (!out.isEmpty()) {
-      try {
-        PrivateFile.write(Path.of(out), RowJson.file(planned.saved()));
-      } catch (IOException e) {
-        throw new IllegalArgumentException(UnusableFile.unwritable(Path.of(out), e), e);
-      }
+  void run(Session session) {
+    var rows = ConsoleChanges.read(file, prune, owner);
+    var commands = new LocalController(this, session).commands(json);
+    if (commands.plan(rows, ConsoleChanges.given(out).map(Path::of)).isRefused()) {
+      throw new IllegalArgumentException("A guard would refuse the commit.");
     }
-    var view = new PlanView(planned.plan());
-    return new Answer(
-        () -> view.text(Terminal.CONSOLE),
-        () -> RowJson.of(planned.plan()),
-        view.isRefused() ? Optional.of("A guard would refuse the commit.") : Optional.empty());
   }
 }

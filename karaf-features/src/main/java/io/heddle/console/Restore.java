@@ -1,9 +1,5 @@
 package io.heddle.console;
 
-import io.heddle.model.apply.Restoration;
-import io.heddle.northbound.rowfile.UnusableFile;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.karaf.shell.api.action.Argument;
 import org.apache.karaf.shell.api.action.Command;
@@ -26,13 +22,6 @@ public final class Restore extends HeddleCommand {
 
   @Override
   void run(Session session) throws Exception {
-    byte[] bytes;
-    try {
-      bytes = Files.readAllBytes(Path.of(file));
-    } catch (IOException e) {
-      throw new IllegalArgumentException(UnusableFile.unreadable(Path.of(file), e), e);
-    }
-    long revision = ConsoleCommits.commit(this, session, Restoration.of(bytes)).getRevision();
-    session.getConsole().printf("Restored; revision %d.%n", revision);
+    changes().restore(Path.of(file));
   }
 }

@@ -1,12 +1,8 @@
 package io.heddle.console;
 
-import io.heddle.model.change.PastChanges;
-import io.heddle.model.store.Store;
-import io.heddle.northbound.view.HistoryView;
-import io.heddle.northbound.view.PlanView;
-import io.heddle.northbound.view.Terminal;
-import io.heddle.v1.Transaction;
+import io.heddle.model.change.ConfirmationTime;
 import java.util.List;
+import java.util.OptionalLong;
 import org.apache.karaf.shell.api.action.Argument;
 import org.apache.karaf.shell.api.action.Command;
 import org.apache.karaf.shell.api.action.Option;
@@ -48,26 +44,19 @@ public final class RollbackCommand extends HeddleCommand {
 
   @Override
   void run(Session session) throws Exception {
-    long revision = revision();
-    var transaction = Transaction.newBuilder().setRollback(revision).build();
-    var console = session.getConsole();
     if (dryRun) {
-      console.print(
-          new PlanView(ConsoleChanges.plan(this, transaction).plan()).text(Terminal.CONSOLE));
-      return;
+      changes().planRollback(revision());
+    } else {
+      changes().rollback(revision(), ConsoleChanges.given(within).map(ConfirmationTime::seconds));
     }
-    var receipt =
-        ConsoleCommits.commit(this, session, ConsoleCommits.confirmWithin(transaction, within));
-    console.printf("Rolled back revision %d; revision %d.%n", revision, receipt.getRevision());
-    console.print(HistoryView.reminder(receipt, Terminal.CONSOLE));
   }
 
-  private long revision() {
+  private OptionalLong revision() {
     if (commit.equals("latest")) {
-      return HistoryView.latest(new PastChanges(service(Store.class).snapshot()).list(0, 1));
+      return OptionalLong.empty();
     } else if (!commit.matches("[1-9][0-9]{0,17}")) {
       throw new IllegalArgumentException("there is no revision " + commit);
     }
-    return Long.parseLong(commit);
+    return OptionalLong.of(Long.parseLong(commit));
   }
 }

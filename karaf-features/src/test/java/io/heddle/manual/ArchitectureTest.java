@@ -115,7 +115,8 @@ class ArchitectureTest {
             .and(not(belongToAnyOf(OvnNetwork.class, OvnConnections.class)));
     noClasses()
         .that()
-        .resideInAnyPackage(HEDDLECTL, "io.heddle.northbound.view..")
+        .resideInAnyPackage(
+            HEDDLECTL, "io.heddle.northbound.command..", "io.heddle.northbound.view..")
         .should()
         .dependOnClassesThat(server)
         .check(CLASSES);

@@ -1,16 +1,13 @@
 package io.heddle.northbound.view;
 
 import com.google.protobuf.Timestamp;
-import io.heddle.model.schema.Row;
 import io.heddle.model.store.AuditQuery;
 import io.heddle.v1.HistoryEntry;
 import io.heddle.v1.Receipt;
-import io.heddle.v1.UnconfirmedCommit;
 import java.time.Instant;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The command {@code history}: commits that changed the configuration. */
 public record HistoryView(List<HistoryEntry> commits) {
@@ -48,43 +45,12 @@ public record HistoryView(List<HistoryEntry> commits) {
   }
 
   /** The line that tells how to keep a commit; empty if it waits for no confirmation. */
-  public static String reminder(Receipt receipt, Terminal terminal) {
+  static String reminder(Receipt receipt, Terminal terminal) {
     return receipt.hasConfirmBy()
         ? "It is rolled back at %s unless you run: %s %d\n"
             .formatted(
                 time(receipt.getConfirmBy()), terminal.command("confirm"), receipt.getRevision())
         : "";
-  }
-
-  /**
-   * The commit that {@code confirm} means without a revision.
-   *
-   * @param waiting all commits that wait for a confirmation
-   * @throws IllegalArgumentException unless there is exactly one
-   */
-  public static long only(Stream<Row> waiting) {
-    var revisions =
-        waiting.map(row -> row.as(UnconfirmedCommit.class).getRevision()).sorted().toList();
-    if (revisions.size() != 1) {
-      throw new IllegalArgumentException(
-          revisions.isEmpty()
-              ? "no commit waits for a confirmation"
-              : "several commits wait for a confirmation; name one of the revisions " + revisions);
-    }
-    return revisions.get(0);
-  }
-
-  /**
-   * The commit that "latest" means.
-   *
-   * @param history newest first
-   * @throws IllegalArgumentException if it is empty
-   */
-  public static long latest(List<HistoryEntry> history) {
-    if (history.isEmpty()) {
-      throw new IllegalArgumentException("the history has no commit");
-    }
-    return history.get(0).getRevision();
   }
 
   private static String time(Timestamp time) {

@@ -1,7 +1,5 @@
 package io.heddle.northbound.client;
 
-import io.heddle.v1.Receipt;
-import io.heddle.v1.Transaction;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,18 +19,13 @@ final class ApplyCommand implements Callable<Integer> {
   @Mixin private CommitOptions options = new CommitOptions();
 
   @Override
-  public Integer call() {
+  public Integer call() throws Exception {
     var rows = file.rows();
     options.commit(
-        heddlectl, spec.commandLine(), rows, receipt -> text(rows.transaction(), receipt));
+        heddlectl,
+        spec.commandLine(),
+        rows.labels(),
+        (commands, within) -> commands.apply(rows, within));
     return 0;
-  }
-
-  private static String text(Transaction transaction, Receipt receipt) {
-    int all = receipt.getRowsCount();
-    int written = transaction.getOperationsCount();
-    return transaction.getOwner().isEmpty()
-        ? CommitOptions.rows(all)
-        : CommitOptions.rows(written) + ", " + (all - written) + " pruned";
   }
 }

@@ -1,5 +1,6 @@
 package io.heddle.northbound.client;
 
+import io.heddle.northbound.command.CommandFiles;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -28,12 +29,12 @@ final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var output = new OutputFile(file);
+    CommandFiles.refuseFolder(file.toAbsolutePath().toString());
     byte[] rows;
     try (var client = heddlectl.connect(spec.commandLine())) {
       rows = client.backup(staleOk);
     }
-    output.write(rows);
+    CommandFiles.write(file, out -> out.write(rows));
     spec.commandLine().getOut().printf("Wrote %,d bytes to %s.%n", rows.length, file);
     return 0;
   }

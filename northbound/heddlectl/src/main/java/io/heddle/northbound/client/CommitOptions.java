@@ -1,25 +1,15 @@
 package io.heddle.northbound.client;
 
-import io.grpc.StatusRuntimeException;
 import io.heddle.model.change.ConfirmationTime;
-import io.heddle.model.schema.FormatVersion;
-import io.heddle.model.schema.NewerParts;
-import io.heddle.northbound.client.Heddlectl.FailedException;
 import io.heddle.northbound.client.argument.SecondsParameter;
 import io.heddle.northbound.client.argument.StageParameter;
-import io.heddle.northbound.client.connection.HeddleClient;
-import io.heddle.northbound.client.text.ErrorMessages;
-import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.client.text.Warnings;
-import io.heddle.northbound.rowfile.RowFile;
-import io.heddle.northbound.view.HistoryView;
-import io.heddle.northbound.view.Terminal;
+import io.heddle.northbound.command.ChangeCommands;
 import io.heddle.v1.Receipt;
-import io.heddle.v1.api.ListHistoryRequest;
 import io.heddle.v1.api.Stage;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -56,57 +46,34 @@ final class CommitOptions {
     return json;
   }
 
+  /** A command that commits, with the seconds of --confirm-within. */
+  interface Change {
+    Receipt commit(ChangeCommands commands, Optional<Integer> within) throws Exception;
+  }
+
   /**
-   * Commits the rows, and prints the receipt and warnings about their problems.
+   * Runs the command, waits, and prints warnings about the problems of its rows.
    *
-   * @param text describes the commit, after its revision
+   * @param labels the names of the rows in messages
    */
-  void commit(
-      Heddlectl heddlectl, CommandLine command, RowFile rows, Function<Receipt, String> text) {
-    var transaction = rows.transaction().toBuilder();
+  void commit(Heddlectl heddlectl, CommandLine command, List<String> labels, Change change)
+      throws Exception {
+    Optional<Integer> seconds;
     try {
-      within.map(ConfirmationTime::seconds).ifPresent(transaction::setConfirmWithinSeconds);
+      seconds = within.map(ConfirmationTime::seconds);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(command, "--confirm-within: " + e.getMessage(), e);
     }
     try (var client = heddlectl.connect(command)) {
       long begun = System.nanoTime();
-      var receipt = send(heddlectl, client, new RowFile(rows.labels(), transaction.build()));
+      var receipt =
+          change.commit(new ApiController(heddlectl, client).commands(command, json), seconds);
       var took = Duration.ofNanos(System.nanoTime() - begun);
-      var out = command.getOut();
-      if (json) {
-        out.println(RowText.json(receipt));
-      } else {
-        out.println(
-            "revision "
-                + Long.toUnsignedString(receipt.getRevision())
-                + ": "
-                + text.apply(receipt));
-        out.print(HistoryView.reminder(receipt, Terminal.HEDDLECTL));
-      }
-      out.flush();
       try {
         stage.ifPresent(s -> client.waitFor(receipt.getRevision(), s, timeout));
       } finally {
-        Warnings.print(client, receipt, rows.labels(), took, command.getErr());
+        Warnings.print(client, receipt, labels, took, command.getErr());
       }
     }
-  }
-
-  static Receipt send(Heddlectl heddlectl, HeddleClient client, RowFile rows) {
-    try {
-      if (!NewerParts.of(rows.transaction(), FormatVersion.OLDEST).isEmpty()) {
-        // Fails at an older controller, which would commit and ignore the fields that it lacks.
-        client.history(ListHistoryRequest.newBuilder().setBefore(1).build());
-      }
-      return client.commit(rows.transaction());
-    } catch (StatusRuntimeException e) {
-      throw new FailedException(
-          ErrorMessages.exitCode(e), ErrorMessages.lines(e, rows.labels(), heddlectl.server()));
-    }
-  }
-
-  static String rows(int count) {
-    return count + (count == 1 ? " row" : " rows");
   }
 }

@@ -1,13 +1,5 @@
 package io.heddle.northbound.client;
 
-import io.heddle.northbound.client.Heddlectl.FailedException;
-import io.heddle.northbound.client.connection.HeddleClient;
-import io.heddle.northbound.client.text.ErrorMessages;
-import io.heddle.northbound.client.text.RowText;
-import io.heddle.northbound.rowfile.RowFile;
-import io.heddle.northbound.view.HistoryView;
-import io.heddle.v1.Transaction;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,24 +24,10 @@ final class ConfirmCommand implements Callable<Integer> {
   private long revision;
 
   @Override
-  public Integer call() {
+  public Integer call() throws Exception {
     try (var client = heddlectl.connect(spec.commandLine())) {
-      long confirmed = revision == 0 ? only(client) : revision;
-      var transaction = Transaction.newBuilder().setConfirm(confirmed).build();
-      var receipt = CommitOptions.send(heddlectl, client, new RowFile(List.of(), transaction));
-      spec.commandLine()
-          .getOut()
-          .println("revision " + receipt.getRevision() + ": confirmed revision " + confirmed);
+      new ApiController(heddlectl, client).commands(spec.commandLine(), false).confirm(revision);
     }
     return 0;
-  }
-
-  private static long only(HeddleClient client) {
-    try {
-      return HistoryView.only(
-          client.list("UnconfirmedCommit", List.of()).stream().map(RowText::row));
-    } catch (IllegalArgumentException e) {
-      throw new FailedException(ErrorMessages.REFUSED, List.of(e.getMessage()));
-    }
   }
 }

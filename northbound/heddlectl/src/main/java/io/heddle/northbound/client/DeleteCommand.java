@@ -1,15 +1,11 @@
 package io.heddle.northbound.client;
 
-import io.grpc.StatusRuntimeException;
 import io.heddle.model.schema.Kind;
 import io.heddle.northbound.client.Heddlectl.FailedException;
 import io.heddle.northbound.client.argument.KindParameter;
 import io.heddle.northbound.client.connection.HeddleClient;
-import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.Warnings;
-import io.heddle.v1.Operation;
 import io.heddle.v1.Receipt;
-import io.heddle.v1.Transaction;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -42,34 +38,24 @@ final class DeleteCommand implements Callable<Integer> {
   private List<String> names;
 
   @Override
-  public Integer call() {
-    var transaction = Transaction.newBuilder();
-    names.forEach(
-        name ->
-            transaction.addOperations(
-                Operation.newBuilder().setDelete(KindParameter.row(kind, name))));
+  public Integer call() throws Exception {
     try (var client = heddlectl.connect(spec.commandLine())) {
-      var receipt = commit(client, transaction.build());
-      spec.commandLine()
-          .getOut()
-          .println("revision " + Long.toUnsignedString(receipt.getRevision()));
-      Warnings.ofGuards(receipt, spec.commandLine().getErr());
+      Warnings.ofGuards(delete(client), spec.commandLine().getErr());
     }
     return 0;
   }
 
-  private Receipt commit(HeddleClient client, Transaction transaction) {
+  private Receipt delete(HeddleClient client) throws Exception {
+    var rows = names.stream().map(name -> KindParameter.row(kind, name)).toList();
     try {
-      return client.commit(transaction);
-    } catch (StatusRuntimeException e) {
-      var labels = names.stream().map(name -> "delete").toList();
-      var lines = ErrorMessages.lines(e, labels, heddlectl.server());
-      boolean absent = lines.size() == 1 && lines.get(0).endsWith(ABSENT);
-      throw new FailedException(
-          ErrorMessages.exitCode(e),
-          absent && names.size() == 1
-              ? List.of(lines.get(0) + KindParameter.similar(client, kind, names.get(0)))
-              : lines);
+      return new ApiController(heddlectl, client).commands(spec.commandLine(), false).delete(rows);
+    } catch (FailedException e) {
+      boolean absent = e.lines.size() == 1 && e.lines.get(0).endsWith(ABSENT);
+      if (!absent || names.size() > 1) {
+        throw e;
+      }
+      var similar = KindParameter.similar(client, kind, names.get(0));
+      throw new FailedException(e.exitCode, List.of(e.lines.get(0) + similar));
     }
   }
 }

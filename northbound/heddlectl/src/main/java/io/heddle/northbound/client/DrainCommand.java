@@ -151,8 +151,8 @@ class DrainCommand implements Callable<Integer> {
     var transaction =
         Edit.transaction(Edit.update(host.uuid(), row.build(), "external_ids")).toBuilder()
             .addPreconditions(Edit.unchanged(Chassis.class, host.uuid(), host.version()));
-    return CommitOptions.send(
-        heddlectl, client, new RowFile(List.of("host " + name), transaction.build()));
+    return new ApiController(heddlectl, client)
+        .commit(new RowFile(List.of("host " + name), transaction.build()));
   }
 
   /** Waits until hosts have the flows of a revision, and all sessions have sent its routes. */

@@ -10,12 +10,13 @@ import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.ListedRows;
 import io.heddle.northbound.client.text.MigrationText;
 import io.heddle.northbound.client.text.RowText;
+import io.heddle.northbound.command.CommandFiles;
 import io.heddle.northbound.migration.follower.OvnNetwork;
 import io.heddle.northbound.rowfile.UnusableFile;
+import io.heddle.northbound.view.ReceiptView;
 import io.heddle.northbound.view.RowJson;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -66,10 +67,10 @@ final class ExportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var output = new OutputFile(file);
+    CommandFiles.refuseFolder(file.toAbsolutePath().toString());
     if (rows) {
       try (var client = heddlectl.connect(spec.commandLine())) {
-        writeRows(client, output, spec.commandLine().getOut());
+        writeRows(client, spec.commandLine().getOut());
       }
       return 0;
     }
@@ -77,7 +78,7 @@ final class ExportCommand implements Callable<Integer> {
     var out = spec.commandLine().getOut();
     try (var client = heddlectl.connect(spec.commandLine())) {
       var exported = client.migration().export(text);
-      output.write(exported.getData().toByteArray());
+      CommandFiles.write(file, exported.getData()::writeTo);
       if (json) {
         exported.getLeftOutList().forEach(problem -> out.println(RowText.json(problem)));
       } else {
@@ -92,7 +93,7 @@ final class ExportCommand implements Callable<Integer> {
     return 0;
   }
 
-  private void writeRows(HeddleClient client, OutputFile output, PrintWriter out) {
+  private void writeRows(HeddleClient client, PrintWriter out) {
     var all = new JsonArray();
     Schema.rows().kinds().stream()
         .filter(kind -> !kind.observed() && !kind.options().getSouthbound())
@@ -102,8 +103,8 @@ final class ExportCommand implements Callable<Integer> {
                     .sorted(Comparator.comparing(Row::name).thenComparing(Row::uuid)))
         .forEach(row -> all.add(RowJson.configuration(row)));
     var text = all.isEmpty() ? "{\"operations\": []}" : RowJson.pretty(all);
-    output.write((text + "\n").getBytes(StandardCharsets.UTF_8));
-    out.printf("Wrote %s to %s.%n", CommitOptions.rows(all.size()), file);
+    CommandFiles.write(file, text + "\n");
+    out.printf("Wrote %s to %s.%n", ReceiptView.rows(all.size()), file);
     if (text.contains(Secrets.HIDDEN)) {
       out.printf("Replace each %s by its password before you apply the file.%n", Secrets.HIDDEN);
     }

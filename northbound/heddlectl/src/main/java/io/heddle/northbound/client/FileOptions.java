@@ -1,10 +1,8 @@
 package io.heddle.northbound.client;
 
-import io.heddle.northbound.client.Heddlectl.FailedException;
-import io.heddle.northbound.client.text.ErrorMessages;
+import io.heddle.northbound.command.CommandFiles;
 import io.heddle.northbound.rowfile.RowFile;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -28,16 +26,7 @@ final class FileOptions {
   private Optional<String> owner;
 
   RowFile rows() {
-    if (owner.isPresent() && !prune) {
-      throw new FailedException(ErrorMessages.USAGE, List.of("--owner needs --prune"));
-    }
-    try {
-      var path = Optional.of(file).filter(name -> !name.equals("-")).map(Path::of);
-      var rows =
-          path.isEmpty() ? RowFile.read("standard input", System.in) : RowFile.read(path.get());
-      return prune ? rows.pruning(owner, path) : rows;
-    } catch (RowFile.MalformedException e) {
-      throw new FailedException(ErrorMessages.USAGE, e.faults());
-    }
+    var path = Optional.of(file).filter(name -> !name.equals("-")).map(Path::of);
+    return CommandFiles.rows(path, prune, owner);
   }
 }

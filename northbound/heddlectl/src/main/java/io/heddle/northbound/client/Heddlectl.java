@@ -7,6 +7,7 @@ import io.heddle.northbound.client.argument.TlsOptions;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.RowText;
+import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.rowfile.FileText;
 import io.heddle.northbound.rowfile.RowFile.MalformedException;
 import io.heddle.northbound.rowfile.UnusableFile;
@@ -118,8 +119,8 @@ public final class Heddlectl {
 
   /** A failed command, with its exit code and error messages. */
   static final class FailedException extends RuntimeException {
-    private final int exitCode;
-    private final transient List<String> lines;
+    final int exitCode;
+    final transient List<String> lines;
 
     FailedException(int exitCode, List<String> lines) {
       super(String.join("\n", lines));
@@ -211,6 +212,10 @@ public final class Heddlectl {
     if (failure instanceof FailedException failed) {
       print(failed.lines, err);
       return failed.exitCode;
+    }
+    if (failure instanceof CommandFailure failed) {
+      print(failed.lines(), err);
+      return failed.isRefused() ? ErrorMessages.REFUSED : ErrorMessages.USAGE;
     }
     if (failure instanceof StatusRuntimeException refused) {
       print(ErrorMessages.lines(refused, List.of(), server), err);

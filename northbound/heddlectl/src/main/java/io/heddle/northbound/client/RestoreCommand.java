@@ -1,12 +1,6 @@
 package io.heddle.northbound.client;
 
-import io.heddle.northbound.client.Heddlectl.FailedException;
-import io.heddle.northbound.client.text.ErrorMessages;
-import io.heddle.northbound.rowfile.UnusableFile;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -27,15 +21,9 @@ final class RestoreCommand implements Callable<Integer> {
   private Path file;
 
   @Override
-  public Integer call() {
-    byte[] rows;
-    try {
-      rows = Files.readAllBytes(file);
-    } catch (IOException e) {
-      throw new FailedException(ErrorMessages.USAGE, List.of(UnusableFile.unreadable(file, e)));
-    }
+  public Integer call() throws Exception {
     try (var client = heddlectl.connect(spec.commandLine())) {
-      spec.commandLine().getOut().printf("Restored; revision %d.%n", client.restore(rows));
+      new ApiController(heddlectl, client).commands(spec.commandLine(), false).restore(file);
     }
     return 0;
   }

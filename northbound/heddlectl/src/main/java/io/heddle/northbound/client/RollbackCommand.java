@@ -1,12 +1,7 @@
 package io.heddle.northbound.client;
 
-import io.heddle.northbound.client.Heddlectl.FailedException;
-import io.heddle.northbound.client.text.ErrorMessages;
-import io.heddle.northbound.rowfile.RowFile;
-import io.heddle.northbound.view.HistoryView;
-import io.heddle.v1.Transaction;
-import io.heddle.v1.api.ListHistoryRequest;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,34 +30,28 @@ final class RollbackCommand implements Callable<Integer> {
   private boolean dryRun;
 
   @Override
-  public Integer call() {
-    long revision = revision();
-    var rows = new RowFile(List.of(), Transaction.newBuilder().setRollback(revision).build());
-    var command = spec.commandLine();
+  public Integer call() throws Exception {
+    var revision = revision();
     if (dryRun) {
-      return PlanCommand.print(
-          PlanCommand.plan(heddlectl, command, rows, false).getPlan(), options.json(), command);
+      try (var client = heddlectl.connect(spec.commandLine())) {
+        var commands =
+            new ApiController(heddlectl, client).commands(spec.commandLine(), options.json());
+        return PlanCommand.exitCode(commands.planRollback(revision));
+      }
     }
     options.commit(
         heddlectl,
-        command,
-        rows,
-        receipt ->
-            "rolled back revision " + revision + ", " + CommitOptions.rows(receipt.getRowsCount()));
+        spec.commandLine(),
+        List.of(),
+        (commands, within) -> commands.rollback(revision, within));
     return 0;
   }
 
-  private long revision() {
-    if (commit.equals("latest")) {
-      try (var client = heddlectl.connect(spec.commandLine())) {
-        var newest = ListHistoryRequest.newBuilder().setLimit(1).build();
-        return HistoryView.latest(client.history(newest).getCommitsList());
-      } catch (IllegalArgumentException none) {
-        throw new FailedException(ErrorMessages.REFUSED, List.of(none.getMessage()));
-      }
-    }
+  private OptionalLong revision() {
     try {
-      return new HistoryCommand.Revision().convert(commit);
+      return commit.equals("latest")
+          ? OptionalLong.empty()
+          : OptionalLong.of(new HistoryCommand.Revision().convert(commit));
     } catch (TypeConversionException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     }

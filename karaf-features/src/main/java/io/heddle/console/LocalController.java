@@ -1,50 +1,91 @@
 package io.heddle.console;
 
 import com.google.protobuf.Timestamp;
-import io.heddle.model.change.ConfirmationTime;
+import io.heddle.model.apply.Restoration;
+import io.heddle.model.change.PastChanges;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.NewerParts;
+import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Store;
+import io.heddle.northbound.command.ChangeCommands;
+import io.heddle.northbound.command.Controller;
+import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.northbound.view.AccessView;
+import io.heddle.northbound.view.RowJson;
+import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.AccessReport;
+import io.heddle.v1.ChangePlan;
+import io.heddle.v1.HistoryEntry;
 import io.heddle.v1.Origin;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.Transaction;
+import io.heddle.v1.UnconfirmedCommit;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.karaf.shell.api.console.Session;
 
-/** Commits transactions of console commands. */
-final class ConsoleCommits {
+/** Carries out {@link ChangeCommands} on the console's own member. */
+record LocalController(HeddleCommand command, Session session) implements Controller {
   /** Enough to restore a large backup. The store itself ends small transactions earlier. */
   private static final long SECONDS = 600;
 
   /** The session variable with the name of the logged-in user. */
   private static final String USER = "USER";
 
-  private ConsoleCommits() {}
+  ChangeCommands commands(boolean json) {
+    return new ChangeCommands(
+        this,
+        Terminal.CONSOLE,
+        text -> session.getConsole().append(text).flush(),
+        json ? Optional.of(result -> RowJson.pretty(RowJson.of(result))) : Optional.empty());
+  }
+
+  @Override
+  public ChangePlan plan(RowFile rows, Optional<Consumer<Transaction>> saved) {
+    var planned = ConsoleChanges.plan(command, rows.transaction());
+    saved.ifPresent(file -> file.accept(planned.saved()));
+    return planned.plan();
+  }
+
+  @Override
+  public Optional<HistoryEntry> newest() {
+    return new PastChanges(command.service(Store.class).snapshot()).list(0, 1).stream().findFirst();
+  }
+
+  @Override
+  public Stream<Row> unconfirmed() {
+    return ConsoleChanges.past(command).snapshot().rows(UnconfirmedCommit.class).values().stream();
+  }
+
+  @Override
+  public long restore(byte[] backup) throws Exception {
+    return commit(new RowFile(List.of(), Restoration.of(backup))).getRevision();
+  }
 
   /**
    * @return the written rows and their revision
    * @throws IllegalArgumentException if the transaction was refused; the message contains the
    *     reason
    */
-  static Receipt commit(HeddleCommand command, Session session, Transaction transaction)
+  @Override
+  public Receipt commit(RowFile rows)
       throws InterruptedException, ExecutionException, TimeoutException {
+    var transaction = rows.transaction();
     var newer =
         NewerParts.of(transaction, FormatVersion.of(command.service(Store.class).snapshot()));
     if (!newer.isEmpty()) {
       throw refusal(newer);
     }
-    var withOrigin =
-        transaction.toBuilder().clearChecked().setOrigin(origin(command, session)).build();
+    var withOrigin = transaction.toBuilder().clearChecked().setOrigin(origin()).build();
     var commit = command.service(Store.class).commit(withOrigin);
     Outcome outcome;
     try {
@@ -71,19 +112,8 @@ final class ConsoleCommits {
             + reasons.stream().map(v -> "  " + v).collect(Collectors.joining("\n")));
   }
 
-  /**
-   * Makes the commit wait for a confirmation.
-   *
-   * @param time such as "2m"; empty if it needs none
-   */
-  static Transaction confirmWithin(Transaction transaction, String time) {
-    return time.isEmpty()
-        ? transaction
-        : transaction.toBuilder().setConfirmWithinSeconds(ConfirmationTime.seconds(time)).build();
-  }
-
   /** The console user, for the audit log. */
-  private static Origin origin(HeddleCommand command, Session session) {
+  private Origin origin() {
     var now = Instant.now();
     return Origin.newBuilder()
         .setTime(Timestamp.newBuilder().setSeconds(now.getEpochSecond()).setNanos(now.getNano()))

@@ -1,0 +1,125 @@
+package io.heddle.northbound.command;
+
+import com.google.protobuf.Message;
+import io.heddle.northbound.rowfile.RowFile;
+import io.heddle.northbound.view.PlanView;
+import io.heddle.northbound.view.ReceiptView;
+import io.heddle.northbound.view.RowJson;
+import io.heddle.northbound.view.Terminal;
+import io.heddle.v1.Receipt;
+import io.heddle.v1.RowRef;
+import io.heddle.v1.Transaction;
+import io.heddle.v1.UnconfirmedCommit;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The commands of {@code heddlectl} and of the console that change rows or plan a change.
+ *
+ * @param out prints whole lines at once
+ * @param json formats results for {@code --json}; empty for text
+ */
+public record ChangeCommands(
+    Controller controller,
+    Terminal terminal,
+    Consumer<String> out,
+    Optional<Function<Message, String>> json) {
+  /**
+   * @param within seconds after which the commit is rolled back unless it is confirmed
+   */
+  public Receipt apply(RowFile rows, Optional<Integer> within) throws Exception {
+    return commit(rows, within, view -> view.applied(rows.transaction()));
+  }
+
+  /**
+   * @param save the file for a later {@link #apply} of exactly this plan
+   */
+  public PlanView plan(RowFile rows, Optional<Path> save) {
+    var plan =
+        controller.plan(
+            rows, save.map(file -> saved -> CommandFiles.write(file, RowJson.file(saved))));
+    var view = new PlanView(plan);
+    print(plan, () -> view.text(terminal));
+    return view;
+  }
+
+  /**
+   * @param commit empty for the latest
+   * @param within as for {@link #apply}
+   */
+  public Receipt rollback(OptionalLong commit, Optional<Integer> within) throws Exception {
+    long revision = commit.orElseGet(this::latest);
+    return commit(undoing(revision), within, view -> view.rolledBack(revision));
+  }
+
+  public PlanView planRollback(OptionalLong commit) {
+    return plan(undoing(commit.orElseGet(this::latest)), Optional.empty());
+  }
+
+  /**
+   * @param commit 0 for the only one that waits
+   */
+  public void confirm(long commit) throws Exception {
+    long revision = commit == 0 ? onlyUnconfirmed() : commit;
+    var rows = new RowFile(List.of(), Transaction.newBuilder().setConfirm(revision).build());
+    commit(rows, Optional.empty(), view -> view.confirmed(revision));
+  }
+
+  public Receipt delete(List<RowRef> rows) throws Exception {
+    var transaction = Transaction.newBuilder();
+    rows.forEach(row -> transaction.addOperationsBuilder().setDelete(row));
+    var labels = Collections.nCopies(rows.size(), "delete");
+    return commit(new RowFile(labels, transaction.build()), Optional.empty(), ReceiptView::deleted);
+  }
+
+  public void restore(Path backup) throws Exception {
+    out.accept("Restored; revision " + controller.restore(CommandFiles.read(backup)) + ".\n");
+  }
+
+  private Receipt commit(
+      RowFile rows, Optional<Integer> within, Function<ReceiptView, String> sentence)
+      throws Exception {
+    var transaction = rows.transaction().toBuilder();
+    within.ifPresent(transaction::setConfirmWithinSeconds);
+    var receipt = controller.commit(new RowFile(rows.labels(), transaction.build()));
+    print(receipt, () -> sentence.apply(new ReceiptView(receipt, terminal)));
+    return receipt;
+  }
+
+  private void print(Message result, Supplier<String> text) {
+    out.accept(json.map(format -> format.apply(result) + "\n").orElseGet(text));
+  }
+
+  private static RowFile undoing(long revision) {
+    return new RowFile(List.of(), Transaction.newBuilder().setRollback(revision).build());
+  }
+
+  private long latest() {
+    return controller
+        .newest()
+        .orElseThrow(() -> CommandFailure.refused("the history has no commit"))
+        .getRevision();
+  }
+
+  private long onlyUnconfirmed() {
+    var revisions =
+        controller
+            .unconfirmed()
+            .map(row -> row.as(UnconfirmedCommit.class).getRevision())
+            .sorted()
+            .toList();
+    if (revisions.size() != 1) {
+      throw CommandFailure.refused(
+          revisions.isEmpty()
+              ? "no commit waits for a confirmation"
+              : "several commits wait for a confirmation; name one of the revisions " + revisions);
+    }
+    return revisions.get(0);
+  }
+}

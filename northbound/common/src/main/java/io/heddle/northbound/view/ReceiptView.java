@@ -1,0 +1,43 @@
+package io.heddle.northbound.view;
+
+import io.heddle.v1.Receipt;
+import io.heddle.v1.Transaction;
+
+/** The lines that report a commit. */
+public record ReceiptView(Receipt receipt, Terminal terminal) {
+  public String applied(Transaction transaction) {
+    int all = receipt.getRowsCount();
+    int written = Math.min(transaction.getOperationsCount(), all);
+    int pruned = all - written;
+    var wrote = "Wrote " + written + " rows";
+    return transaction.getOwner().isEmpty()
+        ? text(wrote, ": " + rows(all))
+        : text(wrote + ", pruned " + pruned, ": " + rows(written) + ", " + pruned + " pruned");
+  }
+
+  public String rolledBack(long revision) {
+    return text(
+        "Rolled back revision " + revision,
+        ": rolled back revision " + revision + ", " + rows(receipt.getRowsCount()));
+  }
+
+  public String confirmed(long revision) {
+    return text("Confirmed revision " + revision, ": confirmed revision " + revision);
+  }
+
+  public String deleted() {
+    return text("Deleted", "");
+  }
+
+  public static String rows(int count) {
+    return count + (count == 1 ? " row" : " rows");
+  }
+
+  /** The console ends its sentence with the new revision, and heddlectl begins with it. */
+  private String text(String console, String heddlectl) {
+    var revision = "revision " + Long.toUnsignedString(receipt.getRevision());
+    var line =
+        terminal == Terminal.CONSOLE ? console + "; " + revision + "." : revision + heddlectl;
+    return line + "\n" + HistoryView.reminder(receipt, terminal);
+  }
+}
