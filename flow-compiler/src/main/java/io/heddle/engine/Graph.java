@@ -46,7 +46,7 @@ final class Graph implements Reads {
 
   record PartKey(Partition<?> partition, Object node) {}
 
-  record MembersKey(Partition<?> partition, Object node) {}
+  record MembersKey(Partition<?> partition, Object least) {}
 
   /** Up to this number of reads, a linear search is faster than hashing. */
   private static final int FEW = 24;
@@ -280,7 +280,7 @@ final class Graph implements Reads {
 
   @Override
   public <N extends Comparable<N>> Set<N> members(Partition<N> partition, N node) {
-    read(new MembersKey(partition, node));
+    read(new MembersKey(partition, parted(partition).of(node)));
     return parted(partition).members(node);
   }
 

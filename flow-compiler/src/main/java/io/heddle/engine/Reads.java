@@ -42,7 +42,7 @@ public interface Reads extends RowSource {
   /** The least member of the node's part; the node itself if it has no links. */
   <N extends Comparable<N>> N part(Partition<N> partition, N node);
 
-  /** All members of the node's part. */
+  /** All members of the node's part. An answer must not keep this set, which changes. */
   <N extends Comparable<N>> Set<N> members(Partition<N> partition, N node);
 
   default <T extends Message> Optional<T> get(Class<T> type, UUID uuid) {
