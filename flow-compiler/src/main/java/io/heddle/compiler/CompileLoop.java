@@ -197,7 +197,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
     }
     for (var chassis : followers.keySet()) {
       var replaced = step.placements().get(chassis);
-      if (replaced != null && replaced.before().isEmpty()) {
+      if (replaced != null && replaced.isFirst()) {
         concerned.put(chassis, wholePlan(chassis));
       } else if (replaced != null || hasAny(network.layers(chassis), step.units().keySet())) {
         concerned.put(chassis, change(chassis, step, revision));
@@ -230,30 +230,23 @@ public final class CompileLoop implements Plans, AutoCloseable {
   private PlanChange change(UUID chassis, Network.Step step, long revision) {
     var set = new LinkedHashMap<UnitKey, Unit>();
     var removed = new HashSet<UnitKey>();
-    var replaced = step.placements().get(chassis);
+    var replaced = step.placements().getOrDefault(chassis, LayerChanges.NONE);
     var layers = network.layers(chassis);
-    if (replaced != null) {
-      for (var layer : replaced.after()) {
-        if (!replaced.before().contains(layer)) {
-          network.units(layer).forEach(u -> set.put(u.key(), u));
-        }
-      }
-      for (var layer : replaced.before()) {
-        if (!replaced.after().contains(layer)) {
-          network.units(layer).forEach(u -> removed.add(u.key()));
-          var changes = step.units().get(layer);
-          if (changes != null) {
-            changes.set().forEach(unit -> removed.add(unit.key()));
-            removed.addAll(changes.removed());
-          }
-        }
+    for (var layer : replaced.gained()) {
+      network.units(layer).forEach(u -> set.put(u.key(), u));
+    }
+    for (var layer : replaced.lost()) {
+      network.units(layer).forEach(u -> removed.add(u.key()));
+      var changes = step.units().get(layer);
+      if (changes != null) {
+        changes.set().forEach(unit -> removed.add(unit.key()));
+        removed.addAll(changes.removed());
       }
     }
     step.units()
         .forEach(
             (layer, changes) -> {
-              if (layers.contains(layer)
-                  && (replaced == null || replaced.before().contains(layer))) {
+              if (layers.contains(layer) && !replaced.gained().contains(layer)) {
                 changes.set().forEach(unit -> set.put(unit.key(), unit));
                 removed.addAll(changes.removed());
               }

@@ -21,9 +21,11 @@ import io.heddle.plan.Unit;
 import io.heddle.plan.UnitKey;
 import io.heddle.plan.Units;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.topology.Presence;
 import io.heddle.topology.Relations;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,7 +52,7 @@ public final class Network {
    */
   public record Step(
       Map<Layer, UnitChanges> units,
-      Map<UUID, Replaced> placements,
+      Map<UUID, LayerChanges> placements,
       boolean problems,
       Announcements.Changes routes) {}
 
@@ -65,8 +67,6 @@ public final class Network {
       return set.size() + removed.size();
     }
   }
-
-  public record Replaced(Set<Layer> before, Set<Layer> after) {}
 
   private final Engine engine;
   private final Map<Layer, Units> units = new HashMap<>();
@@ -87,7 +87,7 @@ public final class Network {
         roots.add(EmissionQuery.roots(feature.name(), number++, rule.finishedBy(finishers)));
       }
     }
-    roots.add(Placement.ROOTS);
+    roots.addAll(Placement.ROOTS);
     roots.addAll(PacketOrigins.ROOTS);
     this.engine = new Engine(relations(features), Relations.PARTITIONS, roots);
   }
@@ -97,6 +97,7 @@ public final class Network {
     var exported = new ArrayList<>(List.of(Relations.ALL));
     features.forEach(feature -> exported.add(feature.exports()));
     Relations.UNIONS.forEach(union -> exported.add(List.of(union)));
+    exported.add(Presence.RELATIONS);
     var own = features.stream().<Relation<?, ?>>flatMap(feature -> feature.relations().stream());
     var all = Stream.concat(RelationOrder.of(exported).stream(), own).distinct().toList();
     // Adds the unions of the features' own relations, which only rules can read.
@@ -128,11 +129,13 @@ public final class Network {
   public Step update(Snapshot next, Collection<Change> changes) {
     snapshot = next;
     var stepUnits = new LinkedHashMap<Layer, UnitChanges>();
-    var replaced = new LinkedHashMap<UUID, Replaced>();
+    var answers = engine.update(next, changes);
+    var replaced = LayerChanges.of(answers);
+    replaced.forEach(this::place);
     var routes = new Announcements.Changes();
     boolean reported = false;
-    for (var changed : engine.update(next, changes)) {
-      reported |= apply(changed, stepUnits, replaced);
+    for (var changed : answers) {
+      reported |= apply(changed, stepUnits);
       announce(changed, routes);
     }
     compiled = true;
@@ -165,16 +168,9 @@ public final class Network {
   }
 
   /** Applies a changed answer; returns whether the problems have changed. */
-  private boolean apply(
-      Changed<?> changed, Map<Layer, UnitChanges> stepUnits, Map<UUID, Replaced> replaced) {
-    if (changed.root() instanceof Placement placement) {
+  private boolean apply(Changed<?> changed, Map<Layer, UnitChanges> stepUnits) {
+    if (changed.root() instanceof Placement) {
       var after = changed.after().map(Placement.Layers.class::cast);
-      var before = placements.getOrDefault(placement.chassis(), Set.of());
-      var layers = after.map(Placement.Layers::layers).orElse(Set.of());
-      place(placement.chassis(), layers);
-      if (!before.equals(layers)) {
-        replaced.put(placement.chassis(), new Replaced(before, layers));
-      }
       return report(changed.root(), after.map(Placement.Layers::problems).orElse(List.of()));
     } else if (changed.root() instanceof EmissionQuery<?> emitted) {
       var before = changed.before().map(Emission.class::cast);
@@ -202,11 +198,12 @@ public final class Network {
         : List.of();
   }
 
-  private void place(UUID chassis, Set<Layer> layers) {
+  private void place(UUID chassis, LayerChanges changes) {
+    var layers = placements.computeIfAbsent(chassis, first -> ConcurrentHashMap.newKeySet());
+    layers.addAll(changes.gained());
+    changes.lost().forEach(layers::remove);
     if (layers.isEmpty()) {
       placements.remove(chassis);
-    } else {
-      placements.put(chassis, layers);
     }
   }
 
@@ -277,8 +274,9 @@ public final class Network {
     return placements.containsKey(chassis);
   }
 
+  /** The layers of a chassis, as a view that is valid until the next update. */
   public Set<Layer> layers(UUID chassis) {
-    return placements.getOrDefault(chassis, Set.of());
+    return Collections.unmodifiableSet(placements.getOrDefault(chassis, Set.of()));
   }
 
   /** Units of a layer. Must not be changed by the caller. */

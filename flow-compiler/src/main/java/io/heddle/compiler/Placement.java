@@ -8,7 +8,7 @@ import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.plan.Layer;
-import io.heddle.topology.Presence.NetworksOf;
+import io.heddle.topology.Presence;
 import io.heddle.topology.Topology.AbilitiesOf;
 import io.heddle.topology.Topology.ChassisName;
 import io.heddle.topology.Underlay;
@@ -20,9 +20,25 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 
-/** The layers that one chassis needs, as a query. */
+/**
+ * The layers that a chassis needs for its own tunnels and datapath. {@link OfLayer} adds those of
+ * its networks, which are of other types.
+ */
 record Placement(UUID chassis) implements Query<Placement.Layers> {
-  static final Roots<UUID, Layers> ROOTS = new Roots<>(Domain.rows(Chassis.class), Placement::new);
+  static final List<Roots<?, ?>> ROOTS =
+      List.of(
+          new Roots<>(Domain.rows(Chassis.class), Placement::new),
+          new Roots<>(Domain.keys(Presence.CHASSIS), OfLayer::new));
+
+  record Holders(Set<UUID> chassis) {}
+
+  /** The chassis that need a layer of a network. */
+  record OfLayer(Layer layer) implements Query<Holders> {
+    @Override
+    public Holders answer(Reads network) {
+      return new Holders(Set.copyOf(network.related(Presence.CHASSIS, layer)));
+    }
+  }
 
   record Layers(Set<Layer> layers, List<Problem> problems) {}
 
@@ -31,8 +47,6 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
     var layers = new HashSet<Layer>();
     layers.add(new Layer.Pipeline());
     layers.add(new Layer.Host(chassis));
-    layers.addAll(network.ask(new NetworksOf(chassis)));
-
     var tunnels = new HashSet<Layer>();
     network.ask(new Encapsulations(chassis)).forEach(type -> tunnels.add(new Layer.Tunnels(type)));
     network.ask(new Underlay.WaysTo(chassis)).forEach(way -> tunnels.add(way.layer()));
@@ -40,7 +54,7 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
       tunnels.clear();
     }
     layers.addAll(tunnels);
-    layers.stream().filter(Layer.Vteps.class::isInstance).forEach(tunnels::add);
+    tunnels.addAll(network.related(Presence.VTEPS, chassis));
     network.ask(new Underlay.Addresses(chassis)).stream()
         .findFirst()
         .ifPresent(own -> tunnels.forEach(by -> layers.add(new Layer.Addressed(by, own.family()))));

@@ -39,7 +39,7 @@ import java.util.stream.Collectors;
 final class Trial {
   private final Network network;
   private final Map<Query<?>, List<Problem>> problems;
-  private final Map<UUID, Set<Layer>> placements = new HashMap<>();
+  private final Map<UUID, LayerChanges> placements;
 
   /** For each changed layer, how many more or fewer times it has the flow with a cookie. */
   private final Map<Layer, Map<Long, Integer>> flows = new HashMap<>();
@@ -61,13 +61,13 @@ final class Trial {
   Trial(Network network, Map<Query<?>, List<Problem>> problems, List<Engine.Changed<?>> changed) {
     this.network = network;
     this.problems = new LinkedHashMap<>(problems);
+    this.placements = LayerChanges.of(changed);
     changed.forEach(this::note);
   }
 
   private void note(Engine.Changed<?> changed) {
     if (changed.root() instanceof Placement placement) {
       var after = changed.after().map(Placement.Layers.class::cast);
-      placements.put(placement.chassis(), after.map(Placement.Layers::layers).orElse(Set.of()));
       problems.put(placement, after.map(Placement.Layers::problems).orElse(List.of()));
     } else if (changed.root() instanceof EmissionQuery<?> emitted) {
       var after = changed.after().map(Emission.class::cast);
@@ -98,7 +98,8 @@ final class Trial {
 
   /** The plan that a chassis would have. */
   List<Unit> plan(UUID chassis) {
-    var layers = placements.getOrDefault(chassis, network.layers(chassis));
+    var layers =
+        placements.getOrDefault(chassis, LayerChanges.NONE).appliedTo(network.layers(chassis));
     var replaced = new HashSet<List<Object>>();
     var units = new ArrayList<Unit>();
     emissions.forEach(
@@ -182,18 +183,13 @@ final class Trial {
   }
 
   private Exposure exposure(UUID chassis) {
-    var before = network.layers(chassis);
-    var after = placements.getOrDefault(chassis, before);
+    var layers = placements.getOrDefault(chassis, LayerChanges.NONE);
+    var after = layers.appliedTo(network.layers(chassis));
     var changed =
         after.size() < flows.size()
             ? select(after, flows::containsKey)
             : select(flows.keySet(), after::contains);
-    return placements.containsKey(chassis)
-        ? new Exposure(
-            changed,
-            select(after, layer -> !before.contains(layer)),
-            select(before, layer -> !after.contains(layer)))
-        : new Exposure(changed, Set.of(), Set.of());
+    return new Exposure(changed, layers.gained(), layers.lost());
   }
 
   private static Set<Layer> select(Set<Layer> layers, Predicate<Layer> wanted) {

@@ -59,6 +59,7 @@ public final class Engine {
       updater.add(values);
       moved.add(values);
       graph.add(relation, values);
+      values.derive(this.relations);
     }
     this.relations.forEach(
         (relation, values) ->

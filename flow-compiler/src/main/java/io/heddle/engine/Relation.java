@@ -49,6 +49,7 @@ public final class Relation<K, V> {
   private final Function<Object, Collection<Pair<K, V>>> pairs;
   private final Optional<Comparator<? super V>> order;
   private final Optional<Relation<K, V>> union;
+  private final List<Derivation<K, V>> derivations;
 
   /** Derives the relation from a query about each row that only this relation uses. */
   public Relation(String name, Class<? extends Message> of, Contribution<UUID, K, V> contribution) {
@@ -63,6 +64,7 @@ public final class Relation<K, V> {
     this.pairs = answer -> (Collection<Pair<K, V>>) answer;
     this.order = Optional.empty();
     this.union = Optional.empty();
+    this.derivations = List.of();
   }
 
   /**
@@ -77,15 +79,20 @@ public final class Relation<K, V> {
     this.pairs = answer -> pairs.apply((A) answer);
     this.order = Optional.empty();
     this.union = Optional.empty();
+    this.derivations = List.of();
   }
 
   private Relation(
-      Relation<K, V> like, Optional<Comparator<? super V>> order, Optional<Relation<K, V>> union) {
+      Relation<K, V> like,
+      Optional<Comparator<? super V>> order,
+      Optional<Relation<K, V>> union,
+      List<Derivation<K, V>> derivations) {
     this.name = like.name;
     this.facts = like.facts;
     this.pairs = like.pairs;
     this.order = order;
     this.union = union;
+    this.derivations = derivations;
   }
 
   /**
@@ -96,14 +103,23 @@ public final class Relation<K, V> {
     return new Relation<>(name, new Domain.Once(), (once, reads) -> List.of());
   }
 
+  /**
+   * Creates a relation with the pairs of all derivations. It must be listed after their sources.
+   */
+  public static <K, V> Relation<K, V> derived(String name, List<Derivation<K, V>> derivations) {
+    return new Relation<>(
+        Relation.<K, V>union(name), Optional.empty(), Optional.empty(), List.copyOf(derivations));
+  }
+
   /** Returns the given relation as a part of this {@link #union}. It can also be read alone. */
   public Relation<K, V> part(Relation<K, V> relation) {
-    return new Relation<>(relation, relation.order, Optional.of(this));
+    return new Relation<>(relation, relation.order, Optional.of(this), relation.derivations);
   }
 
   /** Returns the relation with each key's values in order, for {@link Reads#first}. */
   public static <K, V extends Comparable<V>> Relation<K, V> inOrder(Relation<K, V> relation) {
-    return new Relation<>(relation, Optional.of(Comparator.<V>naturalOrder()), relation.union);
+    return new Relation<>(
+        relation, Optional.of(Comparator.<V>naturalOrder()), relation.union, relation.derivations);
   }
 
   /** Order of each key's values, if they have one. */
@@ -114,6 +130,10 @@ public final class Relation<K, V> {
   /** The union that this relation is a part of. */
   Optional<Relation<K, V>> partOf() {
     return union;
+  }
+
+  List<Derivation<K, V>> derivations() {
+    return derivations;
   }
 
   Facts<?, ?> facts() {

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 
 /**
  * The current contents of a relation: the values of each key, each with the number of subjects that
@@ -31,6 +32,8 @@ final class RelationState {
    * There are very many keys, and most have one value; their maps are immutable single-entry maps.
    */
   private final Map<Object, Map<Object, Integer>> values = new HashMap<>();
+
+  private final List<ObjIntConsumer<Pair<?, ?>>> listeners = new ArrayList<>();
 
   /** Whether {@link #moved} is needed. */
   private final boolean links;
@@ -71,6 +74,16 @@ final class RelationState {
     this.links = links;
     this.settled = settled;
     this.changed = changed;
+  }
+
+  /** Follows the sources of a derived relation. */
+  void derive(Map<Relation<?, ?>, RelationState> earlier) {
+    relation.derivations().forEach(derivation -> derivation.connect(earlier, this::count));
+  }
+
+  /** Passes on each added pair with 1, and each removed one with -1. */
+  void listen(ObjIntConsumer<Pair<?, ?>> listener) {
+    listeners.add(listener);
   }
 
   /** Counts each pair in a union as well. */
@@ -179,6 +192,9 @@ final class RelationState {
       replace(pair.key(), after);
     }
     boolean other = before == 0 || before + step == 0;
+    if (other && !listeners.isEmpty()) {
+      listeners.forEach(listener -> listener.accept(pair, before == 0 ? 1 : -1));
+    }
     if (other && links) {
       moved.add(new Moved(pair, before == 0));
     }

@@ -79,7 +79,8 @@ public final class ConnectedDatapaths {
     @Override
     public Boolean answer(Reads network) {
       return network.ask(new Members(logicalSwitch)).stream()
-              .mapToInt(member -> network.related(Nodes.ROUTER_PORTS_OF, member).size())
+              .flatMap(member -> network.related(Nodes.ROUTER_COUNT, member).stream())
+              .mapToInt(count -> count)
               .sum()
           > 1;
     }
@@ -89,7 +90,7 @@ public final class ConnectedDatapaths {
   public record Routed(UUID logicalSwitch) implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {
-      return !network.related(Nodes.ROUTER_PORTS_OF, logicalSwitch).isEmpty();
+      return !network.related(Nodes.ROUTER_COUNT, logicalSwitch).isEmpty();
     }
   }
 

@@ -135,6 +135,15 @@ public final class Nodes {
                   .stream()
                   .toList());
 
+  /** Their number, counted up to two, so that further routers concern no reader. */
+  static final Relation<UUID, Integer> ROUTER_COUNT =
+      new Relation<>(
+          "ROUTER_COUNT",
+          Domain.keys(ROUTER_PORTS_OF),
+          (uuid, network) ->
+              List.of(
+                  new Pair<>(uuid, Math.min(2, network.related(ROUTER_PORTS_OF, uuid).size()))));
+
   static final List<Relation<?, ?>> RELATIONS =
-      List.of(SWITCH_LINKS, DISTRIBUTED_LINKS, ROUTER_LINKS, ROUTER_PORTS_OF);
+      List.of(SWITCH_LINKS, DISTRIBUTED_LINKS, ROUTER_LINKS, ROUTER_PORTS_OF, ROUTER_COUNT);
 }

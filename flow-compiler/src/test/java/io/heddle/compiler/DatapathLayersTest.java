@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.collect.Sets;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.store.Edit;
 import io.heddle.plan.Layer;
@@ -40,7 +39,7 @@ class DatapathLayersTest {
     var step = world.observe(Edit.update(chassis, capable, "datapath_capabilities"));
     assertTrue(step.units().isEmpty(), "no flow is compiled anew");
     var replaced = step.placements().get(chassis);
-    assertEquals(Set.of(WITHOUT, more), Sets.difference(replaced.before(), replaced.after()));
-    assertEquals(Set.of(WITH), Sets.difference(replaced.after(), replaced.before()));
+    assertEquals(Set.of(WITHOUT, more), replaced.lost());
+    assertEquals(Set.of(WITH), replaced.gained());
   }
 }

@@ -86,7 +86,7 @@ class IncrementalTest {
 
   private static State state(Network network) {
     var layers = new HashMap<UUID, Set<Layer>>();
-    network.chassis().forEach(c -> layers.put(c, network.layers(c)));
+    network.chassis().forEach(c -> layers.put(c, Set.copyOf(network.layers(c))));
     var problems = new HashSet<String>();
     network.problems().forEach(p -> problems.add(p.toString()));
     return new State(flows(network), layers, network.hashes().chassis(), problems);
@@ -118,8 +118,9 @@ class IncrementalTest {
       step.placements()
           .forEach(
               (chassis, replaced) -> {
-                assertEquals(layers.getOrDefault(chassis, Set.of()), replaced.before());
-                layers.put(chassis, replaced.after());
+                var own = layers.computeIfAbsent(chassis, first -> new HashSet<>());
+                replaced.gained().forEach(layer -> assertTrue(own.add(layer)));
+                replaced.lost().forEach(layer -> assertTrue(own.remove(layer)));
               });
       layers.values().removeIf(Set::isEmpty);
     }

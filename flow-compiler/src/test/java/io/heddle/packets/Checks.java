@@ -35,7 +35,7 @@ final class Checks implements TestScene.Witness {
         var of = new HashSet<Flow>();
         network.plan(chassis).forEach(unit -> of.addAll(unit.flows()));
         flows.put(chassis, of);
-        layers.put(chassis, network.layers(chassis));
+        layers.put(chassis, Set.copyOf(network.layers(chassis)));
       }
       return new View(flows, layers, Set.copyOf(network.problems()));
     }

@@ -50,6 +50,7 @@ public final class AccessRules implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return Relation.all(
+        RuleScopes.RELATIONS,
         List.of(Acls.APPLIED, RuleClauses.SAME, Cases.CASES, Acls.STORED, Functions.GROUPS),
         RuleClauses.CLAUSES.relations(),
         List.of(Acls.FAULTS, Rivals.BEFORE));

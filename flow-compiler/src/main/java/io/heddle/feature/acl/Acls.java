@@ -29,7 +29,6 @@ import io.heddle.topology.PortGroups.Scope;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.v1.Acl;
-import io.heddle.v1.PortGroup;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -146,72 +145,30 @@ public final class Acls {
    */
   public record Applied(UUID acl, Scope scope, Optional<UUID> chassis) {}
 
-  /** A rule in each of its scopes; empty if it only accepts and its match is not valid. */
-  record AppliedOf(UUID acl) implements Query<List<Applied>> {
-    @Override
-    public List<Applied> answer(Reads network) {
-      var meaning = network.ask(new MeaningOf(acl));
-      if (meaning.key() == 0) {
-        return List.of();
-      }
-      return scopes(acl, network).stream()
-          .flatMap(
-              scope ->
-                  WrittenMatch.places(
-                          match(acl, network), meaning.restricts(), layer(scope, network), network)
-                      .stream()
-                      .map(chassis -> new Applied(acl, scope, chassis)))
-          .toList();
+  /** A rule in one scope; empty if it only accepts and its match is not valid. */
+  private static Stream<Applied> applied(UUID acl, Scope scope, Reads network) {
+    var meaning = network.ask(new MeaningOf(acl));
+    if (meaning.key() == 0) {
+      return Stream.of();
     }
+    return WrittenMatch.places(
+            match(acl, network), meaning.restricts(), layer(scope, network), network)
+        .stream()
+        .map(chassis -> new Applied(acl, scope, chassis));
   }
 
   private static String match(UUID acl, Reads network) {
     return network.get(Acl.class, acl).orElseThrow().getMatch();
   }
 
-  /**
-   * The scopes of a rule. Variables may stand for ports, so rules with them are for all ports. If
-   * any of its scopes is a switch, all are, because two flows of one rule must not match the same
-   * packet.
-   */
-  private static Set<Scope> scopes(UUID acl, Reads network) {
-    var row = network.get(Acl.class, acl).orElseThrow();
-    var meaning = network.ask(new MeaningOf(acl));
-    var expression =
-        WrittenMatch.of(row.getMatch(), Optional.empty(), network).packets(meaning.restricts());
-    var set = meaning.set();
-    var scopes = new LinkedHashSet<Scope>();
-    row.getSwitchesList().forEach(owner -> scopes.add(new Scope.Switch(UUID.fromString(owner))));
-    var groups = row.getPortGroupsList().stream().map(UUID::fromString).toList();
-    boolean confined =
-        scopes.isEmpty()
-            && groups.stream()
-                .map(group -> network.get(PortGroup.class, group).orElseThrow().getName())
-                .allMatch(
-                    name ->
-                        expression
-                            .filter(match -> PortTerms.confined(match, set, name))
-                            .isPresent());
-    for (var group : groups) {
-      if (confined) {
-        scopes.addAll(network.related(PortGroups.SCOPES_OF, group));
-      } else {
-        network
-            .related(PortGroups.SWITCHES_WITH, group)
-            .forEach(member -> scopes.add(new Scope.Switch(member)));
-      }
-    }
-    return scopes;
-  }
-
   /** Each rule in each of its scopes. */
   static final Relation<Applied, UUID> APPLIED =
       new Relation<>(
           "APPLIED_ACLS",
-          Acl.class,
-          (uuid, network) ->
-              network.ask(new AppliedOf(uuid)).stream()
-                  .map(applied -> new Pair<>(applied, uuid))
+          Domain.keys(RuleScopes.ALL),
+          (rule, network) ->
+              applied(rule.acl(), rule.scope(), network)
+                  .map(applied -> new Pair<>(applied, rule.acl()))
                   .toList());
 
   /**
@@ -397,7 +354,8 @@ public final class Acls {
    */
   public static boolean isFaultless(UUID acl, Reads network) {
     return WrittenMatch.faults(match(acl, network), false, List.of(), network).isEmpty()
-        && network.ask(new AppliedOf(acl)).stream()
+        && RuleScopes.of(acl, network).stream()
+            .flatMap(scope -> applied(acl, scope, network))
             .allMatch(applied -> network.ask(new PacketsOf(applied)).faults().isEmpty());
   }
 
@@ -407,7 +365,7 @@ public final class Acls {
     // Only variables make the faults of a match depend on where it applies.
     var layers =
         Templates.isMatch(match)
-            ? scopes(acl, network).stream().map(scope -> layer(scope, network)).toList()
+            ? RuleScopes.of(acl, network).stream().map(scope -> layer(scope, network)).toList()
             : List.<Layer>of();
     boolean restricts = network.ask(new MeaningOf(acl)).restricts();
     var faults = new LinkedHashSet<String>(WrittenMatch.faults(match, restricts, layers, network));

@@ -71,9 +71,8 @@ final class OwnVteps {
         || network.ask(new Underlay.Addresses(chassis)).isEmpty()) {
       return List.of();
     }
-    return network.ask(new Presence.NetworksOf(chassis)).stream()
-        .filter(Layer.Vteps.class::isInstance)
-        .map(layer -> new Pair<>(chassis, ((Layer.Vteps) layer).logicalSwitch()))
+    return network.related(Presence.VTEPS, chassis).stream()
+        .map(layer -> new Pair<>(chassis, layer.logicalSwitch()))
         .toList();
   }
 

@@ -95,11 +95,21 @@ public final class PortAnnouncements implements Feature {
                       batch.gateway(),
                       new Size(batch.number(), network.related(FRAMES, batch).size()))));
 
+  /** A relation, so that a new port does not concern all readers of {@link Paced}. */
+  private static final Relation<UUID, Boolean> PACED =
+      new Relation<>(
+          "PACED_GATEWAYS",
+          Domain.keys(SIZES),
+          (gateway, network) -> {
+            int ports = network.related(SIZES, gateway).stream().mapToInt(Size::ports).sum();
+            return List.of(new Pair<>(gateway, ports > AT_ONCE));
+          });
+
   /** Whether a gateway announces its ports only once a second. */
   record Paced(UUID gateway) implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {
-      return network.related(SIZES, gateway).stream().mapToInt(Size::ports).sum() > AT_ONCE;
+      return network.related(PACED, gateway).contains(true);
     }
   }
 
@@ -128,7 +138,7 @@ public final class PortAnnouncements implements Feature {
 
   @Override
   public List<Relation<?, ?>> relations() {
-    return List.of(FRAMES, SIZES);
+    return List.of(FRAMES, SIZES, PACED);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.heddle.feature.limits;
 
+import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -56,7 +57,37 @@ public final class RouterPaths {
                   .stream()
                   .toList());
 
-  static final List<Relation<?, ?>> RELATIONS = List.of(CHECKING);
+  /** These routers, by the first of the nodes that they are connected with. */
+  private static final Relation<Node, Node> CHECKING_IN =
+      new Relation<>("CHECKING_IN", Domain.keys(CHECKING), RouterPaths::inPart);
+
+  /**
+   * The nodes that lead a path from one step to the next, by the first connected node: switches
+   * with several routers or a link, and routers with a peer. An ordinary tenant adds none, so it
+   * causes no search.
+   */
+  private static final Relation<Node, Node> JUNCTIONS = Relation.union("JUNCTIONS");
+
+  static final List<Relation<?, ?>> RELATIONS =
+      List.of(
+          CHECKING,
+          CHECKING_IN,
+          JUNCTIONS.part(
+              new Relation<>(
+                  "SHARED_SWITCHES",
+                  Domain.keys(Nodes.SWITCH_LINKS),
+                  (node, network) ->
+                      network.related(Nodes.SWITCH_LINKS, node).size() > 1
+                          ? inPart(node, network)
+                          : List.of())),
+          JUNCTIONS.part(
+              new Relation<>(
+                  "SWITCHES_WITH_LINKS",
+                  Domain.keys(Segments.LINKS_OF),
+                  (uuid, network) -> inPart(network.ask(new Nodes.SwitchNode(uuid)), network))),
+          JUNCTIONS.part(
+              new Relation<>(
+                  "ROUTERS_WITH_PEERS", Domain.keys(Nodes.ROUTER_LINKS), RouterPaths::inPart)));
 
   private RouterPaths() {}
 
@@ -106,15 +137,25 @@ public final class RouterPaths {
         : Optional.empty();
   }
 
+  private static List<Pair<Node, Node>> inPart(Node node, Reads network) {
+    return List.of(new Pair<>(network.part(ConnectedDatapaths.CONNECTED, node), node));
+  }
+
+  /** An upper bound on the routers and links of a path. */
+  private static int mostSteps(Node first, Reads network) {
+    return network.related(JUNCTIONS, first).size() + 1;
+  }
+
   private record TooManyChecksFrom(Node first) implements Query<Optional<Path>> {
     @Override
     public Optional<Path> answer(Reads network) {
       // A packet passes at most two ports of a router.
+      if (2 * mostSteps(first, network) <= CHECKS) {
+        return Optional.empty();
+      }
       var checks = new HashMap<Node, Integer>();
-      for (var node : network.members(ConnectedDatapaths.CONNECTED, first)) {
-        if (!node.isSwitch()) {
-          checks.put(node, Math.min(2, network.related(CHECKING, node).size()));
-        }
+      for (var router : network.related(CHECKING_IN, first)) {
+        checks.put(router, Math.min(2, network.related(CHECKING, router).size()));
       }
       ToIntFunction<Node> weights = node -> checks.getOrDefault(node, 0);
       return checks.values().stream().mapToInt(n -> n).sum() <= CHECKS
@@ -127,21 +168,10 @@ public final class RouterPaths {
   private record TooLongFrom(Node first) implements Query<Optional<Path>> {
     @Override
     public Optional<Path> answer(Reads network) {
-      return steps(network.members(ConnectedDatapaths.CONNECTED, first), network) <= STEPS
+      return mostSteps(first, network) <= STEPS
           ? Optional.empty()
           : Optional.of(LongestPath.in(network.ask(new Graph(first)), first))
               .filter(path -> path.steps() > STEPS);
-    }
-
-    /** Counts routers and links; the count of routers stops at the first one too many. */
-    private static long steps(Set<Node> members, Reads network) {
-      long routers = members.stream().filter(n -> !n.isSwitch()).limit(STEPS + 1).count();
-      long ends =
-          members.stream()
-              .filter(Node::isSwitch)
-              .mapToLong(n -> network.related(Segments.LINKS_OF, n.uuid()).size())
-              .sum();
-      return routers + ends / 2;
     }
   }
 

@@ -16,7 +16,7 @@ class MigrationsTest {
 
   private Set<Layer> layers(String host) {
     var uuids = scene.snapshot().named(Schema.rows().kind(Chassis.class), host);
-    return scene.network().layers(uuids.iterator().next());
+    return Set.copyOf(scene.network().layers(uuids.iterator().next()));
   }
 
   /** The flows of a large network take time, during which the VM would reach nothing. */

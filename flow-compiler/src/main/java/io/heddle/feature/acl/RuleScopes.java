@@ -1,0 +1,107 @@
+package io.heddle.feature.acl;
+
+import io.heddle.engine.Derivation;
+import io.heddle.engine.Domain;
+import io.heddle.engine.Facts;
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
+import io.heddle.rule.PortTerms;
+import io.heddle.rule.WrittenMatch;
+import io.heddle.topology.PortGroups;
+import io.heddle.topology.PortGroups.Scope;
+import io.heddle.v1.Acl;
+import io.heddle.v1.PortGroup;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+
+/**
+ * The scopes of rules. Variables may stand for ports, so rules with them are for all ports. If any
+ * scope of a rule is a switch, all are, because two flows of one rule must not match the same
+ * packet.
+ */
+final class RuleScopes {
+  /** A rule in one of its scopes. */
+  record Scoped(UUID acl, Scope scope) {}
+
+  /**
+   * The rows that have a rule.
+   *
+   * @param confined groups whose own ports are the only ones that the rule can match
+   * @param unconfined groups in whose switches the rule applies to all ports
+   */
+  private record Owners(
+      UUID acl, List<UUID> switches, List<UUID> confined, List<UUID> unconfined) {}
+
+  private record OwnersOf(UUID acl) implements Query<Owners> {
+    @Override
+    public Owners answer(Reads network) {
+      var row = network.get(Acl.class, acl).orElseThrow();
+      var meaning = network.ask(new Acls.MeaningOf(acl));
+      var expression =
+          WrittenMatch.of(row.getMatch(), Optional.empty(), network).packets(meaning.restricts());
+      var switches = row.getSwitchesList().stream().map(UUID::fromString).toList();
+      var groups = row.getPortGroupsList().stream().map(UUID::fromString).toList();
+      boolean confined =
+          switches.isEmpty()
+              && expression.isPresent()
+              && groups.stream()
+                  .map(group -> network.get(PortGroup.class, group).orElseThrow().getName())
+                  .allMatch(name -> PortTerms.confined(expression.get(), meaning.set(), name));
+      return new Owners(
+          acl, switches, confined ? groups : List.of(), confined ? List.of() : groups);
+    }
+  }
+
+  private static final Facts<UUID, Owners> OWNERS =
+      new Facts<>(Domain.rows(Acl.class), OwnersOf::new);
+  private static final Relation<UUID, UUID> OF_SWITCHES = by("ACLS_OF_SWITCHES", Owners::switches);
+  private static final Relation<UUID, UUID> CONFINED = by("CONFINED_ACLS", Owners::confined);
+  private static final Relation<UUID, UUID> UNCONFINED = by("UNCONFINED_ACLS", Owners::unconfined);
+
+  /** Each rule in each of its scopes. A group of all VMs has a scope for each tenant. */
+  static final Relation<Scoped, UUID> ALL =
+      Relation.derived(
+          "SCOPED_ACLS",
+          List.of(
+              Derivation.each(OF_SWITCHES, (owner, acl) -> List.of(inSwitch(acl, owner))),
+              Derivation.join(CONFINED, PortGroups.SCOPES_OF, RuleScopes::in),
+              Derivation.join(UNCONFINED, PortGroups.SWITCHES_WITH, RuleScopes::inSwitch)));
+
+  static final List<Relation<?, ?>> RELATIONS = List.of(OF_SWITCHES, CONFINED, UNCONFINED, ALL);
+
+  private RuleScopes() {}
+
+  /** The scopes of one rule, also in engines without {@link #ALL}. */
+  static Set<Scope> of(UUID acl, Reads network) {
+    var owners = network.ask(new OwnersOf(acl));
+    var scopes = new LinkedHashSet<Scope>();
+    owners.switches().forEach(owner -> scopes.add(new Scope.Switch(owner)));
+    owners.confined().forEach(group -> scopes.addAll(network.related(PortGroups.SCOPES_OF, group)));
+    owners.unconfined().stream()
+        .flatMap(group -> network.related(PortGroups.SWITCHES_WITH, group).stream())
+        .forEach(member -> scopes.add(new Scope.Switch(member)));
+    return scopes;
+  }
+
+  private static Relation<UUID, UUID> by(String name, Function<Owners, List<UUID>> keys) {
+    return new Relation<>(
+        name,
+        OWNERS,
+        (Owners owners) ->
+            keys.apply(owners).stream().map(key -> new Pair<>(key, owners.acl())).toList());
+  }
+
+  private static Pair<Scoped, UUID> inSwitch(UUID acl, UUID logicalSwitch) {
+    return in(acl, new Scope.Switch(logicalSwitch));
+  }
+
+  private static Pair<Scoped, UUID> in(UUID acl, Scope scope) {
+    return new Pair<>(new Scoped(acl, scope), acl);
+  }
+}
