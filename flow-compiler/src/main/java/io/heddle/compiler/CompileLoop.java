@@ -21,6 +21,9 @@ import io.heddle.plan.UnitKey;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
+import io.heddle.v1.EvpnRoute;
+import io.heddle.v1.LearnedNextHops;
+import io.heddle.v1.LearnedRoute;
 import io.heddle.v1.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,6 +47,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class CompileLoop implements Plans, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CompileLoop.class);
+
+  /** The rows that the leader writes for the routes of BGP peers. */
+  private static final Set<Class<?>> LEARNED =
+      Set.of(LearnedRoute.class, LearnedNextHops.class, EvpnRoute.class);
 
   private final List<Feature> features;
   private final Progress progress;
@@ -146,7 +153,8 @@ public final class CompileLoop implements Plans, AutoCloseable {
     progress.compiled(snapshot.revision());
     concerned.forEach((chassis, change) -> followers.get(chassis).forEach(f -> notify(f, change)));
     announce(step, snapshot.revision());
-    pace.ran(begun, scheduler.nanos(), changes.size());
+    int learned = (int) changes.stream().filter(one -> LEARNED.contains(one.kind().type())).count();
+    pace.ran(begun, scheduler.nanos(), changes.size() - learned, learned);
   }
 
   private void announce(Network.Step step, long revision) {

@@ -43,11 +43,17 @@ final class CompilePacing {
     return Math.max(0, -credit);
   }
 
-  /** Records a run, its begin and end, and the number of changed rows. */
-  void ran(long begun, long ended, int rows) {
-    gain(begun);
+  /**
+   * Records a run, its begin and end, and the number of changed rows.
+   *
+   * @param learned further rows, of learned routes. Their share of the run counts as a pause, so
+   *     that they make no other change wait; their writer limits their rate
+   */
+  void ran(long begun, long ended, int rows, int learned) {
+    long excused = (ended - begun) / Math.max(1, rows + learned) * learned;
+    gain(begun + excused);
     long gathered = Math.min(GATHERING, rows * EACH);
-    credit = Math.max(-BURST, credit - gathered - RUNNING * (ended - begun));
+    credit = Math.max(-BURST, credit - gathered - RUNNING * (ended - begun - excused));
     since = ended;
   }
 

@@ -16,7 +16,7 @@ class CompilePacingTest {
     long now = 5;
     for (int i = 0; i < 100; i++) {
       assertEquals(0, pace.pause(now));
-      pace.ran(now, now + CompilePacing.BURST / 20, 100);
+      pace.ran(now, now + CompilePacing.BURST / 20, 100, 0);
       now += CompilePacing.BURST / 2;
     }
   }
@@ -25,16 +25,25 @@ class CompilePacingTest {
   void aFewSimultaneousChangesCompileAtOnce() {
     for (int i = 0; i < CompilePacing.BURST / CompilePacing.EACH; i++) {
       assertEquals(0, pace.pause(i * QUICK));
-      pace.ran(i * QUICK, (i + 1) * QUICK, 1);
+      pace.ran(i * QUICK, (i + 1) * QUICK, 1, 0);
     }
   }
 
   @Test
   void aShortPauseFollowsALongRun() {
     assertEquals(0, pace.pause(0));
-    pace.ran(0, 50 * CompilePacing.BURST, 1);
+    pace.ran(0, 50 * CompilePacing.BURST, 1, 0);
     assertEquals(CompilePacing.BURST, pace.pause(50 * CompilePacing.BURST));
     assertEquals(0, pace.pause(51 * CompilePacing.BURST));
+  }
+
+  @Test
+  void longRunsForLearnedRoutesCauseNoPause() {
+    long run = CompilePacing.GATHERING;
+    for (int i = 0; i < 100; i++) {
+      assertEquals(0, pace.pause(i * run));
+      pace.ran(i * run, (i + 1) * run, 1, 100);
+    }
   }
 
   @Test
@@ -72,7 +81,7 @@ class CompilePacingTest {
       now = Math.max(now + pace.pause(now), (taken + 1) * apart);
       int rows = (int) (now / apart - taken);
       taken += rows;
-      pace.ran(now, now + step, rows);
+      pace.ran(now, now + step, rows, 0);
       now += step;
       running += step;
     }
