@@ -1,5 +1,8 @@
 package io.heddle.feature.announcement;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.heddle.flow.IpAddress;
 import io.heddle.model.gateway.AnnouncedAddresses;
 import io.heddle.model.gateway.AnnouncedAddresses.Resident;
@@ -45,9 +48,17 @@ final class AnnouncedPorts {
    * What a switch port announces.
    *
    * @param vms names of VMs' ports whose chassis announce some of it
+   * @param uplinks the uplinks that it depends on
    */
-  private record Entry(Set<Announcement> announcements, Set<String> vms) {
-    static final Entry NONE = new Entry(Set.of(), Set.of());
+  private record Entry(Set<Announcement> announcements, Set<String> vms, Set<Uplink> uplinks) {
+    static final Entry NONE = new Entry(Set.of(), Set.of(), Set.of());
+  }
+
+  /** The connection of one chassis, or of any, to the physical network of a switch. */
+  private record Uplink(String logicalSwitch, Optional<UUID> chassis) {
+    static Uplink any(String logicalSwitch) {
+      return new Uplink(logicalSwitch, Optional.empty());
+    }
   }
 
   /** The option of a router or a switch port that ends its announcements. */
@@ -56,6 +67,8 @@ final class AnnouncedPorts {
   private final Map<UUID, Entry> byPort = new HashMap<>();
   private final Map<String, Set<UUID>> byVm = new HashMap<>();
 
+  private final SetMultimap<Uplink, UUID> byUplink = HashMultimap.create();
+  private final SetMultimap<UUID, Announcement> byChassis = LinkedHashMultimap.create();
   private Snapshot snapshot = Snapshot.empty();
 
   void begin(Snapshot from) {
@@ -68,8 +81,8 @@ final class AnnouncedPorts {
     return snapshot;
   }
 
-  Stream<Announcement> all() {
-    return byPort.values().stream().flatMap(entry -> entry.announcements().stream());
+  Stream<Announcement> of(UUID chassis) {
+    return byChassis.get(chassis).stream();
   }
 
   Difference follow(Snapshot after, List<Change> changes) {
@@ -108,7 +121,7 @@ final class AnnouncedPorts {
         || period(change.before()).equals(period(change.after()))) {
       return Stream.of();
     }
-    return all().filter(one -> one.chassis().equals(change.uuid())).map(Announcement::switchPort);
+    return of(change.uuid()).map(Announcement::switchPort);
   }
 
   private static Optional<Duration> period(Optional<Row> chassis) {
@@ -149,22 +162,36 @@ final class AnnouncedPorts {
   /** Ports that depend on the chassis that have another port, or on their own row. */
   private Stream<UUID> bound(Change change) {
     var type = change.kind().type();
-    var moved = PortClaims.moved(snapshot, change).stream().flatMap(this::depending);
+    var moved =
+        PortClaims.moved(snapshot, change).stream().flatMap(port -> depending(port, change));
     return type == LogicalSwitchPort.class
         ? Stream.of(Stream.of(change.uuid()), moved, ofVms(change)).flatMap(ports -> ports)
         : moved;
   }
 
   /** Ports that announce something where this port is. */
-  private Stream<UUID> depending(String port) {
+  private Stream<UUID> depending(String port, Change change) {
     return Stream.of(
             snapshot.index(LogicalSwitchPort.class, "name", port).stream(),
             byVm.getOrDefault(port, Set.of()).stream(),
             named(port)
                 .filter(ProviderPort::is)
-                .map(found -> AnnouncingPorts.toRouters(found.getLogicalSwitch(), snapshot))
+                .map(found -> behindUplinks(found.getLogicalSwitch(), change))
                 .orElse(Stream.of()))
         .flatMap(ports -> ports);
+  }
+
+  /** A host that joins a provider network does not concern the routers of other gateways. */
+  private Stream<UUID> behindUplinks(String logicalSwitch, Change change) {
+    if (change.kind().type() != PortBinding.class) {
+      return AnnouncingPorts.toRouters(logicalSwitch, snapshot);
+    }
+    var own =
+        Stream.concat(change.before().stream(), change.after().stream())
+            .map(row -> UUID.fromString(row.as(PortBinding.class).getChassis()))
+            .map(chassis -> new Uplink(logicalSwitch, Optional.of(chassis)));
+    return Stream.concat(own, Stream.of(Uplink.any(logicalSwitch)))
+        .flatMap(uplink -> byUplink.get(uplink).stream());
   }
 
   private Stream<UUID> ofVms(Change change) {
@@ -181,24 +208,29 @@ final class AnnouncedPorts {
   private void update(UUID switchPort) {
     var before = Optional.ofNullable(byPort.remove(switchPort)).orElse(Entry.NONE);
     before.vms().forEach(vm -> byVm.get(vm).remove(switchPort));
+    before.uplinks().forEach(uplink -> byUplink.remove(uplink, switchPort));
+    before.announcements().forEach(one -> byChassis.remove(one.chassis(), one));
     snapshot
         .get(LogicalSwitchPort.class, switchPort)
         .filter(row -> !row.hasEnabled() || row.getEnabled())
         .filter(row -> !isDisabled(row.getOptionsMap()) && !isDisabled(router(row)))
         .ifPresent(row -> add(switchPort, row));
+    var now = byPort.getOrDefault(switchPort, Entry.NONE);
+    now.uplinks().forEach(uplink -> byUplink.put(uplink, switchPort));
+    now.announcements().forEach(one -> byChassis.put(one.chassis(), one));
   }
 
   private void add(UUID switchPort, LogicalSwitchPort port) {
     if (port.getType().isEmpty()) {
       AnnouncedVms.of(switchPort, port, snapshot)
-          .ifPresent(one -> byPort.put(switchPort, new Entry(Set.of(one), Set.of())));
+          .ifPresent(one -> byPort.put(switchPort, new Entry(Set.of(one), Set.of(), Set.of())));
       return;
     }
     var announced = AnnouncedAddresses.of(port, snapshot);
     if (announced.isEmpty()) {
       return;
     }
-    var connected = PhysicalNetworks.chassis(port.getLogicalSwitch(), snapshot);
+    var uplinks = new HashSet<Uplink>();
     var all = new HashSet<Announcement>();
     var vms = new HashSet<String>();
     for (var one : announced) {
@@ -206,13 +238,24 @@ final class AnnouncedPorts {
         vms.add(vm.name());
         byVm.computeIfAbsent(vm.name(), name -> new HashSet<>()).add(switchPort);
       }
-      boolean lasting = one.at().orElse(null) instanceof Resident.Network && connected.size() > 1;
+      boolean designated = one.at().orElse(null) instanceof Resident.Network;
+      if (designated) {
+        uplinks.add(Uplink.any(port.getLogicalSwitch()));
+      }
+      boolean lasting =
+          designated && PhysicalNetworks.chassis(port.getLogicalSwitch(), snapshot).size() > 1;
       one.at()
-          .flatMap(at -> place(at, one.mac().low(), port, connected))
-          .filter(place -> connected.contains(place.chassis()))
+          .flatMap(at -> place(at, one.mac().low(), port, uplinks))
+          .filter(place -> isConnected(place.chassis(), port, uplinks))
           .ifPresent(place -> at(place, switchPort, one.ips(), lasting).forEach(all::add));
     }
-    byPort.put(switchPort, new Entry(Set.copyOf(all), Set.copyOf(vms)));
+    byPort.put(switchPort, new Entry(Set.copyOf(all), Set.copyOf(vms), Set.copyOf(uplinks)));
+  }
+
+  /** Whether a chassis has the physical network of the port's switch. Notes that uplink. */
+  private boolean isConnected(UUID chassis, LogicalSwitchPort port, Set<Uplink> uplinks) {
+    uplinks.add(new Uplink(port.getLogicalSwitch(), Optional.of(chassis)));
+    return PhysicalNetworks.connects(chassis, port.getLogicalSwitch(), snapshot);
   }
 
   /** A chassis, and the MAC address that it announces. */
@@ -234,9 +277,9 @@ final class AnnouncedPorts {
   }
 
   private Optional<Place> place(
-      Resident at, long mac, LogicalSwitchPort port, Set<UUID> connected) {
+      Resident at, long mac, LogicalSwitchPort port, Set<Uplink> uplinks) {
     if (at instanceof Resident.Vm vm) {
-      return named(vm.name()).flatMap(found -> ofVm(found, mac, port, connected));
+      return named(vm.name()).flatMap(found -> ofVm(found, mac, port, uplinks));
     }
     return chassis(at).map(chassis -> new Place(chassis, mac));
   }
@@ -258,7 +301,7 @@ final class AnnouncedPorts {
 
   /** Where the address of a VM is translated: by its chassis or, if that cannot, by the gateway. */
   private Optional<Place> ofVm(
-      LogicalSwitchPort vm, long mac, LogicalSwitchPort port, Set<UUID> connected) {
+      LogicalSwitchPort vm, long mac, LogicalSwitchPort port, Set<Uplink> uplinks) {
     var chassis =
         PortClaims.of(vm, snapshot)
             .holder()
@@ -266,8 +309,9 @@ final class AnnouncedPorts {
     if (chassis.isEmpty()) {
       return Optional.empty();
     }
+    uplinks.add(Uplink.any(vm.getLogicalSwitch()));
     boolean itself =
-        connected.contains(chassis.get())
+        isConnected(chassis.get(), port, uplinks)
             && PhysicalNetworks.routes(chassis.get(), vm.getLogicalSwitch(), port, snapshot);
     return itself ? Optional.of(new Place(chassis.get(), mac)) : ofGateway(port);
   }

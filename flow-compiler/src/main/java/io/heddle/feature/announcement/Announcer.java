@@ -90,8 +90,7 @@ final class Announcer implements PacketInHandler {
   @Override
   public synchronized void connected(UUID chassis, Injector back) {
     ports
-        .all()
-        .filter(one -> one.chassis().equals(chassis))
+        .of(chassis)
         .collect(Collectors.groupingBy(this::schedule))
         .forEach((schedule, there) -> schedule.repeat(there, time.getAsLong()));
   }

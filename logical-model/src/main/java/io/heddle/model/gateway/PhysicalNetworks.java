@@ -30,13 +30,22 @@ public final class PhysicalNetworks {
 
   /** Returns the chassis that are connected to the physical network of a switch. */
   public static Set<UUID> chassis(String logicalSwitch, Snapshot snapshot) {
-    return Stream.of(ProviderPort.LOCALNET, ProviderPort.L2GATEWAY)
-        .flatMap(type -> ports(logicalSwitch, type, snapshot))
-        .flatMap(port -> snapshot.get(LogicalSwitchPort.class, port).stream())
+    return links(logicalSwitch, snapshot)
         .flatMap(port -> snapshot.index(PortBinding.class, "logical_port", port.getName()).stream())
         .flatMap(claim -> snapshot.get(PortBinding.class, claim).stream())
         .map(claim -> UUID.fromString(claim.getChassis()))
         .collect(Collectors.toSet());
+  }
+
+  /** Returns whether a chassis is one of {@link #chassis}, without reading the others. */
+  public static boolean connects(UUID chassis, String logicalSwitch, Snapshot snapshot) {
+    return links(logicalSwitch, snapshot).anyMatch(port -> has(chassis, port, snapshot));
+  }
+
+  private static Stream<LogicalSwitchPort> links(String logicalSwitch, Snapshot snapshot) {
+    return Stream.of(ProviderPort.LOCALNET, ProviderPort.L2GATEWAY)
+        .flatMap(type -> ports(logicalSwitch, type, snapshot))
+        .flatMap(port -> snapshot.get(LogicalSwitchPort.class, port).stream());
   }
 
   /** Returns the chassis that has router ports without a gateway of their own. */
@@ -86,9 +95,11 @@ public final class PhysicalNetworks {
   }
 
   private static boolean has(UUID chassis, LogicalSwitchPort port, Snapshot rows) {
-    return rows.index(PortBinding.class, "logical_port", port.getName()).stream()
-        .flatMap(claim -> rows.get(PortBinding.class, claim).stream())
-        .anyMatch(claim -> claim.getChassis().equals(chassis.toString()));
+    return common(
+            rows.index(PortBinding.class, "logical_port", port.getName()),
+            rows.index(PortBinding.class, "chassis", chassis.toString()))
+        .findAny()
+        .isPresent();
   }
 
   /** Returns whether a switch has machines in its physical network. */
@@ -138,7 +149,7 @@ public final class PhysicalNetworks {
     var choice = GatewayChoice.of(routerPort.uuid(), routerPort.as(LogicalRouterPort.class), rows);
     return choice.origin() == Origin.NONE
         ? designated(logicalSwitch, rows).equals(Optional.of(chassis))
-            || (chassis(logicalSwitch, rows).contains(chassis)
+            || (connects(chassis, logicalSwitch, rows)
                 && !isTracked(UUID.fromString(logicalSwitch), rows)
                 && !GatewayChoice.isTracking(UUID.fromString(router(routerPort)), rows))
         : choice.candidates().equals(List.of(row.getName()));
@@ -148,8 +159,13 @@ public final class PhysicalNetworks {
   static Stream<UUID> ports(String logicalSwitch, String type, Snapshot snapshot) {
     var inSwitch = snapshot.index(LogicalSwitchPort.class, "logical_switch", logicalSwitch);
     var ofType = snapshot.index(LogicalSwitchPort.class, "type", type);
-    return ofType.size() < inSwitch.size()
-        ? ofType.stream().filter(inSwitch::contains)
-        : inSwitch.stream().filter(ofType::contains);
+    return common(ofType, inSwitch);
+  }
+
+  /** Walks the smaller set. */
+  private static Stream<UUID> common(Set<UUID> some, Set<UUID> others) {
+    return some.size() < others.size()
+        ? some.stream().filter(others::contains)
+        : others.stream().filter(some::contains);
   }
 }
