@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 
 /**
  * The tunnels that hosts need while the network changes its encapsulation, as {@code
@@ -42,6 +43,8 @@ public final class TunnelPlan {
     KEPT,
     REPLACED
   }
+
+  private static final Function<Snapshot, Boolean> ANY_UNSHARED = TunnelPlan::anyUnshared;
 
   private final Optional<TunnelProtocol> wanted;
   private final boolean valid;
@@ -155,9 +158,13 @@ public final class TunnelPlan {
 
   /** Whether {@link #separate} may be {@code NEEDED} for any two hosts. */
   public boolean mayNeedSeparate() {
+    return wanted.isEmpty() || snapshot.derived(ANY_UNSHARED);
+  }
+
+  /** Whether any chassis cannot be reached through a shared tunnel. */
+  private static boolean anyUnshared(Snapshot snapshot) {
     var unusable = Set.of(TunnelUse.FAILED.toString(), TunnelUse.SPARE.toString());
-    return wanted.isEmpty()
-        || snapshot.rows(SharedTunnel.class).values().stream()
+    return snapshot.rows(SharedTunnel.class).values().stream()
             .anyMatch(row -> unusable.contains(row.as(SharedTunnel.class).getUse()))
         || snapshot.rows(Chassis.class).values().stream()
             .anyMatch(row -> RemoteChassis.speaksOvn(row.as(Chassis.class)));

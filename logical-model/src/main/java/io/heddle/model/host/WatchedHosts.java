@@ -9,6 +9,7 @@ import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.HaChassis;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
  * @param overLinks chassis rows
  */
 public record WatchedHosts(List<Row> byTunnel, List<Row> overLinks) {
+  private static final Function<Snapshot, List<Row>> GATEWAYS = WatchedHosts::gateways;
   private static final WatchedHosts NONE = new WatchedHosts(List.of(), List.of());
 
   public WatchedHosts {
@@ -29,7 +31,7 @@ public record WatchedHosts(List<Row> byTunnel, List<Row> overLinks) {
 
   /** What the host of a chassis watches. */
   public static WatchedHosts of(Row chassis, Snapshot snapshot) {
-    var gateways = gateways(snapshot);
+    var gateways = snapshot.derived(GATEWAYS);
     if (gateways.isEmpty() || !gateways.contains(chassis)) {
       return gateways.isEmpty() ? NONE : new WatchedHosts(gateways, List.of());
     }

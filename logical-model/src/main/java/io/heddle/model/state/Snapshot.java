@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import kotlinx.collections.immutable.ExtensionsKt;
 import kotlinx.collections.immutable.PersistentMap;
 
@@ -42,6 +44,10 @@ public final class Snapshot implements AllRows {
 
   /** Whether this is the view without invalid values. */
   private final boolean onlyValid;
+
+  private static final Function<Snapshot, Snapshot> VALID_VIEW = Snapshot::validView;
+
+  private final Map<Function<Snapshot, ?>, Object> derived = new ConcurrentHashMap<>();
 
   /** Creates a snapshot with an empty history; see {@link #with}. */
   Snapshot(
@@ -91,9 +97,24 @@ public final class Snapshot implements AllRows {
    * uses this view and need not validate them again.
    */
   public Snapshot valid() {
-    return onlyValid || invalid.isEmpty()
-        ? this
-        : new Snapshot(revision, rows, indexes, pools, addresses, receipts, invalid, history, true);
+    return onlyValid || invalid.isEmpty() ? this : derived(VALID_VIEW);
+  }
+
+  private Snapshot validView() {
+    return new Snapshot(
+        revision, rows, indexes, pools, addresses, receipts, invalid, history, true);
+  }
+
+  /**
+   * Computes a value once for this snapshot. This is for a search of all hosts whose result each
+   * host needs.
+   *
+   * @param function a constant, pure function with an immutable result; it must not call this
+   *     method or {@link #valid}
+   */
+  @SuppressWarnings("unchecked") // Each value is the result of its key.
+  public <T> T derived(Function<Snapshot, T> function) {
+    return (T) derived.computeIfAbsent(function, first -> first.apply(this));
   }
 
   /** Returns the same rows with another revision. */

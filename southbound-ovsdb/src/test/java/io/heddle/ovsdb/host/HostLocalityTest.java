@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Work;
+import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.v1.Chassis;
@@ -108,6 +109,35 @@ class HostLocalityTest {
 
   private static Interface find(Cloud cloud, String name) {
     return cloud.site.comparison.host().interfaceNamed(name).orElseThrow();
+  }
+
+  @Test
+  void withOneTunnelPortAHostIsComparedWithoutReadingTheOthers() {
+    var small = amongHosts(10);
+    var large = amongHosts(1_000);
+    Work.assertLocal("a comparison", n -> comparison(small), n -> comparison(large));
+  }
+
+  private static FollowedHost amongHosts(int count) {
+    var site = new FollowedHost();
+    var rows = new ArrayList<Operation>();
+    rows.add(Edit.put(NbGlobal.newBuilder().putOptions(TunnelPlan.OPTION, "geneve").build()));
+    for (int i = 0; i < count; i++) {
+      rows.add(Edit.put(Chassis.newBuilder().setName("other" + i).build()));
+    }
+    site.commit(rows.toArray(Operation[]::new));
+    site.settle();
+    return site;
+  }
+
+  /** The work that a new host causes for each other one, all with the same snapshot. */
+  private static long comparison(FollowedHost site) {
+    var outdated = new Outdated();
+    outdated.addInfrastructure();
+    site.comparison.outdate(outdated);
+    site.work.take();
+    site.settle();
+    return site.work.take();
   }
 
   @Test
