@@ -35,6 +35,19 @@ public final class Tenants {
 
   /** The gateways, the hosts hv0, hv1… and the provider network, which only the gateways have. */
   public static List<Operation> cloud(int hosts) {
+    var rows = shared();
+    for (int g = 0; g < GATEWAYS; g++) {
+      rows.addAll(TestNetwork.chassis("gw" + g, g, "geneve"));
+      rows.add(connect("gw" + g));
+    }
+    for (int h = 0; h < hosts; h++) {
+      rows.addAll(TestNetwork.chassis("hv" + h, GATEWAYS + h, "geneve"));
+    }
+    return rows;
+  }
+
+  /** The provider network, and the group of all VMs. */
+  public static List<Operation> shared() {
     var rows = new ArrayList<Operation>();
     rows.add(logicalSwitch("public"));
     rows.add(
@@ -46,13 +59,6 @@ public final class Tenants {
                 .addAddresses("unknown")
                 .putOptions("network_name", "phys")
                 .build()));
-    for (int g = 0; g < GATEWAYS; g++) {
-      rows.addAll(TestNetwork.chassis("gw" + g, g, "geneve"));
-      rows.add(connect("gw" + g));
-    }
-    for (int h = 0; h < hosts; h++) {
-      rows.addAll(TestNetwork.chassis("hv" + h, GATEWAYS + h, "geneve"));
-    }
     rows.add(Edit.put(PortGroup.newBuilder().setName("closed").build()));
     rows.add(rule("closed", "to-lport", 1001, "outport == @closed && ip", "drop"));
     rows.add(rule("closed", "from-lport", 1001, "inport == @closed && ip", "drop"));
@@ -74,6 +80,15 @@ public final class Tenants {
    * @param distributed whether the host of the VM translates its floating IP
    */
   public static List<Operation> tenant(int t, boolean distributed, String... hosts) {
+    var rows = unbound(t, distributed, hosts.length);
+    for (int vm = 0; vm < hosts.length; vm++) {
+      rows.add(bind("p" + t + "-" + vm, hosts[vm], ofport(t, vm)));
+    }
+    return rows;
+  }
+
+  /** The same tenant before any host has its VMs. */
+  public static List<Operation> unbound(int t, boolean distributed, int vms) {
     var rows = new ArrayList<>(router(t));
     var group = "g" + t;
     rows.add(Edit.put(PortGroup.newBuilder().setName(group).build()));
@@ -93,7 +108,7 @@ public final class Tenants {
                 .putOptions("router", inside(t, 1))
                 .putOptions("lease_time", "43200")
                 .build()));
-    for (int vm = 0; vm < hosts.length; vm++) {
+    for (int vm = 0; vm < vms; vm++) {
       var addresses = mac(t, vm) + " " + inside(t, 10 + vm);
       rows.add(
           Edit.put(
@@ -106,7 +121,6 @@ public final class Tenants {
                   .addPortGroups(group)
                   .setDhcpv4Options(dhcp.toString())
                   .build()));
-      rows.add(bind("p" + t + "-" + vm, hosts[vm], ofport(t, vm)));
     }
     var floating =
         nat(t, "dnat_and_snat", floatingIp(t), inside(t, 10)).setLogicalPort("p" + t + "-0");

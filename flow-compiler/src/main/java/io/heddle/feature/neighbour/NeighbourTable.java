@@ -7,18 +7,19 @@ import io.heddle.feature.neighbour.NeighbourAction.Held;
 import io.heddle.feature.neighbour.NeighbourAction.Learn;
 import io.heddle.feature.neighbour.NeighbourAction.Unreachable;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
+import io.heddle.punt.Deadlines;
 import io.heddle.punt.FairQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Resolves the addresses of neighbours for all routers (RFC 826, RFC 4861 section 7.2). It keeps
@@ -73,6 +74,7 @@ final class NeighbourTable {
   private final Function<Neighbour, Optional<Duration>> age;
   private final Map<Neighbour, State> states = new HashMap<>();
   private final Map<UUID, RouterShare> shares = new HashMap<>();
+  private final Set<UUID> full = new HashSet<>();
   private final Deadlines<Neighbour> deadlines = new Deadlines<>();
   private int packets;
   private int silent;
@@ -169,7 +171,7 @@ final class NeighbourTable {
     effects.addAll(answered(neighbour, mac));
     if (refused) {
       shares.put(share.router(), share);
-      share.refused = true;
+      full.add(share.router());
     } else {
       bind(share.router(), neighbour, mac, now);
     }
@@ -350,7 +352,7 @@ final class NeighbourTable {
       silent--;
     } else {
       share.bound.remove(neighbour);
-      share.refused = false;
+      full.remove(share.router());
     }
     if (share.empty()) {
       shares.remove(share.router());
@@ -359,10 +361,7 @@ final class NeighbourTable {
 
   /** The routers that could not learn further addresses. */
   Set<UUID> full() {
-    return shares.values().stream()
-        .filter(share -> share.refused)
-        .map(RouterShare::router)
-        .collect(Collectors.toUnmodifiableSet());
+    return Set.copyOf(full);
   }
 
   /** Number of waiting packets. */

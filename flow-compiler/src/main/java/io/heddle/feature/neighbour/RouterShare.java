@@ -12,7 +12,6 @@ final class RouterShare {
   final Set<Neighbour> silent = new LinkedHashSet<>();
   final Set<Neighbour> bound = new LinkedHashSet<>();
   int packets;
-  boolean refused;
 
   RouterShare(UUID router) {
     this.router = router;

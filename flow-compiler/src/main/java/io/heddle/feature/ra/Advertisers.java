@@ -54,6 +54,9 @@ public final class Advertisers implements AutoCloseable {
   private final Map<Integer, Map<String, Advertiser>> byDatapath = new HashMap<>();
   private Snapshot snapshot;
 
+  /** The names since the last {@link #takeChanges}; empty before the first call. */
+  private Optional<Set<String>> changed = Optional.empty();
+
   public Advertisers(Store store) {
     synchronized (this) {
       this.subscription = store.valid().subscribe(this::committed);
@@ -80,6 +83,16 @@ public final class Advertisers implements AutoCloseable {
 
   public synchronized Collection<Advertiser> all() {
     return List.copyOf(byName.values());
+  }
+
+  /** The ports that may have changed since the last call, or all at first; for one caller. */
+  synchronized Map<String, Optional<Advertiser>> takeChanges() {
+    var changes = new LinkedHashMap<String, Optional<Advertiser>>();
+    changed
+        .orElse(byName.keySet())
+        .forEach(name -> changes.put(name, Optional.ofNullable(byName.get(name))));
+    changed = Optional.of(new HashSet<>());
+    return changes;
   }
 
   private void begin(Snapshot from) {
@@ -117,6 +130,7 @@ public final class Advertisers implements AutoCloseable {
       }
     }
     names.forEach(name -> update(after, name));
+    changed.ifPresent(all -> all.addAll(names));
   }
 
   private static Stream<Row> versions(Change change) {

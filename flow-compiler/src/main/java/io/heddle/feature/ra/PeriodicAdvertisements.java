@@ -10,6 +10,7 @@ import io.heddle.flow.Stage;
 import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.state.Snapshot;
 import io.heddle.packet.Packet;
+import io.heddle.punt.Deadlines;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketSender;
@@ -19,7 +20,6 @@ import io.heddle.topology.LinkedSwitches;
 import io.heddle.v1.LogicalSwitch;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,10 +55,10 @@ public final class PeriodicAdvertisements implements PacketInHandler {
   private final Advertisers advertisers;
   private final PacketSender packetSender;
   private final RandomGenerator random;
-  private final Map<String, Due> due = new HashMap<>();
+  private final Deadlines<String> deadlines = new Deadlines<>();
 
   /** The advertisers at the last tick, by name. */
-  private Map<String, Advertiser> known = Map.of();
+  private final Map<String, Known> known = new HashMap<>();
 
   /** The rows at the last tick. */
   private Snapshot rows = Snapshot.empty();
@@ -67,10 +66,9 @@ public final class PeriodicAdvertisements implements PacketInHandler {
   private final Assembly running = new Assembly();
 
   /**
-   * @param at when the next advertisement is due, in nanoseconds of some clock
    * @param sent number of advertisements so far
    */
-  private record Due(Advertiser advertiser, long at, int sent) {}
+  private record Known(Advertiser advertiser, int sent) {}
 
   /**
    * Does nothing before {@link #start}.
@@ -118,35 +116,36 @@ public final class PeriodicAdvertisements implements PacketInHandler {
    */
   synchronized void tick(long now) {
     var snapshot = network.get();
-    var all = advertisers.all().stream().collect(Collectors.toMap(Advertiser::name, a -> a));
-    known.values().stream()
-        .filter(was -> Optional.ofNullable(all.get(was.name())).filter(was::sameRouter).isEmpty())
-        .forEach(was -> send(was, was.advertisement().last(), snapshot, rows));
-    known = all;
+    advertisers
+        .takeChanges()
+        .forEach((name, advertiser) -> follow(name, advertiser, snapshot, now));
     rows = snapshot;
-    var periodic = new HashMap<>(all);
-    periodic.values().removeIf(a -> a.advertisement().periodic().isEmpty());
-    due.keySet().retainAll(periodic.keySet());
-    periodic.forEach(
-        (name, advertiser) ->
-            due.compute(
-                name,
-                (n, old) ->
-                    old != null && old.advertiser().equals(advertiser)
-                        ? old
-                        : new Due(advertiser, now + first(advertiser), 0)));
-    due.values().stream()
-        .filter(d -> d.at() - now <= 0)
-        .sorted(Comparator.comparingLong(d -> d.at() - now))
+    deadlines.due(now).stream()
         .limit(MOST_AT_ONCE)
-        .toList()
-        .forEach(d -> advertise(d, now));
+        .forEach(name -> advertise(known.get(name), now));
   }
 
-  private void advertise(Due turn, long now) {
+  private void follow(String name, Optional<Advertiser> after, Snapshot snapshot, long now) {
+    var before = Optional.ofNullable(known.get(name)).map(Known::advertiser);
+    if (before.equals(after)) {
+      return;
+    }
+    known.remove(name);
+    deadlines.clear(name);
+    after.ifPresent(one -> known.put(name, new Known(one, 0)));
+    after
+        .filter(one -> one.advertisement().periodic().isPresent())
+        .ifPresent(one -> deadlines.set(name, now + first(one)));
+    before
+        .filter(was -> after.filter(was::sameRouter).isEmpty())
+        .ifPresent(was -> send(was, was.advertisement().last(), snapshot, rows));
+  }
+
+  private void advertise(Known turn, long now) {
     var advertiser = turn.advertiser();
     var interval = advertiser.advertisement().periodic().orElseThrow();
-    due.put(advertiser.name(), new Due(advertiser, now + next(interval, turn), turn.sent() + 1));
+    known.put(advertiser.name(), new Known(advertiser, turn.sent() + 1));
+    deadlines.set(advertiser.name(), now + next(interval, turn));
     send(advertiser, advertiser.advertisement(), rows, rows);
   }
 
@@ -208,7 +207,7 @@ public final class PeriodicAdvertisements implements PacketInHandler {
     return spread(Duration.ZERO, Collections.min(List.of(longest, INITIAL_INTERVAL)));
   }
 
-  private long next(Interval interval, Due turn) {
+  private long next(Interval interval, Known turn) {
     long nanos = spread(interval.shortest(), interval.longest());
     return turn.sent() + 1 < INITIAL ? Math.min(nanos, INITIAL_INTERVAL.toNanos()) : nanos;
   }

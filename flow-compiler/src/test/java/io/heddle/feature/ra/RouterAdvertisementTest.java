@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.compiler.Tenants;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
@@ -11,6 +12,7 @@ import io.heddle.flow.Punt;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Table;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Work;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
@@ -419,6 +421,43 @@ class RouterAdvertisementTest {
         assertFalse(sent.isEmpty());
       }
     }
+  }
+
+  @Test
+  void aTickWithoutAdvertisementsCostsNothingPerRouter() {
+    try (var few = ofRouters(2);
+        var many = ofRouters(100)) {
+      Work.assertLocal("a tick", n -> workOfTick(few), n -> workOfTick(many));
+    }
+  }
+
+  private PeriodicAdvertisements ofRouters(int count) {
+    var own = new MemoryStore();
+    own.commit(Edit.observation(Tenants.newestFormat())).join();
+    var rows = new ArrayList<>(Tenants.shared());
+    for (int t = 0; t < count; t++) {
+      rows.addAll(Tenants.router(t));
+    }
+    own.commit(Edit.transaction(rows)).join();
+    var port =
+        LogicalRouterPort.newBuilder()
+            .addNetworks("2001:db8::1/64")
+            .putAllIpv6RaConfigs(Map.of("address_mode", "slaac", "send_periodic", "true"))
+            .build();
+    var edits =
+        own.snapshot().rows(LogicalRouterPort.class).values().stream()
+            .filter(row -> row.name().startsWith("rs"))
+            .map(row -> Edit.update(row.uuid(), port, "networks", "ipv6_ra_configs"));
+    own.commit(Edit.transaction(edits.toList())).join();
+    var advertisers = new Advertisers(own);
+    assertEquals(count, advertisers.all().size());
+    return new PeriodicAdvertisements(own::snapshot, advertisers, this::inject, new Random(7));
+  }
+
+  private static long workOfTick(PeriodicAdvertisements periodic) {
+    var work = new Work();
+    work.run(() -> periodic.tick(0));
+    return work.take();
   }
 
   @Test

@@ -1,4 +1,4 @@
-package io.heddle.feature.neighbour;
+package io.heddle.punt;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -8,18 +8,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** At most one deadline for each key. Times are nanoseconds of one clock. */
-final class Deadlines<K> {
+public final class Deadlines<K> {
   private final Map<K, Long> times = new HashMap<>();
   private final TreeMap<Long, LinkedHashSet<K>> order = new TreeMap<>();
 
   /** Sets the deadline of a key, and replaces the previous one. */
-  void set(K key, long at) {
+  public void set(K key, long at) {
     clear(key);
     times.put(key, at);
     order.computeIfAbsent(at, t -> new LinkedHashSet<>()).add(key);
   }
 
-  void clear(K key) {
+  public void clear(K key) {
     var at = times.remove(key);
     if (at != null) {
       var together = order.get(at);
@@ -34,7 +34,7 @@ final class Deadlines<K> {
    * The keys that are due, oldest deadline first. They stay due until they are set again or
    * cleared.
    */
-  List<K> due(long now) {
+  public List<K> due(long now) {
     var due = new ArrayList<K>();
     order.headMap(now, true).values().forEach(due::addAll);
     return due;
