@@ -1,0 +1,102 @@
+package io.heddle.it.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.heddle.compiler.Tenants;
+import io.heddle.model.host.TunnelPlan;
+import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Edit;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.NbGlobal;
+import io.heddle.v1.Operation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** Three simulated members without faults, whose cloud gets more hosts and {@link Tenants}. */
+final class GrowingCloud {
+  private static final int MOST_HOSTS = 20;
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration STEP = Duration.ofMillis(100);
+
+  private final SimulatedCluster cluster = new SimulatedCluster(1, 3, MOST_HOSTS);
+  private int hosts;
+  private int tenants;
+
+  /** Starts with the gateways, which have one tunnel port each. */
+  GrowingCloud() {
+    cluster.members().forEach(member -> member.start(SimulatedCluster.QUICK_START));
+    until(() -> cluster.members().stream().allMatch(SimulatedMember::isReady));
+    var rows = new ArrayList<>(Tenants.shared());
+    var global = cluster.log().newest().rows(NbGlobal.class).keySet().iterator().next();
+    rows.add(
+        Edit.put(global, NbGlobal.newBuilder().putOptions(TunnelPlan.OPTION, "geneve").build()));
+    commit(rows);
+    for (int gateway = 0; gateway < Tenants.GATEWAYS; gateway++) {
+      cluster.hosts().get(gateway).setKey("system-id", "gw" + gateway);
+    }
+    join(Tenants.GATEWAYS);
+    rest(Duration.ofSeconds(30));
+  }
+
+  /** Starts hosts at the same time, and waits until all hosts have their flows. */
+  void join(int count) {
+    for (var host : cluster.hosts().subList(hosts, hosts + count)) {
+      host.addManager(cluster.members().get(host.number() % cluster.members().size()));
+      host.start();
+    }
+    hosts += count;
+    until(
+        () ->
+            cluster.log().newest().rows(Chassis.class).size() == hosts
+                && cluster.hosts().stream()
+                    .limit(hosts)
+                    .noneMatch(host -> host.bridge().cookies().isEmpty())
+                && isInstalled());
+  }
+
+  /** Adds tenants with one VM each, and waits until the hosts have them. */
+  void addTenants(int count) {
+    var rows = new ArrayList<Operation>();
+    for (int end = tenants + count; tenants < end; tenants++) {
+      rows.addAll(Tenants.unbound(tenants, false, 1));
+      int host = Tenants.GATEWAYS + tenants % (hosts - Tenants.GATEWAYS);
+      cluster.hosts().get(host).plug("p" + tenants + "-0");
+    }
+    commit(rows);
+    until(() -> isUp("p" + (tenants - 1) + "-0") && isInstalled());
+  }
+
+  void rest(Duration time) {
+    cluster.time().runFor(time);
+  }
+
+  private void commit(List<Operation> rows) {
+    var store = cluster.members().get(0).life().orElseThrow().store();
+    var outcome = store.commit(Edit.transaction(rows));
+    until(outcome::isDone);
+    assertInstanceOf(Outcome.Committed.class, outcome.join(), () -> outcome.join().toString());
+  }
+
+  private boolean isUp(String port) {
+    var snapshot = cluster.log().newest();
+    return snapshot.index(LogicalSwitchPort.class, "name", port).stream()
+        .anyMatch(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).orElseThrow().getUp());
+  }
+
+  private boolean isInstalled() {
+    var progress = cluster.members().get(0).life().orElseThrow().boards.progress();
+    return !progress.whenInstalled(cluster.log().newest().revision()).cancel(false);
+  }
+
+  private void until(BooleanSupplier holds) {
+    var end = cluster.time().elapsed().plus(PATIENCE);
+    while (!holds.getAsBoolean()) {
+      assertTrue(cluster.time().elapsed().compareTo(end) < 0, cluster.story()::summary);
+      rest(STEP);
+    }
+  }
+}
