@@ -39,7 +39,6 @@ type cluster struct {
 func forBothVersions(t *testing.T, test func(*testing.T, *cluster)) {
 	t.Parallel()
 	for name, v := range map[string]version{"IPv4": ipv4, "IPv6": ipv6} {
-		v := v
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			test(t, newCluster(t, v))

@@ -99,7 +99,6 @@ func TestAddNamesTheMissingStepAndCleansUp(t *testing.T) {
 		"does not know this pod (UID u1)":  {"connected", "ofport=5", "external_ids:ovn-installed=true"},
 		"has not installed its flows; run": {"connected", "ofport=5", fmt.Sprintf(`external_ids:"heddle-host:pod"=%q`, dualStackNote)},
 	} {
-		cause, steps := cause, steps
 		t.Run(cause, func(t *testing.T) {
 			h := newPodHost(t)
 			h.vsctl("set-manager", "tcp:192.0.2.11:6640", "--", "set", "Manager", "tcp:192.0.2.11:6640", fmt.Sprint("is_connected=", steps[0] == "connected"))

@@ -81,6 +81,9 @@ func AddAddress(link netlink.Link, address netip.Prefix) error {
 // Addresses returns the addresses of an interface, or of all interfaces for nil, except link-local IPv6 addresses.
 func Addresses(link netlink.Link) ([]netip.Prefix, error) {
 	all, err := netlink.AddrList(link, netlink.FAMILY_ALL)
+	for errors.Is(err, unix.EINTR) { // An address has changed during the listing.
+		all, err = netlink.AddrList(link, netlink.FAMILY_ALL)
+	}
 	var addresses []netip.Prefix
 	for _, one := range all {
 		if address := Prefix(one.IPNet); address.Addr().Is4() || !address.Addr().IsLinkLocalUnicast() {

@@ -37,7 +37,6 @@ func (all healthServers) serve(checks map[uint16]healthCheck) (warnings []string
 		}
 	}
 	for port, check := range checks {
-		check := check
 		check.ServiceProxyHealthy = true
 		if server := all[port]; server != nil {
 			server.check.Store(&check)

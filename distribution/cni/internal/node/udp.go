@@ -1,7 +1,5 @@
 package node
 
-//lint:file-ignore SA1019 Debian 12 lacks the successor of ConntrackDeleteFilter.
-
 import (
 	"encoding/json"
 	"fmt"
@@ -86,7 +84,7 @@ func flushUDP(before, after map[udpEntry]bool) error {
 		filter.local[address.Addr()] = true
 	}
 	for family := range families {
-		_, failed := netlink.ConntrackDeleteFilter(netlink.ConntrackTable, family, filter)
+		_, failed := netlink.ConntrackDeleteFilters(netlink.ConntrackTable, family, filter)
 		err = first(err, failed)
 	}
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"slices"
 
 	"heddle.io/cni/internal/ovsdb"
 )
@@ -34,7 +35,7 @@ func parseNote(row ovsdb.Row) (podNote, error) {
 	if err == nil {
 		note.mac, err = net.ParseMAC(note.MAC)
 	}
-	if err == nil && (len(note.Addresses) == 0 || contains(note.Addresses, netip.Prefix{}) || contains(note.Gateways, netip.Addr{})) {
+	if err == nil && (len(note.Addresses) == 0 || slices.Contains(note.Addresses, netip.Prefix{}) || slices.Contains(note.Gateways, netip.Addr{})) {
 		err = errors.New("an address is missing")
 	}
 	if err != nil {

@@ -1,6 +1,6 @@
 // Package plugin implements the Container Network Interface (CNI), versions 0.3.1 to 1.1.0, on the node's Open vSwitch.
 //
-// The CNI library of Debian 12 ends with version 1.0.0, so this package dispatches the commands and writes the results.
+// The CNI library of Debian 13 ends with version 1.0.0, so this package dispatches the commands and writes the results.
 package plugin
 
 import (
@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/containernetworking/cni/pkg/types"
@@ -15,7 +16,7 @@ import (
 	"heddle.io/cni/internal/ovsdb"
 )
 
-// Error codes that the CNI library of Debian 12 lacks. Those from 100 on are the plugin's own.
+// Error codes that the CNI library of Debian 13 lacks. Those from 100 on are the plugin's own.
 const (
 	errInvalidNamespace = 8
 	errNotAvailable     = 50
@@ -67,7 +68,7 @@ func dispatch(r *request, stdin io.Reader) (any, error) {
 	if err := r.readConfiguration(stdin); err != nil {
 		return nil, err
 	}
-	if !contains(Versions, r.Version) {
+	if !slices.Contains(Versions, r.Version) {
 		return nil, failure(types.ErrIncompatibleCNIVersion, "cniVersion %q is not supported; use one of %s", r.Version, strings.Join(Versions, ", "))
 	}
 	if r.Version < command.since {
@@ -95,13 +96,4 @@ func coded(err error) *types.Error {
 		return types.NewError(types.ErrTryAgainLater, err.Error()+"; start Open vSwitch on this node", "")
 	}
 	return types.NewError(types.ErrInternal, err.Error(), "")
-}
-
-func contains[T comparable](all []T, wanted T) bool {
-	for _, one := range all {
-		if one == wanted {
-			return true
-		}
-	}
-	return false
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"slices"
 
 	"github.com/vishvananda/netlink"
 	"github.com/vishvananda/netns"
@@ -116,7 +117,7 @@ func (v *veth) compare(note podNote, earlier *result) error {
 			return err
 		}
 		for _, address := range note.Addresses {
-			if !contains(addresses, address) {
+			if !slices.Contains(addresses, address) {
 				return differs("%s lacks the address %v", name, address)
 			}
 		}
@@ -131,7 +132,7 @@ func (v *veth) compare(note podNote, earlier *result) error {
 		}
 		for _, route := range earlier.Routes {
 			gateway, _ := netip.ParseAddr(fmt.Sprint(route["gw"]))
-			if contains(note.Gateways, gateway) && !contains(gateways, gateway) {
+			if slices.Contains(note.Gateways, gateway) && !slices.Contains(gateways, gateway) {
 				return differs("%s lacks the route via %v", name, gateway)
 			}
 		}

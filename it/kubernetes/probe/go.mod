@@ -1,0 +1,3 @@
+module heddle.io/probe
+
+go 1.26
