@@ -36,6 +36,7 @@ class Pods(unittest.TestCase):
     def test_host_ports(self):
         ports = [{"containerPort": 8081, "hostPort": 9000, "protocol": protocol} for protocol in ("TCP", "UDP")]
         ports.append({"containerPort": 8082, "hostPort": 9001, "hostIP": N2.addresses[0]})
+        ports.append({"containerPort": 8080, "hostPort": 9002, "hostIP": "127.0.0.1"})
         pod = own_pod(self, "host-port", "n2", ports=ports).await_running()
         clients = [*pods("b1 b2"), pod, N1, N2, OUT]
         expect(
@@ -43,6 +44,8 @@ class Pods(unittest.TestCase):
             + [Case(OUT, protocol, N2.addresses[f], 9000, {pod.name}, OUT.addresses[f]) for f, protocol in KINDS]
             + [Case(OUT, "tcp", N2.addresses[0], 9001, {pod.name}), Case(OUT, "tcp", N2.addresses[1], 9001, {REFUSED})]
             + [Case(OUT, "tcp", N1.addresses[0], 9000, {REFUSED})]
+            + [Case(N2, "tcp", "127.0.0.1", port, {pod.name}) for port in (9000, 9002)]
+            + [Case(client, "tcp", N2.addresses[0], 9002, {REFUSED}) for client in (N2, OUT)]
         )
         pod.remove()
         expect(Case(OUT, "tcp", N2.addresses[family], 9000, {REFUSED}) for family in FAMILIES)

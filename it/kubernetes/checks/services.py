@@ -105,6 +105,13 @@ class Services(unittest.TestCase):
             address, port = node.addresses[family], local.service.health_port
             until(f"health {expected} at {address}", lambda: health(address, port) == expected)
 
+    def test_health_of_nodes(self):
+        leaving = [{"key": "ToBeDeletedByClusterAutoscaler", "effect": "PreferNoSchedule"}]
+        for taints, expected in ((leaving, (503, False)), (None, (200, True))):
+            api("PATCH", "/api/v1/nodes/n2", {"spec": {"taints": taints}})
+            for address in N2.addresses:
+                until(f"health {expected} at {address}", lambda: health(address, 10256, "nodeEligible") == expected)
+
     def test_internal_traffic_policy_local(self):
         both = service(self, "near", {"app": "a"}, internalTrafficPolicy="Local", type="NodePort")
         only = service(self, "only", {"name": "a1"}, internalTrafficPolicy="Local")
@@ -133,11 +140,11 @@ class Services(unittest.TestCase):
         expect(cases)
 
 
-def health(address, port):
+def health(address, port, field="localEndpoints"):
     connection = http.client.HTTPConnection(address, port, timeout=5)
     try:
         connection.request("GET", "/healthz")
         reply = connection.getresponse()
-        return reply.status, json.load(reply)["localEndpoints"]
+        return reply.status, json.load(reply)[field]
     finally:
         connection.close()

@@ -61,7 +61,7 @@ func TestEntriesTranslateEachKindOfClient(t *testing.T) {
 		c.expect(c.outside, both, client, "192.0.2.11:30002", "1002 sees 198.51.100.7")
 		c.expect(c.pods, both, pod, "192.0.2.11:30002", "80 sees 10.244.1.4")
 		c.expect(c.machine, both, "", "192.0.2.11:30002", "80 sees 10.244.1.3")
-		c.expect(c.machine, both, "", "127.0.0.1:30002", "refused")
+		c.expect(c.machine, both, "", "127.0.0.1:30002", map[version]string{ipv4: "80 sees 10.244.1.3", ipv6: "refused"}[c.version])
 		c.expect(c.pods, both, pod, "192.0.2.1:30002", "refused")
 
 		c.expect(c.outside, both, client, "203.0.113.9:443", "1001 sees 10.244.1.4")
@@ -205,15 +205,7 @@ func TestKubeProxyServesItsOwnPorts(t *testing.T) {
 
 func TestHealthChecksCountLocalEndpoints(t *testing.T) {
 	forBothVersions(t, func(t *testing.T, c *cluster) {
-		reply := func() string {
-			connection, err := c.dial(c.outside, "tcp", client, "192.0.2.11:31000", patience)
-			if err != nil {
-				return err.Error()
-			}
-			fmt.Fprint(connection, "GET /healthz HTTP/1.0\r\n\r\n")
-			text, _ := io.ReadAll(connection)
-			return string(text)
-		}
+		reply := c.get("192.0.2.11:31000", "/healthz")
 		c.note("health:shop/web", "31000")
 		await(t, "503 Service Unavailable", reply)
 		c.note("local:shop/web", "2")
@@ -223,4 +215,55 @@ func TestHealthChecksCountLocalEndpoints(t *testing.T) {
 		c.unmark("heddle0", "heddle-host:health:shop/web")
 		await(t, "refused", reply)
 	})
+}
+
+// The replies are those in "Virtual IPs and Service Proxies" of Kubernetes' manual.
+func TestTheNodeAnswersOnKubeProxysHealthPort(t *testing.T) {
+	forBothVersions(t, func(t *testing.T, c *cluster) {
+		health, life := c.get("192.0.2.11:10256", "/healthz"), c.get("192.0.2.11:10256", "/livez")
+		has(t, health(), "200 OK")
+		c.note("leaving", "true")
+		await(t, "503 Service Unavailable", health)
+		has(t, life(), "200 OK")
+		c.sh("ip link delete heddle0")
+		await(t, "503 Service Unavailable", life)
+
+		kill(c.daemon)
+		c.plug()
+		c.serve(c.machine, "192.0.2.11:10256")
+		c.startDaemon("--controllers", "tcp:192.0.2.11:6640")
+		c.awaitState("ready")
+		await(t, "cannot answer the health checks of the node", func() string { return c.file("log") })
+	})
+}
+
+// get returns a function that sends an HTTP request from outside.
+func (c *cluster) get(endpoint, path string) func() string {
+	return func() string {
+		connection, err := c.dial(c.outside, "tcp", client, endpoint, patience)
+		if err != nil {
+			return err.Error()
+		}
+		fmt.Fprintf(connection, "GET %s HTTP/1.0\r\n\r\n", path)
+		text, _ := io.ReadAll(connection)
+		return string(text)
+	}
+}
+
+func TestOnlyTheNodeReachesPortsOnItsLoopback(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, ipv4)
+	c.serve(c.pods, "10.244.1.5:80")
+	c.serve(c.machine, "127.0.0.53:53")
+	c.apply("entry:a", entries("127.0.0.1", 7080, pod, 80, ""), "entry:b", entries("", 53, pod, 80, ""))
+	c.expect(c.machine, both, "", "127.0.0.1:7080", "80 sees 10.244.1.3")
+	c.expect(c.machine, both, "192.0.2.11", "127.0.0.1:7080", "80 sees 10.244.1.3")
+	c.expect(c.machine, both, "", "192.0.2.11:7080", "refused")
+	c.expect(c.machine, both, "", "127.0.0.53:53", "53 sees 127.0.0.1")
+
+	for m, from := range map[*machine]string{c.pods: pod, c.outside: client} {
+		m.sh("ip address delete 127.0.0.1/8 dev lo; sysctl -q net.ipv4.conf.eth0.route_localnet=1")
+		c.expect(m, both, from, "127.0.0.1:7080", "silent")
+		c.expect(m, both, from, "127.0.0.53:53", "silent")
+	}
 }

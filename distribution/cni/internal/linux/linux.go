@@ -80,10 +80,7 @@ func AddAddress(link netlink.Link, address netip.Prefix) error {
 
 // Addresses returns the addresses of an interface, or of all interfaces for nil, except link-local IPv6 addresses.
 func Addresses(link netlink.Link) ([]netip.Prefix, error) {
-	all, err := netlink.AddrList(link, netlink.FAMILY_ALL)
-	for errors.Is(err, unix.EINTR) { // An address has changed during the listing.
-		all, err = netlink.AddrList(link, netlink.FAMILY_ALL)
-	}
+	all, err := listAddresses(link)
 	var addresses []netip.Prefix
 	for _, one := range all {
 		if address := Prefix(one.IPNet); address.Addr().Is4() || !address.Addr().IsLinkLocalUnicast() {
@@ -91,6 +88,31 @@ func Addresses(link netlink.Link) ([]netip.Prefix, error) {
 		}
 	}
 	return addresses, err
+}
+
+// LinksWith returns the interfaces that have an address.
+func LinksWith(address netip.Addr) ([]netlink.Link, error) {
+	all, err := listAddresses(nil)
+	var links []netlink.Link
+	for _, one := range all {
+		if Addr(one.IP) == address {
+			link, err := netlink.LinkByIndex(one.LinkIndex)
+			if err != nil {
+				return nil, err
+			}
+			links = append(links, link)
+		}
+	}
+	return links, err
+}
+
+func listAddresses(link netlink.Link) ([]netlink.Addr, error) {
+	for {
+		// EINTR means that an address has changed during the listing.
+		if all, err := netlink.AddrList(link, netlink.FAMILY_ALL); !errors.Is(err, unix.EINTR) {
+			return all, err
+		}
+	}
 }
 
 // Link returns an interface, or nil if it does not exist.

@@ -9,8 +9,13 @@ import (
 	"strconv"
 	"strings"
 
+	"heddle.io/cni/internal/linux"
 	"heddle.io/cni/internal/ovsdb"
 )
+
+// ipvsInterface exists where kube-proxy runs in the mode IPVS. That mode acts after Heddle's chains, and refuses the spare
+// ports of cluster IPs. So the node leaves the entries of services to it.
+const ipvsInterface = "kube-ipvs0"
 
 var defaultPorts = map[string]uint16{"geneve": 6081, "vxlan": 4789}
 
@@ -21,6 +26,13 @@ type firewall struct {
 }
 
 func (f *firewall) apply(n notes, tunnelPorts []uint16) error {
+	ipvs, err := linux.Link(ipvsInterface)
+	if err != nil {
+		return err
+	}
+	if ipvs != nil {
+		n.entries = n.hostPorts()
+	}
 	script, err := rules(n, tunnelPorts)
 	if err != nil || script == f.script {
 		return err

@@ -1,10 +1,15 @@
 package node
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"math"
+	"net"
+	"net/netip"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 
 	"heddle.io/cni/internal/linux"
@@ -56,16 +61,40 @@ func settings(present map[string]string, o options) (map[string]string, error) {
 	set("system-id", o.node)
 	set("hostname", o.node)
 	set("ovn-encap-type", o.encapsulation)
-	for key, value := range map[string]string{"ovn-encap-ip": o.tunnelAddress.String(), "ovn-bridge-datapath-type": o.datapathType} {
+	propose := func(key, value string) {
 		if present[key] == "" || present[key] == present[ownPrefix+key] {
 			set(key, value)
 		}
+	}
+	propose("ovn-encap-ip", o.tunnelAddress.String())
+	propose("ovn-bridge-datapath-type", o.datapathType)
+	mtu, mtuErr := underlayMTU(cmp.Or(wanted["ovn-encap-ip"], present["ovn-encap-ip"]))
+	if mtu != 0 { // The last value stays while the address is absent.
+		propose("ovn-encap-mtu", strconv.Itoa(mtu))
 	}
 	mapping, err := directMapping(o)
 	if err == nil {
 		wanted[mappingsKey] = withElement(present[mappingsKey], mappingPrefix, mapping)
 	}
-	return wanted, err
+	return wanted, first(err, mtuErr)
+}
+
+// underlayMTU returns the smallest MTU of the interfaces with the addresses of ovn-encap-ip, or 0 if there is none. Loopback
+// and dummy interfaces do not count, because packets leave by others.
+func underlayMTU(tunnelAddresses string) (mtu int, err error) {
+	for _, text := range strings.Split(tunnelAddresses, ",") {
+		address, _ := netip.ParseAddr(strings.TrimSpace(text))
+		links, err := linux.LinksWith(address)
+		if err != nil {
+			return 0, fmt.Errorf("cannot find the interface of the tunnel address: %w", err)
+		}
+		for _, link := range links {
+			if link.Attrs().Flags&net.FlagLoopback == 0 && link.Type() != "dummy" {
+				mtu = min(cmp.Or(mtu, math.MaxUint16), link.Attrs().MTU)
+			}
+		}
+	}
+	return mtu, nil
 }
 
 // directMapping names the provider network after the bridge's IP network, so that nodes in one network agree on the name.

@@ -11,6 +11,7 @@ import (
 	"log"
 	"os"
 	"os/signal"
+	"slices"
 	"strings"
 	"time"
 
@@ -140,12 +141,12 @@ func (d *daemon) apply(db *ovsdb.Client) (warnings []string, err error) {
 			log.Print("removed the ports of pods that are gone: ", strings.Join(stale, " "))
 		}
 	}
-	warnings = append(append(n.faults, d.findings...), d.health.serve(n.checks)...)
 	// The rules come first, so that no packet is forwarded without them.
-	if err := d.firewall.apply(n, ports); err != nil {
-		return warnings, err
+	if err = d.firewall.apply(n, ports); err == nil {
+		err = configureInterface(n)
 	}
-	return warnings, configureInterface(n)
+	unanswered := d.health.serve(healthReplies(n, uint16(d.healthPort), err == nil))
+	return slices.Concat(n.faults, d.findings, unanswered), err
 }
 
 // watchInterface starts a round when the node's interface changes, because a restart of Open vSwitch may recreate it.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 	"sort"
 	"strings"
 )
@@ -18,6 +19,7 @@ type notes struct {
 	pods, services []netip.Prefix // sorted, and none contains another
 	entries        []entry        // at most one for each destination
 	checks         map[uint16]healthCheck
+	leaving        bool     // whether the node is about to be deleted
 	faults         []string // notes that are ignored
 }
 
@@ -80,6 +82,8 @@ func parseNotes(ids map[string]string, tunnelPorts []uint16) (notes, error) {
 			n.services, err = appendNetworks(n.services, ids[key])
 		case "entry":
 			err = n.readEntries(ids[key], taken, reserved)
+		case "leaving":
+			err = json.Unmarshal([]byte(ids[key]), &n.leaving)
 		case "health":
 			err = n.readCheck(name, ids[key], ids[notePrefix+"local:"+name])
 		}
@@ -120,6 +124,13 @@ func (n notes) network(address netip.Addr) (network, bool) {
 		}
 	}
 	return network{}, false
+}
+
+// hostPorts returns the entries that lead to pods, not to services.
+func (n notes) hostPorts() []entry {
+	return slices.DeleteFunc(slices.Clone(n.entries), func(e entry) bool {
+		return slices.ContainsFunc(n.services, func(services netip.Prefix) bool { return services.Contains(e.To) })
+	})
 }
 
 func appendNetworks(all []netip.Prefix, text string) ([]netip.Prefix, error) {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"math"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -21,6 +22,7 @@ type options struct {
 	datapathType, directBridge   string
 	binFolder, confFolder        string
 	readyFile                    string
+	healthPort                   uint
 	remove                       bool
 }
 
@@ -39,6 +41,7 @@ func parseOptions(command string, arguments []string) (options, error) {
 	flags.StringVar(&o.binFolder, "cni-bin", "/opt/cni/bin", "the `folder` of CNI plugins")
 	flags.StringVar(&o.confFolder, "cni-conf", "/etc/cni/net.d", "the `folder` of CNI configurations")
 	flags.StringVar(&o.readyFile, "ready-file", "", "the `file` by which the command node reports its state to the command ready")
+	flags.UintVar(&o.healthPort, "health-port", 10256, "the `port` on which load balancers check the node, as with kube-proxy; 0 for none")
 	flags.BoolVar(&o.remove, "remove", false, "undo the set-up, and exit")
 	if err := flags.Parse(arguments); err != nil {
 		return o, err
@@ -64,6 +67,8 @@ func (o options) validate() error {
 		return errors.New("--encapsulation must be geneve or vxlan")
 	case o.datapathType != "" && o.datapathType != "system" && o.datapathType != "netdev":
 		return errors.New("--datapath-type must be system or netdev")
+	case o.healthPort > math.MaxUint16:
+		return errors.New("--health-port must be from 0 to 65535")
 	case (o.controllers == "") == (o.controllersFile == ""):
 		return errors.New("use either --controllers or --controllers-file")
 	case o.controllers != "":

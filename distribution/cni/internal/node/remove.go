@@ -2,10 +2,15 @@ package node
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"strings"
 
+	"github.com/vishvananda/netlink/nl"
+	"golang.org/x/sys/unix"
+
+	"heddle.io/cni/internal/linux"
 	"heddle.io/cni/internal/ovsdb"
 	"heddle.io/cni/internal/podport"
 )
@@ -26,8 +31,17 @@ func remove(o options) error {
 		defer db.Close()
 		err = leave(db)
 	}
-	_, nftErr := nft(deleteTables, "-f", "-")
-	return first(result, err, nftErr)
+	// The interface may still exist, and only the tables protect the loopback addresses from it.
+	return first(result, err, linux.SetSysctl(loopbackRouting, "0"), deleteTable(unix.NFPROTO_IPV4), deleteTable(unix.NFPROTO_IPV6))
+}
+
+// deleteTable does without nft, which would read the sets of other tables; see rules.
+func deleteTable(family uint8) error {
+	err := linux.ChangeNftables(unix.NFT_MSG_DELTABLE, family, nl.NewRtAttr(unix.NFTA_TABLE_NAME, nl.ZeroTerminated("heddle")))
+	if err != nil && !errors.Is(err, unix.ENOENT) {
+		return fmt.Errorf("cannot delete the nftables table heddle: %w", err)
+	}
+	return nil
 }
 
 func leave(db *ovsdb.Client) error {

@@ -16,6 +16,9 @@ import (
 // routeProtocol marks this program's routes (`ip route show proto 72`); the number is not assigned.
 const routeProtocol = 72
 
+// loopbackRouting lets the node's translated connections to 127.0.0.1 pass its interface.
+const loopbackRouting = "ipv4/conf/" + podport.NodeInterface + "/route_localnet"
+
 // configureInterface gives the node's interface its addresses and routes. It changes only what differs.
 func configureInterface(n notes) error {
 	link, err := linux.Link(podport.NodeInterface)
@@ -45,6 +48,7 @@ func setSysctls(n notes) error {
 		err = first(err, linux.SetSysctl("ipv4/ip_forward", "1"),
 			// The node's ICMP errors about its own connections to services return through the interface.
 			linux.SetSysctl(own+"/accept_local", "1"),
+			linux.SetSysctl(loopbackRouting, "1"),
 			// Redirects would use up the rate of ICMP errors. Other interfaces keep their own setting.
 			linux.SetSysctl(own+"/send_redirects", "0"), linux.SetSysctl("ipv4/conf/all/send_redirects", "0"))
 	}

@@ -22,7 +22,8 @@ var rulesTemplate string
 // table holds the values for rules.nft.
 type table struct {
 	network
-	IP, Type, Loopback        string
+	IP, Type                  string
+	Unserved                  string // local addresses without node ports; systemd-resolved, for one, listens there
 	Interface, PodPrefix      string
 	KubeProxyMark, OtherMarks uint32
 	Pods, Services            []netip.Prefix
@@ -48,13 +49,13 @@ func rules(n notes, tunnelPorts []uint16) (string, error) {
 	script.WriteString(deleteTables)
 	for _, own := range n.networks {
 		t := table{
-			network: own, IP: family(own.Gateway), Type: "ipv4_addr", Loopback: "127.0.0.0/8",
+			network: own, IP: family(own.Gateway), Type: "ipv4_addr", Unserved: "{ 127.0.0.0, 127.0.0.2-127.255.255.255 }",
 			Interface: podport.NodeInterface, PodPrefix: podport.Prefix, KubeProxyMark: kubeProxyMark, OtherMarks: ^kubeProxyMark,
 			Pods: ofVersion(n.pods, own.Gateway), Services: ofVersion(n.services, own.Gateway), TunnelPorts: tunnelPorts,
 			Elements: map[string][]string{},
 		}
 		if own.Gateway.Is6() {
-			t.Type, t.Loopback = "ipv6_addr", "{ ::1, fe80::/10 }"
+			t.Type, t.Unserved = "ipv6_addr", "{ ::1, fe80::/10 }"
 		}
 		for _, e := range n.entries {
 			if e.To.Is4() == own.Gateway.Is4() {
@@ -65,6 +66,9 @@ func rules(n notes, tunnelPorts []uint16) (string, error) {
 			return "", err
 		}
 	}
+	// nft 1.0.6 crashes when it reads a set that nft 1.1.2 or later has written. It reads the sets of all tables,
+	// unless the last command lists one.
+	fmt.Fprintf(&script, "list set %s heddle tunnel_ports\n", family(n.networks[0].Gateway))
 	return script.String(), nil
 }
 

@@ -10,13 +10,14 @@ import java.util.Map;
  * @param networks the networks of its pods, at most one of each IP version
  * @param addresses its own internal and external addresses
  * @param ready whether its condition Ready is true
+ * @param leaving whether the cluster autoscaler is about to delete it
  */
 public record Node(
     String uid,
     Map<String, String> labels,
     List<Cidr> networks,
     List<Address> addresses,
-    boolean ready)
+    boolean ready, boolean leaving)
     implements ClusterObject {
   static Node read(Fields object) {
     var spec = object.at("spec");
@@ -38,7 +39,7 @@ public record Node(
             .anyMatch(
                 one ->
                     one.at("type").text().equals("Ready")
-                        && one.at("status").text().equals("True")));
+                        && one.at("status").text().equals("True")), spec.at("taints").texts("key").contains("ToBeDeletedByClusterAutoscaler"));
   }
 
   /** Returns the zone of topology hints; empty if the node has none. */

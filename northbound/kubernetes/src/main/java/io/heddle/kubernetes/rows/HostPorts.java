@@ -28,10 +28,11 @@ final class HostPorts {
         continue;
       }
       var host = AddressText.ip(port.hostAddress());
-      if (!port.hostAddress().isEmpty() && host.filter(ip -> !ip.isLoopback()).isEmpty()) {
+      // Linux routes no packet from ::1 to another interface.
+      if (!port.hostAddress().isEmpty() && host.filter(ip -> !(ip.isIPv6() && ip.isLoopback())).isEmpty()) {
         part.faults()
             .add(
-                "hostPort %d has no effect, because its hostIP is %s; name an address of the node's network, or none"
+                "hostPort %d has no effect, because its hostIP is %s; name an address of the node's network, 127.0.0.1, or none"
                     .formatted(port.hostPort(), Quoted.of(port.hostAddress())));
         continue;
       }

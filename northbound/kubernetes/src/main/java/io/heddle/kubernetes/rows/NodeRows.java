@@ -97,7 +97,7 @@ final class NodeRows {
               .addLoadBalancerGroup(ClusterRows.group(Scope.CLUSTER).toString())
               .addLoadBalancerGroup(ClusterRows.group(Scope.zone(node.get().zone())).toString()));
       link(name, networks, part);
-      port(name, networks, notes, part);
+      port(name, node.get(), notes, part);
       rules(name, networks, part);
     } else if (node.isPresent()) {
       part.faults()
@@ -141,7 +141,8 @@ final class NodeRows {
             .putOptions("router-port", routerPort));
   }
 
-  private static void port(String name, List<Cidr> networks, Map<String, String> notes, Part part) {
+  private static void port(String name, Node node, Map<String, String> notes, Part part) {
+var networks = node.networks();
     var addresses =
         addresses(
             networks, NodeAddresses.NODE, NodeAddresses.OWN_SOURCE, NodeAddresses.CLIENT_SOURCE);
@@ -155,7 +156,7 @@ final class NodeRows {
             .putOptions("interface", INTERFACE)
             .putOptions("requested-chassis", name)
             .putAllExternalIds(notes);
-    Notes.putNode(port, networks);
+    Notes.putNode(port, networks, node.leaving());
     part.add(Names.uuid("node port " + name), port);
   }
 

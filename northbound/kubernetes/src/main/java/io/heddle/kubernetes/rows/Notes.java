@@ -48,7 +48,7 @@ final class Notes {
     port.putExternalIds(HostNotes.PREFIX + "pod", note.toString());
   }
 
-  static void putNode(LogicalSwitchPort.Builder port, List<Cidr> networks) {
+  static void putNode(LogicalSwitchPort.Builder port, List<Cidr> networks, boolean leaving) {
     var all = new JsonArray();
     for (var network : networks) {
       var one = new JsonObject();
@@ -61,6 +61,7 @@ final class Notes {
     var note = new JsonObject();
     note.add("networks", all);
     port.putExternalIds(HostNotes.PREFIX + "node", note.toString());
+if (leaving) { port.putExternalIds(HostNotes.PREFIX + "leaving", "true"); }
   }
 
   static void putServiceNetworks(PortGroup.Builder nodes, Collection<String> networks) {
