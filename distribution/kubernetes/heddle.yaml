@@ -182,11 +182,19 @@ spec:
       dnsPolicy: Default
       enableServiceLinks: false
       priorityClassName: system-node-critical
+      # SELinux keeps other types from the node's folders.
+      securityContext:
+        seLinuxOptions: {type: spc_t}
       tolerations:
         - operator: Exists
       serviceAccountName: heddle-controller
-      nodeSelector:
-        node-role.kubernetes.io/control-plane: ""
+      affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+              - matchExpressions:
+                  - {key: kubernetes.io/os, operator: In, values: [linux]}
+                  - {key: node-role.kubernetes.io/control-plane, operator: Exists}
       initContainers:
         - name: prepare
           image: heddle:0.2.0
@@ -205,6 +213,7 @@ spec:
             - {name: state, mountPath: /var/lib/heddle}
             - {name: etc-kubernetes, mountPath: /host/etc/kubernetes, readOnly: true}
             - {name: kubelet, mountPath: /host/var/lib/kubelet, readOnly: true}
+            - {name: rancher, mountPath: /host/var/lib/rancher, readOnly: true}
       containers:
         - name: bootstrap
           image: heddle:0.2.0
@@ -265,6 +274,8 @@ spec:
           hostPath: {path: /etc/kubernetes, type: DirectoryOrCreate}
         - name: kubelet
           hostPath: {path: /var/lib/kubelet, type: DirectoryOrCreate}
+        - name: rancher
+          hostPath: {path: /var/lib/rancher, type: DirectoryOrCreate}
 ---
 apiVersion: apps/v1
 kind: DaemonSet
@@ -293,11 +304,18 @@ spec:
       dnsPolicy: Default
       enableServiceLinks: false
       priorityClassName: system-node-critical
+      # SELinux keeps other types from the node's folders.
+      securityContext:
+        seLinuxOptions: {type: spc_t}
       tolerations:
         - operator: Exists
       serviceAccountName: heddle-node
-      nodeSelector:
-        kubernetes.io/os: linux
+      affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+              - matchExpressions:
+                  - {key: kubernetes.io/os, operator: In, values: [linux]}
       initContainers:
         - name: prepare
           image: heddle:0.2.0
@@ -315,6 +333,7 @@ spec:
             - {name: state, mountPath: /var/lib/heddle-kubernetes/node}
             - {name: etc-kubernetes, mountPath: /host/etc/kubernetes, readOnly: true}
             - {name: kubelet, mountPath: /host/var/lib/kubelet, readOnly: true}
+            - {name: rancher, mountPath: /host/var/lib/rancher, readOnly: true}
       containers:
         - name: bootstrap
           image: heddle:0.2.0
@@ -349,6 +368,7 @@ spec:
             - --encapsulation=geneve
             - --controllers-file=/var/lib/heddle-kubernetes/node/controllers
             - --tls=/var/lib/heddle-kubernetes/node
+            - --health-port=10256
             - --cni-bin=/host/cni/bin
             - --cni-conf=/host/cni/conf
           env:
@@ -378,6 +398,8 @@ spec:
           hostPath: {path: /etc/kubernetes, type: DirectoryOrCreate}
         - name: kubelet
           hostPath: {path: /var/lib/kubelet, type: DirectoryOrCreate}
+        - name: rancher
+          hostPath: {path: /var/lib/rancher, type: DirectoryOrCreate}
         - name: sockets
           hostPath: {path: /run/openvswitch, type: DirectoryOrCreate}
         - name: cni-bin
@@ -412,11 +434,18 @@ spec:
       dnsPolicy: Default
       enableServiceLinks: false
       priorityClassName: system-node-critical
+      # SELinux keeps other types from the node's folders.
+      securityContext:
+        seLinuxOptions: {type: spc_t}
       tolerations:
         - operator: Exists
       automountServiceAccountToken: false
-      nodeSelector:
-        kubernetes.io/os: linux
+      affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+              - matchExpressions:
+                  - {key: kubernetes.io/os, operator: In, values: [linux]}
       containers:
         - name: openvswitch
           image: heddle:0.2.0

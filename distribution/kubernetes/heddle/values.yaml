@@ -7,9 +7,11 @@ image:
   tag: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
+  # Only nodes with these processors run Heddle, such as [amd64]. Empty: all.
+  architectures: []
 
-# The chart creates this namespace for its pods.
-namespace: heddle-system
+# Empty: that of the release, or heddle-system instead of default. The chart creates it, unless it is the release's.
+namespace: ""
 
 # The API server's URL, such as https://192.0.2.11:6443. Empty: the one in the kubelet's kubeconfig.
 apiServer: ""
@@ -51,6 +53,8 @@ controller:
 node:
   cniBinFolder: /opt/cni/bin
   cniConfFolder: /etc/cni/net.d
+  # Load balancers check nodes on this port, as with kube-proxy. 0: none.
+  healthPort: 10256
   # true undoes Heddle's changes on all nodes, before the chart is uninstalled.
   remove: false
   resources:

@@ -50,6 +50,7 @@ func TestPrepareFindsTheServer(t *testing.T) {
 		{"https://given:1", kubeconfigs[0], "server: https://other:2", "https://given:1"},
 		{"", kubeconfigs[0], "# server: https://old\n- cluster:\n    server: https://[2001:db8::1]:6443\r\n", "https://[2001:db8::1]:6443"},
 		{"", kubeconfigs[3], `{"clusters":[{"cluster":{"server": "https://api.example"}}]}`, "https://api.example"},
+		{"", "var/lib/rancher/k3s/agent/kubelet.kubeconfig", "server: https://127.0.0.1:6444", "https://127.0.0.1:6444"},
 		{"", kubeconfigs[0], "", "https://[fd00:96::1]:443"},
 	} {
 		folder, host := t.TempDir(), t.TempDir()

@@ -14,12 +14,14 @@ import (
 	"strings"
 )
 
-// The kubelet's kubeconfig with kubeadm, Talos, OpenShift, and kOps and several clouds.
+// The kubelet's kubeconfig with kubeadm, Talos, OpenShift, kOps and several clouds, k3s, and RKE2.
 var kubeconfigs = []string{
 	"etc/kubernetes/kubelet.conf",
 	"etc/kubernetes/kubeconfig-kubelet",
 	"etc/kubernetes/kubeconfig",
 	"var/lib/kubelet/kubeconfig",
+	"var/lib/rancher/k3s/agent/kubelet.kubeconfig",
+	"var/lib/rancher/rke2/agent/kubelet.kubeconfig",
 }
 
 // Matches YAML and JSON. A kubelet's kubeconfig has one cluster.

@@ -1,7 +1,21 @@
+{{/* "true" if this release has created a namespace, which an upgrade must keep. Takes (list $ NAMESPACE). */}}
+{{- define "heddle.owns" -}}
+{{- $owner := lookup "v1" "Namespace" "" (index . 1) | dig "metadata" "annotations" "meta.helm.sh/release-name" "" -}}
+{{- if eq $owner (index . 0).Release.Name }}true{{ end -}}
+{{- end }}
+
+{{/* The namespace of all objects. Privileged pods do not belong into "default". */}}
+{{- define "heddle.namespace" -}}
+{{- if .Values.namespace }}{{ .Values.namespace }}
+{{- else if or (eq .Release.Namespace "default") (include "heddle.owns" (list $ "heddle-system")) }}heddle-system
+{{- else }}{{ .Release.Namespace }}
+{{- end }}
+{{- end }}
+
 {{/* The name and labels of an object. Takes (list $ COMPONENT). */}}
 {{- define "heddle.metadata" -}}
 name: heddle-{{ index . 1 }}
-namespace: {{ (index . 0).Values.namespace }}
+namespace: {{ include "heddle.namespace" (index . 0) }}
 labels:
   {{- include "heddle.labels" (index . 1) | nindent 2 }}
 {{- end }}
@@ -23,12 +37,31 @@ hostNetwork: true
 dnsPolicy: Default
 enableServiceLinks: false
 priorityClassName: system-node-critical
+# SELinux keeps other types from the node's folders.
+securityContext:
+  seLinuxOptions: {type: spc_t}
 tolerations:
   - operator: Exists
 {{- with .Values.image.pullSecrets }}
 imagePullSecrets:
   {{- toYaml . | nindent 2 }}
 {{- end }}
+{{- end }}
+
+{{/* The nodes that can run the image. Takes (list $ LABEL…), and requires these labels with any value. */}}
+{{- define "heddle.affinity" -}}
+affinity:
+  nodeAffinity:
+    requiredDuringSchedulingIgnoredDuringExecution:
+      nodeSelectorTerms:
+        - matchExpressions:
+            - {key: kubernetes.io/os, operator: In, values: [linux]}
+            {{- with (first .).Values.image.architectures }}
+            - {key: kubernetes.io/arch, operator: In, values: {{ toJson . }}}
+            {{- end }}
+            {{- range rest . }}
+            - {key: {{ . }}, operator: Exists}
+            {{- end }}
 {{- end }}
 
 {{- define "heddle.nodeVariables" -}}
@@ -72,6 +105,7 @@ securityContext:
     {{- if not $.Values.apiServer }}
     - {name: etc-kubernetes, mountPath: /host/etc/kubernetes, readOnly: true}
     - {name: kubelet, mountPath: /host/var/lib/kubelet, readOnly: true}
+    - {name: rancher, mountPath: /host/var/lib/rancher, readOnly: true}
     {{- end }}
 {{- end }}
 
@@ -85,5 +119,7 @@ securityContext:
   hostPath: {path: /etc/kubernetes, type: DirectoryOrCreate}
 - name: kubelet
   hostPath: {path: /var/lib/kubelet, type: DirectoryOrCreate}
+- name: rancher
+  hostPath: {path: /var/lib/rancher, type: DirectoryOrCreate}
 {{- end }}
 {{- end }}

@@ -1,9 +1,12 @@
+{{- $namespace := include "heddle.namespace" . -}}
+{{- if or (ne $namespace .Release.Namespace) (include "heddle.owns" (list $ $namespace)) -}}
 apiVersion: v1
 kind: Namespace
 metadata:
-  name: {{ .Values.namespace }}
+  name: {{ $namespace }}
   labels:
     pod-security.kubernetes.io/enforce: privileged
+{{- end }}
 ---
 # The first controller creates the certificate authority in here.
 apiVersion: v1
@@ -96,10 +99,10 @@ kind: {{ $kind }}Binding
 metadata:
   name: heddle-{{ $component }}
   {{- if eq $kind "Role" }}
-  namespace: {{ $.Values.namespace }}
+  namespace: {{ include "heddle.namespace" $ }}
   {{- end }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: {{ $kind }}, name: heddle-{{ $component }}}
 subjects:
-  - {kind: ServiceAccount, name: heddle-{{ $component }}, namespace: {{ $.Values.namespace }}}
+  - {kind: ServiceAccount, name: heddle-{{ $component }}, namespace: {{ include "heddle.namespace" $ }}}
 {{- end }}
 {{- end }}

@@ -18,8 +18,13 @@ spec:
     spec:
       {{- include "heddle.pod" . | nindent 6 }}
       serviceAccountName: heddle-controller
+      {{- with .Values.controller.nodeSelector }}
       nodeSelector:
-        {{- toYaml (.Values.controller.nodeSelector | default (dict "node-role.kubernetes.io/control-plane" "")) | nindent 8 }}
+        {{- toYaml . | nindent 8 }}
+      {{- include "heddle.affinity" (list $) | nindent 6 }}
+      {{- else }}
+      {{- include "heddle.affinity" (list $ "node-role.kubernetes.io/control-plane") | nindent 6 }}
+      {{- end }}
       initContainers:
         {{- include "heddle.prepare" (list $ "/var/lib/heddle" "heddle") | nindent 8 }}
       containers:

@@ -19,8 +19,7 @@ spec:
     spec:
       {{- include "heddle.pod" . | nindent 6 }}
       serviceAccountName: heddle-node
-      nodeSelector:
-        kubernetes.io/os: linux
+      {{- include "heddle.affinity" (list $) | nindent 6 }}
       initContainers:
         {{- include "heddle.prepare" (list $ $folder "") | nindent 8 }}
       containers:
@@ -52,6 +51,7 @@ spec:
             {{- with .Values.directBridge }}
             - --direct-bridge={{ . }}
             {{- end }}
+            - --health-port={{ .Values.node.healthPort }}
             - --cni-bin=/host/cni/bin
             - --cni-conf=/host/cni/conf
           env:

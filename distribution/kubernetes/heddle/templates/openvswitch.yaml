@@ -18,8 +18,7 @@ spec:
     spec:
       {{- include "heddle.pod" . | nindent 6 }}
       automountServiceAccountToken: false
-      nodeSelector:
-        kubernetes.io/os: linux
+      {{- include "heddle.affinity" (list $) | nindent 6 }}
       containers:
         - name: openvswitch
           {{- include "heddle.image" . | nindent 10 }}
