@@ -1,9 +1,10 @@
 """The choice among the back ends of a service: affinity, terminating pods, topology hints and named ports."""
 
 import itertools
+import time
 import unittest
 
-from cluster import api, delete, get, until
+from cluster import PATIENCE, api, delete, get, until
 from traffic import KINDS, N1, N2, OUT, REFUSED, Case, endpoint, expect, spread
 from workloads import own_pod, pods, service
 
@@ -29,6 +30,16 @@ class Endpoints(unittest.TestCase):
         until("affinity", lambda: all(servers(case) in ({"a1"}, {"a2"}) for case in cases))
         api("PATCH", sticky.path, {"spec": {"sessionAffinity": "None", "sessionAffinityConfig": None}})
         expect(spread(case.client, case.protocol, case.address, case.port, {"a1", "a2"}) for case in cases)
+
+    def test_udp_sockets_that_are_older_than_their_service(self):
+        addresses = ["10.96.0.81", "fd00:96::81"]
+        orders = [
+            dict(protocol="udp", address=endpoint(a, 80), action="insist", timeout=PATIENCE / 2) for a in addresses
+        ]
+        waiting = [client.order(orders) for client in (*pods("b1 b2"), N1, N2)]
+        time.sleep(1)  # for datagrams without a service
+        service(self, "late", {"name": "a1"}, clusterIP=addresses[0], clusterIPs=addresses)
+        self.assertEqual(["a1"] * 8, [result["error"] or result["server"] for wait in waiting for result in wait()])
 
     def test_terminating_pods_serve_until_others_are_ready(self):
         linger = [{"name": "LINGER", "value": "1"}]

@@ -123,8 +123,8 @@ def direct(client, server, **options):
 
 
 def spread(client, protocol, address, port, servers):
-    """Connections reach all these servers. The userspace datapath does not hash UDP ports, so UDP may reach one."""
-    return Case(client, protocol, address, port, servers, times=16, any_of=protocol == "udp")
+    """Connections reach all these servers."""
+    return Case(client, protocol, address, port, servers, times=16)
 
 
 @contextlib.contextmanager

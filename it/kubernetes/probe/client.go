@@ -20,7 +20,7 @@ type order struct {
 	Source   string  // the client's address; optional
 	Timeout  float64 // seconds
 	// "connect" only connects, "upload" and "download" move Size bytes, "stream" sends numbered requests until it is
-	// stopped. The default is one request.
+	// stopped, "insist" repeats its request until it is answered. The default is one request.
 	Action string
 	Size   int64
 }
@@ -66,6 +66,8 @@ func (o order) talk(r *result, stop <-chan struct{}) error {
 	switch o.Action {
 	case "connect":
 		return nil
+	case "insist":
+		return insist(connection, input, r, dialer.Deadline)
 	case "stream":
 		return stream(connection, input, r, stop, timeout)
 	}
@@ -82,6 +84,18 @@ func (o order) talk(r *result, stop <-chan struct{}) error {
 		return err
 	}
 	return readAnswer(input, r)
+}
+
+// insist keeps its socket in spite of errors, as the clients of DNS, syslog and statsd do.
+func insist(connection net.Conn, input *bufio.Reader, r *result, deadline time.Time) error {
+	for ; ; time.Sleep(streamInterval) {
+		_ = connection.SetDeadline(time.Now().Add(4 * streamInterval))
+		fmt.Fprintln(connection, r.Sent)
+		r.Sent++
+		if err := readAnswer(input, r); err == nil || time.Now().After(deadline) {
+			return err
+		}
+	}
 }
 
 // stream counts requests and answers. After the stop, it waits for the outstanding answers.

@@ -66,6 +66,9 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
     if (abilities.capabilities().contains(DatapathCapability.CHECK_PKT_LEN)) {
       layers.add(new Layer.Measuring(network.ask(new Underlay.MtuOf(chassis))));
     }
+    if (abilities.userspace()) {
+      layers.add(new Layer.Userspace());
+    }
     abilities.missing().forEach(missing -> layers.add(new Layer.Lacking(missing)));
     return new Layers(Set.copyOf(layers), network.ask(new Unreachable(chassis)));
   }

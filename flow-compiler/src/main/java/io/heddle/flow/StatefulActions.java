@@ -223,6 +223,25 @@ public interface StatefulActions {
   record BackendUse(
       int datapath, int protocol, IpAddress service, int servicePort, IpAddress backend, int port)
       implements Action {
+    /**
+     * Declares the service itself. When the switch gets its first flow with this declaration, the
+     * connections that began without the service are deleted. The broadcast address, which no back
+     * end can have, marks it.
+     */
+    public static BackendUse ofService(int datapath, int protocol, IpAddress service, int port) {
+      var none = new IpAddress(service.family(), Bits.ones(service.family().width()));
+      return new BackendUse(datapath, protocol, service, port, none, 0);
+    }
+
+    public boolean declaresService() {
+      return equals(ofService(datapath, protocol, service, servicePort));
+    }
+
+    /** The connections to the service that have kept their destination. */
+    public BackendUse untranslated() {
+      return new BackendUse(datapath, protocol, service, servicePort, service, servicePort);
+    }
+
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.backendUse(this);

@@ -53,6 +53,9 @@ public sealed interface Layer {
   /** Flows for all chassis whose datapath has a capability, or for all without it. */
   record Datapaths(DatapathCapability capability, boolean capable) implements Layer {}
 
+  /** Additional flows for chassis with the userspace datapath. */
+  record Userspace() implements Layer {}
+
   /**
    * Additional flows for chassis without a capability, once their hosts have reported that. In a
    * cluster that is being updated no host has, because a chassis may still return to a member that

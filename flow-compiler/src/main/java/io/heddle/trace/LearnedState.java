@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Flows that the switches have learned from packets, and connections that they track. Immutable.
@@ -152,10 +153,10 @@ public final class LearnedState {
       }
     }
     var uses = fabric.rules(host).backends();
-    var ended =
-        network.orElse(fabric).rules(host).backends().stream()
-            .filter(use -> !uses.contains(use))
-            .toList();
+    var before = network.orElse(fabric).rules(host).backends();
+    var removed = before.stream().filter(use -> !use.declaresService() && !uses.contains(use));
+    var added = uses.stream().filter(use -> use.declaresService() && !before.contains(use));
+    var ended = Stream.concat(removed, added.map(use -> use.untranslated())).toList();
     var zones = new BackendZones();
     if (!ended.isEmpty()) {
       network.orElse(fabric).rules(host).addTo(zones);

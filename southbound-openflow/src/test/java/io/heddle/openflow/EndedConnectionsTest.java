@@ -13,6 +13,7 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
+import io.heddle.flow.StatefulActions.BackendUse;
 import io.heddle.flow.Table;
 import io.heddle.flow.Translation;
 import io.heddle.openflow.message.Protocol;
@@ -65,8 +66,8 @@ class EndedConnectionsTest {
     host.close();
   }
 
-  private static Action.BackendUse use(int datapath, int port) {
-    return new Action.BackendUse(datapath, UDP, SERVICE, 9, BACKEND, port);
+  private static BackendUse use(int datapath, int port) {
+    return new BackendUse(datapath, UDP, SERVICE, 9, BACKEND, port);
   }
 
   /** Lets datapath 1 look for services of the group. */
@@ -78,10 +79,13 @@ class EndedConnectionsTest {
   }
 
   /** Translates packets to the service in both zones, with flows that declare these back ends. */
-  private static List<Unit> plan(Action.BackendUse... uses) {
+  private static List<Unit> plan(BackendUse... uses) {
+    return plan(Optional.of(Translation.destination(BACKEND, 90)), uses);
+  }
+
+  private static List<Unit> plan(Optional<Translation> translation, BackendUse... uses) {
     var actions = new ArrayList<Action>(List.of(uses));
     for (int zone : new int[] {OWN, OTHER}) {
-      var translation = Optional.of(Translation.destination(BACKEND, 90));
       var in = new Action.Zone.Number(zone);
       actions.add(Action.clone(new Action.Ct(in, true, Optional.empty(), translation, List.of())));
     }
@@ -142,6 +146,18 @@ class EndedConnectionsTest {
     restart(plan(use(1, 90)));
     assertEquals(Set.of(OWN, OTHER), ZoneReuseTest.zones(host));
     restart(plan());
+    assertEquals(Set.of(OTHER), ZoneReuseTest.zones(host));
+  }
+
+  @Test
+  void connectionsThatBeganBeforeTheirServiceEndOnce() {
+    var served = plan(Optional.empty(), BackendUse.ofService(1, UDP, SERVICE, 9));
+    controller.install(chassis, served);
+    ZoneReuseTest.track(host);
+    restart(served);
+    controller.install(chassis, plan(Optional.empty()));
+    assertEquals(Set.of(OWN, OTHER), ZoneReuseTest.zones(host), "no service was new");
+    restart(served);
     assertEquals(Set.of(OTHER), ZoneReuseTest.zones(host));
   }
 

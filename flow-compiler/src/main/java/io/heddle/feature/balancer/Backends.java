@@ -36,7 +36,7 @@ final class Backends {
     boolean ofRouter = offer.source() instanceof Source.OfRouter;
     var service = Service.of(offer, ofRouter ? Balancing.ROUTER : Balancing.SWITCH, network);
 
-    var found = new ArrayList<Action>();
+    var found = new ArrayList<Action>(service.declarations());
     var options = offers.options(frontend);
     if (options.flushes()) {
       // Connections with back ends that do not work end only when these are removed.

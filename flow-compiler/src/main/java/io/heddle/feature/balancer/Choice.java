@@ -40,6 +40,7 @@ final class Choice {
   private static final Bits NUMBER = Bits.ones(Action.Select.WIDTH);
 
   private static final int SHARED = 50;
+  private static final int DATAGRAMS = 55;
 
   /** The lowest priority of flows for a single service, which are in the order of services. */
   private static final int OWN = 60;
@@ -50,6 +51,7 @@ final class Choice {
   private static final int PINGS = 80;
   private static final int ICMP = 1;
   private static final int ICMPV6 = 58;
+  private static final int UDP = 17;
   private static final int SCTP = 132;
   private static final Bits FRAGMENT = Bits.of(1);
 
@@ -89,6 +91,7 @@ final class Choice {
       var select = new Action.Select(count, balancing.backend());
       out.flow(layer, Flow.of(table, SHARED, begins(count), select));
       emitFragments(count, balancing, out);
+      emitDatagrams(count, balancing, out);
     }
   }
 
@@ -136,6 +139,17 @@ final class Choice {
       out.flow(
           new Layer.Pipeline(),
           Flow.of(balancing.choose(), FRAGMENTS, fragments, actions).then(balancing.member()));
+    }
+  }
+
+  /** In the userspace datapath, the hash of {@link Action.Select} omits the ports of UDP. */
+  private static void emitDatagrams(int count, Balancing balancing, Emission.Sink out) {
+    var actions = choose(Hash.SYMMETRIC_L3L4_UDP, count);
+    for (var family : Family.values()) {
+      var datagrams = family.of(begins(count)).and(Field.IP_PROTO, UDP);
+      out.flow(
+          new Layer.Userspace(),
+          Flow.of(balancing.choose(), DATAGRAMS, datagrams, actions).then(balancing.backend()));
     }
   }
 

@@ -10,6 +10,7 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
 import io.heddle.flow.Field;
 import io.heddle.flow.Match;
+import io.heddle.flow.StatefulActions.BackendUse;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Endpoint;
 import io.heddle.topology.Routing.RouterOf;
@@ -38,6 +39,9 @@ record Service(
     int key,
     boolean overlaps) {
   private static final Bits KEY = Bits.ones(Action.Select.WIDTH).not().and(Field.SERVICE.all());
+
+  /** UDP and SCTP, whose clients may keep their port however long they get no reply. */
+  private static final List<Integer> ENDLESS = List.of(17, 132);
 
   /** Above the keys of all sources. */
   private static final long WITHOUT_PORT = 1L << 31;
@@ -102,10 +106,22 @@ record Service(
   /** Declares a back end whose connections end when it is removed. */
   Action use(Endpoint backend) {
     var service = frontend.endpoint();
-    int datapath = packets.get(Field.DATAPATH).map(in -> (int) in.value().low()).orElse(-key);
     int port = backend.port() == 0 ? service.port() : backend.port();
-    return new Action.BackendUse(
-        datapath, frontend.protocol(), service.ip(), service.port(), backend.ip(), port);
+    return new BackendUse(
+        datapath(), frontend.protocol(), service.ip(), service.port(), backend.ip(), port);
+  }
+
+  /** Declares the service, so that clients that already send to its address get a back end. */
+  List<BackendUse> declarations() {
+    var own = frontend.endpoint();
+    return ENDLESS.stream()
+        .filter(protocol -> frontend.protocol() == 0 || frontend.protocol() == protocol)
+        .map(protocol -> BackendUse.ofService(datapath(), protocol, own.ip(), own.port()))
+        .toList();
+  }
+
+  private int datapath() {
+    return packets.get(Field.DATAPATH).map(in -> (int) in.value().low()).orElse(-key);
   }
 
   /** Matches packets for which a back end was chosen. */

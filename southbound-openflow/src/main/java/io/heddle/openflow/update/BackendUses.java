@@ -17,8 +17,9 @@ public final class BackendUses {
   /** Number of flows per back end. */
   private final Map<BackendUse, Integer> flows = new HashMap<>();
 
-  void add(BackendUse use) {
-    flows.merge(use, 1, Integer::sum);
+  /** Adds a use by one more flow; returns whether it is the first. */
+  boolean add(BackendUse use) {
+    return flows.merge(use, 1, Integer::sum) == 1;
   }
 
   void remove(BackendUse use) {

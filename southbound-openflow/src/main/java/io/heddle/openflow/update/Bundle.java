@@ -91,9 +91,10 @@ public final class Bundle {
     zones.add(zone);
   }
 
-  /** Withdraws all calls of {@link #flush}, because the zones keep their users. */
+  /** Withdraws all calls of {@link #flush} and {@link #end}, because the zones keep their users. */
   public void keepConnections() {
     zones.clear();
+    ended.clear();
   }
 
   /** Zones passed to {@link #flush}. */

@@ -1,5 +1,6 @@
 package io.heddle.openflow.update;
 
+import com.google.common.collect.Sets;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.StatefulActions.BackendUse;
@@ -14,15 +15,18 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Connections with back ends that load balancers do not use any more. The switch deletes them after
- * it has the flows without these back ends; otherwise the next packet of a client would begin such
- * a connection again. For each request Open vSwitch goes through all connections of the host, so a
- * barrier follows every few requests.
+ * Connections with back ends that load balancers do not use any more, and those that began before
+ * their service. The switch deletes them after it has the flows without these back ends; otherwise
+ * the next packet of a client would begin such a connection again. For each request Open vSwitch
+ * goes through all connections of the host, so a barrier follows every few requests.
  */
 public final class EndedConnections {
   public static final EndedConnections NONE = new EndedConnections(Set.of(), List.of());
 
   private static final int REQUESTS_AT_ONCE = 16;
+
+  /** Beyond these, each new service takes one request for all zones, so that updates go on. */
+  private static final int REQUESTS_BY_ZONE = 2_000;
 
   /**
    * Connections to delete.
@@ -56,11 +60,14 @@ public final class EndedConnections {
     bundle.before().forEach(unit -> unit.flows().forEach(zones::add));
     var all = new ArrayList<Ended>();
     for (var use : uses) {
-      zones
-          .of(use)
-          .ifPresentOrElse(
-              in -> in.forEach(zone -> all.add(new Ended(use, OptionalInt.of(zone)))),
-              () -> all.add(new Ended(use, OptionalInt.empty())));
+      // A zone with a new owner is empty already.
+      var in = zones.of(use).map(some -> Sets.difference(some, bundle.zones()));
+      boolean many = all.size() >= REQUESTS_BY_ZONE && use.equals(use.untranslated());
+      if (in.isEmpty() || (many && in.get().size() > 1)) {
+        all.add(new Ended(use, OptionalInt.empty()));
+      } else {
+        in.get().forEach(zone -> all.add(new Ended(use, OptionalInt.of(zone))));
+      }
     }
     return new EndedConnections(uses, all);
   }

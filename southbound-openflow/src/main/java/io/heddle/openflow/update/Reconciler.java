@@ -186,7 +186,7 @@ public final class Reconciler {
       }
       if (first) {
         ZoneUses.forEach(unit.flows().get(i), use -> begin(bundle, use, ZoneUses.NONE));
-        BackendUses.forEach(unit.flows().get(i), zones.backends()::add);
+        BackendUses.forEach(unit.flows().get(i), use -> declare(bundle, use, ZoneUses.NONE));
       }
     }
   }
@@ -201,9 +201,16 @@ public final class Reconciler {
     }
   }
 
+  /** Requires that the connections which bypass a new service are deleted. */
+  private void declare(Bundle bundle, BackendUse use, ZoneUses before) {
+    if (zones.backends().add(use) && use.declaresService() && !before.backends().contains(use)) {
+      bundle.end(use.untranslated());
+    }
+  }
+
   /** Requires that the connections with a back end are deleted if no flow declares it any more. */
   private void end(Bundle bundle, BackendUse use) {
-    if (!zones.backends().contains(use)) {
+    if (!use.declaresService() && !zones.backends().contains(use)) {
       bundle.end(use);
     }
   }
@@ -255,7 +262,7 @@ public final class Reconciler {
           continue;
         }
         ZoneUses.forEach(flow, use -> begin(bundle, use, used));
-        BackendUses.forEach(flow, zones.backends()::add);
+        BackendUses.forEach(flow, use -> declare(bundle, use, used));
         int found = has.get(flow.cookie()) - 1;
         if (found >= 0 && dump.agrees(found, flow) && meters.serve(flow)) {
           kept.set(found);

@@ -17,7 +17,8 @@ public record Node(
     Map<String, String> labels,
     List<Cidr> networks,
     List<Address> addresses,
-    boolean ready, boolean leaving)
+    boolean ready,
+    boolean leaving)
     implements ClusterObject {
   static Node read(Fields object) {
     var spec = object.at("spec");
@@ -39,7 +40,8 @@ public record Node(
             .anyMatch(
                 one ->
                     one.at("type").text().equals("Ready")
-                        && one.at("status").text().equals("True")), spec.at("taints").texts("key").contains("ToBeDeletedByClusterAutoscaler"));
+                        && one.at("status").text().equals("True")),
+        spec.at("taints").texts("key").contains("ToBeDeletedByClusterAutoscaler"));
   }
 
   /** Returns the zone of topology hints; empty if the node has none. */

@@ -89,7 +89,8 @@ final class ClusterRows {
     var forged =
         Acls.beforeServices("forged hairpin", "inport == @" + Names.NODES + " && " + hairpin);
     add(part, nodes, forged.setAction("drop"), Acls.PROTECTS);
-    // The interfaces of nodes accept such packets while a firewall has flushed their nftables rules.
+    // The interfaces of nodes accept such packets while a firewall has flushed their nftables
+    // rules.
     var loopback = "outport == @" + Names.NODES + " && ip4.dst == 127.0.0.0/8";
     add(part, nodes, Acls.ingress("loopback of a node", loopback).setAction("drop"), Acls.PROTECTS);
     var ports = controllerPorts.stream().map(String::valueOf).collect(Collectors.joining(", "));

@@ -29,7 +29,8 @@ final class HostPorts {
       }
       var host = AddressText.ip(port.hostAddress());
       // Linux routes no packet from ::1 to another interface.
-      if (!port.hostAddress().isEmpty() && host.filter(ip -> !(ip.isIPv6() && ip.isLoopback())).isEmpty()) {
+      if (!port.hostAddress().isEmpty()
+          && host.filter(ip -> !(ip.isIPv6() && ip.isLoopback())).isEmpty()) {
         part.faults()
             .add(
                 "hostPort %d has no effect, because its hostIP is %s; name an address of the node's network, 127.0.0.1, or none"

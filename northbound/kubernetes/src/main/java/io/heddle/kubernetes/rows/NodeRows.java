@@ -142,7 +142,7 @@ final class NodeRows {
   }
 
   private static void port(String name, Node node, Map<String, String> notes, Part part) {
-var networks = node.networks();
+    var networks = node.networks();
     var addresses =
         addresses(
             networks, NodeAddresses.NODE, NodeAddresses.OWN_SOURCE, NodeAddresses.CLIENT_SOURCE);

@@ -61,7 +61,9 @@ final class Notes {
     var note = new JsonObject();
     note.add("networks", all);
     port.putExternalIds(HostNotes.PREFIX + "node", note.toString());
-if (leaving) { port.putExternalIds(HostNotes.PREFIX + "leaving", "true"); }
+    if (leaving) {
+      port.putExternalIds(HostNotes.PREFIX + "leaving", "true");
+    }
   }
 
   static void putServiceNetworks(PortGroup.Builder nodes, Collection<String> networks) {
