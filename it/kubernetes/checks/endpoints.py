@@ -31,6 +31,18 @@ class Endpoints(unittest.TestCase):
         api("PATCH", sticky.path, {"spec": {"sessionAffinity": "None", "sessionAffinityConfig": None}})
         expect(spread(case.client, case.protocol, case.address, case.port, {"a1", "a2"}) for case in cases)
 
+    def test_affinity_expires(self):
+        config = {"clientIP": {"timeoutSeconds": 1}}
+        brief = service(self, "brief", {"app": "a"}, sessionAffinity="ClientIP", sessionAffinityConfig=config)
+        (client,) = pods("b1")
+        servers = []
+
+        def returns():  # One change could come from a back end that was added late.
+            servers.append(client.ask(brief.addresses[0], 80)["server"])
+            return len(list(itertools.groupby(filter(None, servers)))) > 2
+
+        until("other back ends", returns, pause=3)
+
     def test_udp_sockets_that_are_older_than_their_service(self):
         addresses = ["10.96.0.81", "fd00:96::81"]
         orders = [

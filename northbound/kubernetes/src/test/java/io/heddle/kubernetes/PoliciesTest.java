@@ -212,6 +212,7 @@ class PoliciesTest {
         "tier: Admin, priority: 1, subject: {namespaces: {}}, egress: [{action: Deny, to: [{domainNames: [a.example]}]}]",
         "tier: Admin, priority: 1, subject: {namespaces: {}}, egress: [{action: Log, to: [{networks: [192.0.2.0/24]}]}]",
         "tier: Admin, priority: 1, subject: {namespaces: {}}, egress: [{action: Accept, to: [{domainNames: [a.example]}]}, {action: Deny, to: [{namespaces: {}}]}]",
+        "tier: Admin, priority: 1, subject: {namespaces: {}}, egress: [{action: Accept, to: [{namespaces: {}}], ports: [{portNumber: {port: 53}}]}, {action: Deny, to: [{namespaces: {}}]}]",
         "tier: First, priority: 1, subject: {}, ingress: [{action: Accept, from: [{namespaces: {}}]}, {action: Pass, from: [{namespaces: {}}]}]"
       })
   void aPolicyThatCannotBeRealisedDenies(String spec) {

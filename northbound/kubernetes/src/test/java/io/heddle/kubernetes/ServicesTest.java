@@ -161,6 +161,22 @@ class ServicesTest {
   }
 
   @Test
+  void aPolicyKnowsAPodAtThePortOfItsOwnNode() {
+    var spec =
+        "clusterIP: 10.96.1.1, ports: [{port: 80, nodePort: 30080}], externalTrafficPolicy: Local";
+    cluster.apply(service("shop/web", spec) + slice("shop/web", TWO + "}"));
+    cluster.apply(policy("shop/own", "podSelector: {}, ingress: [{from: [{podSelector: {}}]}]"));
+
+    traced.assertPasses("shop/c2 198.51.100.2 tcp 30080", "shop/w2");
+    traced.assertPasses("shop/c1 198.51.100.1 tcp 30080", "shop/w2");
+    traced.assertPasses("shop/c1 198.51.100.2 tcp 30080", "k8s.node/n1");
+    traced.assertPasses("shop/c1 shop/web tcp 80", "shop/w2");
+
+    cluster.apply(node(2, "topology.kubernetes.io/zone: b").replace("100.2", "100.22"));
+    traced.assertPasses("shop/c2 198.51.100.22 tcp 30080", "shop/w2");
+  }
+
+  @Test
   void headlessServicesAndThoseOfOtherProxiesHaveNoRows() {
     cluster.apply(
         service("shop/headless", "clusterIP: None, ports: [{port: 80}]")

@@ -102,13 +102,17 @@ final class ClusterPolicyReader {
     if (ports.size() < writtenPorts.size()) {
       found.add("a protocol is unknown or has invalid ports");
     }
+    boolean outdated = rule.at("ports").isPresent();
+    if (outdated) {
+      found.add("ports is from an older definition; install the current one and use protocols");
+    }
     boolean accepts = action == Action.ACCEPT;
     var result = accepts ? "; that accepts nothing" : "; the rule denies all traffic";
     found.forEach(why -> faults.add(direction.word() + "[" + index + "]: " + why + result));
     if (!accepts && !found.isEmpty()) {
       return Optional.of(denyAll(direction, index));
     }
-    return peers.isEmpty() || ports.isEmpty() != writtenPorts.isEmpty()
+    return outdated || peers.isEmpty() || ports.isEmpty() != writtenPorts.isEmpty()
         ? Optional.empty()
         : Optional.of(new Rule(direction, index, action, peers, ports));
   }

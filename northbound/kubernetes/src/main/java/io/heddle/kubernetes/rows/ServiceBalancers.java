@@ -34,6 +34,9 @@ final class ServiceBalancers {
   /** The most back ends of one port. They fit into a row, and Heddle's flows use no more. */
   static final int BACKENDS = 1_000;
 
+  /** The most back ends in the rows of all nodes for one node port. */
+  private static final int NODE_PORT_BACKENDS = 10_000;
+
   private static final int LONGEST_AFFINITY = 0xffff;
   private static final int PORTS = 0xffff;
 
@@ -107,9 +110,11 @@ final class ServiceBalancers {
       var vips = new LinkedHashSet<>(List.of(Backends.text(clusterIp, clusterPort)));
       Stream.concat(external.stream(), sources.isEmpty() ? balanced.stream() : Stream.empty())
           .forEach(address -> vips.add(Backends.text(address, port.number())));
-      backends
-          .byScope(nodes.zones())
-          .forEach((scope, chosen) -> cluster(scope, port, vips, chosen));
+      var scopes = backends.byScope(nodes.zones());
+      scopes.forEach((scope, chosen) -> cluster(scope, port, vips, chosen));
+      if (service.externalLocal() && port.nodePort() != 0) {
+        nodes.names().forEach(node -> ownNodePort(node, clusterIp, port, scopes));
+      }
     }
     boolean local = exposed && service.externalLocal();
     var ofNodes =
@@ -144,6 +149,27 @@ final class ServiceBalancers {
               clusterPort,
               keepClient,
               sources.filter(all -> balanced.contains(address))));
+    }
+  }
+
+  /** Lets pods reach the port of their node without Linux, which would replace their address. */
+  private void ownNodePort(
+      String name, Address clusterIp, Service.Port port, Map<Scope, List<Backend>> scopes) {
+    var node = nodes.get(name).orElseThrow();
+    var all =
+        Stream.of(Scope.node(name), Scope.zone(node.zone()), Scope.CLUSTER)
+            .filter(scopes::containsKey)
+            .map(scopes::get)
+            .findFirst()
+            .orElseThrow();
+    var chosen =
+        (long) all.size() * nodes.names().size() <= NODE_PORT_BACKENDS
+            ? all
+            : all.stream().filter(backend -> backend.endpoint().node().equals(name)).toList();
+    if (!chosen.isEmpty()) {
+      for (var address : sameVersion(node.addresses(), clusterIp)) {
+        cluster(Scope.node(name), port, Set.of(Backends.text(address, port.nodePort())), chosen);
+      }
     }
   }
 
@@ -236,13 +262,15 @@ final class ServiceBalancers {
             .putOptions("hairpin_snat_ip", words(ClusterRows.HAIRPINS))
             // Traces prefer them to the service's other addresses.
             .putExternalIds("k8s.heddle.io/cluster-ips", words(service.clusterAddresses()));
-    if (key.protocol == Protocol.UDP) {
+    if (key.protocol != Protocol.TCP) {
       balancer.putOptions("ct_flush", "true");
     }
     if (service.affinitySeconds() > 0) {
-      // The hash covers the moment before the switch has learned the client's back end.
+      // With a hash of ports, each new connection passes ovs-vswitchd, so a learned back end
+      // applies at once. After the timeout, the next port leads to any back end.
       balancer
           .addSelectionFields("ip_src")
+          .addSelectionFields("tp_src")
           .putOptions(
               "affinity_timeout", "" + Math.min(LONGEST_AFFINITY, service.affinitySeconds()));
     }

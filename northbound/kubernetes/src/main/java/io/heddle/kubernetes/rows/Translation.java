@@ -154,7 +154,9 @@ public final class Translation {
       notes.replace(
           id, networks.isEmpty() ? List.of() : List.of(Notes.podNetworks(name, networks)));
     }
-    if (!networks.equals(before) || !old.map(Node::zone).equals(node.map(Node::zone))) {
+    if (!networks.equals(before)
+        || !old.map(Node::zone).equals(node.map(Node::zone))
+        || !old.map(Node::addresses).equals(node.map(Node::addresses))) {
       services.nodesChanged();
     }
     if (announced.dependOn(old, node)) {
