@@ -6,7 +6,7 @@ import threading
 import time
 import unittest
 
-from cluster import ALL, HERE, PATIENCE, get
+from cluster import ALL, HERE, PATIENCE, get, until
 from traffic import direct, faults
 from workloads import own_pod, pods
 
@@ -32,6 +32,7 @@ class Timing(unittest.TestCase):
         self.addCleanup(reader.join, PATIENCE)
         self.addCleanup(monitor.wait)
         self.addCleanup(subprocess.run, ["sh", "-c", f"kill $(pgrep --parent {monitor.pid})"])
+        until("first rows of the monitor", lambda: changes)
 
         used, total, own = [], [], []
         for _ in range(9 if ALL else 3):
@@ -39,6 +40,7 @@ class Timing(unittest.TestCase):
             pod = own_pod(self, "again", "n2").await_running()
             uid = get(pod.path)["metadata"]["uid"]
             self.assertEqual([], faults(direct(peer, pod) + direct(pod, peer), timeout=20), "the first connections")
+            until("report of the monitor", lambda: any(uid in line and "ovn-installed=" in line for _, line in changes))
             mine = [(when, line) for when, line in changes if uid in line]
             installed = next(when for when, line in mine if "ovn-installed=" in line)
             total.append(installed - start)
