@@ -169,6 +169,11 @@ final class RunningOvn implements AutoCloseable {
     processes.put(name, Command.start(List.of("sh", "-c", line), Map.of(), log));
   }
 
+  /** Sends a signal, such as "STOP", to a daemon. */
+  void signal(String name, String signal) {
+    run("kill -" + signal + " " + processes.get(name).pid());
+  }
+
   void stop(String name) {
     processes.remove(name).destroyForcibly().onExit().join();
   }

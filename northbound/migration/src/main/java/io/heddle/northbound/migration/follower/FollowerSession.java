@@ -61,10 +61,16 @@ final class FollowerSession implements AutoCloseable {
             new RouterZones(network));
   }
 
-  /** Waits until the next {@link #catchUp} has all changes that OVN has made so far. */
+  /** Waits until the next {@link #catchUp} has all changes that the connected servers have. */
   void awaitOvn() throws IOException {
     ovn.northbound().transact(List.of());
     ovn.southbound().transact(List.of());
+  }
+
+  /** The same for all changes that OVN has acknowledged, at any of its servers. */
+  void awaitAllWrites() throws IOException {
+    WriteBarrier.pass(ovn.northbound(), "NB_Global");
+    WriteBarrier.pass(ovn.southbound(), "SB_Global");
   }
 
   /**

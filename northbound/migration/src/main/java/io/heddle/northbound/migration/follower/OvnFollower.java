@@ -140,7 +140,9 @@ public final class OvnFollower implements AutoCloseable {
 
   /** Returns whether both sides have accepted all changes. */
   private boolean turn(FollowerSession session, String state) throws IOException {
-    if (!state.equals(Migrations.FOLLOWING)) {
+    if (state.equals(Migrations.FINISHING)) {
+      session.awaitAllWrites();
+    } else if (!state.equals(Migrations.FOLLOWING)) {
       session.awaitOvn();
     }
     var refusal = session.catchUp();

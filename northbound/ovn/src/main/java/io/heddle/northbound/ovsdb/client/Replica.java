@@ -121,6 +121,11 @@ public final class Replica implements AutoCloseable {
     }
   }
 
+  /** Returns whether the server is neither a relay nor a member of a cluster. */
+  public boolean isStandalone() {
+    return server.find("Database", database).orElseThrow().text("model").equals("standalone");
+  }
+
   /** Returns the rows as of the last {@link #poll}. */
   public DatabaseRows rows() {
     return rows;

@@ -18,7 +18,7 @@ public final class OperationWriter {
     this.data = new DatumWriter(to);
   }
 
-  /** Writes an insert, update, delete or abort. */
+  /** Writes an insert, update, mutate, delete or abort. */
   public void write(Operation operation) throws IOException {
     to.beginObject();
     if (operation instanceof Operation.OnTable onTable) {
@@ -31,6 +31,15 @@ public final class OperationWriter {
       to.name("op").value("update").name("row");
       row(update.row());
       where(update.where());
+    } else if (operation instanceof Operation.Mutate mutate) {
+      to.name("op").value("mutate").name("mutations").beginArray();
+      for (var mutation : mutate.mutations()) {
+        to.beginArray().value(mutation.column()).value(mutation.mutator().text());
+        data.write(mutation.argument());
+        to.endArray();
+      }
+      to.endArray();
+      where(mutate.where());
     } else if (operation instanceof Operation.Delete delete) {
       to.name("op").value("delete");
       where(delete.where());
