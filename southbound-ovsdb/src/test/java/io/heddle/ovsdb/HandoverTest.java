@@ -179,6 +179,20 @@ class HandoverTest {
   }
 
   @Test
+  void ovnRemoteStaysOnRequest() {
+    vsctl("set Open_vSwitch . external_ids:heddle-keep-ovn-remote=true");
+    move();
+    assertEquals(REMOTE, key("ovn-remote"));
+    assertEquals("\"\"", key("ovn-remote-hv1"));
+    assertFalse(control.hasProblem("hv1", "ovn-remote"));
+
+    vsctl("remove Open_vSwitch . external_ids heddle-keep-ovn-remote");
+    assign(HostController.OVN);
+    awaitNoTraces();
+    assertEquals("", key("ovn-remote-hv1"));
+  }
+
+  @Test
   void aLostGuardIsReportedAndTheHostnameStays() {
     vsctl("remove Open_vSwitch . external_ids hostname");
     move();

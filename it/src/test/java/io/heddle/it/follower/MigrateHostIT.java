@@ -1,11 +1,13 @@
 package io.heddle.it.follower;
 
+import static io.heddle.model.Eventually.becomes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.it.follower.RunningOvn.Version;
 import io.heddle.model.migration.HostController;
 import io.heddle.model.migration.Migrations;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 class MigrateHostIT extends FollowerTestBase {
   private static final String MANAGER = "--manager=ssl:[2001:db8::1]:6640";
+  private static final Duration CONNECTING = Duration.ofSeconds(1);
 
   @Test
   void eachStepCanBeRepeatedAndCalledOff() throws Exception {
@@ -47,6 +50,39 @@ class MigrateHostIT extends FollowerTestBase {
     assertTrue(output.contains("on node-1.east.example (chassis hv1):"), output);
     assertEquals(
         Optional.of(HostController.MOVING), Migrations.controller(heddle.store.snapshot(), "hv1"));
+  }
+
+  @Test
+  void ovnControllerFindsAKeptAddressOnlyAfterTheCommandForTheReturn() throws Exception {
+    begin(Version.INSTALLED);
+    heddle.start(ovn);
+    heddle.assign("hv1", HostController.HEDDLE);
+    var back =
+        heddle
+            .succeed("migrate", "host", "hv1", "--back")
+            .lines()
+            .filter(line -> line.startsWith(" "))
+            .findFirst()
+            .orElseThrow();
+    var database = "unix:" + ovn.file("db.sock");
+    ovn.run("ovsdb-tool create host.db");
+    ovn.start("host", "ovsdb-server host.db --remote=p" + database);
+    ovn.await(database, "Open_vSwitch");
+    var vsctl = "ovs-vsctl --no-wait --db=" + database;
+    ovn.run(
+        """
+        %1$s init -- add-br br-int -- set Open_vSwitch . external_ids:system-id=7-a external_ids:ovn-remote-7-a='""' \\
+          external_ids:ovn-remote=%2$s external_ids:heddle-ovn-remote=%2$s
+        """
+            .formatted(vsctl, ovn.southbound()));
+    ovn.startController(database);
+    var status = "OVN_RUNDIR=$PWD ovn-appctl -t ovn-controller connection-status 2>&1 || :";
+    becomes("not connected", () -> ovn.run(status));
+    Thread.sleep(CONNECTING.toMillis());
+    assertEquals("not connected", ovn.run(status));
+
+    ovn.run(back.replace("ovs-vsctl", vsctl).replace("systemctl start", ":"));
+    becomes("connected", () -> ovn.run(status));
   }
 
   private void twice(HostController after, String printed, String option) {

@@ -163,8 +163,21 @@ final class RunningOvn implements AutoCloseable {
 
   /** Starts a daemon of Open vSwitch or OVN in the folder. */
   void start(String name, String command) {
-    var line =
-        "cd " + folder + " && exec " + command + " --no-chdir --unixctl=" + file(name + ".ctl");
+    launch(name, command + " --no-chdir --unixctl=" + file(name + ".ctl"));
+  }
+
+  /** Starts ovn-controller for the database of a host, with the folder as its run directory. */
+  void startController(String database) {
+    launch(
+        "controller",
+        "env OVS_RUNDIR=$PWD OVN_RUNDIR=$PWD "
+            + version.program("ovn-controller")
+            + " --pidfile "
+            + database);
+  }
+
+  private void launch(String name, String command) {
+    var line = "cd " + folder + " && exec " + command;
     var log = Redirect.appendTo(folder.resolve(name + ".log").toFile());
     processes.put(name, Command.start(List.of("sh", "-c", line), Map.of(), log));
   }

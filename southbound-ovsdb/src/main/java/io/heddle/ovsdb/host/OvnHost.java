@@ -29,6 +29,9 @@ import java.util.UUID;
  * the host. Heddle renames this key before it changes flows. Once the key is back, Heddle adds no
  * controller to the bridge.
  *
+ * <p>Incus reads that key too. On request Heddle leaves it, and hides it behind an empty {@code
+ * ovn-remote-CHASSIS}, which ovn-controller prefers since OVN 23.03.
+ *
  * <p>The guard is a pair of patch ports that are marked like tunnels to an unknown chassis. A
  * working ovn-controller deletes them at once, which shows that it runs.
  */
@@ -43,6 +46,7 @@ public record OvnHost(HostState host, OpenVSwitch root, Bridge bridge) {
   private static final List<String> GUARD_PORTS = List.of("heddle-guard", "heddle-guard-p");
   private static final String REMOTE = "ovn-remote";
   private static final String SAVED_REMOTE = "heddle-ovn-remote";
+  private static final String KEEP_REMOTE = "heddle-keep-ovn-remote";
   private static final String WAIT = "ovn-ofctrl-wait-before-clear";
 
   /** Names a key that Heddle has added, and removes on the way back. */
@@ -68,7 +72,19 @@ public record OvnHost(HostState host, OpenVSwitch root, Bridge bridge) {
 
   /** Whether ovn-controller can work there. */
   public boolean hasRemote() {
-    return root.externalIds().containsKey(REMOTE);
+    return remote().isPresent();
+  }
+
+  /** The address that ovn-controller uses. */
+  private Optional<String> remote() {
+    var ids = root.externalIds();
+    return ids.containsKey(chassisRemote())
+        ? Optional.of(ids.get(chassisRemote())).filter(address -> !address.isEmpty())
+        : Optional.ofNullable(ids.get(REMOTE));
+  }
+
+  private String chassisRemote() {
+    return REMOTE + "-" + root.externalIds().getOrDefault("system-id", "");
   }
 
   /** Whether Heddle has begun to take the host over, and has not cleaned up since. */
@@ -118,7 +134,7 @@ public record OvnHost(HostState host, OpenVSwitch root, Bridge bridge) {
               RowValues.of().with("type", "patch").with("options", peer)));
     }
     if (!isMarked()) {
-      var remote = root.externalIds().getOrDefault(REMOTE, "");
+      var remote = remote().orElse("");
       edits.add(setKeys(Set.of(SAVED_REMOTE), Map.of(SAVED_REMOTE, remote)));
     }
     return edits;
@@ -126,12 +142,17 @@ public record OvnHost(HostState host, OpenVSwitch root, Bridge bridge) {
 
   /** Returns the edits after which ovn-controller cannot work there. */
   public List<HostEdit> removeRemote() {
-    var values = new HashMap<>(Map.of(SAVED_REMOTE, root.externalIds().get(REMOTE)));
+    var values = new HashMap<>(Map.of(SAVED_REMOTE, remote().orElseThrow()));
+    boolean keep = Boolean.parseBoolean(root.externalIds().get(KEEP_REMOTE));
+    if (keep || root.externalIds().containsKey(chassisRemote())) {
+      values.put(chassisRemote(), "");
+    }
     if (!root.externalIds().containsKey(WAIT)) {
       values.putAll(Map.of(WAIT, String.valueOf(STARTING.toMillis()), ADDED, WAIT));
     }
     return List.of(
-        setKeys(Sets.union(values.keySet(), Set.of(REMOTE)).immutableCopy(), values),
+        setKeys(
+            Sets.union(values.keySet(), keep ? Set.of() : Set.of(REMOTE)).immutableCopy(), values),
         new HostEdit.SetKeys("Bridge", bridge.uuid(), Set.of(INSTALLED), Map.of()));
   }
 
@@ -188,7 +209,11 @@ public record OvnHost(HostState host, OpenVSwitch root, Bridge bridge) {
       keys.add(WAIT);
     }
     var saved = root.externalIds().getOrDefault(SAVED_REMOTE, "");
-    edits.add(setKeys(keys, saved.isEmpty() || hasRemote() ? Map.of() : Map.of(REMOTE, saved)));
+    boolean restore = !saved.isEmpty() && !hasRemote();
+    if (restore) {
+      keys.addAll(List.of(REMOTE, chassisRemote()));
+    }
+    edits.add(setKeys(keys, restore ? Map.of(REMOTE, saved) : Map.of()));
     host.managersOf(root).stream()
         .filter(
             row ->

@@ -43,11 +43,13 @@ final class MigrateHostCommand implements Callable<Integer> {
       "If it ends with \"Alarm clock\", the host does not reach Heddle, and ovn-controller keeps running.\n";
   private static final String START = "systemctl start ovn-controller";
 
-  /** Heddle may have put the address back already. */
+  /** Heddle may have put the address back already, or have hidden it behind ovn-remote-CHASSIS. */
   private static final String RETURN =
       "ovs-vsctl del-controller br-int -- set Open_vSwitch ."
           + " external_ids:ovn-remote=\"$(ovs-vsctl --if-exists get Open_vSwitch ."
-          + " external_ids:heddle-ovn-remote external_ids:ovn-remote | grep -m 1 .)\" && "
+          + " external_ids:heddle-ovn-remote external_ids:ovn-remote | grep -m 1 .)\""
+          + " -- remove Open_vSwitch . external_ids"
+          + " \"$(ovs-vsctl get Open_vSwitch . external_ids:system-id | sed 's/[^\"]/ovn-remote-&/')\" && "
           + START;
 
   private static final String WATCH = "\"heddlectl migrate status\" shows when %s serves it.\n";
