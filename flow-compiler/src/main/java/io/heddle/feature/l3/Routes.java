@@ -17,9 +17,11 @@ import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortNamed;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.v1.StaticRoute;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Queries about static routes, shared by several features. */
@@ -121,6 +123,38 @@ public final class Routes {
   private static Key key(StaticRoute row, RouteTable table, Prefix prefix) {
     var ip = IpAddress.of(prefix.address().getBytes()).network(prefix.length());
     return new Key(table, row.getPolicy().equals("src-ip"), ip, prefix.length());
+  }
+
+  /**
+   * Returns whether a route displaces the others of its {@link Key}: ovn-ic has learned it for a
+   * network that a router of another zone is in. A watched route never does.
+   */
+  private static boolean isConnected(UUID route, Reads network) {
+    var row = network.get(StaticRoute.class, route).orElseThrow();
+    return row.getOptionsOrDefault("origin", "").equals("connected")
+        && !row.hasBfd()
+        && network.ask(new HopOf(route)) instanceof Hop.Out;
+  }
+
+  /** Returns a router's routes without those that are displaced, sorted. */
+  public static List<UUID> of(UUID router, Reads network) {
+    return network.index(StaticRoute.class, "logical_router", router.toString()).stream()
+        .collect(
+            Collectors.groupingBy(uuid -> key(network.get(StaticRoute.class, uuid).orElseThrow())))
+        .values()
+        .stream()
+        .flatMap(routes -> preferred(routes, network).stream())
+        .sorted()
+        .toList();
+  }
+
+  /** Returns the routes of one {@link Key} without those that are displaced. */
+  static Collection<UUID> preferred(Collection<UUID> routes, Reads network) {
+    if (routes.size() < 2) {
+      return routes;
+    }
+    var connected = routes.stream().filter(route -> isConnected(route, network)).toList();
+    return connected.isEmpty() ? routes : connected;
   }
 
   public record HopOf(UUID route) implements Query<Hop> {

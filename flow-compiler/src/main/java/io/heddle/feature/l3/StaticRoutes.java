@@ -121,7 +121,7 @@ public final class StaticRoutes implements Feature {
 
   /** The routes that share the packets of a key. */
   private static List<StaticRoute> used(Routes.Key key, Reads network) {
-    return network.related(Routes.ROUTES, key).stream()
+    return Routes.preferred(network.related(Routes.ROUTES, key), network).stream()
         .filter(uuid -> network.ask(new HopOf(uuid)) instanceof Hop.Out)
         .map(uuid -> network.get(StaticRoute.class, uuid).orElseThrow())
         .toList();
@@ -139,7 +139,7 @@ public final class StaticRoutes implements Feature {
 
   private static List<Hop> hops(Routes.Key key, Reads network, Emission.Sink out) {
     var hops = new ArrayList<Hop>();
-    var routes = network.related(Routes.ROUTES, key);
+    var routes = Routes.preferred(network.related(Routes.ROUTES, key), network);
     boolean discards =
         routes.stream().anyMatch(uuid -> network.ask(new HopOf(uuid)) instanceof Hop.Discard);
     for (var uuid : routes) {

@@ -42,7 +42,7 @@ import java.util.UUID;
 public final class RemoteSwitches implements Feature {
   private static final String NOWHERE =
       "is on no remote chassis; set options:requested-chassis to a chassis with"
-          + " other_config:is-remote=true";
+          + " other_config:is-remote=true, or, with ovn-ic, give it a gateway in its own zone";
 
   /**
    * These switches and those that are linked with them, each with the switch that is the reason.

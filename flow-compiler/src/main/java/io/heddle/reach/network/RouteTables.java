@@ -106,8 +106,7 @@ final class RouteTables {
               to(Packets.LINK_LOCAL, space),
               nowhere,
               itself));
-      for (var uuid :
-          new TreeSet<>(network.index(StaticRoute.class, "logical_router", router.toString()))) {
+      for (var uuid : Routes.of(router, network)) {
         var row = network.get(StaticRoute.class, uuid).orElseThrow();
         if (row.getRouteTable().equals(table)) {
           entry(uuid, row, network).ifPresent(entries::add);

@@ -70,7 +70,9 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
   public static Requested requested(LogicalSwitchPort port) {
     var chassis = RequestedChassis.of(port);
     if (port.getType().equals(RemoteChassis.PORT_TYPE)) {
-      return new Requested(chassis.stream().limit(1).toList(), List.of(), "", true);
+      var names =
+          chassis.isEmpty() && port.hasRemoteChassis() ? List.of(port.getRemoteChassis()) : chassis;
+      return new Requested(names.stream().limit(1).toList(), List.of(), "", true);
     }
     var version = port.getOptionsOrDefault(VERSION, "");
     return chassis.isEmpty() && version.isEmpty()
@@ -321,6 +323,7 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
       var requested = new HashSet<>(names);
       sides(change).forEach(row -> requested.add(row.as(Chassis.class).getHostname()));
       ports.addAll(named(RequestedChassis.INDEX, requested, after));
+      ports.addAll(named(RemoteChassis.BINDING, requested, after));
     }
     return ports;
   }

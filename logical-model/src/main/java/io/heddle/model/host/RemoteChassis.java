@@ -33,6 +33,9 @@ public final class RemoteChassis {
   /** The type of switch ports that are on their requested chassis without an interface. */
   public static final String PORT_TYPE = "remote";
 
+  /** The field of such a port with its chassis, if no option requests one. */
+  public static final String BINDING = "remote_chassis";
+
   /** Stands for the OpenFlow ports that a chassis has not reported: the last valid number. */
   public static final int UNKNOWN_OFPORT = 0xfeff;
 

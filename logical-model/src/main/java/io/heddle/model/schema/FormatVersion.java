@@ -150,6 +150,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, BFD watches the exits of routers with BGP, and hosts can be drained. */
   public static final int WATCHED_EXITS = 8;
 
+  /** From this version on, clients of the southbound database can bind ports of type remote. */
+  public static final int REMOTE_BINDINGS = 8;
+
   /** From this version on, EVPN counts moves between hosts, and adapts its routes to each VTEP. */
   public static final int EVPN_MOVES = 8;
 

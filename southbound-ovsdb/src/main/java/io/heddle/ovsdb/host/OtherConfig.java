@@ -39,6 +39,9 @@ record OtherConfig(Map<String, String> entries, List<String> faults) {
             root -> {
               told.putAll(root.externalIds());
               told.keySet().retainAll(PASSED_ON);
+              if (Boolean.parseBoolean(root.externalIds().get("ovn-is-interconn"))) {
+                told.put("is-interconn", "true");
+              }
               if (Ipsec.hasCertificate(root)) {
                 told.put(Encryption.CERTIFICATE, "true");
               }

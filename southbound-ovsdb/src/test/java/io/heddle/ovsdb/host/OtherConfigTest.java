@@ -58,16 +58,25 @@ class OtherConfigTest {
     host.externalId("ovn-bridge-mappings", "physnet1:br-ex,physnet2:br-2");
     host.externalId("ovn-chassis-mac-mappings", "physnet1:aa:bb:cc:dd:ee:ff");
     host.externalId("ovn-cms-options", "enable-chassis-as-gw");
+    host.externalId("ovn-is-interconn", "True");
     host.externalId("ovn-remote", "tcp:192.0.2.9:6642");
     assertEquals(List.of(), observe());
     assertEquals(
         Map.of(
-            "datapath-type", "netdev",
-            "iface-types", "dpdkvhostuser,geneve,vxlan",
-            "ovn-bridge-mappings", "physnet1:br-ex,physnet2:br-2",
-            "ovn-chassis-mac-mappings", "physnet1:aa:bb:cc:dd:ee:ff",
-            "ovn-cms-options", "enable-chassis-as-gw",
-            "port-up-notif", "true"),
+            "datapath-type",
+            "netdev",
+            "iface-types",
+            "dpdkvhostuser,geneve,vxlan",
+            "is-interconn",
+            "true",
+            "ovn-bridge-mappings",
+            "physnet1:br-ex,physnet2:br-2",
+            "ovn-chassis-mac-mappings",
+            "physnet1:aa:bb:cc:dd:ee:ff",
+            "ovn-cms-options",
+            "enable-chassis-as-gw",
+            "port-up-notif",
+            "true"),
         told());
   }
 

@@ -1,6 +1,7 @@
 package io.heddle.model.ovn.southbound;
 
 import io.heddle.model.host.PortClaims;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.schema.RequestedChassis;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
@@ -56,9 +57,7 @@ final class PortLocations {
 
   /** Returns the first requested chassis, if it exists. */
   static Optional<UUID> requested(LogicalSwitchPort port, Snapshot snapshot) {
-    return PortClaims.requested(port).chassis().stream()
-        .findFirst()
-        .flatMap(name -> named(name, snapshot));
+    return RequestedChassis.of(port).stream().findFirst().flatMap(name -> named(name, snapshot));
   }
 
   static List<UUID> requestedAdditionally(LogicalSwitchPort port, Snapshot snapshot) {
@@ -99,7 +98,9 @@ final class PortLocations {
         .flatMap(row -> names(row).stream())
         .distinct()
         .flatMap(
-            name -> after.index(LogicalSwitchPort.class, RequestedChassis.INDEX, name).stream());
+            name ->
+                Stream.of(RequestedChassis.INDEX, RemoteChassis.BINDING)
+                    .flatMap(index -> after.index(LogicalSwitchPort.class, index, name).stream()));
   }
 
   private static List<String> names(Row chassis) {

@@ -104,10 +104,16 @@ final class RemoteChassisWrites {
   /** Whether a chassis is remote before or after the changes. */
   private static boolean isRemote(UUID chassis, Snapshot before, List<RowChange> changes) {
     return RemoteChassis.is(chassis, before)
-        || changes.stream()
-            .filter(change -> change.table().equals(CHASSIS) && change.uuid().equals(chassis))
-            .flatMap(change -> change.after().stream())
-            .anyMatch(row -> RemoteChassis.is(chassis(row, before).build()));
+        || written(chassis, before, changes).filter(RemoteChassis::is).isPresent();
+  }
+
+  /** Returns a chassis as the changes leave it, if they insert or update it. */
+  static Optional<Chassis> written(UUID chassis, Snapshot before, List<RowChange> changes) {
+    return changes.stream()
+        .filter(change -> change.table().equals(CHASSIS) && change.uuid().equals(chassis))
+        .flatMap(change -> change.after().stream())
+        .map(row -> chassis(row, before).build())
+        .findFirst();
   }
 
   /** The chassis of each changed Encap, and of each one of a changed chassis, afterwards. */

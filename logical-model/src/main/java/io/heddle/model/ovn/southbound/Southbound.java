@@ -33,7 +33,8 @@ import java.util.stream.Stream;
 
 /**
  * A view of Heddle's rows as OVN_Southbound, for clients that inspect there how the network is
- * implemented. Only remote chassis and data that these clients exchange with each other are stored.
+ * implemented. Only remote chassis, their ports and data that these clients exchange with each
+ * other are stored.
  */
 public final class Southbound {
   public static final DatabaseSchema SCHEMA = SouthboundSchema.DATABASE;
@@ -215,12 +216,14 @@ public final class Southbound {
 
   /** See {@link io.heddle.model.ovn.OvnDatabase#refusal}. */
   public static Optional<OvsdbError> refusal(Snapshot before, List<RowChange> changes) {
-    return RemoteChassisWrites.refusal(before, changes).map(why -> OvsdbError.of(REFUSED, why));
+    return RemoteChassisWrites.refusal(before, changes)
+        .or(() -> RemotePortWrites.refusal(before, changes))
+        .map(why -> OvsdbError.of(REFUSED, why));
   }
 
   private static Optional<OvsdbError> refusal(Operation.Writing operation, Snapshot snapshot) {
     boolean listeners = isOfListeners(operation);
-    if (!listeners && !permits(operation)) {
+    if (!listeners && !permits(operation) && !RemotePortWrites.permits(operation, snapshot)) {
       var why = " follows from the northbound database and from the hosts";
       return Optional.of(OvsdbError.of(REFUSED, "what " + operation.table() + " holds" + why));
     }
@@ -274,7 +277,9 @@ public final class Southbound {
         changes.stream()
             .filter(
                 change ->
-                    !LISTENERS.contains(change.table()) && !RemoteChassisWrites.handles(change))
+                    !LISTENERS.contains(change.table())
+                        && !RemoteChassisWrites.handles(change)
+                        && !RemotePortWrites.handles(change))
             .flatMap(
                 change -> {
                   var derivation = derivation(change.table()).orElseThrow();
@@ -283,7 +288,11 @@ public final class Southbound {
                       .map(row -> Stream.of(derivation.write(row, before)))
                       .orElseGet(() -> derivation.delete(change.uuid(), before));
                 });
-    return Stream.of(listeners, RemoteChassisWrites.writes(before, changes), others)
+    return Stream.of(
+            listeners,
+            RemoteChassisWrites.writes(before, changes),
+            RemotePortWrites.writes(before, changes),
+            others)
         .flatMap(writes -> writes)
         .toList();
   }

@@ -70,6 +70,34 @@ class RemoteChassisWritesTest extends SouthboundDatabase {
   }
 
   @Test
+  void clientsBindAPortOfTypeRemoteToRemoteChassis() {
+    var port = port("remote");
+    succeeds(bind(port, id(CHASSIS)));
+    assertEquals(id(CHASSIS), only("Port_Binding").get("chassis"));
+    assertTrue(only("Port_Binding").get("requested_chassis").isEmpty());
+
+    var standby = new UUID(1, 4);
+    succeeds(
+        bind(port, id(standby)),
+        encap(SECOND, "192.0.2.11"),
+        chassis(standby, "standby", SECOND, "true"));
+    assertEquals(id(standby), only("Port_Binding").get("chassis"));
+    succeeds(new Operation.Delete("Chassis", is(standby)));
+    assertTrue(only("Port_Binding").get("chassis").isEmpty());
+
+    succeeds(bind(port, id(CHASSIS)));
+    refused(bind(port, id(snapshot.index(Chassis.class, "name", "hv1").iterator().next())));
+    succeeds(bind(port, Datum.Ids.EMPTY));
+    assertTrue(only("Port_Binding").get("chassis").isEmpty());
+    assertFalse(Southbound.isOfAgents(bind(port, id(CHASSIS))));
+  }
+
+  @Test
+  void clientsBindNoOtherPorts() {
+    refused(bind(port(""), id(CHASSIS)));
+  }
+
+  @Test
   void theRowsOfOtherHostsStayTheirOwn() {
     var host = snapshot.index(Chassis.class, "name", "hv1").iterator().next();
     var encap = snapshot.index(Encap.class, "chassis", host.toString()).iterator().next();
@@ -90,6 +118,21 @@ class RemoteChassisWritesTest extends SouthboundDatabase {
   void agentsCannotMakeAChassisRemote() {
     assertTrue(Southbound.isOfAgents(set("Chassis", "external_ids", pair("a", "b"))));
     assertFalse(Southbound.isOfAgents(set("Chassis", "other_config", pair("is-remote", "true"))));
+  }
+
+  private UUID port(String type) {
+    observe(
+        LogicalSwitch.newBuilder().setName("transit").build(),
+        LogicalSwitchPort.newBuilder()
+            .setName("p")
+            .setLogicalSwitch("transit")
+            .setType(type)
+            .build());
+    return only("Port_Binding").uuid();
+  }
+
+  private static Operation bind(UUID port, Datum chassis) {
+    return update("Port_Binding", port, "chassis", chassis);
   }
 
   private List<String> addresses() {

@@ -222,14 +222,15 @@ class HeddlectlTest {
         file(
             """
             - {kind: LogicalSwitchPort, name: vm1, logical_switch: blue}
-            - {kind: LogicalRouter, name: web, options: {ic-zone: z}}
-            - {kind: StaticRoute, logical_router: web, ip_prefix: 10.0.0.9, nexthop: discard, options: {origin: static}}
+            - {kind: AddressSet, name: web, options: {ic-adv: z}}
+            - {kind: StaticRoute, logical_router: web, ip_prefix: 10.0.0.9, nexthop: discard, options: {colour: red}}
+            - {kind: LogicalRouter, name: web}
             """);
     served.problems.replace("x", List.of(new Problem("LogicalSwitchPort", "vm1", "is odd")));
     var ran = ok("apply", path);
-    assertEquals("revision 3: 3 rows\n", ran.out());
+    assertEquals("revision 3: 4 rows\n", ran.out());
     var why =
-        "LogicalRouter web: options[ic-zone]: no effect: Heddle does not exchange routes with other"
+        "AddressSet web: options[ic-adv]: no effect: Heddle does not offer address sets to other"
             + " zones yet; remove it if you set it yourself";
     assertEquals(
         List.of(
@@ -237,8 +238,8 @@ class HeddlectlTest {
             "warning: " + why,
             "warning: "
                 + path
-                + " row 3 (StaticRoute): options[origin]: no effect: Heddle does not exchange routes"
-                + " with other zones yet; remove it if you set it yourself"),
+                + " row 3 (StaticRoute): options[colour] is kept, but has no effect"
+                + " yet; remove it if you set it yourself"),
         ran.err().lines().toList());
     assertTrue(ok("apply", path, "--json").err().contains(why), "each time");
   }

@@ -72,6 +72,9 @@ final class CaveatConditions {
               (all, row) -> "".equals(row.map("options").get("chassis"))),
           entry("Logical_Router_Port enabled", (all, row) -> isDisabled(row)),
           entry(
+              "Logical_Router_Static_Route options:origin",
+              (all, row) -> all.routeTables && row.entry("options", "origin").equals("connected")),
+          entry(
               "Logical_Switch other_config:broadcast-arps-to-all-routers",
               (all, row) -> isOff(row, "other_config", "broadcast-arps-to-all-routers")),
           entry("Logical_Switch other_config:fdb_age_threshold", CaveatConditions::learnsForEver),
@@ -98,6 +101,7 @@ final class CaveatConditions {
 
   private final OvnNetwork network;
   private final boolean userspace;
+  private final boolean routeTables;
 
   /** The quoted names of the ports whose frames enter by another port. */
   private final List<String> guests;
@@ -113,6 +117,8 @@ final class CaveatConditions {
     this.userspace =
         network.chassis().stream()
             .anyMatch(row -> row.entry("other_config", "datapath-type").equals("netdev"));
+    this.routeTables =
+        rows("Logical_Router_Port").anyMatch(row -> !row.entry("options", "route_table").isEmpty());
     this.guests =
         rows(PORT)
             .filter(CaveatConditions::isGuest)

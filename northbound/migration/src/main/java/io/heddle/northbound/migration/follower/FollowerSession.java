@@ -52,6 +52,7 @@ final class FollowerSession implements AutoCloseable {
         List.of(
             new RemoteHosts(network),
             new RemoteBindings(network),
+            new OtherZonesPorts(network),
             new VirtualParents(network, memory.virtualParents()),
             new OwnHosts(network),
             new OwnBindings(network),
