@@ -31,6 +31,10 @@ public final class GeneratedPage {
     text.append("\n## ").append(heading).append('\n');
   }
 
+  public void subheading(String heading) {
+    text.append("\n### ").append(heading).append('\n');
+  }
+
   /** Adds a paragraph and wraps its lines. */
   public void paragraph(String words) {
     var line = words.strip().replaceAll("\\s+", " ");

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** The notes in ovn-notes.txt, where Heddle restricts a column or differs from OVN. */
@@ -17,7 +18,7 @@ public final class OvnCaveats {
   public static Map<String, String> read() {
     var notes = new LinkedHashMap<String, String>();
     var table = "";
-    for (var line : text().lines().filter(l -> !l.isBlank() && !l.startsWith("//")).toList()) {
+    for (var line : lines("/ovn-notes.txt")) {
       var parts = line.strip().split(" = ", 2);
       if (line.startsWith(" ")) {
         for (var name : parts[0].split(" ", -1)) {
@@ -31,9 +32,13 @@ public final class OvnCaveats {
     return notes;
   }
 
-  private static String text() {
-    try (var in = OvnCaveats.class.getResourceAsStream("/ovn-notes.txt")) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+  /** Returns the lines of a resource, without empty ones and comments. */
+  static List<String> lines(String resource) {
+    try (var in = OvnCaveats.class.getResourceAsStream(resource)) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> !line.isBlank() && !line.startsWith("//"))
+          .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

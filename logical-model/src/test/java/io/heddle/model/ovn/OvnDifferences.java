@@ -1,5 +1,8 @@
 package io.heddle.model.ovn;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.common.collect.Sets;
 import io.heddle.model.GeneratedPage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The sections of docs/ovn.md that list the reasons from the comparisons with OVN. */
 final class OvnDifferences {
@@ -45,11 +49,44 @@ final class OvnDifferences {
         """
         Tests send the same packets through Heddle and through OVN 25.03. In these cases the results differ on purpose. The
         second column names the files in `flow-compiler/src/test/resources/packets` that show the case.
+        `heddlectl migrate check` names the rows of your network that the first two tables concern, except for the cases
+        marked with †, which no row shows.
         """);
-    table(page, OvnReason.Kind.DELIBERATE);
+    writeDeliberate(page);
     page.heading("Known faults");
     page.paragraph("In these cases OVN is right, and Heddle is not repaired yet.");
     table(page, OvnReason.Kind.OPEN);
+  }
+
+  private void writeDeliberate(GeneratedPage page) {
+    var all = DeliberateDifference.all();
+    var listed = all.stream().map(DeliberateDifference::text).collect(Collectors.toSet());
+    var tested =
+        places.keySet().stream()
+            .filter(reason -> reason.kind() == OvnReason.Kind.DELIBERATE)
+            .map(OvnReason::text)
+            .collect(Collectors.toSet());
+    assertEquals(Set.of(), Sets.difference(tested, listed), "add these to ovn-differences.txt");
+    assertEquals(
+        Set.of(), Sets.difference(listed, tested), "remove these from ovn-differences.txt");
+    for (var effect : DeliberateDifference.Effect.values()) {
+      page.subheading(effect.heading());
+      page.paragraph(
+          switch (effect) {
+            case LOOSER -> "Heddle passes or answers packets that OVN drops.";
+            case RESTRICTION -> "Something that works in OVN is missing or works less well.";
+            case BETTER ->
+                "A network that works in OVN loses nothing. But rules that OVN ignores may take effect.";
+          });
+      page.columns("difference", "packet files");
+      for (var one : all.stream().filter(one -> one.effect() == effect).toList()) {
+        var files =
+            places.get(new OvnReason(OvnReason.Kind.DELIBERATE, one.text(), /* toEnd= */ false));
+        page.row(
+            one.text() + (one.rows().equals(DeliberateDifference.NOT_IN_ROWS) ? " †" : ""),
+            String.join(", ", files));
+      }
+    }
   }
 
   private void table(GeneratedPage page, OvnReason.Kind kind) {

@@ -21,7 +21,10 @@ import java.util.stream.Stream;
 final class CaveatConditions {
   private static final String PORT = "Logical_Switch_Port";
 
-  /** Caveats that the compiler reports as problems where they apply, or another caveat includes. */
+  /**
+   * Caveats that the compiler reports as problems where they apply, or another caveat or a loss
+   * includes.
+   */
   static final Set<String> COVERED =
       Set.of(
           "Address_Set addresses",
@@ -33,7 +36,9 @@ final class CaveatConditions {
           "Load_Balancer protocol",
           "Logical_Router nat",
           "Logical_Router_Policy match",
+          "Logical_Router_Port options:reside-on-redirect-chassis",
           "Logical_Router_Static_Route output_port",
+          "Logical_Switch_Port mirror_rules",
           "Logical_Switch_Port port_security",
           "Logical_Switch_Port type:external",
           "Logical_Switch_Port type:virtual",
@@ -190,15 +195,15 @@ final class CaveatConditions {
     return rows("Copp").anyMatch(row -> row.map("meters").containsValue(meter.text("name")));
   }
 
-  /** OVN learns MAC addresses at ports with "unknown", and at localnet ports only on request. */
   private boolean learnsForEver(DatabaseRow logicalSwitch) {
     return logicalSwitch.entry("other_config", "fdb_age_threshold").isEmpty()
-        && ports(logicalSwitch)
-            .anyMatch(
-                port ->
-                    port.get("addresses").containsKey(Atom.of("unknown"))
-                        && (port.text("type").isEmpty()
-                            || isOn(port, "options", "localnet_learn_fdb")));
+        && ports(logicalSwitch).anyMatch(CaveatConditions::learns);
+  }
+
+  /** OVN learns MAC addresses at ports with "unknown", and at localnet ports only on request. */
+  static boolean learns(DatabaseRow port) {
+    return port.get("addresses").containsKey(Atom.of("unknown"))
+        && (port.text("type").isEmpty() || isOn(port, "options", "localnet_learn_fdb"));
   }
 
   private static boolean isGuest(DatabaseRow port) {
@@ -209,7 +214,7 @@ final class CaveatConditions {
     return row.get("enabled").containsKey(Atom.of(false));
   }
 
-  private static boolean isOn(DatabaseRow row, String column, String key) {
+  static boolean isOn(DatabaseRow row, String column, String key) {
     return row.entry(column, key).equalsIgnoreCase("true");
   }
 

@@ -1,6 +1,7 @@
 package io.heddle.northbound.migration;
 
 import io.heddle.model.bgp.RoutingOptions;
+import io.heddle.model.ovn.DeliberateDifference;
 import io.heddle.model.ovn.OvnCaveats;
 import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.model.problem.CompilerCheck;
@@ -52,6 +53,7 @@ public final class MigrationCheck {
     check.hosts();
     check.dynamicRouting();
     check.unknownParts();
+    check.losses();
     var conditions = new CaveatConditions(network);
     OvnCaveats.read().forEach((subject, note) -> check.caveat(subject, note, conditions));
     var differences = new ArrayList<>(check.findings.list());
@@ -111,6 +113,19 @@ public final class MigrationCheck {
     network.northbound().rows("Logical_Switch").stream()
         .filter(row -> !row.entry("other_config", RoutingOptions.ENABLED + "-vni").isEmpty())
         .forEach(row -> findings.add(Impact.OUTAGE, "LogicalSwitch", name(row), message));
+  }
+
+  private void losses() {
+    var conditions = new LossConditions(network);
+    for (var loss : DeliberateDifference.losses()) {
+      var message =
+          "%s: %s See %s"
+              .formatted(loss.effect().word(), loss.text().replace("`", ""), loss.effect().link());
+      conditions
+          .concerned(loss)
+          .forEach(
+              row -> findings.add(Impact.NOTICE, kind(row.table().name()), name(row), message));
+    }
   }
 
   /** Reports the tables and columns of a newer OVN, where they have values. */

@@ -1,0 +1,102 @@
+package io.heddle.it.follower;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.gson.JsonParser;
+import io.heddle.model.ovn.DeliberateDifference;
+import java.util.List;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/**
+ * {@code heddlectl migrate check} names each loss for a user of OVN, but only where it can occur.
+ */
+class CheckLossesIT extends FollowerTestBase {
+  /** Each row is one value away from a loss. */
+  private static final String HARMLESS =
+      """
+      nb ls-add s -- ls-add plain -- ls-add pub -- lr-add r -- lr-add other \\
+        -- lsp-add s vm -- lsp-add plain parent -- lsp-add pub public -- lsp-add pub ln -- lsp-set-type ln localnet \\
+        -- lsp-set-addresses ln unknown -- lsp-set-port-security vm 02:00:00:00:00:01 -- lsp-set-options vm requested-chassis=a,b \\
+        -- lrp-add r r-s 02:00:00:00:01:01 10.0.1.1/24 -- lrp-add r r-pub 02:00:00:00:01:02 10.0.2.1/24 \\
+        -- lrp-add r r-far 02:00:00:00:01:03 10.0.3.1/24 -- lrp-add other other-s 02:00:00:00:01:04 10.0.1.2/24 \\
+        -- lsp-add s s-r -- set Logical_Switch_Port s-r type=router options:router-port=r-s \\
+        -- set Logical_Router r options:mcast_relay=true -- set Logical_Router other options:mcast_relay=true \\
+        -- --stateless lr-nat-add r dnat_and_snat 10.0.3.9 10.0.1.9 -- lb-add web 10.96.0.1:80 10.0.1.9:80 \\
+        -- create Address_Set name=known addresses=10.0.0.1 -- mirror-add m gre 1 to-lport 192.0.2.9
+      nb pg-add vms vm public -- lsp-attach-mirror parent m
+      nb acl-add vms to-lport 1 'outport == @vms && ip' drop -- acl-add vms to-lport 2 tcp allow-related \\
+        -- --name=strangers acl-add plain from-lport 1 'ip4.src != $known' reject
+      """;
+
+  private static final String LOSING =
+      """
+      nb pg-set-ports vms vm public ln -- acl-add plain to-lport 1 ip drop -- clear Address_Set known addresses \\
+        -- lsp-set-port-security vm '02:00:00:00:00:01 10.0.1.9' -- lsp-set-addresses vm unknown \\
+        -- set NAT $(nb --bare --columns=_uuid list NAT) allowed_ext_ips=$(nb get Address_Set known _uuid) \\
+        -- set Logical_Switch pub other_config:mcast_snoop=true -- set Logical_Switch plain other_config:vlan-passthru=true \\
+        -- lr-lb-add r web -- lrp-set-gateway-chassis r-s a -- lrp-set-gateway-chassis r-far a \\
+        -- lsp-add pub pub-r -- set Logical_Switch_Port pub-r type=router options:router-port=r-pub \\
+        -- lsp-add s s-other -- set Logical_Switch_Port s-other type=router options:router-port=other-s \\
+        -- set Logical_Router_Port other-s options:reside-on-redirect-chassis=true 'networks="fd00::1/64"' \\
+        -- lsp-add s child parent 5 -- lsp-set-options public requested-chassis=a,b \\
+        -- lsp-add pub ln2 -- set Logical_Switch_Port ln2 type=localnet options:mcast_flood=true
+      """;
+
+  private static final String CONCERNED =
+      """
+      DISTRIBUTED_SERVICES r
+      FILTERED_EXITS pub and 1 more
+      FILTERED_PROVIDER_NETWORKS pub
+      GATEWAYS r
+      IPV6_ON_KERNELS other-s
+      LEARNING vm
+      MIRRORED_PARENTS parent
+      MOVING_IN_PROVIDER_NETWORKS public
+      NAT_BESIDE_ROUTED_VLANS r
+      NEGATED_EMPTY_SETS strangers
+      RESIDENT_PORTS other-s
+      ROUTED_VLANS r-pub
+      SECURED_ADDRESSES vm
+      SELECTIVE_STATELESS_NAT %s
+      SEVERAL_GATEWAY_PORTS r
+      SEVERAL_PROVIDER_NETWORKS pub
+      SEVERAL_RELAYS other-s and 1 more
+      SNOOPING pub
+      SNOOPING_WITH_EXITS ln
+      STATELESS_REJECTS plain
+      TAGGED_FILTERS plain
+      TAGGED_REJECTS plain
+      """;
+
+  @Test
+  void lossesFollowFromValues() {
+    ovn = new RunningOvn(RunningOvn.Version.INSTALLED, folder);
+    ovn.run(HARMLESS);
+    assertEquals(List.of(), losses());
+    ovn.run(LOSING);
+    assertEquals(
+        CONCERNED.formatted(ovn.run("nb --bare --columns=_uuid list NAT")).lines().toList(),
+        losses());
+  }
+
+  /** Returns the condition of each reported loss, with its rows. */
+  private List<String> losses() {
+    var answer = FollowingController.alone("migrate", "check", "--json", ovn.northbound());
+    assertEquals(0, answer.status(), answer.output());
+    var found = new TreeSet<String>();
+    for (var element :
+        JsonParser.parseString(answer.output()).getAsJsonObject().getAsJsonArray("differences")) {
+      var problem = element.getAsJsonObject();
+      DeliberateDifference.all().stream()
+          .filter(
+              one ->
+                  problem
+                      .get("message")
+                      .getAsString()
+                      .startsWith(one.effect().word() + ": " + one.text().replace("`", "")))
+          .forEach(one -> found.add(one.rows() + " " + problem.get("name").getAsString()));
+    }
+    return List.copyOf(found);
+  }
+}
