@@ -56,6 +56,7 @@ import io.heddle.feature.l3.RouterPipeline;
 import io.heddle.feature.l3.RouterPolicies;
 import io.heddle.feature.l3.RouterPorts;
 import io.heddle.feature.l3.RoutingDaemons;
+import io.heddle.feature.l3.SilentGateways;
 import io.heddle.feature.l3.StaticRoutes;
 import io.heddle.feature.l3.SymmetricReplies;
 import io.heddle.feature.limits.ExceededLimits;
@@ -172,6 +173,7 @@ public final class Features {
           new RouterPipeline(),
           new Martians(),
           new RouterPorts(),
+          new SilentGateways(),
           new StaticRoutes(),
           new LearnedRoutes(),
           new RouteAnnouncements(),

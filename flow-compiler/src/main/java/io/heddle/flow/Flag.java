@@ -57,7 +57,9 @@ public enum Flag {
    */
   REDIRECTED(17, Table.TO_GATEWAY, Table.REMOTE_OUT),
   /** The packet got the translated destination of its connection when it left a router. */
-  TRANSLATED_EARLY(18, Table.PHYSICAL_IN, Table.MIRROR_OUT);
+  TRANSLATED_EARLY(18, Table.PHYSICAL_IN, Table.MIRROR_OUT),
+  /** The packet is for a router's service that has no back ends and refuses its clients. */
+  NO_BACK_END(19, Table.ROUTER_IN_SERVICES, Table.ROUTER_IN_OWN);
 
   private final int number;
   private final Lifetime lifetime;

@@ -299,7 +299,8 @@ public sealed interface RouterInTables permits Table {
               IP_TTL,
               ICMPV4_TYPE,
               ICMPV6_TYPE,
-              UDP_DST)
+              UDP_DST,
+              FLAGS)
           .banded(RouterOwnBands.class)
           .dropping(DropCause.NOT_ANSWERED);
 
@@ -313,6 +314,9 @@ public sealed interface RouterInTables permits Table {
 
     /** Other BFD packets, which are dropped without an error; below those of neighbours. */
     Band DISTANT_BFD = Band.at(90);
+
+    /** Other packets for a router with a gateway, which are dropped; above the refusals. */
+    Band SILENT_GATEWAYS = Band.at(70);
 
     /** Other TCP, UDP and ICMP packets; below all services. */
     Band CLOSED_PORTS = Band.at(50);

@@ -6,6 +6,7 @@ import io.heddle.feature.balancer.Services.Source;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
+import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
@@ -86,7 +87,8 @@ enum Balancing {
   Flow reject(int priority, Match packets) {
     return this == SWITCH
         ? Flow.of(choose, priority, packets, RejectedPackets.copy(false))
-        : Flow.of(choose, priority, packets).then(Table.ROUTER_IN_OWN);
+        : Flow.of(choose, priority, packets, Action.set(Flag.NO_BACK_END))
+            .then(Table.ROUTER_IN_OWN);
   }
 
   /** Stores a connection with its translation, if it needs one. */

@@ -48,7 +48,6 @@ class CheckLossesIT extends FollowerTestBase {
       DISTRIBUTED_SERVICES r
       FILTERED_EXITS pub and 1 more
       FILTERED_PROVIDER_NETWORKS pub
-      GATEWAYS r
       IPV6_ON_KERNELS other-s
       LEARNING vm
       MIRRORED_PARENTS parent

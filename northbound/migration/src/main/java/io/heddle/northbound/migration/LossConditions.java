@@ -119,7 +119,6 @@ final class LossConditions {
                   row ->
                       isOn(row, "options", "stateless")
                           && hasAny(row, "match", "allowed_ext_ips", "exempted_ext_ips"));
-      case "GATEWAYS" -> rows(ROUTER).filter(row -> gatewayPorts(row) > 0);
       case "SNOOPING" -> switchesWith("mcast_snoop");
       case "SNOOPING_WITH_EXITS" ->
           switchesWith("mcast_snoop")
