@@ -572,6 +572,8 @@
                     -Xep:ImmutableEnumChecker:OFF
                     <!-- If a name says enough, its comment has only @param or @throws. -->
                     -Xep:MissingSummary:OFF
+                    <!-- Action inherits its records from one file per topic; code says Action.Ct. -->
+                    -Xep:NonCanonicalType:OFF
                   </arg>
                 </compilerArgs>
                 <annotationProcessorPaths combine.children="append">
