@@ -2,7 +2,6 @@ package io.heddle.model.ovn;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.google.common.collect.Sets;
 import io.heddle.model.GeneratedPage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** The sections of docs/ovn.md that list the reasons from the comparisons with OVN. */
@@ -66,9 +66,8 @@ final class OvnDifferences {
             .filter(reason -> reason.kind() == OvnReason.Kind.DELIBERATE)
             .map(OvnReason::text)
             .collect(Collectors.toSet());
-    assertEquals(Set.of(), Sets.difference(tested, listed), "add these to ovn-differences.txt");
-    assertEquals(
-        Set.of(), Sets.difference(listed, tested), "remove these from ovn-differences.txt");
+    assertEquals(Set.of(), without(tested, listed), "add these to ovn-differences.txt");
+    assertEquals(Set.of(), without(listed, tested), "remove these from ovn-differences.txt");
     for (var effect : DeliberateDifference.Effect.values()) {
       page.subheading(effect.heading());
       page.paragraph(
@@ -97,5 +96,11 @@ final class OvnDifferences {
             page.row(reason.text(), String.join(", ", files));
           }
         });
+  }
+
+  private static Set<String> without(Set<String> all, Set<String> some) {
+    var rest = new TreeSet<>(all);
+    rest.removeAll(some);
+    return rest;
   }
 }
