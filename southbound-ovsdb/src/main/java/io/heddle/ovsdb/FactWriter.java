@@ -4,8 +4,11 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Outcome.Reason;
 import io.heddle.model.state.Outcome.Refused;
 import io.heddle.model.store.Edit;
+import io.heddle.model.store.Store;
 import io.heddle.ovsdb.host.Observation;
 import io.heddle.runtime.BackgroundTasks;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Operation;
 import java.time.Duration;
 import java.util.Collection;
@@ -32,19 +35,24 @@ final class FactWriter {
   /** Pause before a commit is retried if the store failed to answer. */
   private static final Duration RETRY = Duration.ofSeconds(1);
 
-  private final SessionContext context;
+  private final Store store;
+  private final Loop timer;
   private final Executor executor;
   private final Runnable reevaluate;
   private final TokenBucket pace;
   private final Map<Operation, String> refused = new LinkedHashMap<>();
   private boolean busy;
 
+  /** Whether something has changed during a commit, so that its refusal may be outdated. */
+  private boolean overtaken;
+
   /**
    * @param reevaluate triggers a new comparison of the host with the store
    */
-  FactWriter(SessionContext context, Executor executor, Runnable reevaluate) {
-    this.context = context;
-    this.pace = new TokenBucket(BURST, PER_SECOND, context.scheduler());
+  FactWriter(Store store, Scheduler scheduler, Loop timer, Executor executor, Runnable reevaluate) {
+    this.store = store;
+    this.timer = timer;
+    this.pace = new TokenBucket(BURST, PER_SECOND, scheduler);
     this.executor = executor;
     this.reevaluate = reevaluate;
   }
@@ -52,6 +60,7 @@ final class FactWriter {
   /** Forgets refusals, because the store may accept the same operations now. */
   void retryRefused() {
     refused.clear();
+    overtaken = busy;
   }
 
   /** Why the store refuses observations of this host. */
@@ -71,6 +80,12 @@ final class FactWriter {
     var operations =
         observation.operations().stream().filter(o -> !refused.containsKey(o)).toList();
     if (operations.isEmpty()) {
+      // Only now, so that a lasting refusal does not hold back the other operations.
+      if (overtaken && !refused.isEmpty()) {
+        refused.clear();
+        reevaluate.run();
+      }
+      overtaken = false;
       return true;
     }
     var wait = pace.take();
@@ -90,7 +105,7 @@ final class FactWriter {
             .build();
     CompletableFuture<Outcome> outcome;
     try {
-      outcome = context.store().commit(transaction);
+      outcome = store.commit(transaction);
     } catch (RuntimeException e) {
       outcome = CompletableFuture.failedFuture(e);
     }
@@ -110,7 +125,7 @@ final class FactWriter {
   }
 
   private void resume(Duration wait) {
-    context.later(
+    timer.after(
         wait,
         () ->
             executor.execute(

@@ -60,7 +60,8 @@ final class HostControl {
     this.status = status;
     this.dialled = dialled;
     this.check = check;
-    this.facts = new FactWriter(context, executor, check);
+    this.facts =
+        new FactWriter(context.store(), context.scheduler(), context.timer(), executor, check);
     this.configurator = new Configurator(context, connection, executor, check);
     this.problemDelay =
         new ProblemDelay(context.settings().timing().settling(), context.scheduler());
