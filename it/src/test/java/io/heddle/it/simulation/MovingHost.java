@@ -95,9 +95,14 @@ final class MovingHost {
     }
   }
 
-  /** The host's command also works without Heddle. */
+  /**
+   * The host's command also works without Heddle. A paused member may carry out an old request to
+   * move the host, and the operator calls that move off.
+   */
   private void moveBack() {
-    if (state() == HostController.HEDDLE && random.nextInt(8) > 0) {
+    if (state() == HostController.MOVING) {
+      assign(HostController.MOVING, HostController.OVN);
+    } else if (state() == HostController.HEDDLE && random.nextInt(8) > 0) {
       assign(HostController.HEDDLE, HostController.RETURNING);
     } else if (isDue()) {
       var controllers = Set.copyOf(host.rows("Controller").keySet());

@@ -97,6 +97,14 @@ final class SimulatedReplica implements Store {
     return leader.equals(Optional.of(self));
   }
 
+  /** Whether it has a leader, has just heard all members, and waits for no commit. */
+  boolean isCalm() {
+    long since = scheduler.nanos() - 2 * HEARTBEAT.toNanos();
+    return leader.isPresent()
+        && awaited.isEmpty()
+        && heard.values().stream().filter(at -> at - since > 0).count() == log.members().size() - 1;
+  }
+
   /** While this is set, half of the commits fail as unavailable although they took effect. */
   void loseAnswers(boolean losing) {
     losingAnswers = losing;

@@ -149,6 +149,9 @@ final class Simulation {
       if (RowInvariants.shares(cluster.log().newest()).getOrDefault(member.name(), 0) != 100) {
         lacking.add(member.name() + " lacks its share");
       }
+      if (!member.replica().orElseThrow().isCalm()) {
+        lacking.add(member.name() + " waits for a member or a commit");
+      }
       member.life().orElseThrow().boards.problems().list().stream()
           .filter(problem -> !problem.message().contains("iface-id"))
           .forEach(problem -> lacking.add(member.name() + " reports " + problem));
