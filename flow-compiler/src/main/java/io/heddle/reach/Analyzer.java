@@ -147,7 +147,8 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
   }
 
   /**
-   * Adds the first switches of a snapshot to the model for plans.
+   * Adds the first switches of a snapshot to the model for plans, and with the last ones its
+   * guards.
    *
    * @return whether there are more
    */
@@ -164,6 +165,8 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
                           .forEach(in -> now.ask(snapshot, new Profile.Prepared(in)));
                       if (switches >= all.size()) {
                         now.ask(snapshot, new Profile.Of());
+                        guards(snapshot, true)
+                            .forEach(guard -> now.ask(snapshot, new Judgement.Of(guard)));
                       }
                       return switches < all.size();
                     },

@@ -90,7 +90,7 @@ public final class WarmUp implements AutoCloseable {
         && progress.configuredReport().installed() >= snapshot.revision();
   }
 
-  CompletableFuture<Void> finished() {
+  public CompletableFuture<Void> finished() {
     return finished;
   }
 
