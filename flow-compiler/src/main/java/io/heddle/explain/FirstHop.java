@@ -77,7 +77,7 @@ final class FirstHop {
         assumptions.add("a machine without a row has the address " + way.via().text());
       }
       long mac = found.assumed() ? known.orElse(found.mac()) : found.mac();
-      return new Hop(mac, withoutLease(), assumptions);
+      return new Hop(mac, withoutLease(way, destination), assumptions);
     }
     var lost = (Lost) result;
     if (known.isEmpty() && !segment.leadsToOthers() && !isRefused(lost.trace())) {
@@ -103,12 +103,13 @@ final class FirstHop {
   }
 
   /** ACLs apply to the requests of DHCP, but not to its answers. */
-  private Optional<Failure> withoutLease() {
-    long mac = asker.source().mac();
+  private Optional<Failure> withoutLease(Way way, IpAddress destination) {
     boolean six = routes.isFromDhcpv6(asker.source().ip());
-    if (!six && routes.lease(asker.source()).isEmpty()) {
+    boolean leased = six || routes.lease(asker.source()).isPresent();
+    if (!leased && !routes.needsLease(asker.source().ip(), way, destination)) {
       return Optional.empty();
     }
+    long mac = (leased ? asker.source() : routes.leased().orElseThrow()).mac();
     var request =
         Packet.parse(
             six
@@ -122,8 +123,9 @@ final class FirstHop {
         ? Optional.empty()
         : Optional.of(
             new Failure(
-                "%s does not get its address: %s"
-                    .formatted(vm.name(), loss("the DHCP request", trace)),
+                "%s does not get its %s: %s"
+                    .formatted(
+                        vm.name(), leased ? "address" : "routes", loss("the DHCP request", trace)),
                 trace,
                 List.of()));
   }

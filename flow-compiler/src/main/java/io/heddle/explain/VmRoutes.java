@@ -74,7 +74,12 @@ final class VmRoutes {
 
   /** The routes that come with the IPv4 address that the VM gets by DHCP, if it gets one. */
   Optional<LeasedRoutes> lease() {
-    return vm.held().stream().flatMap(held -> lease(held).stream()).findFirst();
+    return leased().flatMap(this::lease);
+  }
+
+  /** That address. */
+  Optional<PortEnd.Held> leased() {
+    return vm.held().stream().filter(held -> lease(held).isPresent()).findFirst();
   }
 
   Optional<LeasedRoutes> lease(PortEnd.Held held) {
@@ -82,6 +87,13 @@ final class VmRoutes {
         .filter(port -> port.hasDhcpv4Options())
         .flatMap(port -> snapshot.get(DhcpOptions.class, UUID.fromString(port.getDhcpv4Options())))
         .flatMap(options -> LeasedRoutes.of(vm.port(), options, held.mac(), held.ip()));
+  }
+
+  /** Whether a static address has a way only by DHCP. It has its own subnet without that. */
+  boolean needsLease(IpAddress own, Way way, IpAddress destination) {
+    boolean near =
+        routers.isEmpty() ? way.via().equals(destination) : shareSubnet(own, destination);
+    return way.origin() == Origin.DHCP && !near;
   }
 
   boolean isFromDhcpv6(IpAddress address) {

@@ -42,6 +42,31 @@ class MissingLeasesTest extends GuardedNetwork {
     assertEquals(Verdict.NOT_DECIDED, result.getVerdict());
   }
 
+  @Test
+  void aSecondAddressNeedsTheGatewayFromDhcp() {
+    scene.perform(
+        "set LogicalSwitchPort app1 \"addresses=0a:00:00:00:00:13 10.0.1.13 10.0.1.113\"");
+    scene.perform(
+        "row DhcpOptions cidr=10.0.1.0/24 options.server_id=10.0.1.1 options.server_mac=0e:00:00:00:00:01 options.lease_time=60 options.router=10.0.1.1");
+    scene.perform("set LogicalSwitchPort app1 dhcpv4_options=cidr=10.0.1.0/24");
+    scene.perform("port app2 on back at hv2 addresses \"0a:22 10.0.2.22\"");
+    scene.perform("row PortGroup name=app");
+    scene.perform("set LogicalSwitchPort app1 port_groups=app");
+    var routed = "explain app2 10.0.1.113 tcp 80";
+    assertWorks(routed);
+
+    scene.perform(
+        "row Acl name=x port_groups=app direction=from-lport priority=1 match=udp action=drop");
+    var verdict = scene.perform(routed).get(0);
+    assertTrue(verdict.contains("app1 does not get its routes: the DHCP request"), verdict);
+    assertWorks("explain web1 10.0.1.113 tcp 80");
+  }
+
+  private void assertWorks(String command) {
+    var verdict = scene.perform(command).get(0);
+    assertTrue(verdict.endsWith("and replies return"), verdict);
+  }
+
   private String verdict() {
     return scene.perform("explain web1 fd00:1::12 tcp 80").get(0);
   }
