@@ -41,11 +41,13 @@ final class VmRoutes {
   record Way(IpAddress via, Origin origin, Optional<String> assumption) {}
 
   private final Snapshot snapshot;
+  private final Segment segment;
   private final PortEnd vm;
   private final List<Router> routers;
 
   VmRoutes(Snapshot snapshot, Segment segment, PortEnd vm) {
     this.snapshot = snapshot;
+    this.segment = segment;
     this.vm = vm;
     this.routers = segment.routers();
   }
@@ -89,11 +91,14 @@ final class VmRoutes {
         .flatMap(options -> LeasedRoutes.of(vm.port(), options, held.mac(), held.ip()));
   }
 
-  /** Whether a static address has a way only by DHCP. It has its own subnet without that. */
+  /**
+   * Whether a static address has a way only by DHCP. One in the port's row has its subnet without
+   * that, but others may have a /32, as keepalived adds them.
+   */
   boolean needsLease(IpAddress own, Way way, IpAddress destination) {
     boolean near =
         routers.isEmpty() ? way.via().equals(destination) : shareSubnet(own, destination);
-    return way.origin() == Origin.DHCP && !near;
+    return way.origin() == Origin.DHCP && !(near && segment.mac(own).isPresent());
   }
 
   boolean isFromDhcpv6(IpAddress address) {

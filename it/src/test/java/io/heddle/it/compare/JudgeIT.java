@@ -23,7 +23,9 @@ class JudgeIT {
    * The networks without the properties. They do not rotate, because an untried one may show a
    * disagreement that the change under test has not caused.
    */
-  private static final long[] TRIED = {2006, 4024, 4030, 4133, 212031, 330050, 330096, 340028};
+  private static final long[] TRIED = {
+    2006, 4024, 4030, 4133, 212031, 330050, 330096, 340028, 341080
+  };
 
   private static final int NETWORKS = Integer.getInteger("judge.networks", 1);
   private static final Path FILES = Path.of("target", "judge").toAbsolutePath();
