@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /**
@@ -30,7 +31,7 @@ import java.util.function.Function;
  *   <li>Two settled hosts need no other tunnel between them.
  * </ol>
  *
- * <p>An instance is for one thread.
+ * <p>Threads may share an instance, as traces do.
  */
 public final class TunnelPlan {
   /** The option of {@link NbGlobal}. */
@@ -52,9 +53,9 @@ public final class TunnelPlan {
   private final Snapshot snapshot;
 
   /** The tunnels of the hosts that were asked for, so that one host does not read those of all. */
-  private final Map<UUID, Map<TunnelProtocol, SharedTunnel>> tunnels = new HashMap<>();
+  private final Map<UUID, Map<TunnelProtocol, SharedTunnel>> tunnels = new ConcurrentHashMap<>();
 
-  private final Map<String, Optional<TunnelProtocol>> protocols = new HashMap<>();
+  private final Map<String, Optional<TunnelProtocol>> protocols = new ConcurrentHashMap<>();
 
   private TunnelPlan(Snapshot snapshot) {
     this.encrypted = Encryption.isRequired(snapshot);
