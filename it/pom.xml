@@ -108,6 +108,14 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- For the TLS of many stand-ins, as fast as Open vSwitch's OpenSSL. -->
+    <dependency>
+      <groupId>software.amazon.cryptools</groupId>
+      <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+      <version>${corretto.crypto.version}</version>
+      <classifier>${os.detected.classifier}</classifier>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>

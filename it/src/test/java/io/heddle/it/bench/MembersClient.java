@@ -2,8 +2,10 @@ package io.heddle.it.bench;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.grpc.ChannelCredentials;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.heddle.v1.Division;
@@ -39,12 +41,15 @@ public final class MembersClient implements AutoCloseable {
   private int current;
 
   public MembersClient(List<Integer> ports) {
+    this(ports, InsecureChannelCredentials.create());
+  }
+
+  public MembersClient(List<Integer> ports, ChannelCredentials credentials) {
     channels =
         ports.stream()
             .<ManagedChannel>map(
                 port ->
-                    ManagedChannelBuilder.forAddress("127.0.0.1", port)
-                        .usePlaintext()
+                    Grpc.newChannelBuilderForAddress("127.0.0.1", port, credentials)
                         .intercept(new LostConnections())
                         .build())
             .toList();

@@ -26,7 +26,13 @@ final class SwitchFolder {
     this.folder = Files.createDirectories(folder);
     run("ovsdb-tool", "create", path("conf.db"), schema.toString());
     daemon(
-        "ovsdb-server", path("conf.db"), "--remote=punix:" + path("db.sock"), "--remote=" + remote);
+        "ovsdb-server",
+        path("conf.db"),
+        "--remote=punix:" + path("db.sock"),
+        "--remote=" + remote,
+        "--private-key=db:Open_vSwitch,SSL,private_key",
+        "--certificate=db:Open_vSwitch,SSL,certificate",
+        "--ca-cert=db:Open_vSwitch,SSL,ca_cert");
     vsctl(List.of("--no-wait", "init"));
   }
 

@@ -6,8 +6,10 @@ import static io.heddle.it.bench.BenchFigures.percentile;
 import static io.heddle.it.bench.BenchFigures.print;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider;
 import com.google.common.math.IntMath;
 import com.google.gson.JsonObject;
+import io.heddle.it.packets.DummySwitch;
 import io.heddle.it.packets.SwitchPool;
 import io.heddle.model.host.TunnelPlan;
 import io.heddle.northbound.ovsdb.cloud.OvnRows;
@@ -18,8 +20,11 @@ import java.io.IOException;
 import java.math.RoundingMode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,10 +34,11 @@ import org.junit.jupiter.api.io.TempDir;
  * as distributed. The gateways are stand-ins, and the last hosts are real.
  *
  * <p>Properties, all beginning with {@code heddle.bench.}: {@code hosts}; {@code real} hosts among
- * them; {@code tenants}; {@code vms} per tenant; {@code members}; the {@code heap} of each; {@code
- * repetitions} of each change; the VMs that {@code boot} together; {@code idle} for the seconds of
- * rest and then of measuring the quiet network; and {@code encapsulation}, which is empty for one
- * tunnel port per peer.
+ * them; {@code tenants}; {@code vms} per tenant; {@code members}; {@code plain} to do without TLS;
+ * the {@code heap} of each, and further options for its {@code java}; {@code repetitions} of each
+ * change; the VMs that {@code boot} together; {@code idle} for the seconds of rest and then of
+ * measuring the quiet network; and {@code encapsulation}, which is empty for one tunnel port per
+ * peer.
  */
 class CloudBench {
   private static final int HOSTS = Integer.getInteger("heddle.bench.hosts", 1_000);
@@ -40,6 +46,7 @@ class CloudBench {
   private static final int TENANTS = Integer.getInteger("heddle.bench.tenants", 5_000);
   private static final int VMS = Integer.getInteger("heddle.bench.vms", 10);
   private static final int MEMBERS = Integer.getInteger("heddle.bench.members", 3);
+  private static final boolean TLS = !Boolean.getBoolean("heddle.bench.plain");
   private static final int REPETITIONS = Integer.getInteger("heddle.bench.repetitions", 100);
   private static final int BOOTING = Integer.getInteger("heddle.bench.boot", 5_000);
   private static final Duration IDLE =
@@ -48,12 +55,13 @@ class CloudBench {
   private static final String ENCAPSULATION =
       System.getProperty("heddle.bench.encapsulation", "geneve");
 
-  /** With Java's optimising compiler, as on a machine that fits such a cloud. */
   private static final Map<String, String> SETTINGS =
-      Map.of("HEDDLE_HEAP", HEAP, "HEDDLE_JAVA_OPTS", "-XX:TieredStopAtLevel=4");
+      Map.of("HEDDLE_HEAP", HEAP, "HEDDLE_JAVA_OPTS", System.getProperty("heddle.bench.java", ""));
 
   private final Tenants shape = new Tenants(HOSTS, TENANTS, VMS);
   private final List<HostPlan> plans = HostPlan.of(shape, HOSTS, REPETITIONS);
+
+  private double[] reported = new double[MEMBERS + 1];
 
   @TempDir Path folder;
 
@@ -61,14 +69,20 @@ class CloudBench {
   @Timeout(14_400)
   void cloud() throws Exception {
     print(
-        "%,d hosts, %d of them real; %,d tenants, %,d ports; %d members",
-        HOSTS, REAL, TENANTS, TENANTS * VMS, MEMBERS);
+        "%,d hosts, %d of them real; %,d tenants, %,d ports; %d members %s TLS",
+        HOSTS, REAL, TENANTS, TENANTS * VMS, MEMBERS, TLS ? "with" : "without");
+    // Real hosts have OpenSSL, and processors of their own.
+    AmazonCorrettoCryptoProvider.install();
+    long begun = System.nanoTime();
     try (var pool = new SwitchPool(REAL);
-        var members = new Members(folder, MEMBERS, SETTINGS);
+        var members = new Members(folder, MEMBERS, SETTINGS, TLS ? plans : List.of());
         var standIns = new StandIns()) {
       members.yieldToHosts();
+      reportProcessors("the start", members);
       write(members);
+      reportProcessors("that", members);
       join(members, standIns, pool);
+      reportProcessors("that", members);
       describeHosts(standIns);
       try (var client = members.client()) {
         change(members, client, standIns);
@@ -78,11 +92,13 @@ class CloudBench {
       print(
           "DHCP for %,d VMs that boot together: median %.0f ms, the last after %.0f ms",
           leases.length, median(leases), percentile(leases, 100));
+      reportProcessors("the changes and DHCP", members);
       long modifications = standIns.sum(bridge -> bridge.flows().modifications());
       double seconds = standIns.reconnect(members);
       print(
           "all stand-ins reconnect at once: in sync after %.1f s, %,d flows changed",
           seconds, standIns.sum(bridge -> bridge.flows().modifications()) - modifications);
+      reportProcessors("that", members);
       Thread.sleep(IDLE.toMillis());
       print(
           "quiet network: %.1f %% of a processor for each member",
@@ -94,6 +110,19 @@ class CloudBench {
         loseLeader(members);
       }
     }
+    print("the whole run: %.0f s", (System.nanoTime() - begun) / 1e9);
+  }
+
+  /** Prints the processor time of each member and of the stand-ins since the last call. */
+  private void reportProcessors(String phase, Members members) {
+    var now = Arrays.copyOf(members.secondsOfEach(), MEMBERS + 1);
+    now[MEMBERS] = ProcessHandle.current().info().totalCpuDuration().orElseThrow().toMillis() / 1e3;
+    var used =
+        IntStream.rangeClosed(0, MEMBERS).mapToObj(i -> Math.round(now[i] - reported[i])).toList();
+    print(
+        "  processor time of %s: members %s s, stand-ins and client %d s",
+        phase, used.subList(0, MEMBERS), used.get(MEMBERS));
+    reported = now;
   }
 
   private void write(Members members) throws IOException {
@@ -113,11 +142,16 @@ class CloudBench {
    * real hosts would not pass, because their tunnels lead nowhere.
    */
   private void join(Members members, StandIns standIns, SwitchPool pool) throws Exception {
-    var real = plans.subList(HOSTS - REAL, HOSTS).stream().map(plan -> plan.build(pool)).toList();
-    standIns.start(plans.subList(0, 1), members.manager());
+    var real = new ArrayList<DummySwitch>();
+    for (var plan : plans.subList(HOSTS - REAL, HOSTS)) {
+      var host = plan.build(pool);
+      members.secure(plan, host);
+      real.add(host);
+    }
+    standIns.start(plans.subList(0, 1), members);
     awaitTunnels(members, 1);
     long start = System.nanoTime();
-    standIns.start(plans.subList(1, HOSTS - REAL), members.manager());
+    standIns.start(plans.subList(1, HOSTS - REAL), members);
     real.forEach(members::adopt);
     members.awaitHosts(HOSTS);
     awaitTunnels(members, HOSTS);

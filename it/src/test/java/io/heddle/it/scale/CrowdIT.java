@@ -4,25 +4,14 @@ import static io.heddle.it.Northbound.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.it.ControllerProcess;
-import io.heddle.northbound.authority.CertificateAuthority;
-import io.heddle.northbound.authority.CertificateAuthority.Use;
-import io.heddle.tls.TlsFiles;
-import java.io.ByteArrayInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyFactory;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import javax.net.ssl.KeyManagerFactory;
+import java.util.Optional;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,9 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 class CrowdIT {
   /** It only detects a controller that never recovers. */
   private static final Duration PATIENCE = Duration.ofMinutes(25);
-
-  private static final Duration LIFE = Duration.ofDays(1);
-  private static final char[] NO_PASSWORD = {};
 
   @TempDir Path folder;
 
@@ -56,15 +42,13 @@ class CrowdIT {
    * @param java options for the controller
    */
   private void connectAtOnce(int hosts, int percent, String... java) throws Exception {
-    var authority = CertificateAuthority.in(folder);
-    authority.issue("heddle", List.of(), Use.CONTROLLER, LIFE);
+    var certificates = new Certificates(folder);
+    var files = certificates.controller("heddle");
     var plans = new LinkedHashMap<HostPlan, SSLContext>();
     for (int number = 1; number <= hosts; number++) {
       var plan = new HostPlan(number, List.of(), false);
-      authority.issue(plan.name(), List.of(), Use.CALLER, LIFE);
-      plans.put(plan, context(plan.name()));
+      plans.put(plan, Certificates.context(certificates.caller(plan.name())));
     }
-    var files = TlsFiles.of(file("heddle"), file("heddle-key"), file("ca"));
     var access = Files.writeString(folder.resolve("access"), "read certificate reader\n");
     try (var controller = ControllerProcess.in(folder, files, access).with(java);
         var standIns = new StandIns()) {
@@ -72,7 +56,7 @@ class CrowdIT {
       var brake = brake(controller.pid(), percent);
       try {
         var manager = "ssl:127.0.0.1:" + controller.ports().ovsdb();
-        plans.forEach((plan, tls) -> standIns.start(plan, manager, tls));
+        plans.forEach((plan, tls) -> standIns.start(plan, manager, Optional.of(tls)));
         for (var host : standIns.all()) {
           await("the flows of all hosts", PATIENCE, () -> host.ask(StandInSwitch::bundles) > 0);
         }
@@ -96,35 +80,5 @@ class CrowdIT {
                 (100 - percent) / 200.0,
                 percent / 200.0))
         .start();
-  }
-
-  private Path file(String name) {
-    return folder.resolve(name + ".pem");
-  }
-
-  private Certificate certificate(String name) throws Exception {
-    return CertificateFactory.getInstance("X.509")
-        .generateCertificate(new ByteArrayInputStream(Files.readAllBytes(file(name))));
-  }
-
-  /** A store of the type JKS is far cheaper to fill than one of the type PKCS12. */
-  private SSLContext context(String name) throws Exception {
-    var text = Files.readString(file(name + "-key")).replaceAll("-----.*-----", "");
-    var encoded = new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(text));
-    var store = KeyStore.getInstance("JKS");
-    store.load(null, null);
-    store.setCertificateEntry("authority", certificate("ca"));
-    var trust = TrustManagerFactory.getInstance("SunX509");
-    trust.init(store);
-    store.setKeyEntry(
-        "own",
-        KeyFactory.getInstance("EC").generatePrivate(encoded),
-        NO_PASSWORD,
-        new Certificate[] {certificate(name)});
-    var keys = KeyManagerFactory.getInstance("SunX509");
-    keys.init(store, NO_PASSWORD);
-    var context = SSLContext.getInstance("TLS");
-    context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-    return context;
   }
 }

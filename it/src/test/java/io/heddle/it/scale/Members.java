@@ -4,13 +4,16 @@ import static io.heddle.it.Northbound.await;
 import static io.heddle.it.bench.BenchFigures.print;
 
 import com.google.gson.JsonIOException;
+import io.grpc.TlsChannelCredentials;
 import io.heddle.it.bench.Distribution;
 import io.heddle.it.bench.MembersClient;
 import io.heddle.it.lab.Command;
 import io.heddle.it.packets.DummySwitch;
 import io.heddle.model.FreePort;
+import io.heddle.tls.TlsFiles;
 import io.heddle.v1.api.MemberStatus;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,19 +27,43 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 
 /** Heddle as distributed: a single controller, or the members of a cluster on loopback. */
 final class Members implements ControlPlane {
   static final Duration PATIENCE = Duration.ofMinutes(20);
 
+  private static final String CLIENT = "operator";
+
   private final Map<String, Distribution> running = new TreeMap<>();
+
+  /** The files of the client and of each host; empty without TLS. */
+  private final Map<String, TlsFiles> callers = new HashMap<>();
+
+  private final Map<String, SSLContext> contexts = new HashMap<>();
+
+  /** Starts members without TLS. */
+  Members(Path folder, int count, Map<String, String> settings) throws Exception {
+    this(folder, count, settings, List.of());
+  }
 
   /**
    * Returns when each member has its share of the hosts.
    *
    * @param settings additional environment variables
+   * @param secured the hosts that get certificates. If there are any, all endpoints need TLS
    */
-  Members(Path folder, int count, Map<String, String> settings) throws Exception {
+  Members(Path folder, int count, Map<String, String> settings, List<HostPlan> secured)
+      throws Exception {
+    var certificates = new Certificates(folder.resolve("certificates"));
+    var access = Files.writeString(folder.resolve("access"), "admin certificate " + CLIENT);
+    if (!secured.isEmpty()) {
+      secured.forEach(plan -> callers.put(plan.name(), certificates.caller(plan.name())));
+      callers.put(CLIENT, certificates.caller(CLIENT));
+      callers.forEach((name, files) -> contexts.put(name, Certificates.context(files)));
+    }
     var names = IntStream.rangeClosed(1, count).mapToObj(n -> "m" + n).toList();
     var list =
         names.stream()
@@ -47,6 +74,9 @@ final class Members implements ControlPlane {
         var all = new HashMap<>(settings);
         if (count > 1) {
           all.putAll(Map.of("HEDDLE_CLUSTER_MEMBER", name, "HEDDLE_CLUSTER_MEMBERS", list));
+        }
+        if (!secured.isEmpty()) {
+          all.putAll(tlsSettings(certificates.controller(name), access));
         }
         running.put(name, new Distribution(Files.createDirectories(folder.resolve(name)), all));
       }
@@ -82,17 +112,37 @@ final class Members implements ControlPlane {
   }
 
   MembersClient api() {
-    return new MembersClient(running.values().stream().map(member -> member.grpc).toList());
+    var ports = running.values().stream().map(member -> member.grpc).toList();
+    var files = callers.get(CLIENT);
+    try {
+      return files == null
+          ? new MembersClient(ports)
+          : new MembersClient(
+              ports,
+              TlsChannelCredentials.newBuilder()
+                  .keyManager(files.certificate().file().toFile(), files.key().file().toFile())
+                  .trustManager(files.authorities().file().toFile())
+                  .build());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** The manager that a host knows at first. */
   String manager() {
-    return "tcp:127.0.0.1:" + running.values().iterator().next().ovsdb;
+    int port = running.values().iterator().next().ovsdb;
+    return (callers.isEmpty() ? "tcp" : "ssl") + ":127.0.0.1:" + port;
+  }
+
+  Optional<SSLContext> tlsOf(HostPlan plan) {
+    return Optional.ofNullable(contexts.get(plan.name()));
   }
 
   @Override
   public NorthboundClient client() throws IOException {
-    return new NorthboundClient(running.values().iterator().next().northbound);
+    return new NorthboundClient(
+        running.values().iterator().next().northbound,
+        callers.isEmpty() ? SocketFactory.getDefault() : contexts.get(CLIENT).getSocketFactory());
   }
 
   /** What a client does; doing it twice must have the same result. */
@@ -110,7 +160,7 @@ final class Members implements ControlPlane {
       try (var client = client()) {
         session.run(client);
         return;
-      } catch (NoSuchElementException | SocketException | JsonIOException closed) {
+      } catch (NoSuchElementException | SocketException | SSLException | JsonIOException closed) {
         if (System.nanoTime() - start > PATIENCE.toNanos()) {
           throw closed;
         }
@@ -123,6 +173,18 @@ final class Members implements ControlPlane {
   @Override
   public void adopt(DummySwitch host) {
     host.configure("set-manager", manager());
+  }
+
+  /** Gives a real host its certificate, if it needs one. */
+  void secure(HostPlan plan, DummySwitch host) {
+    var files = callers.get(plan.name());
+    if (files != null) {
+      host.configure(
+          "set-ssl",
+          files.key().file().toString(),
+          files.certificate().file().toString(),
+          files.authorities().file().toString());
+    }
   }
 
   /** Waits until the bridges of so many hosts are connected to their owners. */
@@ -170,6 +232,19 @@ final class Members implements ControlPlane {
   @Override
   public List<ProcessHandle> processes() {
     return running.values().stream().map(Distribution::handle).toList();
+  }
+
+  private static Map<String, String> tlsSettings(TlsFiles files, Path access) {
+    var settings = new HashMap<String, String>();
+    settings.put("HEDDLE_TLS_CERTIFICATE", files.certificate().file().toString());
+    settings.put("HEDDLE_TLS_KEY", files.key().file().toString());
+    settings.put("HEDDLE_TLS_AUTHORITIES", files.authorities().file().toString());
+    settings.put("HEDDLE_ACCESS_FILE", access.toString());
+    for (var endpoint :
+        List.of("OPENFLOW", "OVSDB", "CLUSTER", "GRPC", "NORTHBOUND", "SOUTHBOUND")) {
+      settings.put("HEDDLE_" + endpoint + "_TLS", "true");
+    }
+    return settings;
   }
 
   @Override

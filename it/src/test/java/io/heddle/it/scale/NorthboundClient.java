@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
+import javax.net.SocketFactory;
 import jdk.net.ExtendedSocketOptions;
 
 /** A client of OVN_Northbound with an open connection, which monitors {@code hv_cfg}. */
@@ -32,8 +33,8 @@ final class NorthboundClient implements AutoCloseable {
   private long installed;
 
   /** Connects to a port of loopback, and creates the row of NB_Global if it is missing. */
-  NorthboundClient(int port) throws IOException {
-    socket = new Socket(InetAddress.getLoopbackAddress(), port);
+  NorthboundClient(int port, SocketFactory sockets) throws IOException {
+    socket = sockets.createSocket(InetAddress.getLoopbackAddress(), port);
     socket.setTcpNoDelay(true);
     socket.setSoTimeout((int) PATIENCE.toMillis());
     messages =

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import javax.net.SocketFactory;
 
 /** OVN 25.03: one server for each database, ovn-northd, and an ovn-controller for each host. */
 final class Ovn implements ControlPlane {
@@ -61,7 +62,7 @@ final class Ovn implements ControlPlane {
 
   @Override
   public NorthboundClient client() throws IOException {
-    return new NorthboundClient(northbound);
+    return new NorthboundClient(northbound, SocketFactory.getDefault());
   }
 
   /** With {@code ovn-monitor-all}, as OVN's manual advises for large networks. */

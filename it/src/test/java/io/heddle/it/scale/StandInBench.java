@@ -68,7 +68,7 @@ class StandInBench {
         interfaces = hosts.stream().map(StandInBench::interfaces).toList();
       }
       members.awaitHosts(0);
-      standIns.start(plans, members.manager());
+      standIns.start(plans, members);
       members.awaitHosts(HOSTS);
       report("stand-ins", addAndDeletePorts(client));
       for (int i = 0; i < HOSTS; i++) {

@@ -18,12 +18,12 @@ final class StandIns implements AutoCloseable {
       new NioEventLoopGroup(Runtime.getRuntime().availableProcessors());
   private final List<StandIn> all = new ArrayList<>();
 
-  void start(List<HostPlan> plans, String manager) {
-    plans.forEach(plan -> all.add(new StandIn(plan, threads.next(), manager, Optional.empty())));
+  void start(List<HostPlan> plans, Members members) {
+    plans.forEach(plan -> start(plan, members.manager(), members.tlsOf(plan)));
   }
 
-  void start(HostPlan plan, String manager, SSLContext tls) {
-    all.add(new StandIn(plan, threads.next(), manager, Optional.of(tls)));
+  void start(HostPlan plan, String manager, Optional<SSLContext> tls) {
+    all.add(new StandIn(plan, threads.next(), manager, tls));
   }
 
   /** In the order of their start. */
