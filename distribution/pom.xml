@@ -114,6 +114,31 @@
               <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
           </execution>
+          <!-- No bundles either: the launcher loads the one for its processor. -->
+          <execution>
+            <id>cryptography</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>software.amazon.cryptools</groupId>
+                  <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+                  <version>${corretto.crypto.version}</version>
+                  <classifier>linux-x86_64</classifier>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>software.amazon.cryptools</groupId>
+                  <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+                  <version>${corretto.crypto.version}</version>
+                  <classifier>linux-aarch_64</classifier>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/assembly/system/software/amazon/cryptools/AmazonCorrettoCryptoProvider/${corretto.crypto.version}</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <!-- Before the next plugin, which lists the remaining files. -->

@@ -40,7 +40,13 @@ final class BillOfMaterials {
 
   /** SPDX identifiers by Maven name, for libraries whose jars contain no licence. */
   private static final Map<String, String> LICENCES =
-      Map.of("org.bitbucket.vahidi:jdd", "Zlib", ":preact", "MIT");
+      Map.of(
+          "org.bitbucket.vahidi:jdd",
+          "Zlib",
+          "software.amazon.cryptools:AmazonCorrettoCryptoProvider",
+          "Apache-2.0",
+          ":preact",
+          "MIT");
 
   /** The libraries of the web page come from npm, and have no group. */
   private record Artifact(String group, String name, String version, String classifier) {

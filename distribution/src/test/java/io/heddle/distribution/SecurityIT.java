@@ -137,6 +137,8 @@ class SecurityIT {
             .with("/etc/heddle/access", folder.resolve("access"))
             .settings();
     try (var heddle = Instance.start(data, Ports.free(), settings)) {
+      var libraries = Files.readString(Path.of("/proc", "" + heddle.pid(), "maps"));
+      assertTrue(libraries.contains("libamazonCorrettoCryptoProvider"), heddle.output());
       var plain = heddle.heddlectl("status");
       assertEquals(3, plain.status(), plain.output());
       var known = heddle.heddlectl(as(pki, "operator", "status"));

@@ -87,6 +87,11 @@ public final class Launcher {
     System.setProperty("heddle.data", data.path().toString());
     System.setProperty("heddle.ssh.address", settings.text("ssh.address"));
     System.setProperty("heddle.ssh.port", settings.text("ssh.port"));
+    if (!settings.text("tls.certificate").isEmpty()) {
+      NativeCryptography.install(shipped.getParent())
+          .ifPresent(
+              why -> System.err.println("Heddle: TLS uses Java's slower cryptography: " + why));
+    }
     System.out.println("Heddle starts; its data is in " + data.path());
   }
 }
