@@ -7,12 +7,14 @@ import io.heddle.reach.network.AnalysisLimits;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
+import io.heddle.v1.LogicalSwitch;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Builds the model for plans after a start, so that the first plan need not. Hosts come first: it
- * begins once they have their flows, works in small steps, and rests while the compiler is busy.
+ * begins once they have their flows, works in small steps, and rests while the compiler is busy. It
+ * leaves out very large networks, whose model would take much memory on each member.
  */
 public final class WarmUp implements AutoCloseable {
   /** Switches that one step adds to the model. */
@@ -59,6 +61,10 @@ public final class WarmUp implements AutoCloseable {
       after(quiet);
       return;
     }
+    if (snapshot.rows(LogicalSwitch.class).size() > AnalysisLimits.WARM_UP_SWITCHES) {
+      finish();
+      return;
+    }
     long start = scheduler.nanos();
     switches += STEP;
     BackgroundTasks.whenComplete(
@@ -68,11 +74,15 @@ public final class WarmUp implements AutoCloseable {
             // It takes at most half of one processor.
             after(Duration.ofNanos(scheduler.nanos() - start));
           } else {
-            finished.complete(null);
-            close();
+            finish();
           }
         },
         thread);
+  }
+
+  private void finish() {
+    finished.complete(null);
+    close();
   }
 
   private boolean isBusy() {

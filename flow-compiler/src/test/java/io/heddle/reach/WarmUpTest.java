@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.progress.Progress;
+import io.heddle.model.store.Edit;
 import io.heddle.reach.network.AnalysisLimits;
 import io.heddle.runtime.VirtualTime;
+import io.heddle.v1.LogicalSwitch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +16,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The model for plans is built in the background. */
@@ -40,6 +43,21 @@ class WarmUpTest extends GuardedNetwork {
     assertEquals(List.of(), sentences("set LogicalSwitch s1 external_ids.owner=me"));
     long plan = analyzer.queriesOfPlans() - prepared;
     assertTrue(plan < prepared / 10, () -> plan + " after " + prepared);
+  }
+
+  @Test
+  void aVeryLargeNetworkGetsNoModelBeforeItsFirstPlan() throws Exception {
+    var switches =
+        IntStream.rangeClosed(0, AnalysisLimits.WARM_UP_SWITCHES)
+            .mapToObj(i -> Edit.put(LogicalSwitch.newBuilder().setName("many" + i).build()));
+    store.commit(Edit.transaction(switches.toList())).join();
+    var progress = new Progress();
+    progress.compiled(store.snapshot().revision());
+    progress.divided(1, Set.of(), Set.of(), Set.of());
+    try (var warmUp = new WarmUp(store, progress, analyzer, Duration.ofMillis(10))) {
+      warmUp.finished().get(2, TimeUnit.MINUTES);
+    }
+    assertEquals(0, analyzer.queriesOfPlans());
   }
 
   @Test

@@ -43,5 +43,8 @@ public final class AnalysisLimits {
   /** Time after a start, and after work of the compiler, before the model for plans is built. */
   public static final Duration WARM_UP_DELAY = Duration.ofSeconds(10);
 
+  /** Switches of a network whose model for plans is built before the first plan. */
+  public static final int WARM_UP_SWITCHES = 2_000;
+
   private AnalysisLimits() {}
 }
