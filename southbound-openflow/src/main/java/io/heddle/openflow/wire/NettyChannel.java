@@ -7,6 +7,7 @@ import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.nio.BufferUnderflowException;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -144,7 +145,7 @@ final class NettyChannel extends ConnectionAdapterImpl implements OpenflowChanne
               if (result.isSuccess()) {
                 written.run();
               } else {
-                close(String.valueOf(result.cause().getMessage()));
+                close(words(result.cause()));
               }
             });
   }
@@ -170,7 +171,9 @@ final class NettyChannel extends ConnectionAdapterImpl implements OpenflowChanne
   /** Explains a broken connection. A switch resets one that it closes with unread requests. */
   static String words(Throwable cause) {
     var message = String.valueOf(cause.getMessage());
-    return message.contains("Connection reset") || message.contains("Broken pipe")
+    return cause instanceof ClosedChannelException
+            || message.contains("Connection reset")
+            || message.contains("Broken pipe")
         ? CLOSED
         : message;
   }
