@@ -135,6 +135,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
     var valid = snapshot.valid();
     var validChanges = compiled.validChanges(snapshot, changes);
     var step = step(valid, validChanges);
+    long commits = snapshot.revision() - compiled.revision();
     compiled = snapshot;
     rowProblems
         .follow(snapshot, changes)
@@ -154,7 +155,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
     concerned.forEach((chassis, change) -> followers.get(chassis).forEach(f -> notify(f, change)));
     announce(step, snapshot.revision());
     int learned = (int) changes.stream().filter(one -> LEARNED.contains(one.kind().type())).count();
-    pace.ran(begun, scheduler.nanos(), changes.size() - learned, learned);
+    pace.ran(begun, scheduler.nanos(), commits, changes.size() - learned, learned);
   }
 
   private void announce(Network.Step step, long revision) {

@@ -14,10 +14,11 @@ final class CompilePacing {
   static final long BURST = TimeUnit.MILLISECONDS.toNanos(200);
 
   /**
-   * Minimum cost per changed row, however short the run: a small run mostly loads its code and data
-   * into the processor's caches again. In nanoseconds.
+   * Minimum cost per commit, however short the run: a small run mostly loads its code and data into
+   * the processor's caches again. A client that waits for each of its changes causes some four
+   * commits in 10 ms, and must stay below this rate. In nanoseconds.
    */
-  static final long EACH = TimeUnit.MILLISECONDS.toNanos(5);
+  static final long EACH = TimeUnit.MILLISECONDS.toNanos(1);
 
   /**
    * Limit on that cost, so that changes are not collected for longer under lasting load. In
@@ -44,15 +45,15 @@ final class CompilePacing {
   }
 
   /**
-   * Records a run, its begin and end, and the number of changed rows.
+   * Records a run, its begin and end, and the numbers of commits and of changed rows.
    *
    * @param learned further rows, of learned routes. Their share of the run counts as a pause, so
    *     that they make no other change wait; their writer limits their rate
    */
-  void ran(long begun, long ended, int rows, int learned) {
+  void ran(long begun, long ended, long commits, int rows, int learned) {
     long excused = (ended - begun) / Math.max(1, rows + learned) * learned;
     gain(begun + excused);
-    long gathered = Math.min(GATHERING, rows * EACH);
+    long gathered = Math.min(GATHERING, Math.min(commits, rows) * EACH);
     credit = Math.max(-BURST, credit - gathered - RUNNING * (ended - begun - excused));
     since = ended;
   }

@@ -3,6 +3,7 @@ package io.heddle.compiler;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class CompilePacingTest {
@@ -16,23 +17,38 @@ class CompilePacingTest {
     long now = 5;
     for (int i = 0; i < 100; i++) {
       assertEquals(0, pace.pause(now));
-      pace.ran(now, now + CompilePacing.BURST / 20, 100, 0);
+      pace.ran(now, now + CompilePacing.BURST / 20, 1, 100, 0);
       now += CompilePacing.BURST / 2;
     }
   }
 
   @Test
   void aFewSimultaneousChangesCompileAtOnce() {
-    for (int i = 0; i < CompilePacing.BURST / CompilePacing.EACH; i++) {
+    long cost = CompilePacing.EACH + CompilePacing.RUNNING * QUICK;
+    for (int i = 0; i < CompilePacing.BURST / cost; i++) {
       assertEquals(0, pace.pause(i * QUICK));
-      pace.ran(i * QUICK, (i + 1) * QUICK, 1, 0);
+      pace.ran(i * QUICK, (i + 1) * QUICK, 1, 1, 0);
+    }
+  }
+
+  /** Each change has five rows, and is followed by the commits of sb_cfg, up and hv_cfg. */
+  @Test
+  void aClientThatWaitsForEachChangeIsNeverPaused() {
+    long millisecond = TimeUnit.MILLISECONDS.toNanos(1);
+    long now = 0;
+    for (int change = 0; change < 1_000; change++) {
+      for (int rows : new int[] {5, 1, 1, 1}) {
+        assertEquals(0, pace.pause(now), "change " + change);
+        pace.ran(now, now + rows * millisecond / 5, 1, rows, 0);
+        now += 3 * millisecond;
+      }
     }
   }
 
   @Test
   void aShortPauseFollowsALongRun() {
     assertEquals(0, pace.pause(0));
-    pace.ran(0, 50 * CompilePacing.BURST, 1, 0);
+    pace.ran(0, 50 * CompilePacing.BURST, 1, 1, 0);
     assertEquals(CompilePacing.BURST, pace.pause(50 * CompilePacing.BURST));
     assertEquals(0, pace.pause(51 * CompilePacing.BURST));
   }
@@ -42,7 +58,7 @@ class CompilePacingTest {
     long run = CompilePacing.GATHERING;
     for (int i = 0; i < 100; i++) {
       assertEquals(0, pace.pause(i * run));
-      pace.ran(i * run, (i + 1) * run, 1, 100);
+      pace.ran(i * run, (i + 1) * run, 2, 1, 100);
     }
   }
 
@@ -77,11 +93,11 @@ class CompilePacingTest {
     long running = 0;
     long taken = 0;
     long now = 0;
-    while (now < 100 * CompilePacing.BURST) {
+    while (now < 500 * CompilePacing.BURST) {
       now = Math.max(now + pace.pause(now), (taken + 1) * apart);
       int rows = (int) (now / apart - taken);
       taken += rows;
-      pace.ran(now, now + step, rows, 0);
+      pace.ran(now, now + step, rows, rows, 0);
       now += step;
       running += step;
     }

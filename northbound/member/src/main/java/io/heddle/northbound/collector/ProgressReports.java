@@ -28,7 +28,7 @@ public final class ProgressReports implements AutoCloseable {
   private static final String CONFIGURED = "progress-configured";
 
   /** Pause between two checks, so that many confirmations cause only one message. */
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private static final Duration AGAIN = Duration.ofMillis(500);
 

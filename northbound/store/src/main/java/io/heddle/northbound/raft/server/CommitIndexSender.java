@@ -16,8 +16,9 @@ import java.util.Map;
 final class CommitIndexSender {
   /**
    * Delay of the message. In a series of commits, the next entry comes first and carries the index.
+   * The hosts of followers get a single change that much later.
    */
-  private static final Duration SOON = Duration.ofMillis(10);
+  private static final Duration SOON = Duration.ofMillis(2);
 
   private final RaftContext raft;
 
