@@ -11,19 +11,32 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import javax.net.SocketFactory;
 
-/** OVN 25.03: one server for each database, ovn-northd, and an ovn-controller for each host. */
+/** OVN 25.03: the servers of both databases, ovn-northd, and an ovn-controller for each host. */
 final class Ovn implements ControlPlane {
+  /** As large installations raise it, so that a busy leader stays. */
+  private static final int ELECTION_MILLIS = 16_000;
+
   private final int northbound = FreePort.next();
   private final List<Process> daemons = new ArrayList<>();
 
   // Not in the test's folder, because the path of a Unix socket must be short.
   private final Path folder = Files.createTempDirectory("heddle-ovn-");
 
-  Ovn() throws IOException {
-    serve("nb", "--remote=ptcp:" + northbound + ":127.0.0.1");
-    serve("sb");
+  private final int servers;
+
+  /**
+   * @param servers of each database; several form a Raft cluster, of which the first is the leader
+   */
+  Ovn(int servers) throws IOException {
+    this.servers = servers;
+    for (int server = 0; server < servers; server++) {
+      serve("nb", server);
+      serve("sb", server);
+    }
     start(
         folder,
         OracleFiles.program("ovn-northd"),
@@ -31,27 +44,46 @@ final class Ovn implements ControlPlane {
         "--ovnsb-db=" + address("sb"));
   }
 
-  private void serve(String database, String... remotes) {
-    var file = folder.resolve(database + ".db").toString();
+  private void serve(String database, int server) {
+    var file = folder.resolve(database + server + ".db").toString();
+    var name = database.equals("nb") ? "OVN_Northbound" : "OVN_Southbound";
     var schema = OracleFiles.schema("ovn-" + database);
-    Command.run(List.of("ovsdb-tool", "create", file, schema), Map.of(), Members.PATIENCE);
-    var words = new ArrayList<>(List.of("ovsdb-server", file));
-    words.addAll(List.of(remotes));
-    words.add("--remote=p" + address(database));
+    var raft = socket(database + "-raft", server);
+    if (servers == 1) {
+      run("ovsdb-tool", "create", file, schema);
+    } else if (server == 0) {
+      run(
+          "ovsdb-tool",
+          "--election-timer=" + ELECTION_MILLIS,
+          "create-cluster",
+          file,
+          schema,
+          raft);
+    } else {
+      run("ovsdb-tool", "join-cluster", file, name, raft, socket(database + "-raft", 0));
+    }
+    var words =
+        new ArrayList<>(List.of("ovsdb-server", file, "--remote=p" + socket(database, server)));
+    if (database.equals("nb") && server == 0) {
+      words.add("--remote=ptcp:" + northbound + ":127.0.0.1");
+    }
     start(folder, words.toArray(String[]::new));
-    Command.run(
-        List.of(
-            "ovsdb-client",
-            "wait",
-            address(database),
-            database.equals("nb") ? "OVN_Northbound" : "OVN_Southbound",
-            "connected"),
-        Map.of(),
-        Members.PATIENCE);
+    run("ovsdb-client", "wait", socket(database, server), name, "connected");
   }
 
+  private static void run(String... words) {
+    Command.run(List.of(words), Map.of(), Members.PATIENCE);
+  }
+
+  private String socket(String name, int server) {
+    return "unix:" + folder.resolve(name + server + ".sock");
+  }
+
+  /** All servers of a database. */
   private String address(String database) {
-    return "unix:" + folder.resolve(database + ".sock");
+    return IntStream.range(0, servers)
+        .mapToObj(server -> socket(database, server))
+        .collect(Collectors.joining(","));
   }
 
   private void start(Path home, String... words) {

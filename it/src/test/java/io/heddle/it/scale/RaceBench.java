@@ -29,10 +29,11 @@ import org.junit.jupiter.api.io.TempDir;
  * real switches with dummy interfaces. Heddle is measured right after its start, without a warm-up.
  * A change is done when {@code hv_cfg} has reached its {@code nb_cfg}.
  *
- * <p>Properties: {@code heddle.bench.hosts}, {@code heddle.bench.tenants}, {@code
- * heddle.bench.pods} per host, {@code heddle.bench.repetitions} of each change, {@code
- * heddle.bench.idle} for the seconds of rest and then of measuring the quiet network, and {@code
- * heddle.bench.only} for "OVN" or "Heddle".
+ * <p>Properties: {@code heddle.bench.members}, which is also the number of servers of each of OVN's
+ * databases, {@code heddle.bench.hosts}, {@code heddle.bench.tenants}, {@code heddle.bench.pods}
+ * per host, {@code heddle.bench.repetitions} of each change, {@code heddle.bench.idle} for the
+ * seconds of rest and then of measuring the quiet network, and {@code heddle.bench.only} for "OVN"
+ * or "Heddle".
  */
 class RaceBench {
   private static final int HOSTS = Integer.getInteger("heddle.bench.hosts", 20);
@@ -41,6 +42,7 @@ class RaceBench {
   private static final int REPETITIONS = Integer.getInteger("heddle.bench.repetitions", 15);
   private static final Duration IDLE =
       Duration.ofSeconds(Integer.getInteger("heddle.bench.idle", 30));
+  private static final int MEMBERS = Integer.getInteger("heddle.bench.members", 1);
   private static final String ONLY = System.getProperty("heddle.bench.only", "");
 
   @TempDir Path folder;
@@ -64,10 +66,10 @@ class RaceBench {
 
   private void race(String title, Shape shape) throws Exception {
     if (!ONLY.equals("Heddle")) {
-      run("OVN", shape, Ovn::new);
+      run("OVN", shape, () -> new Ovn(MEMBERS));
     }
     if (!ONLY.equals("OVN")) {
-      run("Heddle", shape, () -> new Members(folder, 1, Map.of()));
+      run("Heddle", shape, () -> new Members(folder, MEMBERS, Map.of()));
     }
     print("| %s | OVN 25.03 | Heddle | OVN / Heddle |", title);
     for (var what : order) {
