@@ -51,6 +51,9 @@ final class Clauses {
   }
 
   private List<Clause> shortened(List<Clause> clauses) throws BadExpression {
+    if (clauses.size() <= 1) {
+      return clauses;
+    }
     List<Clause> result = new ArrayList<>(new LinkedHashSet<>(clauses));
     int before;
     do {

@@ -1,5 +1,6 @@
 package io.heddle.rule;
 
+import com.google.common.collect.Lists;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Facts;
 import io.heddle.engine.Query;
@@ -12,7 +13,7 @@ import io.heddle.topology.Addressing;
 import io.heddle.topology.PortGroups;
 import io.heddle.topology.Topology;
 import io.heddle.v1.LogicalSwitchPort;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.BiFunction;
@@ -36,13 +37,13 @@ final class GroupAddresses {
     @Override
     public List<Pair<Family, IpAddress>> answer(Reads network) {
       var row = network.get(LogicalSwitchPort.class, port).orElseThrow();
-      var pairs = new ArrayList<Pair<Family, IpAddress>>();
+      var pairs = new LinkedHashSet<Pair<Family, IpAddress>>();
       var groups = network.ask(new Topology.PortOf(port)).orElseThrow().groups();
       for (var address : PortAddresses.listed(row)) {
         var ip = Addressing.ip(address);
         groups.forEach(group -> pairs.add(new Pair<>(new Family(group, ip.family()), ip)));
       }
-      return pairs.stream().distinct().toList();
+      return List.copyOf(pairs);
     }
   }
 
@@ -66,6 +67,6 @@ final class GroupAddresses {
         name,
         ADDRESSES,
         (List<Pair<Family, IpAddress>> all) ->
-            all.stream().map(one -> pair.apply(one.key(), one.value())).toList());
+            Lists.transform(all, one -> pair.apply(one.key(), one.value())));
   }
 }

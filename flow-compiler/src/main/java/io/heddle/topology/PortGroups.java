@@ -4,6 +4,7 @@ import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.topology.BoundPorts.Whereabouts;
 import io.heddle.topology.Topology.Port;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +70,7 @@ public final class PortGroups {
 
   /** Ports that are in groups, each mapped to itself. */
   public static final Relation<UUID, UUID> GROUPED =
-      ofPorts("GROUPED", (port, group) -> new Pair<>(port.uuid(), port.uuid()));
+      Topology.ends("GROUPED", port -> !port.groups().isEmpty());
 
   /** The sets of groups of the ports on a chassis. */
   public static final Relation<UUID, Long> SETS_AT =
@@ -94,16 +95,17 @@ public final class PortGroups {
   private static <K, V> Relation<K, V> ofPorts(
       String name, BiFunction<Port, UUID, Pair<K, V>> pair) {
     Function<Optional<Port>, Collection<Pair<K, V>>> pairs =
-        found ->
-            found
-                .filter(port -> !port.groups().isEmpty())
-                .<Collection<Pair<K, V>>>map(
-                    port ->
-                        port.groups().stream()
-                            .map(group -> pair.apply(port, group))
-                            .distinct()
-                            .toList())
-                .orElse(List.of());
+        found -> {
+          if (found.isEmpty() || found.get().groups().isEmpty()) {
+            return List.of();
+          }
+          var port = found.get();
+          var all = new ArrayList<Pair<K, V>>(port.groups().size());
+          for (var group : port.groups()) {
+            all.add(pair.apply(port, group));
+          }
+          return all;
+        };
     return new Relation<>(name, Topology.PORTS, pairs);
   }
 }

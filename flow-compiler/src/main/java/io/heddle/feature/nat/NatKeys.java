@@ -26,6 +26,7 @@ import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -344,16 +345,17 @@ public final class NatKeys {
     return new Relation<>(
         name,
         Nat.class,
-        (uuid, network) ->
-            network.ask(new RuleOf(uuid)).rule().stream()
-                .flatMap(
-                    rule ->
-                        Nats.routers(uuid, network).stream()
-                            .map(router -> network.ask(new PlacesOf(uuid, router)))
-                            .filter(places -> places.port().isPresent())
-                            .flatMap(places -> keys.of(uuid, places, rule, network)))
-                .distinct()
-                .map(key -> new Pair<>(key, uuid))
-                .toList());
+        (uuid, network) -> {
+          var rule = network.ask(new RuleOf(uuid)).rule();
+          var pairs = new LinkedHashSet<Pair<K, UUID>>();
+          for (var router : rule.isEmpty() ? List.<UUID>of() : Nats.routers(uuid, network)) {
+            var places = network.ask(new PlacesOf(uuid, router));
+            if (places.port().isPresent()) {
+              keys.of(uuid, places, rule.get(), network)
+                  .forEach(key -> pairs.add(new Pair<>(key, uuid)));
+            }
+          }
+          return pairs;
+        });
   }
 }

@@ -246,10 +246,10 @@ public final class Nats {
 
   /** The routers that a row belongs to. */
   static List<UUID> routers(UUID nat, Reads network) {
-    return network.get(Nat.class, nat).orElseThrow().getRoutersList().stream()
-        .map(UUID::fromString)
-        .distinct()
-        .toList();
+    var routers = network.get(Nat.class, nat).orElseThrow().getRoutersList();
+    return routers.size() == 1
+        ? List.of(UUID.fromString(routers.get(0)))
+        : routers.stream().map(UUID::fromString).distinct().toList();
   }
 
   /**
