@@ -119,8 +119,9 @@ record AssumedHosts(Snapshot snapshot, TracedNetwork fabric, List<String> places
       }
       var result = StateMachine.preview(snapshot, Edit.observation(facts));
       var after = result.snapshot().valid();
-      var trial = network.tryOut(after, snapshot.validChanges(result.snapshot(), result.changes()));
-      return new AssumedHosts(after, TracedNetwork.of(after, trial::plan), places);
+      var changes = snapshot.validChanges(result.snapshot(), result.changes());
+      return new AssumedHosts(
+          after, TracedNetwork.of(after, Trial.plans(network, after, changes)), places);
     }
 
     /** A host that has the port's switch already. */

@@ -1,23 +1,20 @@
 package io.heddle.compiler;
 
-import io.heddle.model.analysis.Forecast;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.bgp.Announcements;
+import io.heddle.model.cluster.Ownership;
 import io.heddle.model.problem.DifferentMacs;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.problem.RowProblems;
 import io.heddle.model.problem.UnmatchedInterfaces;
 import io.heddle.model.progress.Progress;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
 import io.heddle.plan.Feature;
-import io.heddle.plan.Layer;
 import io.heddle.plan.Plans;
-import io.heddle.plan.Plans.PlanChange;
-import io.heddle.plan.Unit;
-import io.heddle.plan.UnitKey;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
@@ -27,16 +24,14 @@ import io.heddle.v1.LearnedRoute;
 import io.heddle.v1.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,13 +47,19 @@ public final class CompileLoop implements Plans, AutoCloseable {
   private static final Set<Class<?>> LEARNED =
       Set.of(LearnedRoute.class, LearnedNextHops.class, EvpnRoute.class);
 
+  /**
+   * The longest time that a member keeps the plans of other members' chassis that it has needed.
+   */
+  public static final Duration LOAN = Duration.ofMinutes(1);
+
   private final List<Feature> features;
   private final Progress progress;
   private final Problems problems;
   private final Announcements announcements;
   private final Scheduler scheduler;
   private final Loop thread;
-  private final Map<UUID, Set<Follower>> followers = new HashMap<>();
+  private final Function<Snapshot, Ownership> ownership;
+  private final PlanFollowers followers;
   private final Store.Subscription subscription;
   private final Object arrivals = new Object();
   private Snapshot newest;
@@ -79,6 +80,13 @@ public final class CompileLoop implements Plans, AutoCloseable {
   /** Whether {@link #announcements} has the routes of {@link #network}. */
   private boolean announced;
 
+  /** The assignment by which {@link #network} owns chassis; empty if it owns all. */
+  private Optional<Ownership> divided = Optional.empty();
+
+  /** Whether {@link #returnLoans} is scheduled. */
+  private boolean returning;
+
+  /** Creates the compiler of a single controller. */
   public CompileLoop(
       Store store,
       List<Feature> features,
@@ -86,13 +94,34 @@ public final class CompileLoop implements Plans, AutoCloseable {
       Problems problems,
       Announcements announcements,
       Scheduler scheduler) {
+    this(
+        store,
+        features,
+        progress,
+        problems,
+        announcements,
+        any -> Ownership.sole("", 0),
+        scheduler);
+  }
+
+  /** Creates a compiler for the plans of the member's own chassis, and of those with followers. */
+  public CompileLoop(
+      Store store,
+      List<Feature> features,
+      Progress progress,
+      Problems problems,
+      Announcements announcements,
+      Function<Snapshot, Ownership> ownership,
+      Scheduler scheduler) {
+    this.ownership = ownership;
+    this.followers = new PlanFollowers(progress);
     this.scheduler = scheduler;
     this.thread = scheduler.loop("heddle-compiler");
     this.announcements = announcements;
     this.features = List.copyOf(features);
     this.progress = progress;
     this.problems = problems;
-    this.network = new Network(this.features);
+    this.network = new Network(this.features, followers.chassis());
 
     synchronized (arrivals) {
       this.subscription = store.subscribe(this::arrived);
@@ -134,6 +163,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
     }
     var valid = snapshot.valid();
     var validChanges = compiled.validChanges(snapshot, changes);
+    divide(snapshot);
     var step = step(valid, validChanges);
     long commits = snapshot.revision() - compiled.revision();
     compiled = snapshot;
@@ -149,13 +179,25 @@ public final class CompileLoop implements Plans, AutoCloseable {
       problems.replaceCommon("compiler", network.problems());
     }
     progress.ran(scheduler.nanos() - begun);
-    var concerned = concerned(step, snapshot.revision());
-    concerned.keySet().forEach(chassis -> progress.planChanged(chassis, snapshot.revision()));
-    progress.compiled(snapshot.revision());
-    concerned.forEach((chassis, change) -> followers.get(chassis).forEach(f -> notify(f, change)));
+    followers.compiled(network, step, snapshot.revision());
     announce(step, snapshot.revision());
     int learned = (int) changes.stream().filter(one -> LEARNED.contains(one.kind().type())).count();
     pace.ran(begun, scheduler.nanos(), commits, changes.size() - learned, learned);
+  }
+
+  private void divide(Snapshot snapshot) {
+    // Older members do not answer the questions of ClusterPlans.
+    var now =
+        Optional.of(ownership.apply(snapshot))
+            .filter(any -> FormatVersion.of(snapshot) >= FormatVersion.SHARED_COMPILING);
+    if (!now.map(Ownership::shares).equals(divided.map(Ownership::shares))) {
+      divided = now;
+      network.own(owned());
+    }
+  }
+
+  private Predicate<String> owned() {
+    return divided.<Predicate<String>>map(assignment -> assignment::owns).orElse(name -> true);
   }
 
   private void announce(Network.Step step, long revision) {
@@ -191,110 +233,60 @@ public final class CompileLoop implements Plans, AutoCloseable {
         "an update failed at revision {}; compiling the whole network again",
         snapshot.revision(),
         fault);
-    network = Network.of(features, snapshot);
+    var replacement = new Network(features, followers.chassis());
+    replacement.own(owned());
+
+    replacement.update(snapshot, Network.all(snapshot));
+    network = replacement;
     announced = false;
-    followers.keySet().stream()
-        .filter(network::placed)
-        .forEach(chassis -> followers.get(chassis).forEach(f -> begin(chassis, f)));
-  }
-
-  /** Returns the changes of the plans that have followers. */
-  private Map<UUID, PlanChange> concerned(Network.Step step, long revision) {
-    var concerned = new HashMap<UUID, PlanChange>();
-    if (step.units().isEmpty() && step.placements().isEmpty()) {
-      return concerned;
-    }
-    for (var chassis : followers.keySet()) {
-      var replaced = step.placements().get(chassis);
-      if (replaced != null && replaced.isFirst()) {
-        concerned.put(chassis, wholePlan(chassis));
-      } else if (replaced != null || hasAny(network.layers(chassis), step.units().keySet())) {
-        concerned.put(chassis, change(chassis, step, revision));
-      }
-    }
-    return concerned;
-  }
-
-  /** Walks the smaller set. */
-  private static boolean hasAny(Set<Layer> some, Set<Layer> others) {
-    return some.size() < others.size()
-        ? !Collections.disjoint(others, some)
-        : !Collections.disjoint(some, others);
-  }
-
-  private void begin(UUID chassis, Follower follower) {
-    var plan = wholePlan(chassis);
-    progress.planChanged(chassis, plan.revision());
-    notify(follower, plan);
-  }
-
-  private static void notify(Follower follower, PlanChange change) {
-    try {
-      follower.planned(change);
-    } catch (RuntimeException fault) {
-      LOG.error("a plan follower failed at revision {}", change.revision(), fault);
-    }
-  }
-
-  private PlanChange change(UUID chassis, Network.Step step, long revision) {
-    var set = new LinkedHashMap<UnitKey, Unit>();
-    var removed = new HashSet<UnitKey>();
-    var replaced = step.placements().getOrDefault(chassis, LayerChanges.NONE);
-    var layers = network.layers(chassis);
-    for (var layer : replaced.gained()) {
-      network.units(layer).forEach(u -> set.put(u.key(), u));
-    }
-    for (var layer : replaced.lost()) {
-      network.units(layer).forEach(u -> removed.add(u.key()));
-      var changes = step.units().get(layer);
-      if (changes != null) {
-        changes.set().forEach(unit -> removed.add(unit.key()));
-        removed.addAll(changes.removed());
-      }
-    }
-    step.units()
-        .forEach(
-            (layer, changes) -> {
-              if (layers.contains(layer) && !replaced.gained().contains(layer)) {
-                changes.set().forEach(unit -> set.put(unit.key(), unit));
-                removed.addAll(changes.removed());
-              }
-            });
-    return new PlanChange(revision, false, List.copyOf(set.values()), List.copyOf(removed));
-  }
-
-  private PlanChange wholePlan(UUID chassis) {
-    return new PlanChange(
-        network.snapshot().revision(), true, network.plan(chassis).toList(), List.of());
+    followers.restart(network);
   }
 
   @Override
   public Following follow(UUID chassis, Follower follower) {
-    thread.execute(
-        () -> {
-          followers.computeIfAbsent(chassis, c -> new HashSet<>()).add(follower);
-          if (network.placed(chassis)) {
-            begin(chassis, follower);
-          }
-        });
+    thread.execute(() -> reshare(() -> followers.add(network, chassis, follower)));
     return () -> thread.execute(() -> unfollow(chassis, follower));
   }
 
   private void unfollow(UUID chassis, Follower follower) {
-    var left = followers.getOrDefault(chassis, Set.of());
-    left.remove(follower);
-    if (left.isEmpty()) {
-      followers.remove(chassis);
-      progress.planUnknown(chassis);
+    followers.remove(chassis, follower);
+    returnLater();
+  }
+
+  /** Runs a task that may borrow plans or drop them. */
+  private void reshare(Runnable change) {
+    try {
+      change.run();
+    } catch (RuntimeException fault) {
+      replaceEngine(network.snapshot(), fault);
     }
   }
 
-  /** Runs a function on the compiler's thread, where the network does not change meanwhile. */
+  /** Drops the borrowed plans without followers. Until then, further traces find them. */
+  private void returnLater() {
+    if (!returning) {
+      returning = true;
+      thread.after(LOAN, this::returnLoans);
+    }
+  }
+
+  private void returnLoans() {
+    returning = false;
+    reshare(network::endLoans);
+  }
+
+  /** Runs a function on the compiler's thread, where the rows do not change meanwhile. */
   public <T> CompletableFuture<T> read(Function<Network, T> reading) {
     return thread.supply(() -> readNow(reading));
   }
 
+  /** The same, once the revision is compiled. */
+  <T> CompletableFuture<T> read(long revision, Function<Network, T> reading) {
+    return progress.whenCompiled(revision).thenCompose(done -> read(reading));
+  }
+
   private <T> T readNow(Function<Network, T> reading) {
+    long updates = network.updates();
     try {
       return reading.apply(network);
     } catch (RuntimeException fault) {
@@ -302,25 +294,28 @@ public final class CompileLoop implements Plans, AutoCloseable {
         replaceEngine(network.snapshot(), fault);
       }
       throw fault;
+    } finally {
+      if (network.updates() != updates) {
+        returnLater();
+      }
     }
   }
 
-  /** Tells what a transaction would do, once the revision is compiled. Commits wait meanwhile. */
-  CompletableFuture<Forecast> forecast(Transaction transaction, long revision) {
-    return progress
-        .whenCompiled(revision)
-        .thenCompose(done -> thread.supply(() -> forecast(transaction)));
-  }
-
-  private Forecast forecast(Transaction transaction) {
-    var result = StateMachine.preview(compiled, transaction);
-    var changes = compiled.validChanges(result.snapshot(), result.changes());
-    try {
-      return network.tryOut(result.snapshot().valid(), changes).forecast(compiled, result);
-    } catch (RuntimeException fault) {
-      replaceEngine(compiled.valid(), fault);
-      throw fault;
-    }
+  /**
+   * Tells what a transaction would do, once the revision is compiled. Commits wait meanwhile.
+   *
+   * @param also chassis whose flows are counted even if they are foreign
+   */
+  CompletableFuture<PartialForecast> forecast(
+      Transaction transaction, long revision, Set<UUID> also) {
+    return read(
+        revision,
+        now -> {
+          now.borrow(also);
+          var result = StateMachine.preview(compiled, transaction);
+          var changes = compiled.validChanges(result.snapshot(), result.changes());
+          return now.tryOut(result.snapshot().valid(), changes).forecast(compiled, result);
+        });
   }
 
   Scheduler scheduler() {

@@ -3,9 +3,6 @@ package io.heddle.compiler;
 import io.heddle.engine.Engine;
 import io.heddle.engine.Engine.Changed;
 import io.heddle.engine.Query;
-import io.heddle.engine.Relation;
-import io.heddle.engine.RelationOrder;
-import io.heddle.engine.Roots;
 import io.heddle.model.bgp.Announcement;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.problem.Problem;
@@ -21,8 +18,6 @@ import io.heddle.plan.Unit;
 import io.heddle.plan.UnitKey;
 import io.heddle.plan.Units;
 import io.heddle.punt.PuntedPacket;
-import io.heddle.topology.Presence;
-import io.heddle.topology.Relations;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -35,11 +30,13 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The compiled network: all units by layer, and the layers of every chassis. Follows the store's
- * snapshots step by step and returns what each step changed. Not thread-safe.
+ * The compiled network: the layers of every chassis, all problems and routes, and the units of the
+ * chassis in its {@link Share}. Follows the store's snapshots step by step and returns what each
+ * step changed. Not thread-safe.
  */
 public final class Network {
   /**
@@ -68,40 +65,26 @@ public final class Network {
     }
   }
 
+  private final Share share;
   private final Engine engine;
   private final Map<Layer, Units> units = new HashMap<>();
   private final Map<UUID, Set<Layer>> placements = new ConcurrentHashMap<>();
   private final PacketOrigins origins = new PacketOrigins();
   private volatile boolean compiled;
   private boolean astray;
+  private long updates;
   private final Map<Query<?>, List<Problem>> problems = new LinkedHashMap<>();
   private final Map<Query<?>, List<Announcement>> announcements = new HashMap<>();
   private Snapshot snapshot = Snapshot.empty();
 
   public Network(List<Feature> features) {
-    var roots = new ArrayList<Roots<?, ?>>();
-    var finishers = features.stream().flatMap(feature -> feature.finishers().stream()).toList();
-    for (var feature : features) {
-      int number = 0;
-      for (var rule : feature.rules()) {
-        roots.add(EmissionQuery.roots(feature.name(), number++, rule.finishedBy(finishers)));
-      }
-    }
-    roots.addAll(Placement.ROOTS);
-    roots.addAll(PacketOrigins.ROOTS);
-    this.engine = new Engine(relations(features), Relations.PARTITIONS, roots);
+    this(features, Set.of());
   }
 
-  /** All relations, each after those that it reads. Features may share relations. */
-  private static List<Relation<?, ?>> relations(List<Feature> features) {
-    var exported = new ArrayList<>(List.of(Relations.ALL));
-    features.forEach(feature -> exported.add(feature.exports()));
-    Relations.UNIONS.forEach(union -> exported.add(List.of(union)));
-    exported.add(Presence.RELATIONS);
-    var own = features.stream().<Relation<?, ?>>flatMap(feature -> feature.relations().stream());
-    var all = Stream.concat(RelationOrder.of(exported).stream(), own).distinct().toList();
-    // Adds the unions of the features' own relations, which only rules can read.
-    return RelationOrder.of(List.of(all));
+  /** Creates a network in which the chassis of a view never become foreign. */
+  Network(List<Feature> features, Set<UUID> followed) {
+    this.share = new Share(followed);
+    this.engine = NetworkEngine.of(features, share);
   }
 
   /** Compiles a whole snapshot. */
@@ -129,6 +112,7 @@ public final class Network {
   public Step update(Snapshot next, Collection<Change> changes) {
     snapshot = next;
     var stepUnits = new LinkedHashMap<Layer, UnitChanges>();
+    share.decide(next, changes, engine::invalidate);
     var answers = engine.update(next, changes);
     var replaced = LayerChanges.of(answers);
     replaced.forEach(this::place);
@@ -139,7 +123,38 @@ public final class Network {
       announce(changed, routes);
     }
     compiled = true;
+    updates++;
     return new Step(stepUnits, replaced, reported, routes);
+  }
+
+  /** Compiles only the plans of the chassis with these names, from the next update on. */
+  public void own(Predicate<String> names) {
+    share.own(names, snapshot);
+  }
+
+  /** Compiles the plans of further chassis, until {@link #endLoans}. No other plan changes. */
+  void borrow(Collection<UUID> chassis) {
+    if (share.borrow(chassis)) {
+      reshare();
+    }
+  }
+
+  /** Drops the borrowed plans, unless they are followed. No other plan changes. */
+  void endLoans() {
+    if (share.endLoans(snapshot)) {
+      reshare();
+    }
+  }
+
+  private void reshare() {
+    astray = true;
+    update(snapshot, List.of());
+    astray = false;
+  }
+
+  /** Whether the chassis' plan is not compiled. */
+  boolean isForeign(UUID chassis) {
+    return share.isForeign(chassis);
   }
 
   /**
@@ -154,7 +169,7 @@ public final class Network {
     return new Trial(this, problems, changed);
   }
 
-  /** Whether {@link #tryOut} has failed before the engine was back at this snapshot. */
+  /** Whether the engine has failed in {@link #tryOut} or with a borrowed plan. */
   boolean isAstray() {
     return astray;
   }
@@ -279,25 +294,33 @@ public final class Network {
     return Collections.unmodifiableSet(placements.getOrDefault(chassis, Set.of()));
   }
 
-  /** Units of a layer. Must not be changed by the caller. */
+  /** Units of a layer; none if only foreign chassis need it. The caller must not change them. */
   public Units units(Layer layer) {
     return units.getOrDefault(layer, new Units());
   }
 
-  /** The whole plan of a chassis; empty if the chassis does not exist. */
+  /**
+   * The whole plan of a chassis; empty if the chassis does not exist. A foreign plan is borrowed.
+   */
   public Stream<Unit> plan(UUID chassis) {
+    if (isForeign(chassis)) {
+      borrow(List.of(chassis));
+    }
     return layers(chassis).stream().flatMap(layer -> units(layer).stream());
   }
 
   /**
-   * Hashes of all plans. Only layers that have changed since the last call are hashed, each once
-   * for all chassis.
+   * Hashes of the compiled plans. Only layers that have changed since the last call are hashed,
+   * each once for all chassis.
    */
   public PlanHashes hashes() {
     var hashes = new HashMap<UUID, Long>();
     placements.forEach(
-        (chassis, layers) ->
-            hashes.put(chassis, layers.stream().mapToLong(l -> units(l).hash()).sum()));
+        (chassis, layers) -> {
+          if (!isForeign(chassis)) {
+            hashes.put(chassis, layers.stream().mapToLong(l -> units(l).hash()).sum());
+          }
+        });
     return new PlanHashes(snapshot.revision(), hashes);
   }
 
@@ -308,6 +331,11 @@ public final class Network {
 
   public List<Problem> problems() {
     return problems.values().stream().flatMap(List::stream).toList();
+  }
+
+  /** Number of updates so far, including those for borrowed plans. */
+  long updates() {
+    return updates;
   }
 
   /** Number of queries run so far. */

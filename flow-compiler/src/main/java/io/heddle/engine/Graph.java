@@ -107,6 +107,10 @@ final class Graph implements Reads {
     cells.find(key).ifPresent(Cell::touch);
   }
 
+  void invalidate(Query<?> query) {
+    cells.find(query).ifPresent(memo -> ((Memo) memo).dirty());
+  }
+
   Set<String> indexesRead(Kind kind) {
     return indexesRead.getOrDefault(kind, Set.of());
   }

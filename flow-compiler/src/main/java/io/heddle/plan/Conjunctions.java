@@ -95,6 +95,9 @@ public final class Conjunctions {
     return Rule.forEach(
         Domain.keys(parts),
         (part, network, out) -> {
+          if (!out.wants(part.layer())) {
+            return;
+          }
           var conjunctions =
               network.related(parts, part).stream()
                   .flatMap(clause -> network.related(clauses, clause).stream())

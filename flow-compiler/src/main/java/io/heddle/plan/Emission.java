@@ -1,5 +1,7 @@
 package io.heddle.plan;
 
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
 import io.heddle.flow.Flow;
 import io.heddle.model.bgp.Announcement;
 import io.heddle.model.problem.Impact;
@@ -24,8 +26,13 @@ public record Emission(
     List<Announcement> announcements,
     List<Problem> problems) {
 
+  /** The layers that only chassis of other members need. Their flows are not compiled. */
+  public static final Relation<Layer, Boolean> FOREIGN = Relation.union("FOREIGN_LAYERS");
+
   /** Initial capacity; most outputs have one or two flows. */
   private static final int FEW = 2;
+
+  private static final Layer PIPELINE = new Layer.Pipeline();
 
   private static final Emission NOTHING = new Emission(Map.of(), Map.of(), List.of(), List.of());
 
@@ -44,20 +51,49 @@ public record Emission(
     private List<Problem> problems = List.of();
 
     private final Optional<UUID> row;
+    private final Optional<Reads> network;
 
+    /** The layer of the last question, because most flows are in the layer of the flow before. */
+    private Layer asked = PIPELINE;
+
+    private boolean wanted = true;
+
+    /** Creates a sink that wants all layers. */
     public Sink() {
-      this(Optional.empty());
+      this(Optional.empty(), Optional.empty());
     }
 
     /**
      * @param row the row that the output is about
      */
-    Sink(Optional<UUID> row) {
+    Sink(Optional<UUID> row, Optional<Reads> network) {
       this.row = row;
+      this.network = network;
+    }
+
+    /**
+     * Whether this member needs the flows of a layer. The sink drops all others, so a feature asks
+     * only to save the work for them. Its problems, its routes and its flows in other layers must
+     * not depend on the answer.
+     */
+    public boolean wants(Layer layer) {
+      if (network.isPresent() && !layer.equals(asked)) {
+        asked = layer;
+        wanted = network.get().related(FOREIGN, layer).isEmpty();
+      }
+      return wanted;
+    }
+
+    /** Whether this member {@link #wants} the layer {@code Host} of a chassis. */
+    public boolean wantsHost(UUID chassis) {
+      return wants(new Layer.Host(chassis));
     }
 
     public void flow(Layer layer, Flow flow) {
       flow.checkShared();
+      if (!wants(layer)) {
+        return;
+      }
       if (flows.isEmpty()) {
         flows = new ArrayList<>(FEW);
         layers = new ArrayList<>(FEW);
@@ -68,6 +104,9 @@ public record Emission(
 
     /** Adds a flow of which traces and counters show what it decides. */
     public void flow(Layer layer, Flow flow, Decision decision) {
+      if (!wants(layer)) {
+        return;
+      }
       flow(layer, flow);
       if (decisions.isEmpty()) {
         decisions = new HashMap<>(FEW);
@@ -81,6 +120,10 @@ public record Emission(
         announcements = new ArrayList<>(FEW);
       }
       announcements.add(announcement);
+    }
+
+    boolean hasFlows() {
+      return !flows.isEmpty();
     }
 
     /** What a flow that was added decides. */

@@ -43,7 +43,7 @@ public record EmissionQuery<K>(String feature, int number, Feature.Rule<K> rule,
   @Override
   public Emission answer(Reads network) {
     try {
-      var sink = new Emission.Sink(row());
+      var sink = new Emission.Sink(row(), Optional.of(network));
       rule.emitter().emit(key, network, sink);
       return sink.emission();
     } catch (RuntimeException fault) {

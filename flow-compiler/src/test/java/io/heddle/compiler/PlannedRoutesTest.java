@@ -55,7 +55,10 @@ class PlannedRoutesTest {
               .setWithdrawn(1)
               .addFirstWithdrawn("10.3.0.0/16")
               .build(),
-          compiler.forecast(Edit.transaction(change), store.snapshot().revision()).join().routes());
+          new Reach(compiler)
+              .forecast(Edit.transaction(change), store.snapshot().revision())
+              .join()
+              .routes());
     }
   }
 }

@@ -220,7 +220,8 @@ public final class Tenants {
                 .build()));
   }
 
-  private static Operation rule(
+  /** An ACL of a port group. */
+  public static Operation rule(
       String group, String direction, int priority, String match, String action) {
     return Edit.put(
         Acl.newBuilder()

@@ -1,6 +1,7 @@
 package io.heddle.feature.dhcp;
 
 import io.heddle.engine.Domain;
+import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
@@ -100,12 +101,22 @@ public final class Dhcp implements Feature {
     }
   }
 
+  /** The network of a row of options, parsed once for all its ports. */
+  private record NetworkOf(String options) implements Query<Prefix> {
+    @Override
+    public Prefix answer(Reads network) {
+      return Prefix.of(network.require(DhcpOptions.class, options).getCidr());
+    }
+  }
+
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
     var row = network.get(LogicalSwitchPort.class, uuid).orElseThrow();
     if (row.hasDhcpv4Options() || row.hasDhcpv6Options()) {
       for (var placed : network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow().each()) {
-        var vm = client(uuid, placed.binding().chassis(), network);
-        ClientAddresses.macs(row).forEach(mac -> emit(vm.with(mac), row, network, out));
+        if (out.wantsHost(placed.binding().chassis())) {
+          var vm = client(uuid, placed.binding().chassis(), network);
+          ClientAddresses.macs(row).forEach(mac -> emit(vm.with(mac), row, network, out));
+        }
       }
       reportAddresses(row, network, out);
     }
@@ -119,20 +130,20 @@ public final class Dhcp implements Feature {
   /** Reports a port whose clients get no answers, because they have no address of the network. */
   static void reportAddresses(LogicalSwitchPort row, Reads network, Emission.Sink out) {
     if (row.hasDhcpv4Options()) {
-      var options = network.require(DhcpOptions.class, row.getDhcpv4Options());
-      reportAddresses(row, "dhcpv4_options", options, out);
+      reportAddresses(row, "dhcpv4_options", row.getDhcpv4Options(), network, out);
     }
     if (row.hasDhcpv6Options()) {
       var options = network.require(DhcpOptions.class, row.getDhcpv6Options());
       if (isStateful(options) || ClientAddresses.macs(row).isEmpty()) {
-        reportAddresses(row, "dhcpv6_options", options, out);
+        reportAddresses(row, "dhcpv6_options", row.getDhcpv6Options(), network, out);
       }
     }
   }
 
   private static void reportAddresses(
-      LogicalSwitchPort row, String column, DhcpOptions options, Emission.Sink out) {
-    if (!ClientAddresses.in(Prefix.of(options.getCidr()), row)) {
+      LogicalSwitchPort row, String column, String uuid, Reads network, Emission.Sink out) {
+    if (!ClientAddresses.in(network.ask(new NetworkOf(uuid)), row)) {
+      var options = network.require(DhcpOptions.class, uuid);
       out.problem(
           "LogicalSwitchPort",
           row.getName(),

@@ -114,6 +114,9 @@ public final class DnsQueries implements Feature {
 
   private static void emitPort(UUID uuid, Reads network, Emission.Sink out) {
     var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
+    if (placed.hosts().stream().noneMatch(out::wants)) {
+      return;
+    }
     var port = placed.port();
     var from = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
     int share = network.ask(new PortShare(uuid));

@@ -121,6 +121,7 @@ public final class PortAnnouncements implements Feature {
     var frames = new ArrayList<Pair<Batch, Frame>>();
     SharedPorts.forEachSeat(
         uuid,
+        any -> true,
         network,
         (port, at, seat) -> {
           var gateway = seat.gateways().get(seat.own());
@@ -150,7 +151,7 @@ public final class PortAnnouncements implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(Domain.keys(SIZES), PortAnnouncements::emitGateway),
-        Rule.forEach(Domain.keys(FRAMES), PortAnnouncements::emitBatch));
+        Rule.atHost(Domain.keys(FRAMES), Batch::gateway, PortAnnouncements::emitBatch));
   }
 
   private static void emitGateway(UUID gateway, Reads network, Emission.Sink out) {

@@ -126,8 +126,9 @@ public final class Flooding implements Feature {
   }
 
   private static Rule<Site> toPorts(Relation<Site, UUID> members, int group) {
-    return Rule.forEach(
+    return Rule.atHost(
         Domain.keys(members),
+        Site::chassis,
         (site, network, out) -> {
           var quota = network.ask(new ShareOf(site.logicalSwitch())).ports();
           var keys =

@@ -59,7 +59,7 @@ public final class KnownUnicast implements Feature {
             out::problem);
     int datapath = network.ask(new DatapathKey(mac.logicalSwitch()));
     var layer = ConnectedDatapaths.layer(network, owner);
-    if (owner.lookup() == Lookup.PORT) {
+    if (owner.lookup() == Lookup.PORT && out.wants(layer)) {
       out.flow(layer, to(owner, datapath, mac.address()));
     } else if (owner.lookup() == Lookup.CLONED) {
       emitCloned(owner, mac.address(), layer, network, out);

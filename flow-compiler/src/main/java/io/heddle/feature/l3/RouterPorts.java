@@ -146,6 +146,9 @@ public final class RouterPorts implements Feature {
             .then(Stage.TRANSMISSION));
     for (int i = 0; i < gateways.size(); i++) {
       var layer = new Layer.Host(gateways.get(i));
+      if (!out.wants(layer)) {
+        continue;
+      }
       if (i == 0) {
         entry.emit(layer, network, out);
       } else {

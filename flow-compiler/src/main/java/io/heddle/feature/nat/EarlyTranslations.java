@@ -35,8 +35,9 @@ final class EarlyTranslations {
   static final List<Rule<?>> RULES =
       List.of(
           Rule.forEach(new Domain.Once(), (once, network, out) -> emitLeaving(out)),
-          Rule.forEach(
+          Rule.atHost(
               Domain.keys(NatKeys.GATEWAYS),
+              Gate.At::chassis,
               (at, network, out) ->
                   Gate.of(at, network).ifPresent(gate -> emitEntering(gate, out))));
 

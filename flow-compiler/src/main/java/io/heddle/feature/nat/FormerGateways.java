@@ -31,8 +31,11 @@ final class FormerGateways {
 
   static final List<Rule<?>> RULES =
       List.of(
-          Rule.forEach(Domain.keys(NatKeys.ENTRANCES), FormerGateways::emitAddress),
-          Rule.forEach(Domain.keys(NatKeys.GATEWAYS), FormerGateways::emitGateway));
+          Rule.atHost(
+              Domain.keys(NatKeys.ENTRANCES),
+              key -> key.at().chassis(),
+              FormerGateways::emitAddress),
+          Rule.atHost(Domain.keys(NatKeys.GATEWAYS), At::chassis, FormerGateways::emitGateway));
 
   private FormerGateways() {}
 

@@ -39,7 +39,9 @@ final class QuotedPackets {
   static final int ICMPV6 = 58;
 
   static final List<Feature.Rule<?>> RULES =
-      List.of(Feature.Rule.forEach(Domain.keys(NatKeys.ENTRANCES), QuotedPackets::emit));
+      List.of(
+          Feature.Rule.atHost(
+              Domain.keys(NatKeys.ENTRANCES), key -> key.at().chassis(), QuotedPackets::emit));
 
   private QuotedPackets() {}
 

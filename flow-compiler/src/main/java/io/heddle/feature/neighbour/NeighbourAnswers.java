@@ -64,15 +64,23 @@ public final class NeighbourAnswers implements Feature {
     var owner =
         DuplicateAddresses.owner(
             network, Addressing.PORTS_WITH_IP, address, ip::text, out::problem);
+    var layer = new Layer.Datapath(address.logicalSwitch());
+    // The host of the owner has the layer of its switch.
+    if (!out.wants(layer)) {
+      return;
+    }
     int datapath = network.ask(new DatapathKey(address.logicalSwitch()));
     long mac = Addressing.mac(network, owner, ip);
     var reply = new NeighbourReply(datapath, owner.key(), mac, owner.router());
-    var layer = new Layer.Datapath(address.logicalSwitch());
     int length = ip.family().width();
     var question = reply.questions(ip, length);
     ArpProxy.emitException(address.logicalSwitch(), ip, question, network, out);
-    var own = unanswered(ReplyBands.OWN_ADDRESSES, question.and(Field.INPORT, owner.key()));
-    senders(owner, layer, network).forEach(where -> out.flow(where, own));
+    for (var where : senders(owner, layer, network)) {
+      if (out.wants(where)) {
+        out.flow(
+            where, unanswered(ReplyBands.OWN_ADDRESSES, question.and(Field.INPORT, owner.key())));
+      }
+    }
     out.flow(
         layer,
         isAbsent(owner, network)

@@ -78,8 +78,10 @@ public final class Neighbours implements Feature {
       return;
     }
     var layer = ConnectedDatapaths.layer(network, owner);
-    known(NeighbourBands.PORTS, address.logicalSwitch(), address.ip(), owner, network)
-        .forEach(flow -> out.flow(layer, flow));
+    if (out.wants(layer)) {
+      known(NeighbourBands.PORTS, address.logicalSwitch(), address.ip(), owner, network)
+          .forEach(flow -> out.flow(layer, flow));
+    }
   }
 
   private static Stream<Flow> known(

@@ -172,6 +172,11 @@ public final class PortSecurity implements Feature {
   }
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
+    var placed = network.ask(new WhereaboutsOf(uuid)).placed();
+    boolean wanted = placed.isPresent() && placed.get().hosts().stream().anyMatch(out::wants);
+    if (!wanted && SecuredPorts.isFaultless(uuid, network)) {
+      return;
+    }
     var rules = network.ask(new RulesOf(uuid));
     var port = network.ask(new PortOf(uuid)).orElseThrow();
     if (!rules.faults().isEmpty()) {
@@ -185,8 +190,7 @@ public final class PortSecurity implements Feature {
           port.name(),
           message + effect + "; write elements as MAC address and IP addresses");
     }
-    var placed = network.ask(new WhereaboutsOf(uuid)).placed();
-    if (placed.isEmpty() || !rules.enforced()) {
+    if (!wanted || !rules.enforced()) {
       return;
     }
     // Several elements may permit the same.

@@ -23,11 +23,13 @@ import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -161,22 +163,27 @@ public final class SecuredPorts {
     public Rules answer(Reads network) {
       var row = network.get(LogicalSwitchPort.class, port).orElseThrow();
       var permitted = new Permitted();
+      var faults = read(row, permitted::add);
+      return permitted.rules(!row.getPortSecurityList().stream().allMatch(String::isBlank), faults);
+    }
+
+    /** Passes the valid elements on, and returns the faults of the others. */
+    private static List<String> read(LogicalSwitchPort row, Consumer<PortSecurity> valid) {
       var faults = new ArrayList<String>();
-      // Clients write an empty text to remove port security, and OVSDB clients write the elements
-      // in any order.
-      var texts =
-          row.getPortSecurityList().stream().filter(text -> !text.isBlank()).sorted().toList();
+      var texts = new ArrayList<>(row.getPortSecurityList());
+      texts.removeIf(String::isBlank);
+      texts.sort(Comparator.naturalOrder());
       if (texts.size() > ModelLimits.ELEMENTS_PER_FIELD) {
         faults.add("only " + ModelLimits.ELEMENTS_PER_FIELD + " elements have an effect");
       }
       for (var text : texts.subList(0, Math.min(texts.size(), ModelLimits.ELEMENTS_PER_FIELD))) {
         try {
-          permitted.add(parse(text));
+          valid.accept(parse(text));
         } catch (IllegalArgumentException e) {
           faults.add(Quoted.of(text) + " is ignored: " + e.getMessage());
         }
       }
-      return permitted.rules(!texts.isEmpty(), List.copyOf(faults));
+      return List.copyOf(faults);
     }
 
     private static PortSecurity parse(String text) {
@@ -185,6 +192,12 @@ public final class SecuredPorts {
       }
       return PortSecurity.parse(text);
     }
+  }
+
+  /** Whether the port's {@link Rules} have no faults. This neither builds nor keeps the rules. */
+  static boolean isFaultless(UUID port, Reads network) {
+    return RulesOf.read(network.get(LogicalSwitchPort.class, port).orElseThrow(), valid -> {})
+        .isEmpty();
   }
 
   /** Returns the port security that applies to a port, if any does. */

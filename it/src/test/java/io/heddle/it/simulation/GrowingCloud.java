@@ -3,10 +3,12 @@ package io.heddle.it.simulation;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.Message;
 import io.heddle.compiler.Tenants;
 import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.NbGlobal;
@@ -14,20 +16,26 @@ import io.heddle.v1.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.BooleanSupplier;
 
-/** Three simulated members without faults, whose cloud gets more hosts and {@link Tenants}. */
+/** Simulated members without faults, whose cloud gets more hosts and {@link Tenants}. */
 final class GrowingCloud {
   private static final int MOST_HOSTS = 20;
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration STEP = Duration.ofMillis(100);
 
-  private final SimulatedCluster cluster = new SimulatedCluster(1, 3, MOST_HOSTS);
+  private final SimulatedCluster cluster;
   private int hosts;
   private int tenants;
 
-  /** Starts with the gateways, which have one tunnel port each. */
   GrowingCloud() {
+    this(3);
+  }
+
+  /** Starts with the gateways, which have one tunnel port each. */
+  GrowingCloud(int members) {
+    cluster = new SimulatedCluster(1, members, MOST_HOSTS);
     cluster.members().forEach(member -> member.start(SimulatedCluster.QUICK_START));
     until(() -> cluster.members().stream().allMatch(SimulatedMember::isReady));
     var rows = new ArrayList<>(Tenants.shared());
@@ -74,7 +82,24 @@ final class GrowingCloud {
     cluster.time().runFor(time);
   }
 
-  private void commit(List<Operation> rows) {
+  List<SimulatedMember> members() {
+    return cluster.members();
+  }
+
+  /** The scheduler of a further process. */
+  Scheduler process() {
+    return cluster.time().process();
+  }
+
+  String peerAddress() {
+    return cluster.peers().get(0).address();
+  }
+
+  UUID uuid(Class<? extends Message> type, String name) {
+    return cluster.log().newest().index(type, "name", name).iterator().next();
+  }
+
+  void commit(List<Operation> rows) {
     var store = cluster.members().get(0).life().orElseThrow().store();
     var outcome = store.commit(Edit.transaction(rows));
     until(outcome::isDone);
@@ -92,7 +117,7 @@ final class GrowingCloud {
     return !progress.whenInstalled(cluster.log().newest().revision()).cancel(false);
   }
 
-  private void until(BooleanSupplier holds) {
+  void until(BooleanSupplier holds) {
     var end = cluster.time().elapsed().plus(PATIENCE);
     while (!holds.getAsBoolean()) {
       assertTrue(cluster.time().elapsed().compareTo(end) < 0, cluster.story()::summary);

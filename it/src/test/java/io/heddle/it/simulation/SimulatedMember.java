@@ -1,5 +1,6 @@
 package io.heddle.it.simulation;
 
+import io.heddle.compiler.CompileLoop;
 import io.heddle.compiler.wiring.CompilerParts;
 import io.heddle.it.MemberBundles;
 import io.heddle.model.cluster.Generation;
@@ -122,6 +123,7 @@ final class SimulatedMember {
     private final SimulatedReplica replica;
     private final Duration pause;
     private Store store;
+    private CompileLoop compileLoop;
     private boolean ready;
 
     private Life(Duration pause) {
@@ -136,6 +138,11 @@ final class SimulatedMember {
     /** The store of clients; only while the member is ready. */
     Store store() {
       return store;
+    }
+
+    /** Only while the member is ready. */
+    CompileLoop compileLoop() {
+      return compileLoop;
     }
 
     private void catchUp() {
@@ -169,6 +176,7 @@ final class SimulatedMember {
       var log = replica.replication();
       var compiler =
           parts.add(new CompilerParts(boards, store, log.membership(), log.messenger(), scheduler));
+      compileLoop = compiler.loop();
       next(() -> begin(compiler));
     }
 

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -126,6 +127,11 @@ public final class Ownership {
   /** Returns whether chassis have owners. */
   public boolean agreed() {
     return !shares.isEmpty();
+  }
+
+  /** Returns the weight of each member that owns chassis. */
+  public Map<String, Integer> shares() {
+    return Collections.unmodifiableMap(shares);
   }
 
   /** Returns the other members that own chassis. */

@@ -1,0 +1,44 @@
+package io.heddle.compiler;
+
+import io.heddle.engine.Engine;
+import io.heddle.engine.Relation;
+import io.heddle.engine.RelationOrder;
+import io.heddle.engine.Roots;
+import io.heddle.plan.EmissionQuery;
+import io.heddle.plan.Feature;
+import io.heddle.topology.Presence;
+import io.heddle.topology.Relations;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Assembles the relations and roots of a {@link Network}. */
+final class NetworkEngine {
+  private NetworkEngine() {}
+
+  static Engine of(List<Feature> features, Share share) {
+    var roots = new ArrayList<Roots<?, ?>>();
+    var finishers = features.stream().flatMap(feature -> feature.finishers().stream()).toList();
+    for (var feature : features) {
+      int number = 0;
+      for (var rule : feature.rules()) {
+        roots.add(EmissionQuery.roots(feature.name(), number++, rule.finishedBy(finishers)));
+      }
+    }
+    roots.addAll(Placement.ROOTS);
+    roots.addAll(PacketOrigins.ROOTS);
+    return new Engine(relations(features, share), Relations.PARTITIONS, roots);
+  }
+
+  /** All relations, each after those that it reads. Features may share relations. */
+  private static List<Relation<?, ?>> relations(List<Feature> features, Share share) {
+    var exported = new ArrayList<>(List.of(Relations.ALL));
+    features.forEach(feature -> exported.add(feature.exports()));
+    Relations.UNIONS.forEach(union -> exported.add(List.of(union)));
+    exported.add(Presence.RELATIONS);
+    var own = features.stream().<Relation<?, ?>>flatMap(feature -> feature.relations().stream());
+    var all = Stream.concat(RelationOrder.of(exported).stream(), own).distinct().toList();
+    // Adds the unions of the features' own relations and of the share, which only rules can read.
+    return RelationOrder.of(List.of(Relation.all(all, share.relations())));
+  }
+}
