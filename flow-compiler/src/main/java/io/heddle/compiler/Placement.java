@@ -49,6 +49,7 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
     layers.add(new Layer.Host(chassis));
     var tunnels = new HashSet<Layer>();
     network.ask(new Encapsulations(chassis)).forEach(type -> tunnels.add(new Layer.Tunnels(type)));
+    tunnels.addAll(Underlay.ownLayers(chassis, network));
     network.ask(new Underlay.WaysTo(chassis)).forEach(way -> tunnels.add(way.layer()));
     if (network.ask(new Underlay.ClearText(chassis)).isPresent()) {
       tunnels.clear();

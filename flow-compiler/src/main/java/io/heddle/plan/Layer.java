@@ -1,8 +1,10 @@
 package io.heddle.plan;
 
 import io.heddle.flow.IpAddress.Family;
+import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.net.TunnelProtocol;
+import io.heddle.model.net.TunnelType;
 import java.util.UUID;
 
 /** A set of flows that a chassis needs either completely or not at all. Chassis share layers. */
@@ -68,6 +70,9 @@ public sealed interface Layer {
    * chassis has them.
    */
   record Tunnels(String type) implements Layer {}
+
+  /** Flows for those of these chassis that have such ports for the type. */
+  record OwnTunnels(TunnelType type, TunnelPorts ports) implements Layer {}
 
   /**
    * Flows for the chassis that can measure packets and have tunnels with this MTU.

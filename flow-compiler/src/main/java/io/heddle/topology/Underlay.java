@@ -10,7 +10,9 @@ import io.heddle.model.host.Encryption;
 import io.heddle.model.host.Mtu;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.host.TunnelPlan;
+import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.net.AddressText;
+import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.net.TunnelUse;
@@ -20,6 +22,7 @@ import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.SharedTunnel;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -67,8 +70,8 @@ public final class Underlay {
   }
 
   /**
-   * The encapsulations that a chassis has ports for: the types with one port for each other
-   * chassis, and the {@link TunnelProtocol}s with one port for all.
+   * The encapsulations that a chassis has ports for: Geneve and VXLAN of its own settings, and the
+   * {@link TunnelProtocol}s of its {@link SharedTunnel} rows.
    */
   public record Encapsulations(UUID chassis) implements Query<Set<String>> {
     @Override
@@ -154,6 +157,64 @@ public final class Underlay {
                   .thenComparing(way -> way.protocol().toString()))
           .toList();
     }
+  }
+
+  /**
+   * A way to a chassis by a type of its own settings.
+   *
+   * @param layer that of the chassis that send this way
+   * @param address the receiver, if the port leads to all chassis
+   */
+  public record OwnWay(TunnelType type, Layer layer, int ofport, Optional<IpAddress> address) {}
+
+  /** These ways to a chassis, for senders with either kind of {@link TunnelPorts}. */
+  public record OwnWaysTo(UUID chassis) implements Query<List<OwnWay>> {
+    @Override
+    public List<OwnWay> answer(Reads network) {
+      var ways = new ArrayList<OwnWay>();
+      for (var type : ownTypes(chassis, network)) {
+        int port = TunnelPort.ofport(network.ask(new Topology.ChassisKey(chassis)), type);
+        if (network.ask(new Remotes.SpeaksOvn(chassis))) {
+          ways.add(new OwnWay(type, new Layer.Tunnels(type.toString()), port, Optional.empty()));
+          continue;
+        }
+        var perHost = new Layer.OwnTunnels(type, TunnelPorts.PER_HOST);
+        ways.add(new OwnWay(type, perHost, port, Optional.empty()));
+        var address = network.ask(new Addresses(chassis)).stream().findFirst();
+        if (address.isPresent()) {
+          var shared = new Layer.OwnTunnels(type, TunnelPorts.SHARED);
+          var layer = new Layer.Addressed(shared, address.get().family());
+          ways.add(new OwnWay(type, layer, TunnelProtocol.of(type).ofport(), address));
+        }
+      }
+      return List.copyOf(ways);
+    }
+  }
+
+  /** The layers by which a chassis sends these ways, and receives by its shared ports. */
+  public static List<Layer> ownLayers(UUID chassis, Reads network) {
+    var layers = new ArrayList<Layer>();
+    var shared = TunnelPorts.shared(chassis, GlobalOptions.requireIpsec(network), network);
+    for (var type : ownTypes(chassis, network)) {
+      var own = TunnelProtocol.of(type);
+      layers.add(
+          new Layer.OwnTunnels(
+              type, shared.contains(own) ? TunnelPorts.SHARED : TunnelPorts.PER_HOST));
+      // Another protocol with the same OpenFlow port has the same flows.
+      if (shared.contains(own)
+          && shared(chassis, network)
+              .flatMap(tunnel -> TunnelProtocol.parse(tunnel.getEncapsulation()).stream())
+              .noneMatch(own::excludes)) {
+        layers.add(new Layer.Tunnels(own.toString()));
+      }
+    }
+    return layers;
+  }
+
+  /** The types of a chassis' own settings, except GRE. */
+  public static List<TunnelType> ownTypes(UUID chassis, Reads network) {
+    var all = network.ask(new Encapsulations(chassis));
+    return TunnelType.SEPARATE.stream().filter(type -> all.contains(type.toString())).toList();
   }
 
   /** Chassis with exactly these encapsulations. */

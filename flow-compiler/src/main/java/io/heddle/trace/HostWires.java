@@ -1,5 +1,6 @@
 package io.heddle.trace;
 
+import com.google.common.base.Suppliers;
 import io.heddle.flow.IpAddress;
 import io.heddle.model.bgp.EvpnHost;
 import io.heddle.model.host.RemoteChassis;
@@ -11,6 +12,7 @@ import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.net.TunnelUse;
 import io.heddle.model.net.WatchPort;
+import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
 import io.heddle.trace.TracedNetwork.Host;
@@ -28,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -40,7 +43,7 @@ final class HostWires {
   private final TunnelPlan plan;
   private final Failures failures;
   private final Map<UUID, Set<TunnelType>> types = new ConcurrentHashMap<>();
-  private final Map<TunnelProtocol, Map<IpAddress, UUID>> receivers = new ConcurrentHashMap<>();
+  private final Supplier<Map<IpAddress, UUID>> receivers = Suppliers.memoize(this::byAddress);
 
   HostWires(Snapshot snapshot, Failures failures) {
     this.snapshot = snapshot;
@@ -65,17 +68,12 @@ final class HostWires {
     }
     for (var type : types(chassis)) {
       for (var remote : snapshot.rows(Chassis.class).values()) {
-        if (!remote.uuid().equals(chassis)
-            && types(remote.uuid()).contains(type)
-            && plan.separate(chassis, remote.uuid()) != TunnelPlan.Separate.REPLACED
-            && !isDown(row, remote.as(Chassis.class))) {
+        if (hasPortTo(chassis, remote.uuid(), type) && !isDown(row, remote.as(Chassis.class))) {
           wires.put(
               ofport(chassis, remote.as(Chassis.class), type),
-              new Wire.Tunnel(
-                  type.toString(),
-                  remote.uuid(),
-                  ofport(remote.uuid(), row, type),
-                  RemoteChassis.is(remote)));
+              hasPortTo(remote.uuid(), chassis, type)
+                  ? toOwnPort(row, remote, type)
+                  : toSharedPort(chassis, remote.uuid(), TunnelProtocol.of(type), type.toString()));
         }
       }
     }
@@ -87,12 +85,49 @@ final class HostWires {
                         protocol ->
                             wires.put(
                                 protocol.ofport(),
-                                new Wire.SharedTunnel(protocol, own, receivers(protocol)))));
+                                new Wire.SharedTunnel(
+                                    protocol, own, to -> fromSharedPort(chassis, protocol, to)))));
     if (!snapshot.rows(EvpnRoute.class).isEmpty() && !plan.encrypted()) {
       wires.put(EvpnHost.OFPORT, new Wire.Vteps(EvpnHost.of(row).udpPort()));
     }
     watches(chassis, wires);
     return new Host(chassis, row.getName(), wires);
+  }
+
+  /** Whether a host has a port that leads only to another one. */
+  private boolean hasPortTo(UUID host, UUID other, TunnelType type) {
+    return !other.equals(host)
+        && types(host).contains(type)
+        && types(other).contains(type)
+        && plan.separate(host, other) != TunnelPlan.Separate.REPLACED;
+  }
+
+  private Optional<Wire.Tunnel> fromSharedPort(UUID from, TunnelProtocol protocol, IpAddress to) {
+    var receiver = receivers.get().get(to);
+    if (receiver == null) {
+      return Optional.empty();
+    }
+    var type = protocol.type();
+    if (ports(receiver).anyMatch(protocol::equals)) {
+      var name = plan.own(from).contains(protocol) ? type.toString() : protocol.toString();
+      return Optional.of(toSharedPort(from, receiver, protocol, name));
+    }
+    if (!protocol.equals(TunnelProtocol.of(type)) || !hasPortTo(receiver, from, type)) {
+      return Optional.empty();
+    }
+    var sender = snapshot.get(Chassis.class, from).orElseThrow();
+    return snapshot.row(Chassis.class, receiver).map(row -> toOwnPort(sender, row, type));
+  }
+
+  /** A tunnel that ends in the receiver's port for only this sender. */
+  private Wire.Tunnel toOwnPort(Chassis from, Row to, TunnelType type) {
+    int port = ofport(to.uuid(), from, type);
+    return new Wire.Tunnel(
+        type.toString(), to.uuid(), port, RemoteChassis.is(to), Optional.empty());
+  }
+
+  private Wire.Tunnel toSharedPort(UUID from, UUID to, TunnelProtocol protocol, String name) {
+    return new Wire.Tunnel(name, to, protocol.ofport(), false, address(from));
   }
 
   /** Whether the tunnel has a BFD session of its own, as with OVN's dialect, that is down. */
@@ -160,23 +195,22 @@ final class HostWires {
 
   /** The protocols for which a host has a port that leads to all others. */
   private Stream<TunnelProtocol> ports(UUID chassis) {
-    return plan.of(chassis).entrySet().stream()
-        .filter(port -> TunnelUse.of(port.getValue().getUse()) != TunnelUse.FAILED)
-        .map(Map.Entry::getKey);
+    var own =
+        plan.needsOwn(chassis) == TunnelPlan.Separate.REPLACED
+            ? Stream.<TunnelProtocol>empty()
+            : plan.own(chassis).stream();
+    return Stream.concat(
+        own,
+        plan.of(chassis).entrySet().stream()
+            .filter(port -> TunnelUse.of(port.getValue().getUse()) != TunnelUse.FAILED)
+            .map(Map.Entry::getKey));
   }
 
-  /** The hosts with such a port, by address. */
-  private Map<IpAddress, UUID> receivers(TunnelProtocol protocol) {
-    return receivers.computeIfAbsent(
-        protocol,
-        p -> {
-          var hosts = new HashMap<IpAddress, UUID>();
-          for (var chassis : snapshot.rows(Chassis.class).keySet()) {
-            if (ports(chassis).anyMatch(p::equals)) {
-              address(chassis).ifPresent(address -> hosts.put(address, chassis));
-            }
-          }
-          return hosts;
-        });
+  private Map<IpAddress, UUID> byAddress() {
+    var hosts = new HashMap<IpAddress, UUID>();
+    for (var chassis : snapshot.rows(Chassis.class).keySet()) {
+      address(chassis).ifPresent(address -> hosts.put(address, chassis));
+    }
+    return hosts;
   }
 }

@@ -31,7 +31,8 @@ final class PortOutput {
     }
     if (wire instanceof TracedNetwork.Wire.SharedTunnel shared) {
       return shared
-          .to(receiver(state))
+          .tunnels()
+          .apply(receiver(state))
           .<Step>map(tunnel -> tunnelled(host, port, tunnel, state))
           .orElseGet(() -> new Lost(port));
     }

@@ -61,27 +61,24 @@ public final class TracedNetwork {
      * A tunnel, with the host and port at its other end.
      *
      * @param remote whether another controller manages that host, so that traces end here
+     * @param source the sender's address, if the port at the other end leads to all hosts
      */
-    record Tunnel(String type, UUID chassis, int ofport, boolean remote) implements Wire {
+    record Tunnel(String type, UUID chassis, int ofport, boolean remote, Optional<IpAddress> source)
+        implements Wire {
       public Tunnel(String type, UUID chassis, int ofport) {
-        this(type, chassis, ofport, false);
+        this(type, chassis, ofport, false, Optional.empty());
       }
     }
 
     /**
-     * A tunnel port that leads to all hosts with such a port.
+     * A tunnel port that leads to all hosts with a port for the protocol.
      *
      * @param own the address from which it sends
-     * @param receivers the other hosts by address
+     * @param tunnels finds the tunnel to the host with an address
      */
-    record SharedTunnel(TunnelProtocol protocol, IpAddress own, Map<IpAddress, UUID> receivers)
-        implements Wire {
-      /** The tunnel to the host with this address. */
-      Optional<Tunnel> to(IpAddress address) {
-        return Optional.ofNullable(receivers.get(address))
-            .map(chassis -> new Tunnel(protocol.toString(), chassis, protocol.ofport()));
-      }
-    }
+    record SharedTunnel(
+        TunnelProtocol protocol, IpAddress own, Function<IpAddress, Optional<Tunnel>> tunnels)
+        implements Wire {}
   }
 
   /**

@@ -100,11 +100,10 @@ public final class Tracer {
     var state = new PacketState(tunnelled.packet(), tunnelled.tunnel().ofport());
     state.set(Field.TUNNEL_ID, Bits.of(tunnelled.key()));
     state.set(Field.TUNNEL_PORTS, Bits.of(tunnelled.ports()));
-    var sender = fabric.host(tunnelled.from()).wires().get(tunnelled.ofport());
-    if (sender instanceof TracedNetwork.Wire.SharedTunnel shared) {
-      boolean ipv4 = shared.own().family() == IpAddress.Family.IPV4;
-      var field = ipv4 ? Field.TUNNEL_SRC_IPV4 : Field.TUNNEL_SRC_IPV6;
-      state.set(field, shared.own().bits());
+    var source = tunnelled.tunnel().source();
+    if (source.isPresent()) {
+      boolean ipv4 = source.get().family() == IpAddress.Family.IPV4;
+      state.set(ipv4 ? Field.TUNNEL_SRC_IPV4 : Field.TUNNEL_SRC_IPV6, source.get().bits());
     }
     var host = fabric.host(tunnelled.tunnel().chassis());
     var visit = new PipelineRun(fabric, host, learned, state);

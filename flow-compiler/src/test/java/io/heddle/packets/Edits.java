@@ -2,6 +2,7 @@ package io.heddle.packets;
 
 import com.google.protobuf.Message;
 import io.heddle.model.host.Mtu;
+import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
@@ -80,6 +81,9 @@ public final class Edits {
     var lacking = new ArrayList<String>();
     while (words.take("without")) {
       lacking.add(words.word("a capability"));
+    }
+    if (words.take("shared")) {
+      encap.putOptions(TunnelPorts.OPTION, TunnelPorts.SHARED.toString());
     }
     var operations = new ArrayList<Operation>();
     var chassis = Chassis.newBuilder().setName(name).setDatapathId(datapathId(name));

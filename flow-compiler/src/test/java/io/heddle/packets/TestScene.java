@@ -44,9 +44,10 @@ import java.util.stream.Stream;
  * The network of one data file. Its commands:
  *
  * <pre>
- * host NAME TYPE[,TYPE] IP [mtu MTU] [without CAPABILITY]…
+ * host NAME TYPE[,TYPE] IP [mtu MTU] [without CAPABILITY]… [shared]
  *                                     a host with all its encapsulations and the capabilities that
- *                                     its datapath lacks; repeat the command to change them
+ *                                     its datapath lacks; repeat the command to change them. With
+ *                                     "shared", it has one tunnel port for all other hosts
  * switch NAME ["KEY=VALUE"…]          a switch with that other_config; repeat it to change these
  * port NAME on SWITCH [at HOST] [disabled] [addresses "ADDRESSES"…]
  * bind PORT at HOST [as INTERFACE]    an interface with that iface-id appears

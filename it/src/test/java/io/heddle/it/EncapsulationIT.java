@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.RunningPing;
+import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.SharedTunnel;
@@ -127,6 +128,19 @@ class EncapsulationIT extends LabTest {
   }
 
   @Test
+  void aHostWithAPortForEachOtherWorksWithTheRest() {
+    var other = host("--id", "heddle-tunnel-ports=per-host");
+    northbound.commit(NETWORK);
+    var vm1 = vm(1, hv1, "10.0.1.1/24");
+    vm(2, other, "10.0.1.2/24");
+    northbound.awaitUp("p1", "p2");
+    vm1.assertReaches("10.0.1.2");
+    assertEquals(List.of("geneve flow", "vxlan flow"), tunnels(hv1));
+    assertEquals(
+        List.of("geneve 192.0.2.1", "geneve 192.0.2.2", "geneve 192.0.2.3"), tunnels(other));
+  }
+
+  @Test
   void hostsWithOnlyGreSendTheNetworkInItsKey() {
     var one = host("--encap", "gre");
     var other = host("--encap", "gre");
@@ -170,6 +184,7 @@ class EncapsulationIT extends LabTest {
 
   @Test
   void aHostWithoutThePortKeepsItsTunnelsAndIsNamed() {
+    shared.tunnelPorts(TunnelPorts.PER_HOST);
     northbound.commit(NETWORK);
     var vm1 = vm(1, hv1, "10.0.1.1/24,fd00::1/64", "10.0.1.254");
     vm(3, hv3, "10.0.2.3/24", "10.0.2.254");
@@ -226,7 +241,7 @@ class EncapsulationIT extends LabTest {
               northbound.problems().stream()
                   .map(problem -> problem.getMessage())
                   .anyMatch(m -> m.contains("hv3") && m.contains("stays; allow IP protocol 47")));
-      assertTrue(tunnels(hv1).contains("geneve 192.0.2.3"), () -> tunnels(hv1).toString());
+      assertTrue(tunnels(hv1).contains("geneve flow"), () -> tunnels(hv1).toString());
       nbctl("remove", "NB_Global", ".", "options", "encapsulation");
       Northbound.await(
           "the hosts' own tunnels", PATIENCE, () -> northbound.rows(SharedTunnel.class).isEmpty());

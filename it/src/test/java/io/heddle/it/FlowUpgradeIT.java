@@ -205,9 +205,9 @@ class FlowUpgradeIT {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Waits for the host, so that it gets the key that the recorded flows contain. */
+  /** Waits for the host, so that it gets the key and the ports that the recorded flows contain. */
   private Host host(Lab lab, int number) {
-    var host = lab.host("hv" + number, "192.0.2." + number);
+    var host = lab.host("hv" + number, "192.0.2." + number, "--id", "heddle-tunnel-ports=per-host");
     Northbound.await(host.name(), PATIENCE, () -> northbound.connected() == number);
     return host;
   }

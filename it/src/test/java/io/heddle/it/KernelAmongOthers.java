@@ -71,6 +71,8 @@ record KernelAmongOthers(LabTest test, Host kernel) {
     assertHostReplies(pair.left());
 
     // Over tunnels of both types to a host with the userspace datapath.
+    // The other tests of the kernel have one port for all hosts.
+    kernel.vsctl("set", "Open_vSwitch", ".", "external_ids:heddle-tunnel-ports=per-host");
     northbound.commit(ON_ANOTHER_HOST);
     var vm3 = test.vm(3, test.hv1, "10.0.2.13/24,fd00:2::13/64", "10.0.2.1", "fd00:2::1");
     northbound.awaitUp("p3");
@@ -87,6 +89,13 @@ record KernelAmongOthers(LabTest test, Host kernel) {
         assertTrue(ping.lossless(), ping::output);
       }
     }
+    kernel.vsctl("set", "Open_vSwitch", ".", "external_ids:heddle-tunnel-ports=shared");
+    Northbound.await(
+        "the port for all hosts",
+        PATIENCE,
+        () -> kernel.vsctl("list-ports", "br-int").contains("heddle-tun"));
+    northbound.awaitInstalled();
+    pair.left().awaitReaches("10.0.2.13", PATIENCE);
     new KernelConnections(test, kernel, pair.left(), vm3).check();
     new KernelAnswers(test, kernel, pair.left(), vm3).check();
   }

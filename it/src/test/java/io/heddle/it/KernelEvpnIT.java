@@ -4,6 +4,8 @@ import static io.heddle.it.EvpnPage.PATIENCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.net.TunnelProtocol;
+import io.heddle.model.net.TunnelType;
 import io.heddle.v1.LearnedRoute;
 import java.io.IOException;
 import java.util.List;
@@ -93,7 +95,8 @@ class KernelEvpnIT extends LabTest {
     // The hosts' port for each other then gets the packets of the leaf too.
     nbctl("set", "NB_Global", ".", "options:encapsulation=vxlan");
     try {
-      EvpnPage.await("heddle-tun", () -> hv3.vsctl("list-ports", "br-int"));
+      var port = "ofport=" + TunnelProtocol.of(TunnelType.VXLAN).ofport();
+      EvpnPage.await("heddle-tun", () -> hv3.vsctl("--columns=name", "find", "Interface", port));
       northbound.awaitInstalled();
       hv3.appctl("revalidator/purge");
       server.awaitReaches("203.0.113.1", PATIENCE);

@@ -2,6 +2,7 @@ package io.heddle.it;
 
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
+import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.PortBinding;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -43,6 +45,7 @@ final class SharedLab implements AutoCloseable {
   final Lab lab;
   final List<Host> hosts = new ArrayList<>();
   private List<String> encapsulation = BOTH;
+  private TunnelPorts ports = TunnelPorts.SHARED;
   private final List<Host> additional = new CopyOnWriteArrayList<>();
   private final AtomicInteger started = new AtomicInteger();
 
@@ -100,30 +103,50 @@ final class SharedLab implements AutoCloseable {
       var setting = "external_ids:ovn-encap-type=\"" + types.get(i) + "\"";
       hosts.get(i).vsctl("set", "Open_vSwitch", ".", setting);
     }
-    for (int from = 0; from < hosts.size(); from++) {
-      for (int to = 0; to < hosts.size(); to++) {
-        if (from != to) {
-          awaitTunnels(from, to);
-        }
-      }
+    awaitTunnels();
+  }
+
+  /** Gives all hosts these tunnel ports until the end of the test, and waits for them. */
+  void tunnelPorts(TunnelPorts kind) {
+    if (kind != ports) {
+      ports = kind;
+      var setting = "external_ids:heddle-tunnel-ports=" + kind;
+      hosts.forEach(host -> host.vsctl("set", "Open_vSwitch", ".", setting));
+      awaitTunnels();
     }
   }
 
-  /** Two hosts have a tunnel of each type that they have in common. */
-  private void awaitTunnels(int from, int to) {
-    var common =
-        TYPES.stream()
-            .filter(type -> encapsulation.get(from).contains(type))
-            .filter(type -> encapsulation.get(to).contains(type))
-            .toList();
+  private void awaitTunnels() {
+    for (int from = 0; from < hosts.size(); from++) {
+      awaitTunnels(from, "flow", type -> ports == TunnelPorts.SHARED);
+      for (int to = 0; to < hosts.size(); to++) {
+        var types = encapsulation.get(to);
+        if (from != to) {
+          awaitTunnels(from, ip(to), type -> ports == TunnelPorts.PER_HOST && types.contains(type));
+        }
+      }
+    }
+    northbound.awaitInstalled();
+  }
+
+  /** Waits until a host has a port to an address for exactly these of its own types. */
+  private void awaitTunnels(int from, String to, Predicate<String> needed) {
+    var types = TYPES.stream().filter(encapsulation.get(from)::contains).filter(needed).toList();
     Northbound.await(
-        "tunnels %s from hv%d to hv%d".formatted(common, from + 1, to + 1),
+        "tunnels %s from hv%d to %s".formatted(types, from + 1, to),
         PATIENCE,
-        () -> tunnels(hosts.get(from), ip(to)).equals(common));
+        () -> tunnels(hosts.get(from), to).equals(types));
   }
 
   private static List<String> tunnels(Host from, String to) {
-    return from.vsctl("--bare", "--columns=type", "find", "Interface", "options:remote_ip=" + to)
+    // The ports for EVPN and the lab's physical network have no such checksum option.
+    return from.vsctl(
+            "--bare",
+            "--columns=type",
+            "find",
+            "Interface",
+            "options:remote_ip=" + to,
+            "options:csum=true")
         .lines()
         .filter(line -> !line.isEmpty())
         .sorted()
@@ -158,6 +181,7 @@ final class SharedLab implements AutoCloseable {
         .forEach(name -> northbound.commit(Edit.delete(Chassis.class, name)));
     northbound.awaitInstalled(northbound.deleteNetworks());
     encapsulation(BOTH);
+    tunnelPorts(TunnelPorts.SHARED);
     // Otherwise the next test could find one of its ports bound to an interface of this one.
     Northbound.await(
         "the ports to be unbound", PATIENCE, () -> northbound.rows(PortBinding.class).isEmpty());

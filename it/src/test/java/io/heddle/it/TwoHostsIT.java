@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -60,8 +59,9 @@ class TwoHostsIT extends LabTest {
       assertTrue(vm1.pingAnswered(ip(2), 20, Duration.ofMillis(20)).lossless());
       capture.await("Geneve", PATIENCE);
     }
-    var interfaces = hv1.vsctl("--format=csv", "list", "Interface");
-    assertTrue(Pattern.compile("ovn-hv2-\\d").matcher(interfaces).find(), interfaces);
+    var tunnels = hv1.vsctl("--bare", "--columns=options", "find", "Interface", "type=geneve");
+    assertEquals(1, tunnels.strip().lines().count(), tunnels);
+    assertTrue(tunnels.contains("remote_ip=flow"), tunnels);
 
     // Changed inside the VM, where its host does not notice.
     vm1.run("ip", "link", "set", "eth0", "address", "0a:00:00:00:00:99");

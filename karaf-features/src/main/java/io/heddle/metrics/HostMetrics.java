@@ -35,7 +35,7 @@ final class HostMetrics implements Topic {
         "Revisions that are committed but not yet installed on the host"),
     FLOWS(Series.Type.GAUGE, "flows", "Flows on the host"),
     CHANGES(Series.Type.COUNTER, "flow.changes", "Flows added to or deleted from the host"),
-    TUNNELS(Series.Type.GAUGE, "tunnels", "Working tunnels from the host to others"),
+    TUNNELS(Series.Type.GAUGE, "tunnels", "Working tunnel ports of the host"),
     BROKEN_TUNNELS(
         Series.Type.GAUGE,
         "broken.tunnels",

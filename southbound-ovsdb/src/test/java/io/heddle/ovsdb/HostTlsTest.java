@@ -74,7 +74,8 @@ class HostTlsTest {
   @Test
   void aHostJoinsWithItsOwnCertificate() {
     join(pki, "hv1");
-    becomes(List.of("geneve 192.0.2.1 {csum=true}"), () -> control.encaps("hv1"));
+    becomes(
+        List.of("geneve 192.0.2.1 {csum=true, tunnel_ports=shared}"), () -> control.encaps("hv1"));
     becomes(List.of("ssl:127.0.0.1:6653"), () -> hv1.controllers("br-int"));
     becomes(List.of(), () -> control.problems.list());
   }
@@ -109,17 +110,24 @@ class HostTlsTest {
           pki.certificate("hv2").toString(),
           pki.authority().toString());
       other.join("ssl:127.0.0.1:" + control.port(), "geneve", "192.0.2.2");
-      becomes(List.of("geneve 192.0.2.2 {csum=true}"), () -> control.encaps("hv2"));
+      becomes(
+          List.of("geneve 192.0.2.2 {csum=true, tunnel_ports=shared}"),
+          () -> control.encaps("hv2"));
       other.killDatabase();
 
       join(pki, "hv1");
-      becomes(List.of("geneve 192.0.2.1 {csum=true}"), () -> control.encaps("hv1"));
+      becomes(
+          List.of("geneve 192.0.2.1 {csum=true, tunnel_ports=shared}"),
+          () -> control.encaps("hv1"));
       hv1.vsctl("--no-wait", "set", "Open_vSwitch", ".", "external_ids:system-id=hv2");
       eventually("it is told", () -> control.hasProblem("hv2", "its certificate is that of"));
       stays(
           "the other is as it was",
           QUIET,
-          () -> control.encaps("hv2").equals(List.of("geneve 192.0.2.2 {csum=true}")));
+          () ->
+              control
+                  .encaps("hv2")
+                  .equals(List.of("geneve 192.0.2.2 {csum=true, tunnel_ports=shared}")));
     }
   }
 
@@ -160,7 +168,8 @@ class HostTlsTest {
         () -> control.hasProblem("127.0.0.1", "it does not use TLS, which this listener requires"));
     assertTrue(control.chassis("hv1").isEmpty());
     join(pki, "hv1");
-    becomes(List.of("geneve 192.0.2.1 {csum=true}"), () -> control.encaps("hv1"));
+    becomes(
+        List.of("geneve 192.0.2.1 {csum=true, tunnel_ports=shared}"), () -> control.encaps("hv1"));
   }
 
   @Test
@@ -173,7 +182,8 @@ class HostTlsTest {
     pki.redate("hv1", 30);
     // Open vSwitch 3.1 reads the certificate again only after a change of the key's file.
     Pki.replace(pki.key("hv1"), pki.key("hv1"));
-    becomes(List.of("geneve 192.0.2.1 {csum=true}"), () -> control.encaps("hv1"));
+    becomes(
+        List.of("geneve 192.0.2.1 {csum=true, tunnel_ports=shared}"), () -> control.encaps("hv1"));
     becomes(List.of(), () -> control.problems.list());
   }
 
@@ -203,7 +213,9 @@ class HostTlsTest {
   private void assertConnects(String address) {
     hv1.vsctl("--no-wait", "del-manager");
     hv1.join("ssl:127.0.0.1:" + control.port(), "geneve", address);
-    becomes(List.of("geneve " + address + " {csum=true}"), () -> control.encaps("hv1"));
+    becomes(
+        List.of("geneve " + address + " {csum=true, tunnel_ports=shared}"),
+        () -> control.encaps("hv1"));
   }
 
   /** Makes the host's database listen with that certificate, and returns the target for Heddle. */
@@ -226,7 +238,8 @@ class HostTlsTest {
   @Test
   void connectsToAHostWithItsCertificate() {
     call(listen(pki, "hv1"));
-    becomes(List.of("geneve 192.0.2.1 {csum=true}"), () -> control.encaps("hv1"));
+    becomes(
+        List.of("geneve 192.0.2.1 {csum=true, tunnel_ports=shared}"), () -> control.encaps("hv1"));
     becomes(List.of("ssl:127.0.0.1:6653"), () -> hv1.controllers("br-int"));
     eventually("no problem is left", () -> control.problems.list().isEmpty());
   }
@@ -263,7 +276,8 @@ class HostTlsTest {
         () -> control.hasProblem("hv1", "Heddle does not connect to " + target + ": "));
     assertEquals(List.of(), control.encaps("hv1"));
     call(listen(pki, "hv1"));
-    becomes(List.of("geneve 192.0.2.1 {csum=true}"), () -> control.encaps("hv1"));
+    becomes(
+        List.of("geneve 192.0.2.1 {csum=true, tunnel_ports=shared}"), () -> control.encaps("hv1"));
   }
 
   /** Unfinished TLS handshakes count towards the limit of connections per address. */

@@ -1,7 +1,5 @@
 package io.heddle.feature.fabric;
 
-import static io.heddle.flow.Action.output;
-
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.flow.Action;
@@ -26,7 +24,9 @@ import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Underlay;
 import io.heddle.v1.Chassis;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -57,7 +57,7 @@ public final class SharedTunnels implements Feature {
 
   private static void emit(UUID chassis, Reads network, Emission.Sink out) {
     var protocols = network.related(Underlay.SHARED, new Domain.Once());
-    if (protocols.isEmpty() || Remotes.isRemote(chassis, network)) {
+    if (Remotes.isRemote(chassis, network)) {
       return;
     }
     var addresses = network.ask(new Underlay.Addresses(chassis));
@@ -65,7 +65,9 @@ public final class SharedTunnels implements Feature {
       return;
     }
     int key = network.ask(new ChassisKey(chassis));
-    for (var protocol : protocols) {
+    var used = new LinkedHashSet<>(protocols);
+    Underlay.ownTypes(chassis, network).forEach(type -> used.add(TunnelProtocol.of(type)));
+    for (var protocol : used) {
       addresses.forEach(
           address -> out.flow(layer(protocol, address), received(protocol, address, key)));
     }
@@ -78,7 +80,9 @@ public final class SharedTunnels implements Feature {
       var layer = new Layer.Addressed(way.layer(), addresses.get(0).family());
       out.flow(layer, sent(way.protocol(), addresses.get(0), there, priority));
     }
-    emitTrials(chassis, key, addresses.get(0), network, out);
+    if (!protocols.isEmpty()) {
+      emitTrials(chassis, key, addresses.get(0), network, out);
+    }
   }
 
   /** Sends the probes of trials by the tunnel that they name, whichever one is in use. */
@@ -91,16 +95,14 @@ public final class SharedTunnels implements Feature {
     }
     var own = TunnelProbes.from(TunnelProbes.BY_OWN).and(Field.CHASSIS, key);
     var types = network.ask(new Underlay.Encapsulations(chassis));
-    var priority = TunnelOutBands.TRIALS.top();
-    for (var type : TunnelType.SEPARATE) {
-      if (types.contains(type.toString())) {
-        out.flow(new Layer.Tunnels(type.toString()), Tunnels.sent(type, key, own, priority));
-      }
-      priority = priority.plus(-1);
+    var first = TunnelOutBands.TRIALS.top();
+    for (var way : network.ask(new Underlay.OwnWaysTo(chassis))) {
+      var priority = first.plus(-TunnelType.SEPARATE.indexOf(way.type()));
+      out.flow(way.layer(), Tunnels.sent(way, own, priority));
     }
     if (types.contains(TunnelProtocol.GRE.toString())) {
-      out.flow(
-          layer(TunnelProtocol.GRE, address), sent(TunnelProtocol.GRE, address, own, priority));
+      var last = first.plus(-TunnelType.SEPARATE.size());
+      out.flow(layer(TunnelProtocol.GRE, address), sent(TunnelProtocol.GRE, address, own, last));
     }
   }
 
@@ -109,10 +111,7 @@ public final class SharedTunnels implements Feature {
   }
 
   private static Flow sent(TunnelProtocol protocol, IpAddress to, Match match, Priority priority) {
-    var actions = new ArrayList<>(TunnelHeader.written(protocol.type()));
-    actions.addAll(to.asTunnelDestination());
-    actions.add(TunnelHeader.UNMARKED);
-    actions.add(output(protocol.ofport()));
+    var actions = Tunnels.through(protocol.type(), Optional.of(to), protocol.ofport());
     return Flow.of(Table.TUNNEL_OUT, priority, match, actions);
   }
 

@@ -8,13 +8,13 @@ import io.heddle.flow.Action;
 import io.heddle.flow.ArrivalTables.PhysicalInBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
 import io.heddle.flow.Priority;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.TransmitBands;
 import io.heddle.flow.TransmissionTables.TunnelOutBands;
-import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelType;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
@@ -26,14 +26,16 @@ import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Sends frames between chassis through tunnels, one for each other chassis. If both chassis support
+ * Sends frames between chassis through the tunnels of their own settings. If both chassis support
  * Geneve and VXLAN, Geneve is used. Frames for the local chassis take no tunnel.
  *
- * <p>Flow priorities alone decide which of these applies to a chassis. So all chassis with one type
- * of tunnel share the flows of all its tunnels, and a new chassis changes flows in only one place.
+ * <p>Flow priorities alone decide which of these applies to a chassis. So all chassis with the same
+ * type and kind of ports share the flows of all these tunnels, and a new chassis changes flows in
+ * only one place.
  */
 public final class Tunnels implements Feature {
 
@@ -62,16 +64,19 @@ public final class Tunnels implements Feature {
 
   private static void emitTunnel(UUID uuid, Reads network, Emission.Sink out) {
     var encap = network.get(Encap.class, uuid).orElseThrow();
-    var type = TunnelType.required(encap.getType());
-    if (!TunnelType.SEPARATE.contains(type) || !Underlay.isAllowed(encap, network)) {
-      return;
+    var chassis = UUID.fromString(encap.getChassis());
+    int key = network.ask(new ChassisKey(chassis));
+    for (var way : network.ask(new Underlay.OwnWaysTo(chassis))) {
+      if (way.type() != TunnelType.required(encap.getType())) {
+        continue;
+      }
+      var band = way.type() == TunnelType.GENEVE ? TunnelOutBands.GENEVE : TunnelOutBands.VXLAN;
+      out.flow(way.layer(), sent(way, Match.of(Field.CHASSIS, key), band));
+      // SharedTunnels has the flows that receive by a port for all chassis.
+      if (way.address().isEmpty()) {
+        out.flow(way.layer(), received(way.type(), key, way.ofport()));
+      }
     }
-    int key = network.ask(new ChassisKey(UUID.fromString(encap.getChassis())));
-    int port = TunnelPort.ofport(key, type);
-    var layer = new Layer.Tunnels(encap.getType());
-    var priority = type == TunnelType.GENEVE ? TunnelOutBands.GENEVE : TunnelOutBands.VXLAN;
-    out.flow(layer, sent(type, key, Match.of(Field.CHASSIS, key), priority));
-    out.flow(layer, received(type, key, port));
   }
 
   /** The flows of a host whose Geneve tunnel to the chassis with this key has another number. */
@@ -90,14 +95,22 @@ public final class Tunnels implements Feature {
         .then(TunnelHeader.next(type));
   }
 
-  /** Sends frames through the tunnel to the chassis with this key. */
-  static Flow sent(TunnelType type, int key, Match match, Priority priority) {
-    return Flow.of(Table.TUNNEL_OUT, priority, match, through(type, TunnelPort.ofport(key, type)));
+  static Flow sent(Underlay.OwnWay way, Match match, Priority priority) {
+    var actions = through(way.type(), way.address(), way.ofport());
+    return Flow.of(Table.TUNNEL_OUT, priority, match, actions);
   }
 
   /** The actions that send a frame through the tunnel with this OpenFlow port. */
   public static List<Action> through(TunnelType type, int ofport) {
+    return through(type, Optional.empty(), ofport);
+  }
+
+  /**
+   * @param to the receiver, if the port leads to all chassis
+   */
+  static List<Action> through(TunnelType type, Optional<IpAddress> to, int ofport) {
     var actions = new ArrayList<>(TunnelHeader.written(type));
+    to.ifPresent(address -> actions.addAll(address.asTunnelDestination()));
     actions.add(TunnelHeader.UNMARKED);
     actions.add(output(ofport));
     return actions;

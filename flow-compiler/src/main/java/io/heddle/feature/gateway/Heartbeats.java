@@ -13,10 +13,10 @@ import io.heddle.flow.ArrivalTables.PhysicalInBands;
 import io.heddle.flow.ArrivalTables.TunnelInBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
-import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.net.WatchPort;
 import io.heddle.pipeline.KeptPorts;
@@ -28,6 +28,7 @@ import io.heddle.topology.Remotes;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Underlay.Addresses;
 import io.heddle.topology.Underlay.Encapsulations;
+import io.heddle.topology.Underlay.OwnWaysTo;
 import io.heddle.topology.Underlay.Way;
 import io.heddle.topology.Underlay.WaysTo;
 import io.heddle.v1.Chassis;
@@ -188,8 +189,12 @@ public final class Heartbeats implements Feature {
     }
     boolean replaced = ways.stream().anyMatch(way -> !way.protocol().type().carriesPorts());
     if (!replaced && network.ask(new Encapsulations(gateway)).contains(GENEVE.toString())) {
-      var layer = new Layer.Tunnels(GENEVE.toString());
-      out.flow(layer, toOtherLink(key, SEPARATE, List.of(), TunnelPort.ofport(key, GENEVE)));
+      for (var way : network.ask(new OwnWaysTo(gateway))) {
+        if (way.type() == GENEVE) {
+          var receiver = way.address().map(IpAddress::asTunnelDestination).orElse(List.of());
+          out.flow(way.layer(), toOtherLink(key, SEPARATE, receiver, way.ofport()));
+        }
+      }
       network
           .ask(new KeptPorts(gateway))
           .forEach(

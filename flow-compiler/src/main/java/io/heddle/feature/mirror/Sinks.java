@@ -15,7 +15,6 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Table;
 import io.heddle.model.host.MirrorTunnel;
 import io.heddle.model.net.AddressText;
-import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelType;
 import io.heddle.pipeline.KeptPorts;
 import io.heddle.plan.Emission;
@@ -141,18 +140,15 @@ final class Sinks {
 
   /** Sends copies to the host of the sink by the same tunnels as frames of networks. */
   private static void emitTunnels(Binding to, int mirror, Reads network, Emission.Sink out) {
-    var types = network.ask(new Underlay.Encapsulations(to.chassis()));
-    for (var type : TunnelType.SEPARATE) {
-      if (types.contains(type.toString())) {
-        out.flow(
-            new Layer.Tunnels(type.toString()),
-            sent(
-                type == TunnelType.GENEVE ? BY_GENEVE : BY_VXLAN,
-                mirror,
-                type,
-                List.of(),
-                TunnelPort.ofport(to.chassisKey(), type)));
-      }
+    for (var way : network.ask(new Underlay.OwnWaysTo(to.chassis()))) {
+      out.flow(
+          way.layer(),
+          sent(
+              way.type() == TunnelType.GENEVE ? BY_GENEVE : BY_VXLAN,
+              mirror,
+              way.type(),
+              way.address().map(IpAddress::asTunnelDestination).orElse(List.of()),
+              way.ofport()));
     }
     network
         .ask(new KeptPorts(to.chassis()))

@@ -4,12 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.Tenants;
-import io.heddle.model.host.TunnelPlan;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitchPort;
-import io.heddle.v1.NbGlobal;
 import io.heddle.v1.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,15 +25,12 @@ final class GrowingCloud {
   private int hosts;
   private int tenants;
 
-  /** Starts with the gateways, which have one tunnel port each. */
+  /** Starts with the gateways. */
   GrowingCloud() {
     cluster.members().forEach(member -> member.start(SimulatedCluster.QUICK_START));
     until(() -> cluster.members().stream().allMatch(SimulatedMember::isReady));
-    var rows = new ArrayList<>(Tenants.shared());
-    var global = cluster.log().newest().rows(NbGlobal.class).keySet().iterator().next();
-    rows.add(
-        Edit.put(global, NbGlobal.newBuilder().putOptions(TunnelPlan.OPTION, "geneve").build()));
-    commit(rows);
+    until(() -> FormatVersion.of(cluster.log().newest()) == FormatVersion.VERSION);
+    commit(Tenants.shared());
     for (int gateway = 0; gateway < Tenants.GATEWAYS; gateway++) {
       cluster.hosts().get(gateway).setKey("system-id", "gw" + gateway);
     }

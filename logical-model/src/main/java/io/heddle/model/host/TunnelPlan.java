@@ -6,6 +6,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.Encap;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.SharedTunnel;
 import java.util.HashMap;
@@ -37,15 +38,17 @@ public final class TunnelPlan {
   /** The option of {@link NbGlobal}. */
   public static final String OPTION = "encapsulation";
 
-  /** Whether two hosts need tunnels between only them ({@code ovn-encap-type}). */
+  /** Whether a host needs a tunnel port of its own settings ({@code ovn-encap-type}). */
   public enum Separate {
     NEEDED,
-    /** They keep those that they have, and create none. */
+    /** It keeps the port if it has one, and creates none. */
     KEPT,
     REPLACED
   }
 
   private static final Function<Snapshot, Boolean> ANY_UNSHARED = TunnelPlan::anyUnshared;
+  private static final Function<Snapshot, Boolean> ANY_DIALECT = TunnelPlan::anyDialect;
+  private static final Function<Snapshot, Boolean> ALL_SETTLED = TunnelPlan::allSettled;
 
   private final Optional<TunnelProtocol> wanted;
   private final boolean valid;
@@ -55,6 +58,7 @@ public final class TunnelPlan {
   /** The tunnels of the hosts that were asked for, so that one host does not read those of all. */
   private final Map<UUID, Map<TunnelProtocol, SharedTunnel>> tunnels = new ConcurrentHashMap<>();
 
+  private final Map<UUID, List<TunnelProtocol>> own = new ConcurrentHashMap<>();
   private final Map<String, Optional<TunnelProtocol>> protocols = new ConcurrentHashMap<>();
 
   private TunnelPlan(Snapshot snapshot) {
@@ -137,10 +141,38 @@ public final class TunnelPlan {
     return protocols.computeIfAbsent(tunnel.getEncapsulation(), TunnelProtocol::parse);
   }
 
-  /** Returns whether two hosts need tunnels between only them. */
+  /** The protocols of a host's own settings that have a shared port; see {@link TunnelPorts}. */
+  public List<TunnelProtocol> own(UUID chassis) {
+    return own.computeIfAbsent(chassis, c -> TunnelPorts.shared(c, encrypted, snapshot));
+  }
+
+  /** Returns whether a host needs the ports for these protocols. */
+  public Separate needsOwn(UUID chassis) {
+    if (wanted.isEmpty()) {
+      return valid || !isPreferred(chassis) ? Separate.NEEDED : Separate.KEPT;
+    }
+    if (snapshot.derived(ALL_SETTLED)) {
+      return Separate.REPLACED;
+    }
+    return snapshot.derived(ANY_UNSHARED) ? Separate.NEEDED : Separate.KEPT;
+  }
+
+  private static boolean allSettled(Snapshot snapshot) {
+    var plan = of(snapshot);
+    return snapshot.rows(Encap.class).values().stream()
+        .map(row -> UUID.fromString(row.as(Encap.class).getChassis()))
+        .filter(chassis -> !RemoteChassis.speaksOvn(chassis, snapshot))
+        .map(host -> plan.use(host, plan.wanted.orElseThrow()))
+        .allMatch(Optional.of(TunnelUse.SETTLED)::equals);
+  }
+
+  /** Returns whether a host needs ports that lead only to the other host. */
   public Separate separate(UUID one, UUID other) {
     if (RemoteChassis.speaksOvn(one, snapshot) || RemoteChassis.speaksOvn(other, snapshot)) {
       return Separate.NEEDED;
+    }
+    if (!own(one).isEmpty()) {
+      return Separate.REPLACED;
     }
     if (wanted.isEmpty()) {
       // An invalid option changes nothing, but new hosts need a tunnel.
@@ -157,18 +189,22 @@ public final class TunnelPlan {
         : Separate.KEPT;
   }
 
-  /** Whether {@link #separate} may be {@code NEEDED} for any two hosts. */
-  public boolean mayNeedSeparate() {
-    return wanted.isEmpty() || snapshot.derived(ANY_UNSHARED);
+  /** Whether {@link #separate} may be {@code NEEDED} for a host and any other. */
+  public boolean mayNeedSeparate(UUID chassis) {
+    return (own(chassis).isEmpty() && (wanted.isEmpty() || snapshot.derived(ANY_UNSHARED)))
+        || snapshot.derived(ANY_DIALECT);
   }
 
-  /** Whether any chassis cannot be reached through a shared tunnel. */
+  /** Whether any shared tunnel has failed, or has not passed its probes. */
   private static boolean anyUnshared(Snapshot snapshot) {
     var unusable = Set.of(TunnelUse.FAILED.toString(), TunnelUse.SPARE.toString());
     return snapshot.rows(SharedTunnel.class).values().stream()
-            .anyMatch(row -> unusable.contains(row.as(SharedTunnel.class).getUse()))
-        || snapshot.rows(Chassis.class).values().stream()
-            .anyMatch(row -> RemoteChassis.speaksOvn(row.as(Chassis.class)));
+        .anyMatch(row -> unusable.contains(row.as(SharedTunnel.class).getUse()));
+  }
+
+  private static boolean anyDialect(Snapshot snapshot) {
+    return snapshot.rows(Chassis.class).values().stream()
+        .anyMatch(row -> RemoteChassis.speaksOvn(row.as(Chassis.class)));
   }
 
   private boolean preferTheSame(UUID one, UUID other) {

@@ -25,6 +25,11 @@ public record TunnelProtocol(TunnelType type, int udpPort) {
   /** Open vSwitch's type of interfaces for GRE over IPv6. */
   private static final String GRE_OVER_IPV6 = "ip6gre";
 
+  /** Returns a type with its assigned UDP port. */
+  public static TunnelProtocol of(TunnelType type) {
+    return new TunnelProtocol(type, type.udpPort());
+  }
+
   /** Reads "gre", "geneve" or "vxlan:8472"; empty if the text is invalid. */
   public static Optional<TunnelProtocol> parse(String text) {
     var parts = text.split(":", 2);
@@ -32,7 +37,7 @@ public record TunnelProtocol(TunnelType type, int udpPort) {
         .flatMap(
             type ->
                 parts.length == 1
-                    ? Optional.of(new TunnelProtocol(type, type.udpPort()))
+                    ? Optional.of(of(type))
                     : Optional.of(parts[1])
                         .filter(port -> type.udpPort() != 0 && port.matches("[1-9][0-9]{0,4}"))
                         .map(Integer::parseInt)

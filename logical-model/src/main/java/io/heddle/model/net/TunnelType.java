@@ -13,7 +13,7 @@ public enum TunnelType {
   /** RFC 2784 with room for a checksum, and the key of RFC 2890. */
   GRE("gre", 0, 4 + 4 + 4);
 
-  /** Types for which each host has one port for each other host ({@link TunnelPort}). */
+  /** Types for which a host can have one port for each other host ({@link TunnelPort}). */
   public static final List<TunnelType> SEPARATE = List.of(GENEVE, VXLAN);
 
   private final String text;

@@ -156,6 +156,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, EVPN counts moves between hosts, and adapts its routes to each VTEP. */
   public static final int EVPN_MOVES = 8;
 
+  /** From this version on, hosts can have one port for all tunnels of their own settings. */
+  public static final int SHARED_PORTS = 8;
+
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
 

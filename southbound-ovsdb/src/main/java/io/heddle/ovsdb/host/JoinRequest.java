@@ -2,6 +2,7 @@ package io.heddle.ovsdb.host;
 
 import inet.ipaddr.IPAddress;
 import io.heddle.model.host.Mtu;
+import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.BridgeMappings;
 import io.heddle.model.net.TunnelType;
@@ -29,6 +30,7 @@ import java.util.TreeSet;
  * @param invalidOptions encap options with an invalid value, whose last valid value is kept
  * @param localIp whether the host's tunnel packets have {@link Encapsulation#ip} as source;
  *     otherwise the host's routes choose the source
+ * @param tunnelPorts empty if the host has no valid setting for them
  * @param bridge name of the integration bridge
  * @param datapathType requested datapath type
  * @param bridgeMappings the bridges of the host's physical networks
@@ -40,6 +42,7 @@ public record JoinRequest(
     Optional<Encapsulation> encap,
     Set<String> invalidOptions,
     boolean localIp,
+    Optional<TunnelPorts> tunnelPorts,
     Optional<String> bridge,
     Optional<String> datapathType,
     BridgeMappings bridgeMappings,
@@ -77,6 +80,7 @@ public record JoinRequest(
         encapsulation(ids, faults, invalid),
         Set.copyOf(invalid),
         localIp(ids, faults),
+        tunnelPorts(ids, faults),
         bridge(ids, faults),
         datapathType(row, faults),
         bridgeMappings(ids, faults),
@@ -259,6 +263,17 @@ public record JoinRequest(
               + " is neither true nor false; true applies; correct it");
     }
     return local.orElse(true);
+  }
+
+  private static Optional<TunnelPorts> tunnelPorts(Map<String, String> ids, List<String> faults) {
+    var text = ids.getOrDefault("heddle-tunnel-ports", "");
+    var ports = TunnelPorts.parse(text);
+    if (!text.isEmpty() && ports.isEmpty()) {
+      faults.add(
+          "external_ids:heddle-tunnel-ports: %s is neither %s nor %s; the host keeps its ports; correct it"
+              .formatted(HostText.quote(text), TunnelPorts.SHARED, TunnelPorts.PER_HOST));
+    }
+    return ports;
   }
 
   private static Optional<String> bridge(Map<String, String> ids, List<String> faults) {

@@ -77,7 +77,7 @@ public record Observation(
           .filter(bridge -> bridge.datapathId().isPresent())
           .ifPresent(bridge -> comparison.capabilities(DatapathCapabilities.of(bridge, host)));
     }
-    request.encap().ifPresent(encap -> comparison.encaps(encap, request.invalidOptions(), host));
+    request.encap().ifPresent(encap -> comparison.encaps(encap, request, host));
 
     request
         .bridge()
@@ -190,7 +190,8 @@ public record Observation(
      * Keeps the last valid address if the new one belongs to another chassis, just as if it were
      * invalid.
      */
-    void encaps(Encapsulation encapsulation, Set<String> invalidOptions, HostState host) {
+    void encaps(Encapsulation encapsulation, JoinRequest request, HostState host) {
+      var invalidOptions = request.invalidOptions();
       var holder = holder(encapsulation.ip());
       if (holder.isPresent()) {
         faults.add(
@@ -212,11 +213,16 @@ public record Observation(
           encapsulation.mtu().isPresent() || invalidOptions.contains(Mtu.OPTION)
               ? Map.<String, String>of()
               : UnderlayInterface.options(host, options.orElse(Map.of()));
+      var ports = TunnelOptions.ports(chassis.uuid(), request, host, snapshot);
       // GRE has a SharedTunnel row; without other types this row has the address.
       var separate = encapsulation.types().stream().filter(Comparison::isSeparate).toList();
       for (var type : separate.isEmpty() ? encapsulation.types() : separate) {
         var last = Optional.ofNullable(stored.remove(type));
-        var observed = encap(type, encapsulation).toBuilder().putAllOptions(underlay).build();
+        var observed =
+            encap(type, encapsulation).toBuilder()
+                .putAllOptions(underlay)
+                .putAllOptions(ports)
+                .build();
         encap(last, last.map(row -> keep(invalidOptions, row, observed)).orElse(observed));
       }
       stored.values().forEach(row -> operations.add(Edit.delete(Encap.class, row.uuid())));

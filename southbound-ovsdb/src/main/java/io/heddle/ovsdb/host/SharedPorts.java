@@ -1,6 +1,8 @@
 package io.heddle.ovsdb.host;
 
 import io.heddle.model.host.TunnelPlan;
+import io.heddle.model.host.TunnelPlan.Separate;
+import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.net.TunnelUse;
@@ -27,11 +29,14 @@ import java.util.TreeMap;
 
 /**
  * The tunnel ports of one host that lead to all other hosts, one for each protocol: GRE, if the
- * host's settings list it, and what the whole network should use ({@link TunnelPlan}). A protocol
- * that others still use to reach the host keeps its port.
+ * host's settings list it, its other types ({@link TunnelPorts}), and what the whole network should
+ * use ({@link TunnelPlan}). A protocol that others still use to reach the host keeps its port.
+ *
+ * <p>The ports for Geneve and VXLAN of the host's own settings need no {@link SharedTunnel} row.
+ * Like the ports that lead to single hosts, they follow from its {@link Encap} rows.
  */
 final class SharedPorts {
-  private static final String MARK_VALUE = "shared-tunnel";
+  static final String MARK_VALUE = "shared-tunnel";
 
   /** Beginning of the ports' names; the rest is the difference between their number and this. */
   private static final String NAME = "heddle-tun";
@@ -123,6 +128,12 @@ final class SharedPorts {
     if (isOwn(TunnelProtocol.GRE)) {
       wanted.put(TunnelProtocol.GRE.ofport(), TunnelProtocol.GRE);
     }
+    var need = plan.needsOwn(chassis.uuid());
+    for (var protocol : plan.own(chassis.uuid())) {
+      if (need == Separate.NEEDED || (need == Separate.KEPT && exists(protocol))) {
+        wanted.putIfAbsent(protocol.ofport(), protocol);
+      }
+    }
     plan.wanted()
         .map(protocol -> wanted.putIfAbsent(protocol.ofport(), protocol))
         .filter(other -> !plan.isWanted(other))
@@ -138,6 +149,10 @@ final class SharedPorts {
     return wanted;
   }
 
+  private boolean exists(TunnelProtocol protocol) {
+    return existing().stream().anyMatch(port -> port.protocol().equals(Optional.of(protocol)));
+  }
+
   private Comparison compare() {
     var edits = new ArrayList<HostEdit>();
     var unsettled = new ArrayList<String>();
@@ -146,6 +161,9 @@ final class SharedPorts {
       return new Comparison(edits, unsettled, 0, false);
     }
     var missing = wanted(unsettled);
+    var gauge =
+        missing.values().stream().findFirst().filter(p -> !plan.own(chassis.uuid()).isEmpty());
+    edits.addAll(UnderlayInterface.edits(gauge, own.get(), request, host, bridge));
     int working = 0;
     boolean unused = false;
     for (var port : existing()) {
@@ -217,7 +235,9 @@ final class SharedPorts {
               ? "; load the module ip_gre, or ip6_gre over IPv6"
               : "; see the log of ovs-vswitchd";
     }
-    return plan.isWanted(protocol) ? text + "; the host keeps its other tunnels" : text;
+    return plan.isWanted(protocol) && !plan.own(chassis.uuid()).contains(protocol)
+        ? text + "; the host keeps its other tunnels"
+        : text;
   }
 
   private List<Operation> observe() {
@@ -227,6 +247,7 @@ final class SharedPorts {
     for (var port : existing()) {
       port.protocol()
           .filter(seen::add)
+          .filter(this::needsRow)
           .ifPresent(
               protocol -> {
                 var row = Optional.ofNullable(left.remove(protocol));
@@ -235,6 +256,17 @@ final class SharedPorts {
     }
     left.values().forEach(row -> edits.add(Edit.delete(SharedTunnel.class, row.uuid())));
     return edits;
+  }
+
+  /** A port of the host's own settings has a row while options:encapsulation uses it too. */
+  private boolean needsRow(TunnelProtocol protocol) {
+    var stored = stored(protocol);
+    return plan.isWanted(protocol)
+        || protocol.equals(TunnelProtocol.GRE)
+        || (stored.isPresent()
+            && (!plan.valid()
+                || TunnelUse.of(stored.get().getUse()).receives()
+                || !plan.own(chassis.uuid()).contains(protocol)));
   }
 
   private Map<TunnelProtocol, Row> rows() {

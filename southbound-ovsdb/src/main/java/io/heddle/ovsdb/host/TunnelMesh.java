@@ -26,9 +26,9 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Computes the tunnel ports of one host: one per other chassis and encapsulation type that both
- * support. Ports are identified by the same mark as in OVN, so a host that OVN managed keeps its
- * tunnels.
+ * Computes the tunnel ports of one host that lead to a single chassis: one for each encapsulation
+ * type that both support, unless {@link SharedPorts} replace it. Ports are identified by the same
+ * mark as in OVN, so a host that OVN managed keeps its tunnels.
  */
 final class TunnelMesh {
   /**
@@ -93,7 +93,7 @@ final class TunnelMesh {
     var mesh = new TunnelMesh(chassis, host, bridge, snapshot);
     var plan = TunnelPlan.of(snapshot);
     // With shared tunnels, a host usually has none of these and needs none.
-    if (plan.mayNeedSeparate() || !mesh.candidates(Map.of()).isEmpty()) {
+    if (plan.mayNeedSeparate(chassis.uuid()) || !mesh.candidates(Map.of()).isEmpty()) {
       mesh.compare(wanted(chassis, request, plan, snapshot));
     }
     return mesh;

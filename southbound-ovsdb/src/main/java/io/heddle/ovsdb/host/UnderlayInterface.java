@@ -1,8 +1,14 @@
 package io.heddle.ovsdb.host;
 
 import io.heddle.model.host.Mtu;
+import io.heddle.model.net.TunnelProtocol;
+import io.heddle.ovsdb.host.HostRows.Bridge;
 import io.heddle.ovsdb.host.HostRows.Interface;
+import io.heddle.ovsdb.wire.RowValues;
+import io.heddle.v1.Encap;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -22,7 +28,48 @@ final class UnderlayInterface {
 
   private static final Pattern NAME = Pattern.compile("[\\w.-]{1,64}");
 
+  private static final String MARK_VALUE = "underlay";
+  private static final String PORT = "heddle-underlay";
+
+  /**
+   * A tunnel to the host's own address. It carries nothing, but Open vSwitch reports the interface
+   * with that address for it.
+   */
+  private record Gauge(String type, Map<String, String> options) implements MarkedPorts.Wanted {
+    @Override
+    public boolean is(Interface row) {
+      return row.type().equals(type) && row.options().equals(options);
+    }
+
+    @Override
+    public RowValues columns() {
+      return RowValues.of().with("type", type).with("options", options);
+    }
+  }
+
   private UnderlayInterface() {}
+
+  /**
+   * Returns the edits for the port that finds the interface on a host with shared ports. It is of
+   * use only without ovn-encap-mtu, and if there is a further bridge.
+   *
+   * @param shared the protocol of one of these ports; empty on other hosts
+   */
+  static List<HostEdit> edits(
+      Optional<TunnelProtocol> shared,
+      Encap own,
+      JoinRequest request,
+      HostState host,
+      Bridge bridge) {
+    var wanted = new HashMap<String, Gauge>();
+    boolean set = request.encap().filter(encap -> encap.mtu().isPresent()).isPresent();
+    if (shared.isPresent() && !set && host.bridges().size() > 1) {
+      var options = new HashMap<>(shared.get().options());
+      options.put(TunnelOptions.REMOTE_IP, own.getIp());
+      wanted.put(PORT, new Gauge(shared.get().interfaceType(own.getIp().contains(":")), options));
+    }
+    return MarkedPorts.edits(MARK_VALUE, wanted, host, bridge, (gauge, row) -> {});
+  }
 
   /**
    * Returns the options for the host's Encap rows; none for the default MTU. The interface of most
@@ -45,7 +92,10 @@ final class UnderlayInterface {
             .values()
             .toJavaStream()
             .flatMap(bridge -> host.infrastructureOf(bridge).stream())
-            .filter(port -> port.externalIds().containsKey(TunnelMesh.CHASSIS_MARK))
+            .filter(
+                port ->
+                    port.externalIds().containsKey(TunnelMesh.CHASSIS_MARK)
+                        || port.name().equals(PORT))
             .flatMap(port -> host.interfacesOf(port).stream())
             .map(Interface::egress)
             .filter(name -> NAME.matcher(name).matches())

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Work;
-import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.v1.Chassis;
@@ -121,9 +120,10 @@ class HostLocalityTest {
   private static FollowedHost amongHosts(int count) {
     var site = new FollowedHost();
     var rows = new ArrayList<Operation>();
-    rows.add(Edit.put(NbGlobal.newBuilder().putOptions(TunnelPlan.OPTION, "geneve").build()));
     for (int i = 0; i < count; i++) {
       rows.add(Edit.put(Chassis.newBuilder().setName("other" + i).build()));
+      var encap = Encap.newBuilder().setChassis("other" + i).setType("geneve");
+      rows.add(Edit.put(encap.setIp("10.0.%d.%d".formatted(i >> 8, i & 255)).build()));
     }
     site.commit(rows.toArray(Operation[]::new));
     site.settle();

@@ -1,0 +1,64 @@
+package io.heddle.model.host;
+
+import io.heddle.model.net.TunnelProtocol;
+import io.heddle.model.net.TunnelType;
+import io.heddle.model.schema.RowSource;
+import io.heddle.v1.Encap;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * The ports that a host has for the Geneve and VXLAN tunnels of its own settings. The packets are
+ * the same, so hosts of both kinds work together, and no host depends on the choice of another.
+ */
+public enum TunnelPorts {
+  /** One port of each type for each other host, as with OVN. */
+  PER_HOST("per-host"),
+  /** One port of each type for all other hosts, except those that speak OVN's dialect. */
+  SHARED("shared");
+
+  /** The option of {@link Encap} rows. It is missing for {@link #PER_HOST}. */
+  public static final String OPTION = "tunnel_ports";
+
+  private final String text;
+
+  TunnelPorts(String text) {
+    this.text = text;
+  }
+
+  public static Optional<TunnelPorts> parse(String text) {
+    return Arrays.stream(values()).filter(ports -> ports.text.equals(text)).findFirst();
+  }
+
+  public static TunnelPorts of(Encap encap) {
+    return SHARED.text.equals(encap.getOptionsOrDefault(OPTION, "")) ? SHARED : PER_HOST;
+  }
+
+  /**
+   * Returns the protocols of a host's own settings that have a shared port. IPsec and the BFD
+   * sessions of OVN's dialect need a port for each host.
+   *
+   * @param encrypted whether the network requires {@link Encryption}
+   */
+  public static List<TunnelProtocol> shared(UUID chassis, boolean encrypted, RowSource rows) {
+    if (encrypted || RemoteChassis.speaksOvn(chassis, rows)) {
+      return List.of();
+    }
+    return rows.index(Encap.class, "chassis", chassis.toString()).stream()
+        .flatMap(uuid -> rows.row(Encap.class, uuid).stream())
+        .map(row -> row.as(Encap.class))
+        .filter(encap -> of(encap) == SHARED)
+        .map(encap -> TunnelType.required(encap.getType()))
+        .filter(TunnelType.SEPARATE::contains)
+        .sorted()
+        .map(TunnelProtocol::of)
+        .toList();
+  }
+
+  @Override
+  public String toString() {
+    return text;
+  }
+}
