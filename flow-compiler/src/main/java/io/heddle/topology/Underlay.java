@@ -194,7 +194,10 @@ public final class Underlay {
   /** The layers by which a chassis sends these ways, and receives by its shared ports. */
   public static List<Layer> ownLayers(UUID chassis, Reads network) {
     var layers = new ArrayList<Layer>();
-    var shared = TunnelPorts.shared(chassis, GlobalOptions.requireIpsec(network), network);
+    var shared =
+        GlobalOptions.requireIpsec(network) || network.ask(new Remotes.SpeaksOvn(chassis))
+            ? List.<TunnelProtocol>of()
+            : TunnelPorts.shared(chassis, network);
     for (var type : ownTypes(chassis, network)) {
       var own = TunnelProtocol.of(type);
       layers.add(

@@ -143,7 +143,12 @@ public final class TunnelPlan {
 
   /** The protocols of a host's own settings that have a shared port; see {@link TunnelPorts}. */
   public List<TunnelProtocol> own(UUID chassis) {
-    return own.computeIfAbsent(chassis, c -> TunnelPorts.shared(c, encrypted, snapshot));
+    return own.computeIfAbsent(
+        chassis,
+        c ->
+            encrypted || RemoteChassis.speaksOvn(c, snapshot)
+                ? List.of()
+                : TunnelPorts.shared(c, snapshot));
   }
 
   /** Returns whether a host needs the ports for these protocols. */

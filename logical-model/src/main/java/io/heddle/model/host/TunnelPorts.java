@@ -37,15 +37,10 @@ public enum TunnelPorts {
   }
 
   /**
-   * Returns the protocols of a host's own settings that have a shared port. IPsec and the BFD
-   * sessions of OVN's dialect need a port for each host.
-   *
-   * @param encrypted whether the network requires {@link Encryption}
+   * Returns the protocols of a host's own settings for which it has chosen a shared port. The
+   * choice has no effect with {@link Encryption}, or if the host speaks OVN's dialect.
    */
-  public static List<TunnelProtocol> shared(UUID chassis, boolean encrypted, RowSource rows) {
-    if (encrypted || RemoteChassis.speaksOvn(chassis, rows)) {
-      return List.of();
-    }
+  public static List<TunnelProtocol> shared(UUID chassis, RowSource rows) {
     return rows.index(Encap.class, "chassis", chassis.toString()).stream()
         .flatMap(uuid -> rows.row(Encap.class, uuid).stream())
         .map(row -> row.as(Encap.class))
