@@ -45,7 +45,7 @@ final class DesiredSessions {
   /**
    * @param after a snapshot with this change, and maybe later ones
    */
-  void follow(Snapshot after, Change change) {
+  void follow(Snapshot before, Snapshot after, Change change) {
     links.follow(change);
     peers.follow(after, change).forEach(this::markDependents);
     var type = change.kind().type();
@@ -53,7 +53,7 @@ final class DesiredSessions {
       outdated.addAll(sessions.keySet());
     } else if (!sessions.isEmpty()) {
       // A port can have the gateway of another port of its router.
-      GatewayChoice.affected(after, change).stream()
+      GatewayChoice.affected(before, after, change).stream()
           .flatMap(port -> after.get(LogicalRouterPort.class, port).stream())
           .map(LogicalRouterPort::getLogicalRouter)
           .distinct()

@@ -153,9 +153,10 @@ public final class NextHopWatch implements PacketInHandler {
   }
 
   private synchronized void committed(Snapshot after, List<Change> changes) {
+    var before = snapshot;
     snapshot = after;
     for (var change : changes) {
-      desiredSessions.follow(after, change);
+      desiredSessions.follow(before, after, change);
       ownersChanged |=
           Ownership.dependsOn(change.kind()) || change.kind().type() == Migration.class;
     }

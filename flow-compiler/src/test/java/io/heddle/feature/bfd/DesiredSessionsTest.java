@@ -52,8 +52,9 @@ class DesiredSessionsTest {
   }
 
   private void follow(Snapshot after, List<Change> changes) {
+    var before = snapshot;
     snapshot = after;
-    changes.forEach(change -> desiredSessions.follow(after, change));
+    changes.forEach(change -> desiredSessions.follow(before, after, change));
   }
 
   private boolean commit(Operation operation) {

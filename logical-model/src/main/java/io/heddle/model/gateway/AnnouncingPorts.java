@@ -41,7 +41,7 @@ public record AnnouncingPorts(Snapshot before, Snapshot after) {
               .flatMap(this::inNetwork));
     }
     return Stream.concat(
-        ofGateways(GatewayChoice.affected(after, change)),
+        ofGateways(GatewayChoice.affected(before, after, change)),
         ServiceAddresses.routers(after, change).flatMap(this::depending));
   }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,6 +52,10 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
   private static final String GROUP = "ha_chassis_group";
 
   private record Candidate(int priority, String chassis) {}
+
+  private record Takeover(UUID candidate, UUID preferred) {}
+
+  private static final Function<Snapshot, Set<Takeover>> TAKEOVERS = GatewayChoice::takeovers;
 
   /** OVN's order: of two candidates with the same priority, the last name is preferred. */
   private static final Comparator<Candidate> PREFERRED_FIRST =
@@ -229,6 +234,30 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
       return all(after);
     }
     return ports.collect(Collectors.toSet());
+  }
+
+  /**
+   * The same for callers that also have the snapshot before the change. All hosts report a failed
+   * gateway, but few of these reports decide anything.
+   */
+  public static Set<UUID> affected(Snapshot before, Snapshot after, Change change) {
+    return change.kind().type() == LostGateway.class
+            && before.derived(TAKEOVERS).equals(after.derived(TAKEOVERS))
+        ? Set.of()
+        : affected(after, change);
+  }
+
+  /** All that {@link #active} and {@link #hasFailed} conclude from reports. */
+  private static Set<Takeover> takeovers(Snapshot snapshot) {
+    var lost =
+        snapshot.rows(Chassis.class).keySet().stream()
+            .filter(chassis -> reports(chassis, snapshot) > 0)
+            .toList();
+    return snapshot.rows(Chassis.class).values().stream()
+        .filter(row -> !lost.isEmpty() && isCandidate(row.name(), snapshot))
+        .flatMap(row -> lost.stream().map(other -> new Takeover(row.uuid(), other)))
+        .filter(pair -> replaces(pair.candidate(), pair.preferred(), snapshot))
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   private static Stream<UUID> ofRouterChange(Snapshot after, Change change) {

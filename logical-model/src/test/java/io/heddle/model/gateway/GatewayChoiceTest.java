@@ -16,6 +16,7 @@ import io.heddle.v1.HaChassisGroup;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LostGateway;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -161,6 +162,32 @@ class GatewayChoiceTest {
     found("c", "a");
     lost("a", "b");
     assertEquals("a", active());
+  }
+
+  @Test
+  void onlyTheReportsThatDecideAffectPorts() {
+    hosts("a", "b", "vm1", "vm2");
+    gateway("a", 30);
+    gateway("b", 20);
+    var moved = new ArrayList<Boolean>();
+    var affected = new ArrayList<Boolean>();
+    List<Runnable> reports =
+        List.of(
+            () -> lost("vm1", "a"),
+            () -> lost("b", "a"),
+            () -> lost("vm2", "a"),
+            () -> lost("vm1", "b"),
+            () -> found("vm2", "a"),
+            () -> found("vm1", "a"));
+    for (var report : reports) {
+      var before = rows.snapshot;
+      var active = active();
+      report.run();
+      moved.add(!active.equals(active()));
+      affected.add(!GatewayChoice.affected(before, rows.snapshot, rows.changes.get(0)).isEmpty());
+    }
+    assertEquals(List.of(false, true, false, false, false, true), moved);
+    assertEquals(moved, affected);
   }
 
   @Test

@@ -137,7 +137,7 @@ final class GatewayPortTable implements RowDerivation {
             ? ChassisTable.appeared(change, before, after)
                 .findFirst()
                 .map(c -> GatewayChoice.all(after))
-            : Optional.of(GatewayChoice.affected(after, change));
+            : Optional.of(GatewayChoice.affected(before, after, change));
     return ports.orElse(Set.of()).stream();
   }
 }

@@ -161,10 +161,10 @@ record LearningRouter(
   }
 
   /** The routers that take part in BGP and may learn in another way after a change. */
-  static Stream<UUID> affected(Snapshot after, Change change) {
+  static Stream<UUID> affected(Snapshot before, Snapshot after, Change change) {
     var sides = Stream.concat(change.before().stream(), change.after().stream());
     var ofGateways =
-        GatewayChoice.affected(after, change).stream()
+        GatewayChoice.affected(before, after, change).stream()
             .flatMap(port -> after.row(LogicalRouterPort.class, port).stream());
     return Stream.concat(sides, ofGateways).flatMap(row -> routersOf(row, after));
   }

@@ -74,6 +74,10 @@ public final class RouteLearner implements AutoCloseable {
   private final Scheduler scheduler;
   private final Loop thread;
   private final Store.Subscription commits;
+
+  /** The snapshot before the next commit. The first turn reads all routers anyway. */
+  private volatile Snapshot previous;
+
   private final Membership.Subscription views;
 
   // What other threads have noticed.
@@ -158,6 +162,7 @@ public final class RouteLearner implements AutoCloseable {
         });
     this.cluster = new ClusterRoutes(this.store, membership, speaker, problems, links);
     this.macs = new AnnouncedMacs(this.store, membership, speaker, thread);
+    this.previous = this.store.snapshot();
     this.commits = this.store.subscribe(this::committed);
     this.views = membership.subscribe(view -> startOver());
     wake();
@@ -175,6 +180,8 @@ public final class RouteLearner implements AutoCloseable {
   }
 
   private void committed(Snapshot after, List<Change> changes) {
+    var before = previous;
+    previous = after;
     if (!membership.view().leads()) {
       return;
     }
@@ -185,7 +192,7 @@ public final class RouteLearner implements AutoCloseable {
         // A restored backup or a former leader may have written it.
         changedRows.add(Route.of(change.after().or(change::before).orElseThrow()));
       } else {
-        LearningRouter.affected(after, change).forEach(changedRouters::add);
+        LearningRouter.affected(before, after, change).forEach(changedRouters::add);
       }
     }
     if (!changedRows.isEmpty() || !changedRouters.isEmpty() || evpn.hasNews()) {

@@ -34,11 +34,17 @@ public final class HostingChassis extends LeaderWriter {
 
   // Guarded by this.
   private final Set<UUID> unchecked = new LinkedHashSet<>();
+  private Snapshot before;
 
   public HostingChassis(Store store, Membership membership, Scheduler scheduler) {
     super(store.valid(), membership, "the gateways of router ports", scheduler);
     this.store = store.valid();
-    start(this.store.subscribe(this::committed));
+    Store.Subscription commits;
+    synchronized (this) {
+      commits = this.store.subscribe(this::committed);
+      before = commits.from();
+    }
+    start(commits);
   }
 
   private void committed(Snapshot after, List<Change> changes) {
@@ -48,9 +54,10 @@ public final class HostingChassis extends LeaderWriter {
           unchecked.addAll(
               change.kind().type() == ClusterVersion.class
                   ? all(after)
-                  : GatewayChoice.affected(after, change));
+                  : GatewayChoice.affected(before, after, change));
         }
       }
+      before = after;
     }
     write();
   }
