@@ -289,6 +289,12 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
         concerned.parts().keySet().stream()
             .flatMap(chassis -> Optional.ofNullable(context.byChassis().get(chassis)).stream())
             .forEach(HostSession::storeChanged);
+        // The session of a new chassis knows only its name so far.
+        changes.stream()
+            .filter(change -> change.kind().type() == Chassis.class && change.before().isEmpty())
+            .flatMap(
+                change -> context.assignment().holder(change.after().orElseThrow().name()).stream())
+            .forEach(HostSession::networkChanged);
       }
     }
 

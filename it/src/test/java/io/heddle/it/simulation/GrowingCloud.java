@@ -17,16 +17,40 @@ import java.util.function.BooleanSupplier;
 
 /** Three simulated members without faults, whose cloud gets more hosts and {@link Tenants}. */
 final class GrowingCloud {
-  private static final int MOST_HOSTS = 20;
+  private static final int MOST_HOSTS = 70;
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration STEP = Duration.ofMillis(100);
 
   private final SimulatedCluster cluster = new SimulatedCluster(1, 3, MOST_HOSTS);
   private int hosts;
   private int tenants;
+  private long commits;
+  private long bundles;
+
+  /**
+   * What has happened since the start.
+   *
+   * @param transactions in the databases of hosts
+   * @param messages between members, apart from those of the log
+   * @param bytes their size
+   */
+  record Counts(
+      long commits, long bundles, long transactions, long probes, long messages, long bytes) {
+    Counts minus(Counts other) {
+      return new Counts(
+          commits - other.commits,
+          bundles - other.bundles,
+          transactions - other.transactions,
+          probes - other.probes,
+          messages - other.messages,
+          bytes - other.bytes);
+    }
+  }
 
   /** Starts with the gateways. */
   GrowingCloud() {
+    cluster.log().observe(entry -> commits++);
+    cluster.hosts().forEach(host -> host.bridge().onChange(member -> bundles++));
     cluster.members().forEach(member -> member.start(SimulatedCluster.QUICK_START));
     until(() -> cluster.members().stream().allMatch(SimulatedMember::isReady));
     until(() -> FormatVersion.of(cluster.log().newest()) == FormatVersion.VERSION);
@@ -64,6 +88,29 @@ final class GrowingCloud {
     }
     commit(rows);
     until(() -> isUp("p" + (tenants - 1) + "-0") && isInstalled());
+  }
+
+  /** Counts what happens during a change. */
+  Counts during(Runnable change) {
+    var before = counts();
+    change.run();
+    return counts().minus(before);
+  }
+
+  /** The number of flows on a gateway. */
+  int flows() {
+    return cluster.hosts().get(0).bridge().cookies().size();
+  }
+
+  private Counts counts() {
+    var links = cluster.members().stream().map(m -> m.replica().orElseThrow().links()).toList();
+    return new Counts(
+        commits,
+        bundles,
+        cluster.hosts().stream().mapToLong(SimulatedHost::transactions).sum(),
+        cluster.hosts().stream().mapToLong(host -> host.bridge().probes()).sum(),
+        links.stream().mapToLong(SimulatedMessenger::messages).sum(),
+        links.stream().mapToLong(SimulatedMessenger::bytes).sum());
   }
 
   void rest(Duration time) {

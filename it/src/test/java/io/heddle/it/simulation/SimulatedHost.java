@@ -43,6 +43,7 @@ final class SimulatedHost {
   private final Map<String, Redial> targets = new TreeMap<>();
   private long lastPort;
   private boolean running;
+  private long transactions;
 
   SimulatedHost(int number, SimulatedCluster cluster) {
     this.number = number;
@@ -134,6 +135,11 @@ final class SimulatedHost {
     }
   }
 
+  /** The number of transactions that its database has received. */
+  long transactions() {
+    return transactions;
+  }
+
   Loop thread() {
     return thread;
   }
@@ -195,6 +201,7 @@ final class SimulatedHost {
   }
 
   void transact(List<Operation> edits) {
+    transactions++;
     database.transact(edits);
     publish();
     thread.after(

@@ -22,6 +22,8 @@ final class SimulatedMessenger implements MemberMessenger {
   private final Loop inbox;
   private final Map<String, Link> links = new TreeMap<>();
   private final Map<String, BiConsumer<String, byte[]>> listeners = new HashMap<>();
+  private long messages;
+  private long bytes;
 
   SimulatedMessenger(
       SimulatedMember self, List<SimulatedMember> all, Wires wires, Scheduler scheduler) {
@@ -34,6 +36,16 @@ final class SimulatedMessenger implements MemberMessenger {
                 links.put(
                     other.name(),
                     new Link(other, wires.datagrams(self.address(), other.address()))));
+  }
+
+  /** The number of messages to all others, apart from those of the log. */
+  long messages() {
+    return messages;
+  }
+
+  /** Their size. */
+  long bytes() {
+    return bytes;
   }
 
   Set<String> others() {
@@ -50,6 +62,8 @@ final class SimulatedMessenger implements MemberMessenger {
 
   @Override
   public void send(String subject, byte[] message) {
+    messages++;
+    bytes += message.length;
     others()
         .forEach(member -> send(member, other -> other.links().arrived(self, subject, message)));
   }

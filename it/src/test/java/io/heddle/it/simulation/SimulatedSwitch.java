@@ -55,6 +55,7 @@ final class SimulatedSwitch {
   private final Map<Long, String> masters = new HashMap<>();
 
   private long cookieSum;
+  private long probes;
   private OptionalLong generation = OptionalLong.empty();
 
   SimulatedSwitch(SimulatedHost host, long datapathId, Story story) {
@@ -77,6 +78,11 @@ final class SimulatedSwitch {
   /** A hash of the flows, because cookies are hashes already. */
   long cookieSum() {
     return cookieSum;
+  }
+
+  /** The number of tunnel probes that it has sent. */
+  long probes() {
+    return probes;
   }
 
   /** The addresses of the members that get packet-ins. */
@@ -357,6 +363,7 @@ final class SimulatedSwitch {
       var frame = ByteBufUtil.getBytes(in, start, in.readableBytes() - start);
       int type = in.getUnsignedShort(start + 12);
       if (type == TunnelProbes.ETHERTYPE) {
+        probes++;
         // The only register that a probe loads is the key of the other chassis.
         punt(Punt.TUNNEL_PROBE.name(), frame, Map.of(Field.CHASSIS, in.getLong(24 + 16)));
       } else if (type == RECEIPT) {

@@ -8,6 +8,7 @@ import io.heddle.v1.Chassis;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.HaChassis;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -36,11 +37,7 @@ public record WatchedHosts(List<Row> byTunnel, List<Row> overLinks) {
       return gateways.isEmpty() ? NONE : new WatchedHosts(gateways, List.of());
     }
     var byTunnel = new ArrayList<>(gateways);
-    chassis(snapshot)
-        .filter(row -> !gateways.contains(row) && !RemoteChassis.is(row))
-        .limit(1)
-        .filter(row -> key(row) <= WatchPort.MOST)
-        .forEach(byTunnel::add);
+    witnesses(snapshot).min(Comparator.comparingInt(WatchedHosts::key)).ifPresent(byTunnel::add);
     var others =
         gateways.stream()
             .filter(row -> !row.equals(chassis) && key(row) <= WatchPort.MOST_OVER_LINK)
@@ -55,6 +52,12 @@ public record WatchedHosts(List<Row> byTunnel, List<Row> overLinks) {
         || !snapshot.index(HaChassis.class, "chassis_name", chassis).isEmpty();
   }
 
+  /** Whether any host watches the chassis, or will when there are gateways. */
+  public static boolean includes(Row chassis, Snapshot snapshot) {
+    return isGateway(chassis.name(), snapshot)
+        || witnesses(snapshot).noneMatch(other -> key(other) < key(chassis));
+  }
+
   /** The gateways, ordered by key. */
   private static List<Row> gateways(Snapshot snapshot) {
     if (FormatVersion.of(snapshot) < FormatVersion.GATEWAYS) {
@@ -67,9 +70,11 @@ public record WatchedHosts(List<Row> byTunnel, List<Row> overLinks) {
         .toList();
   }
 
-  private static Stream<Row> chassis(Snapshot snapshot) {
+  /** The chassis of which the one with the least key is the witness. */
+  private static Stream<Row> witnesses(Snapshot snapshot) {
     return snapshot.rows(Chassis.class).values().stream()
-        .sorted((a, b) -> Integer.compare(key(a), key(b)));
+        .filter(row -> key(row) <= WatchPort.MOST && !RemoteChassis.is(row))
+        .filter(row -> !isGateway(row.name(), snapshot));
   }
 
   private static int key(Row row) {

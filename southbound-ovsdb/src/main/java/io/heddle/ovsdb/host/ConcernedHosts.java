@@ -2,10 +2,13 @@ package io.heddle.ovsdb.host;
 
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.gateway.WatchTimers;
+import io.heddle.model.host.Encryption;
 import io.heddle.model.host.HostNotes;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.host.ProviderPort;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.host.TunnelPlan;
+import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.host.WatchedHosts;
 import io.heddle.model.observation.ObservationOptions;
 import io.heddle.model.schema.Row;
@@ -28,11 +31,13 @@ import io.heddle.v1.PortBinding;
 import io.heddle.v1.PortGroup;
 import io.heddle.v1.SharedTunnel;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -48,7 +53,9 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
 
   /** Kinds of row that the infrastructure of their chassis depends on. */
   private static final Set<Class<?>> OF_ONE =
-      Set.of(LostGateway.class, MirrorPort.class, KeptNumbers.class, KeptZone.class);
+      Set.of(Encap.class, LostGateway.class, MirrorPort.class, KeptNumbers.class, KeptZone.class);
+
+  private static final Function<Snapshot, Boolean> ALIKE = ConcernedHosts::areAlike;
 
   public static ConcernedHosts of(Snapshot before, Snapshot after, List<Change> changes) {
     boolean all =
@@ -56,7 +63,9 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
             || ObservationOptions.anywhere(before) != ObservationOptions.anywhere(after)
             || changes.stream()
                 .anyMatch(
-                    change -> concernsAll(change, after) || changesGateways(change, before, after));
+                    change ->
+                        (concernsAll(change, after) && !isPrivate(change, after))
+                            || changesGateways(change, before, after));
     var hosts = new ConcernedHosts(new HashMap<>(), all);
     changes.forEach(change -> hosts.add(change, after));
     if (all) {
@@ -73,6 +82,7 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
     var type = change.kind().type();
     if (type == Chassis.class) {
       of(change.uuid()).addInfrastructure();
+      rows(change).forEach(row -> addNamesakes(row.as(Chassis.class), after));
       PortClaims.moved(after, change).forEach(port -> addRivals(port, after));
     } else if (type == PortBinding.class) {
       for (var binding : rows(change).map(row -> row.as(PortBinding.class)).toList()) {
@@ -90,6 +100,15 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
     } else if (ZoneLimits.changesSwitch(change)) {
       ports("logical_switch", change.uuid().toString(), after)
           .forEach(port -> addPort(port, after));
+    }
+  }
+
+  /** Adds the chassis that have the same datapath ID, which is a problem of both. */
+  private void addNamesakes(Chassis chassis, Snapshot snapshot) {
+    if (!chassis.getDatapathId().isEmpty()) {
+      snapshot
+          .index(Chassis.class, "datapath_id", chassis.getDatapathId())
+          .forEach(other -> of(other).addInfrastructure());
     }
   }
 
@@ -151,6 +170,45 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
             .anyMatch(
                 name ->
                     WatchedHosts.isGateway(name, before) != WatchedHosts.isGateway(name, after));
+  }
+
+  /**
+   * Whether the change is a step of a joining host that no other host's database shows. So hosts
+   * with {@link TunnelPorts#SHARED} do not compare each other when many join together.
+   */
+  private static boolean isPrivate(Change change, Snapshot after) {
+    var row = change.after().map(Row::value).orElse(null);
+    if (row instanceof Chassis chassis) {
+      return change.before().isEmpty()
+          && chassis.getTarget().isEmpty()
+          && !RemoteChassis.speaksOvn(chassis)
+          && !WatchedHosts.includes(change.after().get(), after);
+    }
+    return row instanceof Encap encap
+        && change.before().map(old -> isSameEnd(old.as(Encap.class), encap)).orElse(true)
+        && after.derived(ALIKE)
+        && !RemoteChassis.speaksOvn(UUID.fromString(encap.getChassis()), after);
+  }
+
+  private static boolean isSameEnd(Encap one, Encap other) {
+    return one.getIp().equals(other.getIp()) && checksums(one).equals(checksums(other));
+  }
+
+  private static String checksums(Encap encap) {
+    return encap.getOptionsOrDefault(JoinRequest.CSUM, "true");
+  }
+
+  /** Whether all hosts have shared ports, and agree about checksums. */
+  private static boolean areAlike(Snapshot snapshot) {
+    var checksums = new HashSet<String>();
+    for (var row : snapshot.rows(Encap.class).values()) {
+      var encap = row.as(Encap.class);
+      checksums.add(checksums(encap));
+      if (TunnelPorts.of(encap) != TunnelPorts.SHARED) {
+        return false;
+      }
+    }
+    return checksums.size() == 1 && !Encryption.isRequired(snapshot);
   }
 
   private static boolean concernsAll(Change change, Snapshot after) {

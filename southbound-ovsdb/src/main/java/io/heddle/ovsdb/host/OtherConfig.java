@@ -91,7 +91,12 @@ record OtherConfig(Map<String, String> entries, List<String> faults) {
   private static List<Object> beside(Row chassis) {
     var row = chassis.as(Chassis.class);
     var rest =
-        row.toBuilder().clearOtherConfig().clearExternalIds().clearDatapathCapabilities().build();
+        row.toBuilder()
+            .clearOtherConfig()
+            .clearExternalIds()
+            .clearDatapathCapabilities()
+            .clearDatapathId()
+            .build();
     return List.of(rest, RemoteChassis.is(row), RemoteChassis.speaksOvn(row));
   }
 }

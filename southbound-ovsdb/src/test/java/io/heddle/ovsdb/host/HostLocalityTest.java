@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Work;
+import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.v1.Chassis;
@@ -115,6 +116,38 @@ class HostLocalityTest {
     var small = amongHosts(10);
     var large = amongHosts(1_000);
     Work.assertLocal("a comparison", n -> comparison(small), n -> comparison(large));
+  }
+
+  @Test
+  void aNewHostConcernsOthersOnlyIfTheyMayNeedAPortForIt() {
+    var site = new FollowedHost();
+    assertEquals(Set.of("hv2"), join(site, 2, "true"));
+    assertEquals(Set.of("hv1", "hv2", "hv3"), join(site, 3, "false"), "ports share checksums");
+
+    var encrypted = new FollowedHost();
+    encrypted.commit(Edit.put(NbGlobal.newBuilder().setIpsec(true).build()));
+    assertEquals(Set.of("hv1", "hv2"), join(encrypted, 2, "true"));
+  }
+
+  /** Returns the chassis that the rows of a new host concern. */
+  private static Set<String> join(FollowedHost site, int number, String checksums) {
+    site.concerned.clear();
+    var chassis = Chassis.newBuilder().setName("hv" + number);
+    var uuid = new UUID(7, number);
+    site.commit(Edit.put(uuid, chassis.build()));
+    site.commit(
+        Edit.update(
+            uuid, chassis.setDatapathId("%016x".formatted(0x700 + number)).build(), "datapath_id"));
+    site.commit(
+        Edit.put(
+            Encap.newBuilder()
+                .setChassis(chassis.getName())
+                .setType("geneve")
+                .setIp("192.0.2." + number)
+                .putOptions(JoinRequest.CSUM, checksums)
+                .putOptions(TunnelPorts.OPTION, TunnelPorts.SHARED.toString())
+                .build()));
+    return site.concerned;
   }
 
   private static FollowedHost amongHosts(int count) {
