@@ -345,7 +345,8 @@ public final class Explainer {
       var left = now.arrivals().stream().filter(at -> physical.of(at).isPresent()).findFirst();
       var onward =
           left.flatMap(at -> physical.carry(at, now.learned(), receiver))
-              .or(() -> functions.carry(now));
+              .or(() -> functions.carry(now))
+              .or(() -> new RouterSearch(network, physical).carry(now));
       if (onward.isEmpty()) {
         endAtRemote(reply, now, receiver);
         endAtVtep(now, target);

@@ -85,7 +85,24 @@ final class NeighbourSearch {
         trace.arrivals().stream()
             .filter(at -> physical.of(at).isPresent())
             .limit(1)
-            .flatMap(at -> physical.onAllHosts(at, trace.learned(), asker.chassis())));
+            .flatMap(at -> physical.onAllHosts(at, trace.learned(), first(at))));
+  }
+
+  private UUID first(Delivery at) {
+    return isAnswer(at.packet())
+        ? asker.chassis()
+        : physical.holder(target).orElse(asker.chassis());
+  }
+
+  /** The MAC address with which flows answer for an address, by themselves or by the controller. */
+  static Optional<Long> answeredByFlows(Trace trace, IpAddress target) {
+    return Stream.concat(
+            trace.arrivals().stream().map(Delivery::packet).filter(one -> isAnswer(one, target)),
+            trace.handovers().stream()
+                .filter(at -> at.why().reason() == Punt.NEIGHBOUR_ADVERTISEMENT)
+                .map(Trace.Handover::packet))
+        .map(NeighbourSearch::mac)
+        .findFirst();
   }
 
   private Optional<Result> byFlows(Trace trace) {
@@ -173,6 +190,10 @@ final class NeighbourSearch {
   }
 
   private boolean isAnswer(Packet packet) {
+    return isAnswer(packet, target);
+  }
+
+  private static boolean isAnswer(Packet packet, IpAddress target) {
     var sender = target.family() == Family.IPV4 ? Field.ARP_SPA : Field.IPV6_SRC;
     return packet.get(sender).equals(Optional.of(target.bits()));
   }
@@ -194,19 +215,22 @@ final class NeighbourSearch {
   }
 
   private Packet ask() {
-    var source = asker.source();
+    return question(asker.source().mac(), asker.vm().tag(), asker.source().ip(), target);
+  }
+
+  static Packet question(long mac, int tag, IpAddress source, IpAddress target) {
     if (target.family() == Family.IPV4) {
       return Packet.parse(
-          Probe.ethernet(source.mac(), "broadcast", asker.vm().tag())
-              + "arp request who-has %s tell %s".formatted(target.text(), source.ip().text()));
+          Probe.ethernet(mac, "broadcast", tag)
+              + "arp request who-has %s tell %s".formatted(target.text(), source.text()));
     }
     // The group of all nodes with these last 24 bits (RFC 4291 section 2.7.1).
     long last = target.bits().low() & 0xff_ffff;
     var group = Address.mac(0x3333_ff00_0000L | last).toString();
     return Packet.parse(
-        Probe.ethernet(source.mac(), group, asker.vm().tag())
+        Probe.ethernet(mac, group, tag)
             + "ip6 %s > ff02::1:ff%02x:%04x icmp solicit %s"
-                .formatted(source.ip().text(), last >> 16, last & 0xffff, target.text()));
+                .formatted(source.text(), last >> 16, last & 0xffff, target.text()));
   }
 
   private Trace answer(Delivery at, Trace question, long mac) {

@@ -1,7 +1,9 @@
 package io.heddle.explain;
 
+import io.heddle.flow.IpAddress;
 import io.heddle.flow.Table;
 import io.heddle.model.host.ProviderPort;
+import io.heddle.model.net.AddressText;
 import io.heddle.model.state.Snapshot;
 import io.heddle.packet.Packet;
 import io.heddle.trace.LearnedState;
@@ -13,6 +15,7 @@ import io.heddle.trace.Tracer;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.HaChassis;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Nat;
 import io.heddle.v1.PortBinding;
 import java.util.Comparator;
 import java.util.List;
@@ -100,6 +103,21 @@ final class PhysicalNetwork {
         .filter(frame -> of(frame).isPresent())
         .flatMap(frame -> carry(frame, learned, Optional.empty()))
         .orElse(here);
+  }
+
+  /** The host of the VM that has an address as its distributed floating IP. */
+  Optional<UUID> holder(IpAddress address) {
+    return snapshot.rows(Nat.class).values().stream()
+        .map(row -> row.as(Nat.class))
+        .filter(nat -> nat.hasExternalMac() && nat.hasLogicalPort())
+        .filter(
+            nat ->
+                AddressText.ip(nat.getExternalIp())
+                    .filter(ip -> IpAddress.of(ip.getBytes()).equals(address))
+                    .isPresent())
+        .flatMap(nat -> bindings(nat.getLogicalPort()))
+        .map(binding -> UUID.fromString(binding.getChassis()))
+        .findFirst();
   }
 
   private static boolean accepted(Trace trace) {

@@ -25,6 +25,12 @@ public sealed interface Layer {
    */
   record Domain(UUID first) implements Layer {}
 
+  /**
+   * The part of a layer that leads to routers with gateways, in a provider network with many of
+   * them. Hosts that find these routers in the physical network do without it.
+   */
+  record Routers(Layer whole, UUID logicalSwitch) implements Layer {}
+
   /** Flows for packets that pass a router's port with a gateway, for the chassis where they do. */
   record GatewayPort(UUID routerPort) implements Layer {}
 

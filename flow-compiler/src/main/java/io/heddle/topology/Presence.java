@@ -2,10 +2,16 @@ package io.heddle.topology;
 
 import io.heddle.engine.Derivation;
 import io.heddle.engine.Domain;
+import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.flow.IpAddress;
 import io.heddle.plan.Layer;
+import io.heddle.topology.BoundPorts.Site;
+import io.heddle.topology.ConnectedDatapaths.DomainOf;
+import io.heddle.topology.Topology.Port;
+import io.heddle.topology.Topology.PortOf;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -31,6 +37,22 @@ public final class Presence {
 
   /** Further layers that these chassis need. */
   public static final Relation<Layer, Layer> DOMAIN_LAYERS = Relation.union("LAYERS_OF_DOMAINS");
+
+  /** The routers' ports whose addresses a chassis has in a switch, as one of their gateways. */
+  public static final Relation<Site, UUID> GATEWAYS = Relation.union("GATEWAYS_IN_SWITCHES");
+
+  /**
+   * Switches that treat a frame for a router in another way than one for the physical network, each
+   * mapped to itself. Only rules can read this union.
+   */
+  public static final Relation<UUID, UUID> KNOWING_ROUTERS =
+      Relation.union("SWITCHES_KNOWING_ROUTERS");
+
+  /**
+   * The routers of a provider network up to which all its hosts know their addresses. That saves an
+   * ARP request for each router, and costs about 16 flows.
+   */
+  public static final int KNOWN_ROUTERS = 32;
 
   /** The chassis that take part in each switch. */
   private static final Relation<UUID, UUID> IN_SWITCH =
@@ -64,6 +86,72 @@ public final class Presence {
                   .map(layer -> new Pair<>(domain, layer))
                   .toList());
 
+  /** The layers of provider networks with more than {@link #KNOWN_ROUTERS}, with their parts. */
+  private static final Relation<Layer, Layer.Routers> DIVIDED =
+      new Relation<>(
+          "DIVIDED_LAYERS",
+          Domain.keys(Uplinks.NETWORK_PORTS),
+          (uuid, network) ->
+              network.related(Nodes.ROUTER_PORTS_OF, uuid).size() <= KNOWN_ROUTERS
+                  ? List.of()
+                  : Stream.of(new Layer.Datapath(uuid), network.ask(new DomainOf(uuid)))
+                      .map(whole -> new Pair<>(whole, new Layer.Routers(whole, uuid)))
+                      .toList());
+
+  /** A chassis that has the layer which this part belongs to. */
+  private record Holder(Layer.Routers part, UUID chassis) {}
+
+  private static final Relation<Holder, UUID> HOLDERS =
+      Relation.derived(
+          "HOLDERS_OF_DIVIDED_LAYERS",
+          List.of(
+              Derivation.join(
+                  DIVIDED, DIRECT, (part, one) -> new Pair<>(new Holder(part, one), one))));
+
+  /**
+   * The hosts that find routers like other machines of the physical network. A port for unknown
+   * addresses would get copies of the frames for them.
+   */
+  private static final Relation<Holder, UUID> ASKING =
+      new Relation<>(
+          "ASKING_FOR_ROUTERS",
+          Domain.keys(HOLDERS),
+          (holder, network) -> {
+            var site = new Site(holder.part().logicalSwitch(), holder.chassis());
+            return network.first(Uplinks.UPLINKS, site).isPresent()
+                    && network.related(BoundPorts.UNKNOWN_PORTS_AT, site).isEmpty()
+                    && network.related(GATEWAYS, site).isEmpty()
+                ? List.of(new Pair<>(holder, holder.chassis()))
+                : List.of();
+          });
+
+  private static final Relation<Layer, UUID> WITH_ROUTERS =
+      new Relation<>(
+          "CHASSIS_WITH_ROUTERS",
+          Domain.keys(HOLDERS),
+          (holder, network) ->
+              network.related(ASKING, holder).isEmpty()
+                  ? List.of(new Pair<>(holder.part(), holder.chassis()))
+                  : List.of());
+
+  /**
+   * Whether a layer is divided, and frames for unknown addresses take the way of routers' frames.
+   */
+  private record IsDivided(Layer.Routers part) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      var uuid = part.logicalSwitch();
+      return network.related(DIVIDED, part.whole()).contains(part)
+          && network.related(Uplinks.NETWORK_PORTS, uuid).stream()
+              .allMatch(port -> network.ask(new PortOf(port)).orElseThrow().unknown())
+          && network.ask(new Segments.Members(uuid)).size() == 1
+          && network.related(DOMAIN_SWITCHES, network.ask(new DomainOf(uuid))).isEmpty()
+          && network.related(KNOWING_ROUTERS, uuid).isEmpty()
+          && !network.ask(new Remotes.Any())
+          && !GlobalOptions.isTrue("always_tunnel", false, network);
+    }
+  }
+
   /**
    * The chassis that need each layer of a network. No query lists the layers of a chassis, because
    * a gateway has some for each tenant.
@@ -73,6 +161,7 @@ public final class Presence {
           "CHASSIS_WITH_LAYERS",
           List.of(
               Derivation.each(DIRECT, (layer, chassis) -> List.of(new Pair<>(layer, chassis))),
+              Derivation.each(WITH_ROUTERS, (part, chassis) -> List.of(new Pair<>(part, chassis))),
               Derivation.join(BY_DOMAIN, DIRECT, Pair::new),
               Derivation.join(DOMAIN_LAYERS, DIRECT, Pair::new),
               Derivation.each(
@@ -93,7 +182,17 @@ public final class Presence {
 
   /** The relations that are updated after the unions. */
   public static final List<Relation<?, ?>> RELATIONS =
-      List.of(IN_SWITCH, BY_SWITCH, DIRECT, BY_DOMAIN, CHASSIS, VTEPS);
+      List.of(
+          IN_SWITCH,
+          BY_SWITCH,
+          DIRECT,
+          BY_DOMAIN,
+          DIVIDED,
+          HOLDERS,
+          ASKING,
+          WITH_ROUTERS,
+          CHASSIS,
+          VTEPS);
 
   private Presence() {}
 
@@ -102,13 +201,48 @@ public final class Presence {
     return network.related(CHASSIS, layer).stream().sorted();
   }
 
+  /**
+   * The layers for a flow about a port, in place of the given one. If gateways answer for the port
+   * in a physical network with many routers, only its own hosts and those that cannot ask there
+   * need the flow.
+   */
+  public static List<Layer> about(Port port, Layer whole, Reads network) {
+    var part = new Layer.Routers(whole, port.logicalSwitch());
+    if (!port.router()
+        || !network.ask(new IsDivided(part))
+        || !network.ask(new Nodes.AtGateway(port.uuid()))) {
+      return List.of(whole);
+    }
+    var behind = network.ask(new Routing.RouterPortBehind(port.uuid())).orElseThrow();
+    var hosts =
+        with(new Layer.GatewayPort(behind.uuid()), network)
+            .filter(chassis -> !network.related(ASKING, new Holder(part, chassis)).isEmpty());
+    return Stream.<Layer>concat(Stream.of(part), hosts.map(Layer.Host::new)).toList();
+  }
+
+  /** The same for an IP address of the port. Gateways answer only for those of their routers. */
+  public static List<Layer> about(Port port, IpAddress ip, Layer whole, Reads network) {
+    var layers = about(port, whole, network);
+    return layers.get(0).equals(whole)
+            || network
+                .ask(new Routing.RouterPortBehind(port.uuid()))
+                .orElseThrow()
+                .addresses()
+                .ips()
+                .stream()
+                .map(Addressing::ip)
+                .anyMatch(ip::equals)
+        ? layers
+        : List.of(whole);
+  }
+
   private static Set<Layer> layers(UUID logicalSwitch, Reads network) {
     var layers = new HashSet<Layer>();
     for (var member : network.ask(new Segments.Members(logicalSwitch))) {
       layers.add(new Layer.Datapath(member));
       layers.addAll(network.related(SWITCH_LAYERS, member));
     }
-    layers.add(network.ask(new ConnectedDatapaths.DomainOf(logicalSwitch)));
+    layers.add(network.ask(new DomainOf(logicalSwitch)));
     return layers;
   }
 }

@@ -30,7 +30,8 @@ public final class Relations {
           Presence.SWITCH_LAYERS,
           Presence.LAYERS,
           Presence.DOMAIN_SWITCHES,
-          Presence.DOMAIN_LAYERS);
+          Presence.DOMAIN_LAYERS,
+          Presence.GATEWAYS);
 
   public static final List<Partition<?>> PARTITIONS =
       List.of(ConnectedDatapaths.CONNECTED, ConnectedDatapaths.DOMAINS, Segments.SEGMENTS);

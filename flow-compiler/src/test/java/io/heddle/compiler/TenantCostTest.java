@@ -4,9 +4,12 @@ import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Sets;
 import io.heddle.flow.Flow;
 import io.heddle.model.store.Edit;
+import io.heddle.topology.Presence;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.MacBinding;
 import io.heddle.v1.Operation;
 import java.util.ArrayList;
@@ -70,7 +73,22 @@ class TenantCostTest {
     assertTrue(first <= 100, first + " flows");
   }
 
-  /** Its VM reaches the addresses of other tenants without a gateway or a controller. */
+  @Test
+  void inALargeProviderNetworkOtherTenantsChangeNoFlowOfItsHosts() {
+    commit(List.of(Tenants.connect("hv0"), Tenants.connect("hv1")));
+    commit(Tenants.tenant(0, true, "hv0"));
+    var vm = LogicalSwitchPort.newBuilder().setName("vm").setLogicalSwitch("public");
+    vm.addAddresses("0c:00:00:00:00:02 100.64.0.2").addPortGroups("closed").addPortGroups("g0");
+    commit(List.of(Edit.put(vm.build()), TestNetwork.bind("vm", "hv0", 20_000)));
+    others(1, Presence.KNOWN_ROUTERS, true);
+    var before = flows("hv0");
+    others(100, 10, false);
+    others(200, 10, true);
+    assertEquals(Set.of(), Sets.symmetricDifference(before, flows("hv0")));
+    assertEquals(List.of(), world.network().problems());
+  }
+
+  /** In a small network, its VM reaches other tenants without a question to the controller. */
   @Test
   void aHostThatTranslatesKnowsOnlyTheExternalAddressesOfOtherTenants() {
     commit(List.of(Tenants.connect("hv0"), Tenants.connect("hv1")));

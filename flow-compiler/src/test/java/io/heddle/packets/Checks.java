@@ -117,7 +117,7 @@ final class Checks implements TestScene.Witness {
         change.kind(), change.uuid(), /* before= */ change.after(), /* after= */ change.before());
   }
 
-  private static void distinct(Network network) {
+  static void distinct(Network network) {
     for (var chassis : network.chassis()) {
       var keys = new HashMap<Flow.Key, Flow>();
       var cookies = new HashMap<Long, Flow>();

@@ -25,6 +25,7 @@ import io.heddle.topology.BoundPorts;
 import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.topology.ConnectedDatapaths;
+import io.heddle.topology.Presence;
 import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Port;
@@ -228,7 +229,16 @@ final class FilteredPorts {
       return;
     }
     emitLink(uuid, network, out);
-    var layer = ConnectedDatapaths.ofFrames(port.logicalSwitch(), network);
+    layers(port, network).forEach(layer -> emitRouter(port, filter, layer, network, out));
+  }
+
+  private static List<Layer> layers(Port port, Reads network) {
+    return Presence.about(
+        port, ConnectedDatapaths.ofFrames(port.logicalSwitch(), network), network);
+  }
+
+  private static void emitRouter(
+      Port port, Filter filter, Layer layer, Reads network, Emission.Sink out) {
     if (filter.has(Need.TRACKING) && !isDistributed(port, network)) {
       out.flow(layer, Answers.sent(Match.of(Field.DATAPATH, port.datapath()), port.key()));
     }
@@ -266,8 +276,9 @@ final class FilteredPorts {
     }
     var filter = network.ask(new FilterOf(port.logicalSwitch()));
     if (!port.groups().isEmpty() || zoneOfLink(port, filter, network).isPresent()) {
-      var layer = ConnectedDatapaths.ofFrames(port.logicalSwitch(), network);
-      emitPort(port, filter, ExitBands.PORTS, ofLink(port, filter, network), layer, out);
+      for (var layer : layers(port, network)) {
+        emitPort(port, filter, ExitBands.PORTS, ofLink(port, filter, network), layer, out);
+      }
     }
   }
 

@@ -11,6 +11,7 @@ import io.heddle.rule.PortTerms;
 import io.heddle.rule.WrittenMatch;
 import io.heddle.topology.PortGroups;
 import io.heddle.topology.PortGroups.Scope;
+import io.heddle.topology.Presence;
 import io.heddle.v1.Acl;
 import io.heddle.v1.PortGroup;
 import java.util.LinkedHashSet;
@@ -73,7 +74,15 @@ final class RuleScopes {
               Derivation.join(CONFINED, PortGroups.SCOPES_OF, RuleScopes::in),
               Derivation.join(UNCONFINED, PortGroups.SWITCHES_WITH, RuleScopes::inSwitch)));
 
-  static final List<Relation<?, ?>> RELATIONS = List.of(OF_SWITCHES, CONFINED, UNCONFINED, ALL);
+  /** Rules for other ports than those of VMs can tell a router from the physical network. */
+  private static final Relation<UUID, UUID> BEYOND_VMS =
+      Presence.KNOWING_ROUTERS.part(
+          Relation.derived(
+              "SWITCHES_WITH_WIDE_ACLS",
+              List.of(Derivation.each(ALL, (rule, acl) -> logicalSwitch(rule.scope())))));
+
+  static final List<Relation<?, ?>> RELATIONS =
+      List.of(OF_SWITCHES, CONFINED, UNCONFINED, ALL, BEYOND_VMS);
 
   private RuleScopes() {}
 
@@ -87,6 +96,17 @@ final class RuleScopes {
         .flatMap(group -> network.related(PortGroups.SWITCHES_WITH, group).stream())
         .forEach(member -> scopes.add(new Scope.Switch(member)));
     return scopes;
+  }
+
+  private static List<Pair<UUID, UUID>> logicalSwitch(Scope scope) {
+    if (scope instanceof Scope.Groups) {
+      return List.of();
+    }
+    var uuid =
+        scope instanceof Scope.Links links
+            ? links.logicalSwitch()
+            : ((Scope.Switch) scope).logicalSwitch();
+    return List.of(new Pair<>(uuid, uuid));
   }
 
   private static Relation<UUID, UUID> by(String name, Function<Owners, List<UUID>> keys) {

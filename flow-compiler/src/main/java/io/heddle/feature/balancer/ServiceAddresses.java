@@ -279,9 +279,10 @@ final class ServiceAddresses {
     }
     var at = Gate.attached(port, network).orElseThrow();
     var held = new HeldAddress(address.ip(), port.mac(), port.router(), at, Reason.SERVICE);
-    held.emitNextHop(network, out);
     var needs = network.related(HELD, new Held(port.uuid(), address.ip()));
-    if (needs.stream().anyMatch(Need::replies)) {
+    boolean replies = needs.stream().anyMatch(Need::replies);
+    held.emitNextHop(replies, network, out);
+    if (replies) {
       held.emitReplies(place.chassis(), network, out);
     }
   }

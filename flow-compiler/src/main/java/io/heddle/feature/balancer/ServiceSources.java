@@ -289,7 +289,7 @@ final class ServiceSources {
         var owner = Addressing.owner(network, Addressing.PORTS_WITH_IP, inSwitch);
         if (owner.equals(Optional.of(gate.attached())) && held.add(inSwitch)) {
           new HeldAddress(ip, port.mac(), port.router(), gate.attached(), Reason.SHARED)
-              .emitNextHop(network, out);
+              .emitNextHop(false, network, out);
         }
       }
     }

@@ -10,10 +10,10 @@ import io.heddle.pipeline.PortShare;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
-import io.heddle.topology.Addressing.AddressesOf;
-import io.heddle.topology.Addressing.Held;
 import io.heddle.topology.ConnectedDatapaths;
+import io.heddle.topology.Presence;
 import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Segments;
 import io.heddle.topology.Segments.PeerOf;
@@ -50,12 +50,16 @@ public final class RoutedQueries implements Feature {
     // VXLAN does not carry the port that a packet came in by.
     var unknown = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, 0);
     var known = List.of(load(Field.INPORT, port.key()));
-    var layer = ConnectedDatapaths.ofFrames(port.logicalSwitch(), network);
-    network.ask(new AddressesOf(uuid)).held().stream()
-        .map(Held::mac)
-        .distinct()
-        .filter(mac -> Addressing.owns(port, mac, network))
-        .forEach(mac -> DnsQueries.emitQueries(unknown.and(Field.ETH_SRC, mac), known, layer, out));
+    for (var layer : layers(port, network)) {
+      Addressing.macs(port, network)
+          .forEach(
+              mac -> DnsQueries.emitQueries(unknown.and(Field.ETH_SRC, mac), known, layer, out));
+    }
+  }
+
+  private static List<Layer> layers(Port port, Reads network) {
+    return Presence.about(
+        port, ConnectedDatapaths.ofFrames(port.logicalSwitch(), network), network);
   }
 
   private static void emitLink(UUID uuid, Reads network, Emission.Sink out) {
@@ -65,12 +69,9 @@ public final class RoutedQueries implements Feature {
   }
 
   private static void emit(Port port, Reads network, Emission.Sink out) {
-    DnsQueries.emitClient(
-        port,
-        PortShare.withoutZone(port),
-        Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key()),
-        ConnectedDatapaths.ofFrames(port.logicalSwitch(), network),
-        network,
-        out);
+    var from = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
+    for (var layer : layers(port, network)) {
+      DnsQueries.emitClient(port, PortShare.withoutZone(port), from, layer, network, out);
+    }
   }
 }

@@ -32,6 +32,7 @@ import io.heddle.topology.Addressing;
 import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
+import io.heddle.topology.Presence;
 import io.heddle.topology.Remotes;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;
@@ -177,9 +178,9 @@ public final class GatewayPorts implements Feature {
     var entering = here.and(Field.OUTPORT, at.key());
     var toFirst = load(Field.CHASSIS, network.ask(new ChassisKey(first)));
     out.flow(domain, Flow.of(Table.UPLINK, UplinkBands.FIRST_GATEWAY, leaving, toFirst).proceed());
-    out.flow(
-        ConnectedDatapaths.layer(network, at),
-        Flow.of(Table.UPLINK, UplinkBands.FIRST_GATEWAY, entering, toFirst).proceed());
+    var flow = Flow.of(Table.UPLINK, UplinkBands.FIRST_GATEWAY, entering, toFirst).proceed();
+    Presence.about(at, ConnectedDatapaths.layer(network, at), network)
+        .forEach(layer -> out.flow(layer, flow));
   }
 
   private static Flow chosen(Priority priority, Match leaving, List<Action> active) {

@@ -12,6 +12,8 @@ import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.GatewayChoice.Origin;
 import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.net.WatchPort;
+import io.heddle.topology.BoundPorts.Site;
+import io.heddle.topology.Presence;
 import io.heddle.topology.Remotes;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPortOf;
@@ -234,5 +236,15 @@ public final class Gateways {
           Domain.keys(PASSAGES),
           (at, network) -> List.of(new Pair<>(at.logicalSwitch(), at.chassis())));
 
-  static final List<Relation<?, ?>> RELATIONS = List.of(PASSAGES, SWITCHES_BY_GATEWAY, GATEWAYS_OF);
+  private static final Relation<Site, UUID> PORTS_AT =
+      Presence.GATEWAYS.part(
+          new Relation<>(
+              "PORTS_OF_GATEWAYS",
+              Domain.keys(PASSAGES),
+              (at, network) ->
+                  List.of(
+                      new Pair<>(new Site(at.logicalSwitch(), at.chassis()), at.routerPort()))));
+
+  static final List<Relation<?, ?>> RELATIONS =
+      List.of(PASSAGES, SWITCHES_BY_GATEWAY, GATEWAYS_OF, PORTS_AT);
 }

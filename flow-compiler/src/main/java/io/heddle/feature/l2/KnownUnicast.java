@@ -25,6 +25,7 @@ import io.heddle.topology.BoundPorts;
 import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.DuplicateAddresses;
+import io.heddle.topology.Presence;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Lookup;
 import io.heddle.topology.Topology.Port;
@@ -60,7 +61,8 @@ public final class KnownUnicast implements Feature {
     int datapath = network.ask(new DatapathKey(mac.logicalSwitch()));
     var layer = ConnectedDatapaths.layer(network, owner);
     if (owner.lookup() == Lookup.PORT) {
-      out.flow(layer, to(owner, datapath, mac.address()));
+      var flow = to(owner, datapath, mac.address());
+      Presence.about(owner, layer, network).forEach(where -> out.flow(where, flow));
     } else if (owner.lookup() == Lookup.CLONED) {
       emitCloned(owner, mac.address(), layer, network, out);
     }
@@ -117,7 +119,8 @@ public final class KnownUnicast implements Feature {
       Mac mac, Port owner, int datapath, Layer layer, Reads network, Emission.Sink out) {
     long second = SecondMac.of(mac.address());
     if (network.ask(new SecondMac.Free(mac))) {
-      out.flow(layer, to(owner, datapath, second));
+      var flow = to(owner, datapath, second);
+      Presence.about(owner, layer, network).forEach(where -> out.flow(where, flow));
     } else {
       out.problem(
           Impact.DEGRADED,

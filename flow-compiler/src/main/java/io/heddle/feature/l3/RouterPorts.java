@@ -36,6 +36,7 @@ import io.heddle.topology.Addressing;
 import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.ConnectedDatapaths.EntryLayer;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
+import io.heddle.topology.Presence;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.PeerOf;
@@ -140,10 +141,11 @@ public final class RouterPorts implements Feature {
   /** Sends frames for a gateway port to its active gateway, like those for a VM. */
   private static void emitToGateways(
       Entry entry, List<UUID> gateways, Reads network, Emission.Sink out) {
-    out.flow(
-        ConnectedDatapaths.layer(network, entry.from()),
+    var toActive =
         Flow.of(Table.LOCATE, LocateBands.PORTS, entry.match(), ActiveGateway.of(gateways, network))
-            .then(Stage.TRANSMISSION));
+            .then(Stage.TRANSMISSION);
+    Presence.about(entry.from(), ConnectedDatapaths.layer(network, entry.from()), network)
+        .forEach(layer -> out.flow(layer, toActive));
     for (int i = 0; i < gateways.size(); i++) {
       var layer = new Layer.Host(gateways.get(i));
       if (i == 0) {

@@ -40,6 +40,7 @@ import io.heddle.topology.Addressing.Mac;
 import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.DuplicateAddresses;
+import io.heddle.topology.Presence;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Uplinks;
@@ -139,15 +140,16 @@ final class FloatingAddresses {
         gate.layer(),
         Flow.of(Table.TUNNEL_IN, TunnelInBands.FOR_GATEWAYS, frames.and(Field.OUTPORT, in.key()))
             .then(Stage.LOOKUP));
-    out.flow(
-        ConnectedDatapaths.layer(network, in),
+    var toHost =
         Flow.of(
                 Table.SWITCH_IN_LOOKUP,
                 LookupBands.FLOATING_ADDRESSES,
                 frames.and(Flag.FROM_TUNNEL, false),
                 toPort,
                 load(Field.CHASSIS, network.ask(new ChassisKey(at.chassis()))))
-            .then(Stage.TRANSMISSION));
+            .then(Stage.TRANSMISSION);
+    Presence.about(in, ConnectedDatapaths.layer(network, in), network)
+        .forEach(layer -> out.flow(layer, toHost));
   }
 
   /**

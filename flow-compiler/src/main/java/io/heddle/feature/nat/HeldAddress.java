@@ -32,6 +32,7 @@ import io.heddle.plan.Layer;
 import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
+import io.heddle.topology.Presence;
 import io.heddle.topology.Routing.OwnAddress;
 import io.heddle.topology.Routing.RouterAddress;
 import io.heddle.topology.Routing.RouterNetwork;
@@ -78,7 +79,7 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
    * @param chassis those that reply to hosts of the physical network
    */
   public void emit(List<UUID> chassis, Reads network, Emission.Sink out) {
-    emitNextHop(network, out);
+    emitNextHop(true, network, out);
     emitReplies(chassis, network, out);
   }
 
@@ -92,10 +93,10 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
       return;
     }
     var reply = new NeighbourReply(at.datapath(), at.key(), mac, true);
-    out.flow(
-        new Layer.Datapath(at.logicalSwitch()),
-        reply.flow(
-            ReplyBands.HELD_ADDRESSES.top().plus(-reason.ordinal()), ip, ip.family().width()));
+    var priority = ReplyBands.HELD_ADDRESSES.top().plus(-reason.ordinal());
+    for (var layer : Presence.about(at, new Layer.Datapath(at.logicalSwitch()), network)) {
+      out.flow(layer, reply.flow(priority, ip, ip.family().width()));
+    }
     for (var one : chassis) {
       network
           .first(Uplinks.UPLINKS, new Site(at.logicalSwitch(), one))
@@ -107,11 +108,21 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
     }
   }
 
-  /** Sends packets from one such address to another back into the router. */
-  public void emitNextHop(Reads network, Emission.Sink out) {
+  /**
+   * Sends packets from one such address to another back into the router.
+   *
+   * @param replies whether hosts of the physical network get replies for the address
+   */
+  public void emitNextHop(boolean replies, Reads network, Emission.Sink out) {
+    var whole = ConnectedDatapaths.layer(network, at);
+    var layers =
+        replies && !network.ask(new OwnAddress(router, ip))
+            ? Presence.about(at, whole, network)
+            : Presence.about(at, ip, whole, network);
     var here = Match.of(Field.DATAPATH, at.datapath());
     for (var match : MixedHops.to(ip, at.logicalSwitch(), here, network)) {
-      emitMac(NeighbourBands.HELD_ADDRESSES, match, network, out);
+      var flow = toMac(NeighbourBands.HELD_ADDRESSES, match, network);
+      layers.forEach(layer -> out.flow(layer, flow));
     }
     var priority = ToGatewayBands.HELD_ADDRESSES.plus(reason.ordinal());
     emitTunnelled(priority, ip.in(ip.family().destination(), Match.ALL), network, out);
@@ -142,20 +153,20 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
    */
   public void emitReturn(RouterPort port, Field field, Reads network, Emission.Sink out) {
     var leaving = Match.of(Field.DATAPATH, at.datapath()).and(Field.ETH_SRC, port.mac());
-    emitMac(NeighbourBands.OWN_EXTERNAL_ADDRESSES, ip.in(field, leaving), network, out);
+    var flow = toMac(NeighbourBands.OWN_EXTERNAL_ADDRESSES, ip.in(field, leaving), network);
+    Presence.about(at, ConnectedDatapaths.layer(network, at), network)
+        .forEach(layer -> out.flow(layer, flow));
   }
 
-  private void emitMac(Band band, Match packets, Reads network, Emission.Sink out) {
-    out.flow(
-        ConnectedDatapaths.layer(network, at),
-        Flow.of(
-                Table.NEIGHBOUR,
-                band.top().plus(-reason.ordinal()),
-                packets,
-                load(Field.ETH_DST, mac),
-                load(Field.OUTPORT, 0),
-                Action.clear(Flag.FROM_TUNNEL))
-            .then(SwitchNeeds.afterRouters(at.logicalSwitch(), network)));
+  private Flow toMac(Band band, Match packets, Reads network) {
+    return Flow.of(
+            Table.NEIGHBOUR,
+            band.top().plus(-reason.ordinal()),
+            packets,
+            load(Field.ETH_DST, mac),
+            load(Field.OUTPORT, 0),
+            Action.clear(Flag.FROM_TUNNEL))
+        .then(SwitchNeeds.afterRouters(at.logicalSwitch(), network));
   }
 
   /**

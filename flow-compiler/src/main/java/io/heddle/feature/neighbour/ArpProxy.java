@@ -27,6 +27,7 @@ import io.heddle.topology.Addressing.Claim;
 import io.heddle.topology.Addressing.Mac;
 import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.DuplicateAddresses;
+import io.heddle.topology.Presence;
 import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Port;
@@ -140,6 +141,14 @@ public final class ArpProxy implements Feature {
           Domain.keys(NETWORKS),
           (proxied, network) -> List.of(new Pair<>(proxied.logicalSwitch(), proxied.length())));
 
+  /** A host that did not know the address of a router would answer with the proxy's. */
+  private static final Relation<UUID, UUID> SWITCHES =
+      Presence.KNOWING_ROUTERS.part(
+          new Relation<>(
+              "SWITCHES_WITH_PROXIES",
+              Domain.keys(LENGTHS),
+              (uuid, network) -> List.of(new Pair<>(uuid, uuid))));
+
   private static <K> Relation<K, Claim> ofPorts(
       String name, BiFunction<Port, Option, Stream<K>> keys) {
     return Relation.inOrder(
@@ -162,6 +171,11 @@ public final class ArpProxy implements Feature {
   @Override
   public List<Relation<?, ?>> exports() {
     return List.of(NETWORKS, MACS, LENGTHS);
+  }
+
+  @Override
+  public List<Relation<?, ?>> relations() {
+    return List.of(SWITCHES);
   }
 
   @Override

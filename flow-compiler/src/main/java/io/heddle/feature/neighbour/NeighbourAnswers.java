@@ -27,6 +27,7 @@ import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.topology.ConnectedDatapaths.Routed;
 import io.heddle.topology.DuplicateAddresses;
 import io.heddle.topology.GlobalOptions;
+import io.heddle.topology.Presence;
 import io.heddle.topology.Topology.Behind;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Port;
@@ -64,13 +65,25 @@ public final class NeighbourAnswers implements Feature {
     var owner =
         DuplicateAddresses.owner(
             network, Addressing.PORTS_WITH_IP, address, ip::text, out::problem);
+    var layer = new Layer.Datapath(address.logicalSwitch());
     int datapath = network.ask(new DatapathKey(address.logicalSwitch()));
     long mac = Addressing.mac(network, owner, ip);
     var reply = new NeighbourReply(datapath, owner.key(), mac, owner.router());
-    var layer = new Layer.Datapath(address.logicalSwitch());
-    int length = ip.family().width();
-    var question = reply.questions(ip, length);
+    var question = reply.questions(ip, ip.family().width());
     ArpProxy.emitException(address.logicalSwitch(), ip, question, network, out);
+    for (var where : Presence.about(owner, ip, layer, network)) {
+      emit(ip, owner, reply, question, where, network, out);
+    }
+  }
+
+  private static void emit(
+      IpAddress ip,
+      Port owner,
+      NeighbourReply reply,
+      Match question,
+      Layer layer,
+      Reads network,
+      Emission.Sink out) {
     var own = unanswered(ReplyBands.OWN_ADDRESSES, question.and(Field.INPORT, owner.key()));
     senders(owner, layer, network).forEach(where -> out.flow(where, own));
     out.flow(
@@ -80,7 +93,7 @@ public final class NeighbourAnswers implements Feature {
             : answer(question, owner, reply, ip));
     if (ip.family() == IpAddress.Family.IPV6) {
       var advertisement =
-          Match.of(Field.DATAPATH, datapath)
+          Match.of(Field.DATAPATH, owner.datapath())
               .and(Field.ETH_TYPE, 0x86dd)
               .and(Field.IP_PROTO, ICMPV6)
               .and(Field.ICMPV6_TYPE, ADVERTISEMENT)
@@ -89,7 +102,7 @@ public final class NeighbourAnswers implements Feature {
         out.flow(
             layer,
             Flow.of(Table.SWITCH_IN_ANSWER, 50, advertisement.and(Field.IPV6_DST, ip.bits())));
-        if (!network.ask(new SecondMac.Free(new Mac(owner.logicalSwitch(), mac)))) {
+        if (!network.ask(new SecondMac.Free(new Mac(owner.logicalSwitch(), reply.mac())))) {
           // A probe that cannot be answered with another MAC address is not answered at all.
           var group = Bits.of(PortAddresses.GROUP);
           out.flow(

@@ -33,6 +33,7 @@ import io.heddle.topology.ConnectedDatapaths.Home;
 import io.heddle.topology.ConnectedDatapaths.Routed;
 import io.heddle.topology.ConnectedDatapaths.Transit;
 import io.heddle.topology.Nodes;
+import io.heddle.topology.Presence;
 import io.heddle.topology.Segments.Members;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.ChassisKey;
@@ -78,8 +79,9 @@ public final class Neighbours implements Feature {
       return;
     }
     var layer = ConnectedDatapaths.layer(network, owner);
+    var layers = Presence.about(owner, address.ip(), layer, network);
     known(NeighbourBands.PORTS, address.logicalSwitch(), address.ip(), owner, network)
-        .forEach(flow -> out.flow(layer, flow));
+        .forEach(flow -> layers.forEach(where -> out.flow(where, flow)));
   }
 
   private static Stream<Flow> known(
