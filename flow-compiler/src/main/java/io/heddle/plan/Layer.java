@@ -1,8 +1,10 @@
 package io.heddle.plan;
 
 import io.heddle.flow.IpAddress.Family;
+import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.net.TunnelProtocol;
+import io.heddle.model.net.TunnelType;
 import java.util.UUID;
 
 /** A set of flows that a chassis needs either completely or not at all. Chassis share layers. */
@@ -22,6 +24,12 @@ public sealed interface Layer {
    * and so have the gateways at their edge.
    */
   record Domain(UUID first) implements Layer {}
+
+  /**
+   * The part of a layer that leads to routers with gateways, in a provider network with many of
+   * them. Hosts that find these routers in the physical network do without it.
+   */
+  record Routers(Layer whole, UUID logicalSwitch) implements Layer {}
 
   /** Flows for packets that pass a router's port with a gateway, for the chassis where they do. */
   record GatewayPort(UUID routerPort) implements Layer {}
@@ -68,6 +76,9 @@ public sealed interface Layer {
    * chassis has them.
    */
   record Tunnels(String type) implements Layer {}
+
+  /** Flows for those of these chassis that have such ports for the type. */
+  record OwnTunnels(TunnelType type, TunnelPorts ports) implements Layer {}
 
   /**
    * Flows for the chassis that can measure packets and have tunnels with this MTU.

@@ -37,8 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * them; {@code tenants}; {@code vms} per tenant; {@code members}; {@code plain} to do without TLS;
  * the {@code heap} of each, and further options for its {@code java}; {@code repetitions} of each
  * change; the VMs that {@code boot} together; {@code idle} for the seconds of rest and then of
- * measuring the quiet network; and {@code encapsulation}, which is empty for one tunnel port per
- * peer.
+ * measuring the quiet network; and an {@code encapsulation} for the whole network.
  */
 class CloudBench {
   private static final int HOSTS = Integer.getInteger("heddle.bench.hosts", 1_000);
@@ -52,8 +51,7 @@ class CloudBench {
   private static final Duration IDLE =
       Duration.ofSeconds(Integer.getInteger("heddle.bench.idle", 30));
   private static final String HEAP = System.getProperty("heddle.bench.heap", "6g");
-  private static final String ENCAPSULATION =
-      System.getProperty("heddle.bench.encapsulation", "geneve");
+  private static final String ENCAPSULATION = System.getProperty("heddle.bench.encapsulation", "");
 
   private static final Map<String, String> SETTINGS =
       Map.of("HEDDLE_HEAP", HEAP, "HEDDLE_JAVA_OPTS", System.getProperty("heddle.bench.java", ""));

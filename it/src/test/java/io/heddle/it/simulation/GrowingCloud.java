@@ -5,13 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
 import io.heddle.compiler.Tenants;
-import io.heddle.model.host.TunnelPlan;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitchPort;
-import io.heddle.v1.NbGlobal;
 import io.heddle.v1.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,28 +20,49 @@ import java.util.function.BooleanSupplier;
 
 /** Simulated members without faults, whose cloud gets more hosts and {@link Tenants}. */
 final class GrowingCloud {
-  private static final int MOST_HOSTS = 20;
+  private static final int MOST_HOSTS = 70;
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration STEP = Duration.ofMillis(100);
 
   private final SimulatedCluster cluster;
   private int hosts;
   private int tenants;
+  private long commits;
+  private long bundles;
+
+  /**
+   * What has happened since the start.
+   *
+   * @param transactions in the databases of hosts
+   * @param messages between members, apart from those of the log
+   * @param bytes their size
+   */
+  record Counts(
+      long commits, long bundles, long transactions, long probes, long messages, long bytes) {
+    Counts minus(Counts other) {
+      return new Counts(
+          commits - other.commits,
+          bundles - other.bundles,
+          transactions - other.transactions,
+          probes - other.probes,
+          messages - other.messages,
+          bytes - other.bytes);
+    }
+  }
 
   GrowingCloud() {
     this(3);
   }
 
-  /** Starts with the gateways, which have one tunnel port each. */
+  /** Starts with the gateways. */
   GrowingCloud(int members) {
     cluster = new SimulatedCluster(1, members, MOST_HOSTS);
+    cluster.log().observe(entry -> commits++);
+    cluster.hosts().forEach(host -> host.bridge().onChange(member -> bundles++));
     cluster.members().forEach(member -> member.start(SimulatedCluster.QUICK_START));
     until(() -> cluster.members().stream().allMatch(SimulatedMember::isReady));
-    var rows = new ArrayList<>(Tenants.shared());
-    var global = cluster.log().newest().rows(NbGlobal.class).keySet().iterator().next();
-    rows.add(
-        Edit.put(global, NbGlobal.newBuilder().putOptions(TunnelPlan.OPTION, "geneve").build()));
-    commit(rows);
+    until(() -> FormatVersion.of(cluster.log().newest()) == FormatVersion.VERSION);
+    commit(Tenants.shared());
     for (int gateway = 0; gateway < Tenants.GATEWAYS; gateway++) {
       cluster.hosts().get(gateway).setKey("system-id", "gw" + gateway);
     }
@@ -76,6 +96,29 @@ final class GrowingCloud {
     }
     commit(rows);
     until(() -> isUp("p" + (tenants - 1) + "-0") && isInstalled());
+  }
+
+  /** Counts what happens during a change. */
+  Counts during(Runnable change) {
+    var before = counts();
+    change.run();
+    return counts().minus(before);
+  }
+
+  /** The number of flows on a gateway. */
+  int flows() {
+    return cluster.hosts().get(0).bridge().cookies().size();
+  }
+
+  private Counts counts() {
+    var links = cluster.members().stream().map(m -> m.replica().orElseThrow().links()).toList();
+    return new Counts(
+        commits,
+        bundles,
+        cluster.hosts().stream().mapToLong(SimulatedHost::transactions).sum(),
+        cluster.hosts().stream().mapToLong(host -> host.bridge().probes()).sum(),
+        links.stream().mapToLong(SimulatedMessenger::messages).sum(),
+        links.stream().mapToLong(SimulatedMessenger::bytes).sum());
   }
 
   void rest(Duration time) {
