@@ -1,7 +1,7 @@
 package io.heddle.flow;
 
+import com.google.common.base.Enums;
 import com.google.common.collect.Sets;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -222,6 +222,6 @@ public enum Punt {
   }
 
   public static Optional<Punt> named(String name) {
-    return Arrays.stream(values()).filter(p -> p.name().equals(name)).findFirst();
+    return Enums.getIfPresent(Punt.class, name).toJavaUtil();
   }
 }

@@ -31,7 +31,13 @@ public final class VirtualTime {
     }
   }
 
-  private final PriorityQueue<Event> events = new PriorityQueue<>();
+  /** The longest delay of the events in {@link #soon}. */
+  private static final long SOON = Duration.ofMillis(5).toNanos();
+
+  /** Most events are turns of threads and messages. Their queue stays short without the timers. */
+  private final PriorityQueue<Event> soon = new PriorityQueue<>();
+
+  private final PriorityQueue<Event> later = new PriorityQueue<>();
   private final List<Runnable> checks = new ArrayList<>();
   private Optional<Throwable> failure = Optional.empty();
 
@@ -88,6 +94,7 @@ public final class VirtualTime {
   public boolean runUntil(BooleanSupplier condition, Duration limit) {
     long end = now + limit.toNanos();
     while (failure.isEmpty() && !condition.getAsBoolean()) {
+      var events = first();
       if (events.isEmpty() || events.peek().at() > end) {
         now = Math.max(now, end);
         return false;
@@ -132,7 +139,8 @@ public final class VirtualTime {
   }
 
   void schedule(long delay, long thread, Runnable action) {
-    events.add(new Event(now + Math.max(0, delay), thread, scheduled++, action));
+    (delay <= SOON ? soon : later)
+        .add(new Event(now + Math.max(0, delay), thread, scheduled++, action));
   }
 
   void run(long thread, SplittableRandom own, Runnable task) {
@@ -148,5 +156,12 @@ public final class VirtualTime {
     } finally {
       random = outer;
     }
+  }
+
+  /** The queue with the next event. */
+  private PriorityQueue<Event> first() {
+    return soon.isEmpty() || (!later.isEmpty() && later.peek().compareTo(soon.peek()) < 0)
+        ? later
+        : soon;
   }
 }

@@ -5,6 +5,7 @@ import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.OptionalLong;
 import jdd.bdd.BDD;
+import jdd.bdd.OptimizedCache;
 import jdd.util.Configuration;
 
 /**
@@ -12,7 +13,11 @@ import jdd.util.Configuration;
  * reference for as long as Java can reach its {@link PacketSet}.
  */
 final class NodeTable extends BDD {
-  private static final int FIRST_NODES = 1 << 16;
+  private static final int FIRST_NODES = 1 << 15;
+
+  /** Small networks never fill the first table, and need no caches of several megabytes. */
+  private static final int FIRST_CACHE_ENTRIES = 1 << 13;
+
   private static final int CACHE_ENTRIES = 1 << 17;
 
   /** Number of operations between two looks at the clock. */
@@ -34,7 +39,7 @@ final class NodeTable extends BDD {
   private int operations;
 
   NodeTable(int most) {
-    super(FIRST_NODES, CACHE_ENTRIES);
+    super(FIRST_NODES, FIRST_CACHE_ENTRIES);
     this.most = most;
     for (int i = 0; i < HeaderField.VARIABLES; i++) {
       createVar();
@@ -92,8 +97,19 @@ final class NodeTable extends BDD {
     Configuration.nodetableGrowMax = table_size / 2;
     nodesminfree = table_size / 4;
     super.grow();
+    if (op_cache.getSize() < CACHE_ENTRIES) {
+      enlargeCaches();
+    }
     if (table_size > most) {
       throw new TooComplexException("the analysis has reached its memory limit", true);
     }
+  }
+
+  /** The shapes and proportions are those of JDD's constructor. */
+  private void enlargeCaches() {
+    op_cache = new OptimizedCache("OP", CACHE_ENTRIES, 3, 2);
+    not_cache = new OptimizedCache("NOT", CACHE_ENTRIES / 2, 1, 1);
+    ite_cache = new OptimizedCache("ITE", CACHE_ENTRIES / 4, 3, 3);
+    quant_cache = new OptimizedCache("QUANT", CACHE_ENTRIES / 3, 3, 2);
   }
 }

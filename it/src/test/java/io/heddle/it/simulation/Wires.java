@@ -146,6 +146,7 @@ final class Wires {
     private End peer;
     private Loop thread;
     private Runnable ended = () -> {};
+    private boolean closed;
     private long heard = kernel.nanos();
 
     private End(String machine, int port, String to) {
@@ -168,7 +169,7 @@ final class Wires {
     }
 
     boolean isOpen() {
-      return open.contains(this);
+      return !closed;
     }
 
     /** The time since the last message. */
@@ -188,7 +189,9 @@ final class Wires {
     }
 
     void close() {
-      if (open.remove(this)) {
+      if (!closed) {
+        closed = true;
+        open.remove(this);
         out.send(() -> peer.arrive(peer::close));
         if (thread != null) {
           thread.execute(() -> ended.run());

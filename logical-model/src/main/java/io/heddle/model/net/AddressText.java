@@ -5,6 +5,7 @@ import inet.ipaddr.IPAddressString;
 import inet.ipaddr.IPAddressStringParameters;
 import inet.ipaddr.MACAddressString;
 import inet.ipaddr.MACAddressStringParameters;
+import inet.ipaddr.ipv4.IPv4Address;
 import java.util.HexFormat;
 import java.util.Optional;
 
@@ -49,6 +50,10 @@ public final class AddressText {
 
   /** Parses an IPv4 or IPv6 address (RFC 4291 section 2.2) without a prefix length or zone. */
   public static Optional<IPAddress> ip(String text) {
+    long usual = usualIpv4(text);
+    if (usual >= 0) {
+      return Optional.of(new IPv4Address((int) usual));
+    }
     return padded(text)
         ? Optional.empty()
         : Optional.ofNullable(new IPAddressString(text, IP).getAddress())

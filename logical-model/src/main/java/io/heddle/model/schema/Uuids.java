@@ -5,6 +5,8 @@ import java.util.UUID;
 
 /** Parses UUIDs. */
 public final class Uuids {
+  private static final int LENGTH = 36;
+
   private Uuids() {}
 
   /**
@@ -12,6 +14,10 @@ public final class Uuids {
    * shorter forms.
    */
   public static Optional<UUID> parse(String text) {
+    // Most other texts are names, for which an exception would be expensive.
+    if (text.length() != LENGTH) {
+      return Optional.empty();
+    }
     try {
       return Optional.of(UUID.fromString(text)).filter(u -> u.toString().equalsIgnoreCase(text));
     } catch (IllegalArgumentException e) {
