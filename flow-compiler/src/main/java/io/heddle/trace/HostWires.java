@@ -40,6 +40,7 @@ final class HostWires {
   private final TunnelPlan plan;
   private final Failures failures;
   private final Map<UUID, Set<TunnelType>> types = new ConcurrentHashMap<>();
+  private final Map<UUID, Map<String, Integer>> keptPorts = new ConcurrentHashMap<>();
   private final Map<TunnelProtocol, Map<IpAddress, UUID>> receivers = new ConcurrentHashMap<>();
 
   HostWires(Snapshot snapshot, Failures failures) {
@@ -103,12 +104,22 @@ final class HostWires {
 
   /** The OpenFlow number of a host's tunnel to another chassis. */
   private int ofport(UUID host, Chassis to, TunnelType type) {
-    return snapshot.index(KeptNumbers.class, "chassis", host.toString()).stream()
-        .filter(uuid -> type == TunnelType.GENEVE)
-        .flatMap(uuid -> snapshot.get(KeptNumbers.class, uuid).stream())
-        .flatMap(kept -> Stream.ofNullable(kept.getTunnelPortsMap().get(to.getName())))
-        .findFirst()
-        .orElseGet(() -> TunnelPort.ofport(to.getChassisKey(), type));
+    var kept = type == TunnelType.GENEVE ? keptPorts(host).get(to.getName()) : null;
+    return kept == null ? TunnelPort.ofport(to.getChassisKey(), type) : kept;
+  }
+
+  /** The numbers that a host has kept of OVN's tunnels, by the name of the other chassis. */
+  private Map<String, Integer> keptPorts(UUID host) {
+    var ports = keptPorts.get(host);
+    if (ports == null) {
+      ports = new HashMap<>();
+      for (var uuid : snapshot.index(KeptNumbers.class, "chassis", host.toString())) {
+        var kept = snapshot.get(KeptNumbers.class, uuid).orElseThrow();
+        kept.getTunnelPortsMap().forEach(ports::putIfAbsent);
+      }
+      keptPorts.put(host, ports);
+    }
+    return ports;
   }
 
   /** Adds the ports by which a host watches others; a session that is down has no port here. */
