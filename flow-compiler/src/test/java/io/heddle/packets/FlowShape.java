@@ -13,6 +13,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -24,13 +25,15 @@ import java.util.Set;
  * @param match the register values that the flow matches
  * @param certain whether all packets with these register values match
  * @param steps the reads and writes of the flow's actions, in order
+ * @param hash stored, because shapes are looked up often
  */
 record FlowShape(
     Table table,
-    Map<Register, Long> match,
+    RegisterMatch match,
     boolean certain,
     List<Step> steps,
-    Optional<Table> next) {
+    Optional<Table> next,
+    int hash) {
   /** Stands for any value of a register, including 0. */
   static final long ANY = -1;
 
@@ -86,7 +89,15 @@ record FlowShape(
         }
       }
     }
-    return new FlowShape(flow.table(), match, certain, steps(flow.actions()), flow.next());
+    var values = RegisterMatch.of(match);
+    var steps = steps(flow.actions());
+    int hash = Objects.hash(flow.table(), values, certain, steps, flow.next());
+    return new FlowShape(flow.table(), values, certain, steps, flow.next(), hash);
+  }
+
+  @Override
+  public int hashCode() {
+    return hash;
   }
 
   /**
@@ -94,17 +105,17 @@ record FlowShape(
    * a later table reads them before they are written again. The result is a set of {@linkplain
    * RegisterState#places places}.
    *
-   * @param later this result for each table
+   * @param later this result for each table, by its ordinal
    */
-  long reads(Map<Table, Long> later) {
-    return RegisterState.places(match.keySet())
-        | reads(steps, next.map(later::get).orElse(0L), later);
+  long reads(long[] later) {
+    return match.registers()
+        | reads(steps, next.isPresent() ? later[next.get().ordinal()] : 0, later);
   }
 
   /**
    * @param after the registers that flows read after these steps
    */
-  private static long reads(List<Step> steps, long after, Map<Table, Long> later) {
+  private static long reads(List<Step> steps, long after, long[] later) {
     long reads = after;
     for (int i = steps.size() - 1; i >= 0; i--) {
       var step = steps.get(i);
@@ -113,7 +124,7 @@ record FlowShape(
       } else if (step instanceof Read read) {
         reads |= place(read.register());
       } else if (step instanceof LookUp lookUp) {
-        reads |= later.get(lookUp.table());
+        reads |= later[lookUp.table().ordinal()];
       } else if (step instanceof Fork fork) {
         reads |= reads(fork.steps(), 0, later);
       } else if (step instanceof Learn learn) {

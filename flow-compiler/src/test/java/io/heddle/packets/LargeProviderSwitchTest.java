@@ -11,8 +11,7 @@ import org.junit.jupiter.api.Test;
 class LargeProviderSwitchTest {
   private static final int VMS = 300;
 
-  private final TestScene scene =
-      new TestScene(new MemoryStore(), new Checks(new Liveness(new RegisterUse())));
+  private final TestScene scene = new TestScene(new MemoryStore(), new Checks(new Liveness()));
 
   private List<String> ask(String address) {
     return scene.perform(

@@ -29,10 +29,10 @@ class LivenessTest {
   private static final Flow OUTPUT = Flow.of(Table.PHYSICAL_OUT, 1, OUT, output(1));
   private static final Action OUTPORT = load(Field.OUTPORT, 5);
 
-  private static RegisterUse check(Flow... flows) {
-    var use = new RegisterUse();
-    new Liveness(use).check(List.of(flows));
-    return use;
+  private static Liveness check(Flow... flows) {
+    var liveness = new Liveness();
+    liveness.check(List.of(flows));
+    return liveness;
   }
 
   private static void refused(Flow... flows) {

@@ -71,7 +71,7 @@ class NewFlagsTest {
 
     /** Plays a file, whose results must stay, and returns the flows at its end. */
     private static List<Flow> routedFlows() {
-      var scene = new TestScene(new MemoryStore(), new Checks(new Liveness(new RegisterUse())));
+      var scene = new TestScene(new MemoryStore(), new Checks(new Liveness()));
       try {
         var script = Script.read(Script.FOLDER.resolve("router-routes.packets"));
         script.entries().forEach(entry -> assertEquals(entry, script.play(entry, scene)));

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.ToLongFunction;
 
 /**
  * Follows the packets of {@link Liveness} through the tables of one switch.
@@ -25,10 +24,6 @@ final class PacketWalk {
    * The maximum number of combinations of table and packet state in one switch. More take too long.
    */
   private static final int WAYS = 50_000;
-
-  /** For each table, a set that contains only this table for each register. */
-  private static final List<TableSets> ALONE =
-      Table.all().stream().map(table -> TableSets.of(table.ordinal())).toList();
 
   /** A flow that may read a register that no flow wrote. */
   static final class UnwrittenRegister extends RuntimeException {
@@ -96,13 +91,15 @@ final class PacketWalk {
   }
 
   /** A flow that the switch may learn from packets in one state. */
-  private record LearnedFlow(Map<Register, Long> match, Map<Register, Long> loads) {}
+  private record LearnedFlow(RegisterMatch match, Map<Register, Long> loads) {}
 
-  private final Pipeline pipeline;
   private final RegisterUse use;
 
   /** For each table, the registers that packets need when they come there. */
-  private final Map<Table, Long> needed;
+  private final long[] needed;
+
+  /** The shapes of each table, by priority. */
+  private final FlowShape[][][] shapes;
 
   private final Map<Table, Set<LearnedFlow>> learned = new TreeMap<>();
   private Map<Arrival, Result> done = new HashMap<>();
@@ -120,7 +117,11 @@ final class PacketWalk {
    * @param use records which registers are written and read
    */
   PacketWalk(Pipeline pipeline, RegisterUse use) {
-    this.pipeline = pipeline;
+    this.shapes =
+        Table.all().stream()
+            .map(table -> pipeline.in(table).stream().map(same -> same.toArray(FlowShape[]::new)))
+            .map(priorities -> priorities.toArray(FlowShape[][]::new))
+            .toArray(FlowShape[][][]::new);
     this.use = use;
     this.needed = pipeline.reads();
     for (var table : Table.all()) {
@@ -184,6 +185,9 @@ final class PacketWalk {
     private final boolean returning;
     private final Result result = new Result();
 
+    /** The registers that the matches so far have read. */
+    private long matched;
+
     Visit(Arrival arrival) {
       this.table = arrival.table();
       this.arriving = arrival.state();
@@ -195,7 +199,7 @@ final class PacketWalk {
         result.preliminary = true;
         learned.get(table).forEach(this::apply);
       } else {
-        for (var priority : pipeline.in(table)) {
+        for (var priority : shapes[table.ordinal()]) {
           if (apply(priority)) {
             // No packet reaches the flows with lower priorities.
             return;
@@ -210,29 +214,33 @@ final class PacketWalk {
         var state = arriving;
         var writers = RegisterWriters.NONE_YET;
         for (var load : flow.loads().entrySet()) {
-          use.wrote(table, load.getKey());
-          state = state.written(load.getKey(), load.getValue());
-          writers = writers.written(RegisterState.place(load.getKey()), table);
+          int place = RegisterState.place(load.getKey());
+          use.wrote(table, place);
+          state = state.written(place, load.getValue());
+          writers = writers.written(place, table);
         }
         leave(state, writers);
       }
     }
 
     /** Applies flows of one priority, and returns whether one of them matches all packets. */
-    private boolean apply(Set<FlowShape> priority) {
+    private boolean apply(FlowShape[] priority) {
       boolean all = false;
       for (var shape : priority) {
         var match = shape.match();
-        match.keySet().forEach(r -> read(shape, r, arriving, RegisterWriters.NONE_YET));
+        read(shape, match.registers() & ~matched, arriving, RegisterWriters.NONE_YET);
+        matched |= match.registers();
         if (arriving.allows(match)) {
           all |= shape.certain() && arriving.implies(match);
           var next = shape.next();
           var packets = Map.of(arriving.matching(match), RegisterWriters.NONE_YET);
           var after = perform(shape, shape.steps(), packets, returning || next.isPresent());
           if (next.isPresent()) {
-            after = lookUp(next.get(), after, w -> RegisterState.EVERY, returning);
+            after = lookUp(next.get(), after, /* entering= */ false, returning);
           }
-          after.forEach(this::leave);
+          if (returning) {
+            after.forEach(this::leave);
+          }
         }
       }
       return all;
@@ -263,30 +271,35 @@ final class PacketWalk {
         Map<RegisterState, RegisterWriters> packets,
         boolean returning) {
       if (step instanceof FlowShape.LookUp lookUp) {
-        var next = lookUp.table();
-        return lookUp(
-            next, packets, w -> next.entrance() ? carried(w) : RegisterState.EVERY, returning);
+        return lookUp(lookUp.table(), packets, lookUp.table().entrance(), returning);
       } else if (step instanceof FlowShape.Fork fork) {
         perform(shape, fork.steps(), packets, false);
       } else if (step instanceof FlowShape.Read read) {
-        packets.forEach((state, writers) -> read(shape, read.register(), state, writers));
+        long register = 1L << RegisterState.place(read.register());
+        for (var packet : packets.entrySet()) {
+          read(shape, register, packet.getKey(), packet.getValue());
+        }
       } else if (step instanceof FlowShape.Learn learn) {
         packets.forEach(
             (state, writers) -> {
               var match = values(shape, learn.match(), state, writers);
               var loads = values(shape, learn.loads(), state, writers);
-              learned.get(learn.table()).add(new LearnedFlow(match, loads));
+              learned.get(learn.table()).add(new LearnedFlow(RegisterMatch.of(match), loads));
             });
       } else if (step instanceof FlowShape.Write write) {
-        use.wrote(table, write.to());
         int place = RegisterState.place(write.to());
+        use.wrote(table, place);
         var after = new HashMap<RegisterState, RegisterWriters>();
-        packets.forEach(
-            (state, writers) ->
-                after.merge(
-                    state.written(write.to(), value(shape, write.from(), state, writers)),
-                    writers.written(place, table),
-                    RegisterWriters::or));
+        for (var packet : packets.entrySet()) {
+          var state = packet.getKey();
+          var writers = packet.getValue();
+          var written = state.written(place, value(shape, write.from(), state, writers));
+          if (packets.size() == 1) {
+            // Saves the hash of a state that the next step replaces.
+            return Map.of(written, writers.written(place, table));
+          }
+          after.merge(written, writers.written(place, table), RegisterWriters::or);
+        }
         return after;
       }
       return packets;
@@ -305,59 +318,67 @@ final class PacketWalk {
     private long value(
         FlowShape shape, FlowShape.Source source, RegisterState state, RegisterWriters writers) {
       if (source instanceof FlowShape.Copy copy) {
-        read(shape, copy.from(), state, writers);
-        return state.value(copy.from());
+        int place = RegisterState.place(copy.from());
+        read(shape, 1L << place, state, writers);
+        return state.value(place);
       }
       return ((FlowShape.Constant) source).value();
     }
 
     private void read(
-        FlowShape shape, Register register, RegisterState state, RegisterWriters writers) {
-      if (state.lacks(register, table)) {
-        throw new UnwrittenRegister(shape, register, state);
+        FlowShape shape, long registers, RegisterState state, RegisterWriters writers) {
+      for (long rest = registers; rest != 0; rest &= rest - 1) {
+        int place = Long.numberOfTrailingZeros(rest);
+        long register = 1L << place;
+        if ((state.lacking(table) & register) != 0) {
+          throw new UnwrittenRegister(shape, RegisterState.ALL.get(place), state);
+        }
+        if ((writers.since() & register) != 0) {
+          use.read(table, place, writers);
+        } else if ((RegisterState.GIVEN & register) == 0) {
+          use.read(table, place);
+        }
+        if ((writers.before() & register) != 0) {
+          result.readers.add(place, table.ordinal());
+          result.read |= register;
+        }
       }
-      if (!RegisterState.given(register)) {
-        use.read(table, register);
-      }
-      read(RegisterState.place(register), ALONE.get(table.ordinal()), writers);
     }
 
-    /** Records that other tables read what these writers wrote. */
-    private void read(int register, TableSets readers, RegisterWriters writers) {
-      use.read(register, readers, writers);
-      if (writers.before(register)) {
-        result.readers.addAll(register, readers);
-        result.read |= 1L << register;
+    /** Records that later tables read what these writers wrote. */
+    private void read(Result later, RegisterWriters writers) {
+      for (long rest = later.read & writers.since(); rest != 0; rest &= rest - 1) {
+        use.read(later.readers, Long.numberOfTrailingZeros(rest), writers);
       }
+      for (long rest = later.read & writers.before(); rest != 0; rest &= rest - 1) {
+        result.readers.addAll(Long.numberOfTrailingZeros(rest), later.readers);
+      }
+      result.read |= later.read & writers.before();
     }
 
     /**
-     * @param keeping returns the registers that packets keep on the way, given their writers
+     * @param entering whether the packets enter another datapath
      */
     private Map<RegisterState, RegisterWriters> lookUp(
         Table next,
         Map<RegisterState, RegisterWriters> packets,
-        ToLongFunction<RegisterWriters> keeping,
+        boolean entering,
         boolean returning) {
       var after = new HashMap<RegisterState, RegisterWriters>();
-      packets.forEach(
-          (state, writers) -> {
-            long kept = keeping.applyAsLong(writers);
-            var before = state.knowing(kept);
-            var known = writers.knowing(kept);
-            var arrival = new Arrival(next, before.knowing(needed.get(next)), returning);
-            var found = PacketWalk.this.lookUp(arrival);
-            result.preliminary |= found.preliminary;
-            for (long rest = found.read; rest != 0; rest &= rest - 1) {
-              read(Long.numberOfTrailingZeros(rest), found.readers, known);
-            }
-            found.after.forEach(
-                (end, later) ->
-                    after.merge(
-                        state.with(later.changed(), end),
-                        writers.then(later),
-                        RegisterWriters::or));
-          });
+      for (var packet : packets.entrySet()) {
+        var state = packet.getKey();
+        var writers = packet.getValue();
+        long kept = entering ? carried(writers) : RegisterState.EVERY;
+        var arrival = new Arrival(next, state.knowing(kept & needed[next.ordinal()]), returning);
+        var found = PacketWalk.this.lookUp(arrival);
+        result.preliminary |= found.preliminary;
+        read(found, writers.knowing(kept));
+        for (var end : found.after.entrySet()) {
+          var later = end.getValue();
+          after.merge(
+              state.with(later.changed(), end.getKey()), writers.then(later), RegisterWriters::or);
+        }
+      }
       return after;
     }
 

@@ -8,11 +8,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Order;
@@ -35,13 +33,7 @@ class PacketsTest {
    */
   private static final int WORKERS = 4;
 
-  private final List<RegisterUse> registers =
-      Stream.generate(RegisterUse::new).limit(WORKERS).toList();
-
-  /** Those that no worker uses at the moment. */
-  private final BlockingQueue<Liveness> free =
-      new LinkedBlockingQueue<>(registers.stream().map(Liveness::new).toList());
-
+  private final Liveness liveness = new Liveness();
   private final TableWriters writers = new TableWriters();
 
   @TestFactory
@@ -78,28 +70,18 @@ class PacketsTest {
    * In all files together, every register that is written is also read, and the other way round.
    */
   private void noRegisterIsInVain() {
-    var all = new RegisterUse();
-    registers.forEach(all::add);
     // Flows then clear the upper half of this register, which the check takes for a new value.
     var half = "nobody reads what is written to CHASSIS in LIVE_GATEWAY";
-    assertEquals(List.of(), all.faults().stream().filter(fault -> !fault.equals(half)).toList());
+    assertEquals(
+        List.of(), liveness.faults().stream().filter(fault -> !fault.equals(half)).toList());
   }
 
   private void sharedTablesHaveBands() {
     assertEquals(List.of(), writers.sharedWithoutBands(), "declare bands beside these tables");
   }
 
-  private Void play(Path file) throws IOException, InterruptedException {
-    var liveness = free.take();
-    try {
-      play(Script.read(file), file, liveness);
-    } finally {
-      free.add(liveness);
-    }
-    return null;
-  }
-
-  private void play(Script script, Path file, Liveness liveness) throws IOException {
+  private Void play(Path file) throws IOException {
+    var script = Script.read(file);
     var scene = new TestScene(new MemoryStore(), new Checks(liveness));
     var answered = new ArrayList<Entry>();
     boolean changed = false;
@@ -116,5 +98,6 @@ class PacketsTest {
     } else {
       assertEquals(script.text(), actual.text(), file + ": -Dpackets.rewrite=true shows all");
     }
+    return null;
   }
 }

@@ -54,30 +54,29 @@ record Pipeline(Map<Table, List<Set<FlowShape>>> shapes) {
    * FlowShape#reads}). Repeats the calculation until nothing changes, because the result of one
    * table depends on others.
    */
-  Map<Table, Long> reads() {
-    var reads = new TreeMap<Table, Long>();
+  long[] reads() {
+    var reads = new long[Table.all().size()];
     for (var table : Table.all()) {
-      reads.put(
-          table,
+      reads[table.ordinal()] =
           table.learned()
               ? table.matches().stream()
                   .mapToLong(field -> RegisterState.places(Register.in(field)))
                   .reduce(0, (a, b) -> a | b)
-              : 0);
+              : 0;
     }
     boolean more = true;
     while (more) {
       more = false;
       for (int i = Table.all().size() - 1; i >= 0; i--) {
         var table = Table.all().get(i);
-        long before = reads.get(table);
+        long before = reads[i];
         long after = before;
         for (var priority : in(table)) {
           for (var shape : priority) {
             after |= shape.reads(reads);
           }
         }
-        reads.put(table, after);
+        reads[i] = after;
         more |= after != before;
       }
     }

@@ -18,7 +18,7 @@ final class RegisterState {
   static final List<Register> ALL = Register.all();
 
   /** The set of all registers, with a bit for the place of each. */
-  static final long EVERY = -1;
+  static final long EVERY = -1L >>> (Long.SIZE - ALL.size());
 
   private static final Map<Register, Integer> PLACES = new HashMap<>();
 
@@ -36,29 +36,43 @@ final class RegisterState {
               .flatMap(field -> Register.in(field).stream())
               .toList());
 
+  /** The registers that the switch itself writes. */
+  static final long GIVEN = certainIn(Table.all().get(0));
+
+  /** For each table, the registers that flows must have written before. */
+  private static final long[] REQUIRED =
+      Table.all().stream().mapToLong(table -> certainIn(table) & ~GIVEN).toArray();
+
+  /** The registers that are guaranteed to be written from some table on. */
+  private static final long GUARANTEED =
+      places(ALL.stream().filter(register -> register.lifetime().certain().isPresent()).toList());
+
   /** The state of a new packet: all registers are 0, except those that the switch writes. */
   static final RegisterState ARRIVING =
       new RegisterState(
           ALL.stream()
-              .mapToLong(r -> given(r) || !FlowShape.follows(r) ? FlowShape.ANY : 0)
+              .mapToLong(
+                  r -> (GIVEN & 1L << place(r)) != 0 || !FlowShape.follows(r) ? FlowShape.ANY : 0)
               .toArray(),
           0);
+
+  private static final RegisterState UNKNOWN =
+      new RegisterState(ALL.stream().mapToLong(register -> FlowShape.ANY).toArray(), 0);
 
   private final long[] values;
 
   /**
    * The written registers. Contains only registers that are guaranteed to be written from some
-   * table on, because {@link #lacks} checks no others.
+   * table on, because {@link #lacking} checks no others.
    */
   private final long written;
 
-  /** Stored, because states are looked up often. */
-  private final int hash;
+  /** Stored, because states are looked up often; 0 before the first time. */
+  private int hash;
 
   private RegisterState(long[] values, long written) {
     this.values = values;
     this.written = written;
-    this.hash = 31 * Arrays.hashCode(values) + Long.hashCode(written);
   }
 
   static int place(Register register) {
@@ -70,56 +84,63 @@ final class RegisterState {
     return registers.stream().mapToLong(r -> 1L << place(r)).reduce(0, (a, b) -> a | b);
   }
 
-  /** Returns whether the switch itself writes the register. */
-  static boolean given(Register register) {
-    return register.lifetime().certainIn(Table.all().get(0));
+  private static long certainIn(Table table) {
+    return places(ALL.stream().filter(register -> register.lifetime().certainIn(table)).toList());
   }
 
-  long value(Register register) {
-    return values[place(register)];
+  long value(int register) {
+    return values[register];
   }
 
-  /** Returns whether a flow of this table may read a register that is not written. */
-  boolean lacks(Register register, Table reader) {
-    return register.lifetime().certainIn(reader)
-        && !given(register)
-        && (written & 1L << place(register)) == 0;
+  /** The registers that are not written, although flows of this table may rely on that. */
+  long lacking(Table reader) {
+    return REQUIRED[reader.ordinal()] & ~written;
   }
 
-  RegisterState written(Register register, long value) {
-    int place = place(register);
-    var after = values.clone();
-    after[place] = value;
-    boolean matters = register.lifetime().certain().isPresent();
-    return new RegisterState(after, matters ? written | 1L << place : written);
+  RegisterState written(int register, long value) {
+    var after = copy();
+    after[register] = value;
+    return new RegisterState(after, written | (GUARANTEED & 1L << register));
   }
 
   /** Returns whether packets in this state may have these values. */
-  boolean allows(Map<Register, Long> match) {
-    for (var entry : match.entrySet()) {
-      long known = value(entry.getKey());
-      long wanted = entry.getValue();
+  boolean allows(RegisterMatch match) {
+    long rest = match.registers();
+    for (long wanted : match.values()) {
+      long known = values[Long.numberOfTrailingZeros(rest)];
       if (known != wanted && known != FlowShape.ANY && wanted != FlowShape.ANY) {
         return false;
       }
+      rest &= rest - 1;
     }
     return true;
   }
 
   /** Returns whether all packets in this state have these values. */
-  boolean implies(Map<Register, Long> match) {
-    return match.entrySet().stream().allMatch(e -> value(e.getKey()) == e.getValue());
+  boolean implies(RegisterMatch match) {
+    long rest = match.registers();
+    for (long wanted : match.values()) {
+      if (values[Long.numberOfTrailingZeros(rest)] != wanted) {
+        return false;
+      }
+      rest &= rest - 1;
+    }
+    return true;
   }
 
   /** The state of those packets that have these values. */
-  RegisterState matching(Map<Register, Long> match) {
-    var known = values.clone();
-    match.forEach(
-        (register, value) -> {
-          if (value != FlowShape.ANY) {
-            known[place(register)] = value;
-          }
-        });
+  RegisterState matching(RegisterMatch match) {
+    if (implies(match)) {
+      return this;
+    }
+    var known = copy();
+    long rest = match.registers();
+    for (long wanted : match.values()) {
+      if (wanted != FlowShape.ANY) {
+        known[Long.numberOfTrailingZeros(rest)] = wanted;
+      }
+      rest &= rest - 1;
+    }
     return new RegisterState(known, written);
   }
 
@@ -128,35 +149,39 @@ final class RegisterState {
    * packets only once if they differ in nothing else.
    */
   RegisterState knowing(long some) {
-    if (some == EVERY) {
-      return this;
-    }
-    var known = new long[values.length];
-    for (int i = 0; i < known.length; i++) {
-      known[i] = (some & 1L << i) == 0 ? FlowShape.ANY : values[i];
-    }
-    return new RegisterState(known, written & some);
+    return some == EVERY ? this : UNKNOWN.with(some, this);
   }
 
   /** Takes some registers from another state. */
   RegisterState with(long some, RegisterState other) {
-    var known = values.clone();
-    for (int i = 0; i < known.length; i++) {
-      known[i] = (some & 1L << i) == 0 ? values[i] : other.values[i];
+    if (some == 0) {
+      return this;
+    }
+    var known = copy();
+    long rest = some;
+    for (int i = 0; rest != 0; i++, rest >>>= 1) {
+      known[i] = (rest & 1) == 0 ? known[i] : other.values[i];
     }
     return new RegisterState(known, (written & ~some) | (other.written & some));
+  }
+
+  /** Without an optimizing compiler, {@code clone} is a slow call into the virtual machine. */
+  private long[] copy() {
+    return Arrays.copyOf(values, values.length);
   }
 
   @Override
   public boolean equals(Object other) {
     return other instanceof RegisterState state
-        && hash == state.hash
         && Arrays.equals(values, state.values)
         && written == state.written;
   }
 
   @Override
   public int hashCode() {
+    if (hash == 0) {
+      hash = 31 * Arrays.hashCode(values) + Long.hashCode(written);
+    }
     return hash;
   }
 

@@ -1,6 +1,5 @@
 package io.heddle.packets;
 
-import io.heddle.flow.Register;
 import io.heddle.flow.Table;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,21 +19,26 @@ final class RegisterUse {
   /** Read registers that had been written. */
   private final TableSets founded = new TableSets();
 
-  void wrote(Table table, Register register) {
-    written.add(RegisterState.place(register), table.ordinal());
+  void wrote(Table table, int register) {
+    written.add(register, table.ordinal());
   }
 
-  void read(Table table, Register register) {
-    read.add(RegisterState.place(register), table.ordinal());
+  void read(Table table, int register) {
+    read.add(register, table.ordinal());
   }
 
-  /** Records that some tables read what others wrote to a register. */
-  void read(int register, TableSets readers, RegisterWriters writers) {
-    if (writers.since(register) && !readers.isEmpty(register)) {
-      read.addAll(register, readers);
-      founded.addAll(register, readers);
-      writers.addTo(useful, register);
-    }
+  /** Records that a table reads what others wrote to a register. */
+  void read(Table table, int register, RegisterWriters writers) {
+    founded.add(register, table.ordinal());
+    read(table, register);
+    writers.addTo(useful, register);
+  }
+
+  /** The same for several tables. */
+  void read(TableSets readers, int register, RegisterWriters writers) {
+    founded.addAll(register, readers);
+    read.addAll(register, readers);
+    writers.addTo(useful, register);
   }
 
   /** Adds what another object has recorded. */

@@ -9,31 +9,38 @@ import java.util.stream.IntStream;
  * unites millions of sets.
  */
 final class TableSets {
-  /** Words for each register. {@link RegisterWriters} needs one more bit than there are tables. */
+  /** Words for each register. */
   private static final int WORDS = Table.all().size() / Long.SIZE + 1;
 
-  private final long[] words;
+  private static final long[][] ONLY = new long[Table.all().size()][WORDS];
 
-  private TableSets(long[] words) {
-    this.words = words;
-  }
-
-  /** Empty sets. */
-  TableSets() {
-    this(new long[WORDS * RegisterState.ALL.size()]);
-  }
-
-  /** Sets that contain only this table. */
-  static TableSets of(int table) {
-    var sets = new TableSets();
-    for (int i = 0; i < RegisterState.ALL.size(); i++) {
-      sets.add(i, table);
+  static {
+    for (int table = 0; table < ONLY.length; table++) {
+      ONLY[table][table >> 6] = 1L << table;
     }
-    return sets;
   }
 
-  TableSets copy() {
-    return new TableSets(words.clone());
+  private final long[] words = new long[WORDS * RegisterState.ALL.size()];
+
+  /** A single set with only this table. Such sets must not be changed. */
+  static long[] only(Table table) {
+    return ONLY[table.ordinal()];
+  }
+
+  /** The union of two single sets. */
+  static long[] union(long[] one, long[] other) {
+    var both = new long[WORDS];
+    for (int i = 0; i < WORDS; i++) {
+      both[i] = one[i] | other[i];
+    }
+    return both;
+  }
+
+  /** Adds a single set. */
+  void addAll(int register, long[] tables) {
+    for (int i = 0; i < WORDS; i++) {
+      words[WORDS * register + i] |= tables[i];
+    }
   }
 
   void add(int register, int table) {
@@ -53,34 +60,8 @@ final class TableSets {
     }
   }
 
-  void remove(int register, int table) {
-    words[WORDS * register + (table >> 6)] &= ~(1L << table);
-  }
-
-  void clear(int register) {
-    Arrays.fill(words, WORDS * register, WORDS * (register + 1), 0);
-  }
-
   boolean has(int register, int table) {
     return (words[WORDS * register + (table >> 6)] & 1L << table) != 0;
-  }
-
-  /** Returns whether a register has this table and no other. */
-  boolean hasOnly(int register, int table) {
-    for (int i = 0; i < WORDS; i++) {
-      if (words[WORDS * register + i] != (i == (table >> 6) ? 1L << table : 0)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  boolean isEmpty(int register) {
-    long any = 0;
-    for (int i = WORDS * register; i < WORDS * (register + 1); i++) {
-      any |= words[i];
-    }
-    return any == 0;
   }
 
   /** The tables that a register has here and not there. */
