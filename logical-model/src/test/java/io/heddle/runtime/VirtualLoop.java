@@ -85,7 +85,7 @@ final class VirtualLoop implements Loop {
   private void turn() {
     if (process.mayRun(this::resume)) {
       if (!tasks.isEmpty()) {
-        time.run(id, random, tasks.remove());
+        process.run(id, random, tasks.remove());
       }
       busy = false;
       wake();

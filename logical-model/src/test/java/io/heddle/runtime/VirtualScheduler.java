@@ -36,6 +36,7 @@ public final class VirtualScheduler implements Scheduler {
   private Duration skew = Duration.ZERO;
   private boolean paused;
   private boolean dead;
+  private long tasks;
 
   VirtualScheduler(VirtualTime time, SplittableRandom random) {
     this.time = time;
@@ -66,6 +67,11 @@ public final class VirtualScheduler implements Scheduler {
   /** Sets how far the wall clock is ahead. */
   public void skew(Duration ahead) {
     skew = ahead;
+  }
+
+  /** The number of its tasks that have begun. */
+  public long tasks() {
+    return tasks;
   }
 
   public boolean isDead() {
@@ -132,6 +138,11 @@ public final class VirtualScheduler implements Scheduler {
   @Override
   public boolean await(CompletableFuture<?> future, Duration limit) {
     return time.runUntil(future::isDone, limit);
+  }
+
+  void run(long thread, SplittableRandom random, Runnable task) {
+    tasks++;
+    time.run(thread, random, task);
   }
 
   long delay(SplittableRandom random) {

@@ -16,18 +16,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** Three simulated members without faults, whose cloud gets more hosts and {@link Tenants}. */
+/** Simulated members without faults, whose cloud gets more hosts and {@link Tenants}. */
 final class GrowingCloud {
   private static final int MOST_HOSTS = 20;
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Duration STEP = Duration.ofMillis(100);
 
-  private final SimulatedCluster cluster = new SimulatedCluster(1, 3, MOST_HOSTS);
+  private final SimulatedCluster cluster;
   private int hosts;
   private int tenants;
 
-  /** Starts with the gateways, which have one tunnel port each. */
   GrowingCloud() {
+    this(3, MOST_HOSTS);
+  }
+
+  /** Starts with the gateways, which have one tunnel port each. */
+  GrowingCloud(int members, int mostHosts) {
+    this.cluster = new SimulatedCluster(1, members, mostHosts);
     cluster.members().forEach(member -> member.start(SimulatedCluster.QUICK_START));
     until(() -> cluster.members().stream().allMatch(SimulatedMember::isReady));
     var rows = new ArrayList<>(Tenants.shared());
@@ -42,6 +47,10 @@ final class GrowingCloud {
     rest(Duration.ofSeconds(30));
   }
 
+  SimulatedCluster cluster() {
+    return cluster;
+  }
+
   /** Starts hosts at the same time, and waits until all hosts have their flows. */
   void join(int count) {
     for (var host : cluster.hosts().subList(hosts, hosts + count)) {
@@ -54,7 +63,7 @@ final class GrowingCloud {
             cluster.log().newest().rows(Chassis.class).size() == hosts
                 && cluster.hosts().stream()
                     .limit(hosts)
-                    .noneMatch(host -> host.bridge().cookies().isEmpty())
+                    .noneMatch(host -> host.bridge().flows() == 0)
                 && isInstalled());
   }
 

@@ -1,11 +1,13 @@
 package io.heddle.it.simulation;
 
+import com.google.common.collect.Maps;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.runtime.VirtualTime;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -25,7 +27,9 @@ final class SimulatedCluster {
   private final List<SimulatedMember> members;
   private final SimulatedLog log;
   private final List<SimulatedHost> hosts;
+  private final Map<String, SimulatedHost> hostsByAddress;
   private final List<SimulatedPeer> peers;
+  private final SharedFlows flows = new SharedFlows();
   private final Map<SimulatedHost, Optional<SimulatedMember>> owners = new HashMap<>();
 
   /** Creates the machines. Members and hosts do not run before {@link #start}. */
@@ -39,6 +43,7 @@ final class SimulatedCluster {
     log.observe(entry -> owners.clear());
     this.hosts =
         IntStream.rangeClosed(1, hostCount).mapToObj(n -> new SimulatedHost(n, this)).toList();
+    this.hostsByAddress = Maps.uniqueIndex(hosts, SimulatedHost::address);
     this.peers = IntStream.rangeClosed(1, PEERS).mapToObj(n -> new SimulatedPeer(n, this)).toList();
   }
 
@@ -60,6 +65,10 @@ final class SimulatedCluster {
     return wires;
   }
 
+  SharedFlows flows() {
+    return flows;
+  }
+
   SimulatedLog log() {
     return log;
   }
@@ -77,7 +86,7 @@ final class SimulatedCluster {
   }
 
   SimulatedHost hostAt(String address) {
-    return hosts.stream().filter(host -> host.address().equals(address)).findFirst().orElseThrow();
+    return Objects.requireNonNull(hostsByAddress.get(address));
   }
 
   SimulatedPeer peerAt(String address) {

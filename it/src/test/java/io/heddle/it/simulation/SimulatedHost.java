@@ -47,11 +47,12 @@ final class SimulatedHost {
   SimulatedHost(int number, SimulatedCluster cluster) {
     this.number = number;
     this.name = "hv" + number;
-    this.address = "192.0.2." + (100 + number);
+    this.address =
+        number < 100 ? "192.0.2." + (100 + number) : "198.18." + number / 256 + "." + number % 256;
     this.cluster = cluster;
     this.scheduler = cluster.time().process();
     this.thread = scheduler.loop("ovs");
-    this.bridge = new SimulatedSwitch(this, number, cluster.story());
+    this.bridge = new SimulatedSwitch(this, number, cluster.flows(), cluster.story());
     var local = port("br-int", RowValues.of().with("type", "internal").with("ofport", LOCAL_PORT));
     this.bridgeRow =
         database.insert(

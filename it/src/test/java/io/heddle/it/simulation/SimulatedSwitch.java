@@ -5,6 +5,7 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Punt;
 import io.heddle.it.scale.Summaries;
+import io.heddle.it.simulation.SharedFlows.Flow;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.packet.Packet;
 import io.netty.buffer.ByteBuf;
@@ -12,6 +13,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,9 +46,7 @@ final class SimulatedSwitch {
 
   private final List<Consumer<String>> observers = new ArrayList<>();
 
-  /** Flow-mods by cookie. */
-  private final Map<Long, ByteBuf> flows = new HashMap<>();
-
+  private final SharedFlows.OfSwitch flows;
   private final Set<Integer> meters = new TreeSet<>();
   private final Summaries summaries = new Summaries();
   private final ByteBuf tunnelOptions = Unpooled.buffer();
@@ -54,10 +54,10 @@ final class SimulatedSwitch {
   /** The member that became master with each generation ID. */
   private final Map<Long, String> masters = new HashMap<>();
 
-  private long cookieSum;
   private OptionalLong generation = OptionalLong.empty();
 
-  SimulatedSwitch(SimulatedHost host, long datapathId, Story story) {
+  SimulatedSwitch(SimulatedHost host, long datapathId, SharedFlows shared, Story story) {
+    this.flows = shared.new OfSwitch();
     this.host = host;
     this.datapathId = datapathId;
     this.story = story;
@@ -70,13 +70,13 @@ final class SimulatedSwitch {
     return new Connection(end, controller);
   }
 
-  Set<Long> cookies() {
-    return flows.keySet();
+  int flows() {
+    return flows.size();
   }
 
   /** A hash of the flows, because cookies are hashes already. */
   long cookieSum() {
-    return cookieSum;
+    return flows.cookieSum();
   }
 
   /** The addresses of the members that get packet-ins. */
@@ -87,7 +87,6 @@ final class SimulatedSwitch {
   /** Forgets all that ovs-vswitchd has in memory. */
   void clear() {
     flows.clear();
-    cookieSum = 0;
     meters.clear();
     summaries.clear();
     tunnelOptions.clear();
@@ -99,8 +98,7 @@ final class SimulatedSwitch {
     var mod = Unpooled.buffer().writeZero(HEAD).setLong(8, FOREIGN_COOKIE);
     flows.clear();
     // An empty match.
-    flows.put(FOREIGN_COOKIE, mod.writeShort(1).writeShort(4).writeZero(4));
-    cookieSum = FOREIGN_COOKIE;
+    flows.add(mod.writeShort(1).writeShort(4).writeZero(4));
   }
 
   /** Calls the observer with the address of each member that changes flows. */
@@ -155,7 +153,7 @@ final class SimulatedSwitch {
   final class Connection {
     private final Wires.End end;
     private final Consumer<byte[]> controller;
-    private final List<ByteBuf> bundle = new ArrayList<>();
+    private List<ByteBuf> bundle = new ArrayList<>();
     private int role = Protocol.ROLE_EQUAL;
     private boolean configured;
 
@@ -288,7 +286,7 @@ final class SimulatedSwitch {
         observers.forEach(observer -> observer.accept(member()));
         bundle.forEach(this::apply);
       }
-      bundle.clear();
+      bundle = new ArrayList<>();
       // The type of each reply follows that of its request.
       var reply =
           extension(xid, Protocol.ONF, Protocol.ONF_BUNDLE_CONTROL).writeInt(request.getInt(16));
@@ -298,18 +296,10 @@ final class SimulatedSwitch {
     private void apply(ByteBuf mod) {
       if (mod.getByte(1) == Protocol.GROUP_MOD) {
         summaries.group(mod);
-        return;
-      }
-      long cookie = mod.getLong(8);
-      var present = flows.get(cookie);
-      if (mod.getByte(25) == Protocol.FLOW_ADD) {
-        flows.put(cookie, mod);
-        cookieSum += present == null ? cookie : 0;
-      } else if (present != null
-          && (present.getByte(24) == mod.getByte(24)
-              || mod.getUnsignedByte(24) == Protocol.ALL_TABLES)) {
-        flows.remove(cookie);
-        cookieSum -= cookie;
+      } else if (mod.getByte(25) == Protocol.FLOW_ADD) {
+        flows.add(mod);
+      } else {
+        flows.delete(mod);
       }
     }
 
@@ -325,7 +315,8 @@ final class SimulatedSwitch {
       var out = message(Protocol.MULTIPART_REPLY, xid).writeShort(type).writeZero(6);
       int empty = out.writerIndex();
       if (type == Protocol.MULTIPART_FLOW) {
-        for (var mod : new TreeMap<>(flows).values()) {
+        for (var flow : flows.all().sorted(Comparator.comparingLong(Flow::cookie)).toList()) {
+          var mod = flow.mod();
           if (out.readableBytes() > PIECE) {
             send(out.setShort(10, Protocol.REPLY_MORE));
             out.setShort(10, 0).writerIndex(empty);
@@ -346,7 +337,7 @@ final class SimulatedSwitch {
       } else {
         summaries.reply(
             request,
-            each -> flows.forEach((cookie, mod) -> each.flow(mod.getUnsignedByte(24), cookie)),
+            each -> flows.all().forEach(flow -> each.flow(flow.table(), flow.cookie())),
             out);
       }
       send(out);

@@ -39,6 +39,12 @@ final class Story {
     time.fail(new AssertionError(why));
   }
 
+  /** Drops the lines so far. */
+  void forget() {
+    lines.clear();
+    faults.clear();
+  }
+
   List<String> lines() {
     return List.copyOf(lines);
   }

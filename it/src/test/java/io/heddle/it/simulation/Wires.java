@@ -15,6 +15,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 
 /** The network between machines, which are known by their IP addresses. */
@@ -22,6 +23,8 @@ final class Wires {
   private static final Duration LATENCY = Duration.ofMillis(1);
   private static final Duration RETRANSMISSION = Duration.ofMillis(400);
   private static final Duration LATE = Duration.ofMillis(400);
+
+  private static final int FIRST_PORT = 30_000;
 
   /** The part of the messages that a bad link loses. */
   private static final double LOSS = 0.15;
@@ -43,10 +46,24 @@ final class Wires {
   private final Map<Way, Long> cut = new HashMap<>();
 
   private final Set<String> bad = new HashSet<>();
-  private int nextPort = 30_000;
+  private final Map<String, LongAdder> sent = new HashMap<>();
+  private int connections;
 
   Wires(VirtualTime time) {
     this.kernel = time.process();
+  }
+
+  /** The number of messages that a machine has sent. One write of many flows counts once. */
+  long sentBy(String machine) {
+    return counter(machine).sum();
+  }
+
+  long connectionsOf(String machine) {
+    return open.stream().filter(end -> end.machine.equals(machine)).count();
+  }
+
+  private LongAdder counter(String machine) {
+    return sent.computeIfAbsent(machine, first -> new LongAdder());
   }
 
   /** Drops all packets in one direction. */
@@ -115,7 +132,7 @@ final class Wires {
    * @param thread gets all events of the returned end
    */
   End connect(String from, Loop thread, String to, int port) {
-    var client = new End(from, nextPort++, to);
+    var client = new End(from, FIRST_PORT + connections++ % FIRST_PORT, to);
     var server = new End(to, port, from);
     client.peer = server;
     server.peer = client;
@@ -218,6 +235,7 @@ final class Wires {
     private final String from;
     private final String to;
     private final boolean reliable;
+    private final LongAdder count;
     private final Loop wire = kernel.loop("wire");
     private final SplittableRandom random = new SplittableRandom(kernel.random().nextLong());
     private final Queue<Runnable> messages = new ArrayDeque<>();
@@ -226,9 +244,11 @@ final class Wires {
       this.from = from;
       this.to = to;
       this.reliable = reliable;
+      this.count = counter(from);
     }
 
     void send(Runnable message) {
+      count.increment();
       messages.add(message);
       if (messages.size() == 1) {
         transmit(isBad() ? LATE : LATENCY);
