@@ -53,17 +53,27 @@ final class GrowingCloud {
 
   /** Starts hosts at the same time, and waits until all hosts have their flows. */
   void join(int count) {
+    start(count);
+    awaitChassis();
+    awaitFlows();
+  }
+
+  void start(int count) {
     for (var host : cluster.hosts().subList(hosts, hosts + count)) {
       host.addManager(cluster.members().get(host.number() % cluster.members().size()));
       host.start();
     }
     hosts += count;
+  }
+
+  void awaitChassis() {
+    until(() -> cluster.log().newest().rows(Chassis.class).size() == hosts);
+  }
+
+  void awaitFlows() {
     until(
         () ->
-            cluster.log().newest().rows(Chassis.class).size() == hosts
-                && cluster.hosts().stream()
-                    .limit(hosts)
-                    .noneMatch(host -> host.bridge().flows() == 0)
+            cluster.hosts().stream().limit(hosts).noneMatch(host -> host.bridge().flows() == 0)
                 && isInstalled());
   }
 

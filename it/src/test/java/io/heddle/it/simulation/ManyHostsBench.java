@@ -15,6 +15,9 @@ class ManyHostsBench {
   private static final int MEMBERS = Integer.getInteger("heddle.bench.members", 3);
   private static final int TENANTS = Integer.getInteger("heddle.bench.tenants", 20);
 
+  /** The hosts that run before the measurements, and have the VMs. */
+  private static final int FIRST = 10;
+
   /** The time until new addresses are announced for the last time. */
   private static final Duration SETTLING = Duration.ofSeconds(40);
 
@@ -31,15 +34,34 @@ class ManyHostsBench {
   void hostsJoinAndRest() {
     try (var unused = new LogCapture(cluster.story())) {
       BenchFigures.print("%,d hosts, %d members, %,d tenants", HOSTS, MEMBERS, TENANTS);
-      long empty = liveHeap();
-      print("all but one join", costs.of(() -> cloud.join(HOSTS - Tenants.GATEWAYS - 1)), 1);
+      cloud.join(FIRST);
       cloud.addTenants(TENANTS);
       cloud.rest(SETTLING);
+      long empty = liveHeap();
+      print("hosts register", costs.of(() -> register(HOSTS - Tenants.GATEWAYS - FIRST - 1)), 1);
+      print("switches connect", costs.of(this::connectSwitches), 1);
+      cloud.rest(QUIET);
       print("a quiet second", costs.of(() -> cloud.rest(QUIET)), (int) QUIET.toSeconds());
       print("one more host", costs.of(() -> cloud.join(1)), 1);
       print("one more tenant", costs.of(() -> cloud.addTenants(1)), 1);
       printState(empty);
     }
+  }
+
+  /**
+   * Members refuse the switches meanwhile, so each gets all its flows in one bundle. Otherwise all
+   * would get the flows for the later hosts at once, which the simulated wires would have to hold.
+   */
+  private void register(int count) {
+    cluster.members().forEach(member -> member.beBusy(Duration.ofHours(1)));
+    cloud.start(count);
+    cloud.awaitChassis();
+    cloud.rest(Duration.ofSeconds(1));
+  }
+
+  private void connectSwitches() {
+    cluster.members().forEach(member -> member.beBusy(Duration.ZERO));
+    cloud.awaitFlows();
   }
 
   private static void print(String what, MemberCosts.Cost cost, int parts) {
@@ -62,7 +84,7 @@ class ManyHostsBench {
     cluster.hosts().forEach(host -> host.bridge().clear());
     cluster.flows().clear();
     BenchFigures.print(
-        "per member %,d connections, %,.0f MB more live heap than without hosts",
+        "per member %,d connections, %,.0f MB more live heap than before",
         cluster.wires().connectionsOf(cluster.members().get(0).address()),
         (liveHeap() - emptyHeap) / MEGABYTE / MEMBERS);
   }

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Compares the flows that one switch should have with those that it was sent. It does no input or
@@ -255,14 +256,16 @@ public final class Reconciler {
     listed = Optional.empty();
     zones = new ZoneUses();
     var used = dump.size() == 0 ? last : dump.zones();
+    Consumer<Action.ZoneOwner> zone = use -> begin(bundle, use, used);
+    Consumer<BackendUse> backend = use -> declare(bundle, use, used);
     for (var unit : desired) {
       for (int i = 0; i < unit.flows().size(); i++) {
         var flow = unit.flows().get(i);
         if (counts.add(flow.cookie(), 1) > 1) {
           continue;
         }
-        ZoneUses.forEach(flow, use -> begin(bundle, use, used));
-        BackendUses.forEach(flow, use -> declare(bundle, use, used));
+        ZoneUses.forEach(flow, zone);
+        BackendUses.forEach(flow, backend);
         int found = has.get(flow.cookie()) - 1;
         if (found >= 0 && dump.agrees(found, flow) && meters.serve(flow)) {
           kept.set(found);
