@@ -54,9 +54,13 @@ final class GrowingCloud {
     this(3);
   }
 
-  /** Starts with the gateways. */
   GrowingCloud(int members) {
-    cluster = new SimulatedCluster(1, members, MOST_HOSTS);
+    this(members, MOST_HOSTS);
+  }
+
+  /** Starts with the gateways. */
+  GrowingCloud(int members, int mostHosts) {
+    cluster = new SimulatedCluster(1, members, mostHosts);
     cluster.log().observe(entry -> commits++);
     cluster.hosts().forEach(host -> host.bridge().onChange(member -> bundles++));
     cluster.members().forEach(member -> member.start(SimulatedCluster.QUICK_START));
@@ -70,19 +74,33 @@ final class GrowingCloud {
     rest(Duration.ofSeconds(30));
   }
 
+  SimulatedCluster cluster() {
+    return cluster;
+  }
+
   /** Starts hosts at the same time, and waits until all hosts have their flows. */
   void join(int count) {
+    start(count);
+    awaitChassis();
+    awaitFlows();
+  }
+
+  void start(int count) {
     for (var host : cluster.hosts().subList(hosts, hosts + count)) {
       host.addManager(cluster.members().get(host.number() % cluster.members().size()));
       host.start();
     }
     hosts += count;
+  }
+
+  void awaitChassis() {
+    until(() -> cluster.log().newest().rows(Chassis.class).size() == hosts);
+  }
+
+  void awaitFlows() {
     until(
         () ->
-            cluster.log().newest().rows(Chassis.class).size() == hosts
-                && cluster.hosts().stream()
-                    .limit(hosts)
-                    .noneMatch(host -> host.bridge().cookies().isEmpty())
+            cluster.hosts().stream().limit(hosts).noneMatch(host -> host.bridge().flows() == 0)
                 && isInstalled());
   }
 
@@ -107,7 +125,7 @@ final class GrowingCloud {
 
   /** The number of flows on a gateway. */
   int flows() {
-    return cluster.hosts().get(0).bridge().cookies().size();
+    return cluster.hosts().get(0).bridge().flows();
   }
 
   private Counts counts() {
