@@ -54,6 +54,7 @@ final class SimulatedSwitch {
   /** The member that became master with each generation ID. */
   private final Map<Long, String> masters = new HashMap<>();
 
+  private long probes;
   private OptionalLong generation = OptionalLong.empty();
 
   SimulatedSwitch(SimulatedHost host, long datapathId, SharedFlows shared, Story story) {
@@ -77,6 +78,11 @@ final class SimulatedSwitch {
   /** A hash of the flows, because cookies are hashes already. */
   long cookieSum() {
     return flows.cookieSum();
+  }
+
+  /** The number of tunnel probes that it has sent. */
+  long probes() {
+    return probes;
   }
 
   /** The addresses of the members that get packet-ins. */
@@ -348,6 +354,7 @@ final class SimulatedSwitch {
       var frame = ByteBufUtil.getBytes(in, start, in.readableBytes() - start);
       int type = in.getUnsignedShort(start + 12);
       if (type == TunnelProbes.ETHERTYPE) {
+        probes++;
         // The only register that a probe loads is the key of the other chassis.
         punt(Punt.TUNNEL_PROBE.name(), frame, Map.of(Field.CHASSIS, in.getLong(24 + 16)));
       } else if (type == RECEIPT) {

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Work;
-import io.heddle.model.host.TunnelPlan;
+import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.v1.Chassis;
@@ -118,12 +118,45 @@ class HostLocalityTest {
     Work.assertLocal("a comparison", n -> comparison(small), n -> comparison(large));
   }
 
+  @Test
+  void aNewHostConcernsOthersOnlyIfTheyMayNeedAPortForIt() {
+    var site = new FollowedHost();
+    assertEquals(Set.of("hv2"), join(site, 2, "true"));
+    assertEquals(Set.of("hv1", "hv2", "hv3"), join(site, 3, "false"), "ports share checksums");
+
+    var encrypted = new FollowedHost();
+    encrypted.commit(Edit.put(NbGlobal.newBuilder().setIpsec(true).build()));
+    assertEquals(Set.of("hv1", "hv2"), join(encrypted, 2, "true"));
+  }
+
+  /** Returns the chassis that the rows of a new host concern. */
+  private static Set<String> join(FollowedHost site, int number, String checksums) {
+    site.concerned.clear();
+    var chassis = Chassis.newBuilder().setName("hv" + number);
+    var uuid = new UUID(7, number);
+    site.commit(Edit.put(uuid, chassis.build()));
+    site.commit(
+        Edit.update(
+            uuid, chassis.setDatapathId("%016x".formatted(0x700 + number)).build(), "datapath_id"));
+    site.commit(
+        Edit.put(
+            Encap.newBuilder()
+                .setChassis(chassis.getName())
+                .setType("geneve")
+                .setIp("192.0.2." + number)
+                .putOptions(JoinRequest.CSUM, checksums)
+                .putOptions(TunnelPorts.OPTION, TunnelPorts.SHARED.toString())
+                .build()));
+    return site.concerned;
+  }
+
   private static FollowedHost amongHosts(int count) {
     var site = new FollowedHost();
     var rows = new ArrayList<Operation>();
-    rows.add(Edit.put(NbGlobal.newBuilder().putOptions(TunnelPlan.OPTION, "geneve").build()));
     for (int i = 0; i < count; i++) {
       rows.add(Edit.put(Chassis.newBuilder().setName("other" + i).build()));
+      var encap = Encap.newBuilder().setChassis("other" + i).setType("geneve");
+      rows.add(Edit.put(encap.setIp("10.0.%d.%d".formatted(i >> 8, i & 255)).build()));
     }
     site.commit(rows.toArray(Operation[]::new));
     site.settle();
