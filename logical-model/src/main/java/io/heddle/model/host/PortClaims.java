@@ -311,12 +311,10 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
     }
     var names = sides(change).map(Row::name).collect(Collectors.toSet());
     var ports = new HashSet<String>();
-    after.rows(Chassis.class).values().stream()
-        .filter(
-            row ->
-                row.uuid().equals(change.uuid())
-                    || names.contains(row.as(Chassis.class).getHostname()))
-        .flatMap(row -> after.index(PortBinding.class, "chassis", row.uuid().toString()).stream())
+    var namesakes =
+        names.stream().flatMap(name -> after.index(Chassis.class, "hostname", name).stream());
+    Stream.concat(change.after().map(Row::uuid).stream(), namesakes)
+        .flatMap(chassis -> after.index(PortBinding.class, "chassis", chassis.toString()).stream())
         .flatMap(claim -> after.get(PortBinding.class, claim).stream())
         .forEach(claim -> ports.add(claim.getLogicalPort()));
     if (sides(change).anyMatch(RemoteChassis::is)) {

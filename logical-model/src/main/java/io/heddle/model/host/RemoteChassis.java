@@ -1,6 +1,7 @@
 package io.heddle.model.host;
 
 import io.heddle.model.net.TunnelType;
+import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
 import io.heddle.model.state.Snapshot;
@@ -19,10 +20,10 @@ import java.util.UUID;
  */
 public final class RemoteChassis {
   /** The key in {@code other_config} that makes a chassis remote, as in ovn-sb(5). */
-  public static final String KEY = "is-remote";
+  public static final String KEY = DerivedIndexes.REMOTE;
 
   /** The key in {@code external_ids} that chooses the dialect for a chassis that is not remote. */
-  public static final String DIALECT = "tunnel-dialect";
+  public static final String DIALECT = DerivedIndexes.DIALECT;
 
   /** The value of {@link #DIALECT} for OVN's. */
   public static final String OVN = "ovn";
@@ -71,6 +72,12 @@ public final class RemoteChassis {
     return rows.row(Chassis.class, chassis)
         .filter(row -> speaksOvn(row.as(Chassis.class)))
         .isPresent();
+  }
+
+  /** Returns whether any chassis {@linkplain #speaksOvn(Chassis) speaks OVN's dialect}. */
+  static boolean anySpeaksOvn(Snapshot snapshot) {
+    return !snapshot.index(Chassis.class, KEY, "true").isEmpty()
+        || !snapshot.index(Chassis.class, DIALECT, OVN).isEmpty();
   }
 
   /** Returns the chassis that Heddle manages, which are all but the remote ones. */

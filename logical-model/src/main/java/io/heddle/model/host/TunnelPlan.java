@@ -47,7 +47,6 @@ public final class TunnelPlan {
   }
 
   private static final Function<Snapshot, Boolean> ANY_UNSHARED = TunnelPlan::anyUnshared;
-  private static final Function<Snapshot, Boolean> ANY_DIALECT = TunnelPlan::anyDialect;
   private static final Function<Snapshot, Boolean> ALL_SETTLED = TunnelPlan::allSettled;
 
   private final Optional<TunnelProtocol> wanted;
@@ -197,7 +196,7 @@ public final class TunnelPlan {
   /** Whether {@link #separate} may be {@code NEEDED} for a host and any other. */
   public boolean mayNeedSeparate(UUID chassis) {
     return (own(chassis).isEmpty() && (wanted.isEmpty() || snapshot.derived(ANY_UNSHARED)))
-        || snapshot.derived(ANY_DIALECT);
+        || RemoteChassis.anySpeaksOvn(snapshot);
   }
 
   /** Whether any shared tunnel has failed, or has not passed its probes. */
@@ -205,11 +204,6 @@ public final class TunnelPlan {
     var unusable = Set.of(TunnelUse.FAILED.toString(), TunnelUse.SPARE.toString());
     return snapshot.rows(SharedTunnel.class).values().stream()
         .anyMatch(row -> unusable.contains(row.as(SharedTunnel.class).getUse()));
-  }
-
-  private static boolean anyDialect(Snapshot snapshot) {
-    return snapshot.rows(Chassis.class).values().stream()
-        .anyMatch(row -> RemoteChassis.speaksOvn(row.as(Chassis.class)));
   }
 
   private boolean preferTheSame(UUID one, UUID other) {

@@ -2,6 +2,7 @@ package io.heddle.model.host;
 
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
+import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.RowSource;
 import io.heddle.v1.Encap;
 import java.util.Arrays;
@@ -20,7 +21,7 @@ public enum TunnelPorts {
   SHARED("shared");
 
   /** The option of {@link Encap} rows. It is missing for {@link #PER_HOST}. */
-  public static final String OPTION = "tunnel_ports";
+  public static final String OPTION = DerivedIndexes.TUNNEL_PORTS;
 
   private final String text;
 

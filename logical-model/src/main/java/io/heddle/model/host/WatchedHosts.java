@@ -63,11 +63,28 @@ public record WatchedHosts(List<Row> byTunnel, List<Row> overLinks) {
     if (FormatVersion.of(snapshot) < FormatVersion.GATEWAYS) {
       return List.of();
     }
-    return snapshot.rows(Chassis.class).values().stream()
-        .filter(row -> isGateway(row.name(), snapshot))
+    return named(snapshot)
         .filter(row -> key(row) <= WatchPort.MOST)
         .sorted((a, b) -> Integer.compare(key(a), key(b)))
         .toList();
+  }
+
+  /**
+   * The chassis that are named as gateways. Reads all chassis or all names, whichever are fewer.
+   */
+  private static Stream<Row> named(Snapshot snapshot) {
+    var all = snapshot.rows(Chassis.class);
+    var ofPorts = snapshot.rows(GatewayChassis.class).values();
+    var ofGroups = snapshot.rows(HaChassis.class).values();
+    if (all.size() <= ofPorts.size() + ofGroups.size()) {
+      return all.values().stream().filter(row -> isGateway(row.name(), snapshot));
+    }
+    return Stream.concat(
+            ofPorts.stream().map(row -> row.as(GatewayChassis.class).getChassisName()),
+            ofGroups.stream().map(row -> row.as(HaChassis.class).getChassisName()))
+        .distinct()
+        .flatMap(name -> snapshot.index(Chassis.class, "name", name).stream())
+        .map(all::get);
   }
 
   /** The chassis of which the one with the least key is the witness. */

@@ -1,13 +1,18 @@
 package io.heddle.model.schema;
 
 import com.google.protobuf.Message;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.Encap;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/** Indexes whose values are computed from a row, for the few rows that have a certain setting. */
+/** Indexes whose values are computed from a row, so that no search reads all rows for a setting. */
 public final class DerivedIndexes {
   /** The index of switch ports of type "router", by the UUID of their switch. */
   public static final String ROUTER_LINKS = "router links";
@@ -20,6 +25,18 @@ public final class DerivedIndexes {
 
   /** The switches whose option of this name is true, under the empty value. */
   public static final String OBSERVED = "observe";
+
+  /** The index of chassis by this key of {@code other_config}, in lower case. */
+  public static final String REMOTE = "is-remote";
+
+  /** The index of chassis by this key of {@code external_ids}. */
+  public static final String DIALECT = "tunnel-dialect";
+
+  /** The index of tunnel endpoints by this option. */
+  public static final String TUNNEL_PORTS = "tunnel_ports";
+
+  /** The same; endpoints without the option have the value "true". */
+  public static final String CHECKSUMS = "csum";
 
   private DerivedIndexes() {}
 
@@ -40,6 +57,19 @@ public final class DerivedIndexes {
                       .getOtherConfigOrDefault(OBSERVED, "")
                       .equalsIgnoreCase("true")));
     }
+    if (kind.type() == Chassis.class) {
+      return List.of(
+          by(
+              kind,
+              REMOTE,
+              row -> ((Chassis) row).getOtherConfigOrDefault(REMOTE, "").toLowerCase(Locale.ROOT)),
+          by(kind, DIALECT, row -> ((Chassis) row).getExternalIdsOrDefault(DIALECT, "")));
+    }
+    if (kind.type() == Encap.class) {
+      return List.of(
+          by(kind, TUNNEL_PORTS, row -> ((Encap) row).getOptionsOrDefault(TUNNEL_PORTS, "")),
+          by(kind, CHECKSUMS, row -> ((Encap) row).getOptionsOrDefault(CHECKSUMS, "true")));
+    }
     return kind.type() == LogicalRouter.class
         ? List.of(
             having(
@@ -49,6 +79,12 @@ public final class DerivedIndexes {
 
   private static List<String> linkedSwitch(LogicalSwitchPort port) {
     return port.getType().equals("router") ? List.of(port.getLogicalSwitch()) : List.of();
+  }
+
+  /** Leaves out the rows with an empty value. */
+  private static Index by(Kind kind, String name, Function<Message, String> value) {
+    return new Index(
+        kind, name, row -> Stream.of(value.apply(row)).filter(text -> !text.isEmpty()).toList());
   }
 
   private static Index having(Kind kind, String name, Predicate<Message> setting) {

@@ -31,13 +31,11 @@ import io.heddle.v1.PortBinding;
 import io.heddle.v1.PortGroup;
 import io.heddle.v1.SharedTunnel;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -54,8 +52,6 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
   /** Kinds of row that the infrastructure of their chassis depends on. */
   private static final Set<Class<?>> OF_ONE =
       Set.of(Encap.class, LostGateway.class, MirrorPort.class, KeptNumbers.class, KeptZone.class);
-
-  private static final Function<Snapshot, Boolean> ALIKE = ConcernedHosts::areAlike;
 
   public static ConcernedHosts of(Snapshot before, Snapshot after, List<Change> changes) {
     boolean all =
@@ -186,7 +182,7 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
     }
     return row instanceof Encap encap
         && change.before().map(old -> isSameEnd(old.as(Encap.class), encap)).orElse(true)
-        && after.derived(ALIKE)
+        && areAlike(encap, after)
         && !RemoteChassis.speaksOvn(UUID.fromString(encap.getChassis()), after);
   }
 
@@ -198,17 +194,13 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
     return encap.getOptionsOrDefault(JoinRequest.CSUM, "true");
   }
 
-  /** Whether all hosts have shared ports, and agree about checksums. */
-  private static boolean areAlike(Snapshot snapshot) {
-    var checksums = new HashSet<String>();
-    for (var row : snapshot.rows(Encap.class).values()) {
-      var encap = row.as(Encap.class);
-      checksums.add(checksums(encap));
-      if (TunnelPorts.of(encap) != TunnelPorts.SHARED) {
-        return false;
-      }
-    }
-    return checksums.size() == 1 && !Encryption.isRequired(snapshot);
+  /** Whether all hosts have shared ports, and agree with this endpoint about checksums. */
+  private static boolean areAlike(Encap one, Snapshot snapshot) {
+    int all = snapshot.rows(Encap.class).size();
+    return snapshot.index(Encap.class, TunnelPorts.OPTION, TunnelPorts.SHARED.toString()).size()
+            == all
+        && snapshot.index(Encap.class, JoinRequest.CSUM, checksums(one)).size() == all
+        && !Encryption.isRequired(snapshot);
   }
 
   private static boolean concernsAll(Change change, Snapshot after) {

@@ -6,6 +6,7 @@ import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.BridgeMappings;
 import io.heddle.model.net.TunnelType;
+import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.Schema;
 import io.heddle.ovsdb.host.HostRows.OpenVSwitch;
 import io.heddle.v1.Chassis;
@@ -54,7 +55,7 @@ public record JoinRequest(
       Arrays.stream(TunnelType.values()).map(TunnelType::toString).toList();
 
   /** Keys of {@code Encap.options} and of a tunnel interface's options. */
-  static final String CSUM = "csum";
+  static final String CSUM = DerivedIndexes.CHECKSUMS;
 
   static final String TOS = "tos";
 

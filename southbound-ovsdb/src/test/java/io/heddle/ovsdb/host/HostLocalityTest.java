@@ -113,8 +113,8 @@ class HostLocalityTest {
 
   @Test
   void withOneTunnelPortAHostIsComparedWithoutReadingTheOthers() {
-    var small = amongHosts(10);
-    var large = amongHosts(1_000);
+    var small = amongHosts(10, Map.of());
+    var large = amongHosts(1_000, Map.of());
     Work.assertLocal("a comparison", n -> comparison(small), n -> comparison(large));
   }
 
@@ -127,6 +127,21 @@ class HostLocalityTest {
     var encrypted = new FollowedHost();
     encrypted.commit(Edit.put(NbGlobal.newBuilder().setIpsec(true).build()));
     assertEquals(Set.of("hv1", "hv2"), join(encrypted, 2, "true"));
+  }
+
+  @Test
+  void aNewHostWithSharedPortsReadsNoOtherHost() {
+    var shared = Map.of(TunnelPorts.OPTION, TunnelPorts.SHARED.toString());
+    var small = amongHosts(10, shared);
+    var large = amongHosts(1_000, shared);
+    Work.assertLocal("a new host", n -> joining(small, 1 + n), n -> joining(large, 1 + n));
+  }
+
+  /** The work for its rows, and for one comparison of a host afterwards. */
+  private static long joining(FollowedHost site, int number) {
+    site.work.take();
+    assertEquals(Set.of("hv" + number), join(site, number, "true"));
+    return site.work.take() + comparison(site);
   }
 
   /** Returns the chassis that the rows of a new host concern. */
@@ -150,12 +165,13 @@ class HostLocalityTest {
     return site.concerned;
   }
 
-  private static FollowedHost amongHosts(int count) {
+  private static FollowedHost amongHosts(int count, Map<String, String> options) {
     var site = new FollowedHost();
     var rows = new ArrayList<Operation>();
     for (int i = 0; i < count; i++) {
       rows.add(Edit.put(Chassis.newBuilder().setName("other" + i).build()));
-      var encap = Encap.newBuilder().setChassis("other" + i).setType("geneve");
+      var encap =
+          Encap.newBuilder().setChassis("other" + i).setType("geneve").putAllOptions(options);
       rows.add(Edit.put(encap.setIp("10.0.%d.%d".formatted(i >> 8, i & 255)).build()));
     }
     site.commit(rows.toArray(Operation[]::new));
