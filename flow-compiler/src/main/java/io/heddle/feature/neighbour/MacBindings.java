@@ -45,9 +45,10 @@ import java.util.UUID;
 /**
  * Sends packets to next hops that no port of the switch is known to have, by the MAC addresses of
  * static and learned bindings. A static binding takes precedence over a learned one only if it is
- * set to override it. The known addresses of the switch's ports take precedence over both. Messages
- * of neighbours to the router (RFC 826, RFC 4861 section 4.4) go to the controller, whatever
- * address they are about: a route may name a next hop outside the networks of its port.
+ * set to override it. The known addresses of the switch's ports take precedence over both, on the
+ * chassis that have them ({@link RouterMacs}). Messages of neighbours to the router (RFC 826, RFC
+ * 4861 section 4.4) go to the controller, whatever address they are about: a route may name a next
+ * hop outside the networks of its port.
  */
 public final class MacBindings implements Feature {
 

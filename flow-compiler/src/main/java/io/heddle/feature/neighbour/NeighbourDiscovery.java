@@ -172,7 +172,9 @@ public final class NeighbourDiscovery implements PacketInHandler {
   }
 
   private synchronized void learn(NeighbourReport report) {
-    perform(table.heard(report.neighbour(), report.mac(), scheduler.nanos()));
+    if (!RouterMacs.contradict(report.neighbour(), report.mac(), links, snapshot)) {
+      perform(table.heard(report.neighbour(), report.mac(), scheduler.nanos()));
+    }
   }
 
   private void tick() {

@@ -26,6 +26,7 @@ import io.heddle.punt.PuntedPacket;
 import io.heddle.punt.RoutedHost;
 import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.VirtualTime;
+import io.heddle.topology.Presence;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.GatewayChassis;
@@ -33,6 +34,7 @@ import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.MacBinding;
+import io.heddle.v1.Nat;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.StaticRoute;
 import java.time.Duration;
@@ -44,6 +46,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Uses a real store and a real clock. The test acts as the switch. */
 class NeighbourDiscoveryTest {
@@ -161,6 +165,56 @@ class NeighbourDiscoveryTest {
             .setMac("0c:00:00:00:00:99")
             .build();
     assertEquals(List.of(expected), rows());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10.0.0.101, 0e:00:00:00:01:01", "10.0.0.200, 0e:00:00:00:02:00"})
+  void amongManyRoutersAForgedReplyForAnotherRouterIsIgnored(String ip, String mac) {
+    for (int n = 1; n <= Presence.KNOWN_ROUTERS; n++) {
+      addRouter(n);
+    }
+    host.commit(
+        Edit.put(
+            Nat.newBuilder()
+                .addRouters("other1")
+                .setType("dnat_and_snat")
+                .setExternalIp("10.0.0.200")
+                .setExternalMac("0e:00:00:00:02:00")
+                .setLogicalIp("10.1.0.2")
+                .build()));
+    want(ip);
+    injection();
+    answer(ip, "0c:66");
+    answer(ip, mac);
+    assertEquals(
+        text(
+            Table.SWITCH_IN_CLASSIFY, "eth 0e:01 > " + mac + " ip 10.9.9.9 > " + ip + " icmp echo"),
+        next());
+    time.runFor(Duration.ofSeconds(5));
+    answer(ip, "0c:66");
+    time.runFor(Duration.ofSeconds(5));
+    assertEquals(List.of(mac), rows().stream().map(MacBinding::getMac).toList());
+  }
+
+  private void addRouter(int n) {
+    var name = "other" + n;
+    host.commit(
+        Edit.put(LogicalRouter.newBuilder().setName(name).build()),
+        Edit.put(
+            LogicalRouterPort.newBuilder()
+                .setName(name + "-s1")
+                .setLogicalRouter(name)
+                .setMac("0e:00:00:00:01:%02x".formatted(n))
+                .addNetworks("10.0.0." + (100 + n) + "/24")
+                .build()),
+        Edit.put(
+            LogicalSwitchPort.newBuilder()
+                .setName("s1-" + name)
+                .setLogicalSwitch("s1")
+                .setType("router")
+                .addAddresses("router")
+                .putOptions("router-port", name + "-s1")
+                .build()));
   }
 
   @Test

@@ -1,11 +1,15 @@
 package io.heddle.model.schema;
 
 import com.google.protobuf.Message;
+import inet.ipaddr.IPAddress;
+import io.heddle.model.net.AddressText;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.LogicalRouter;
+import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Nat;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -38,6 +42,11 @@ public final class DerivedIndexes {
   /** The same; endpoints without the option have the value "true". */
   public static final String CHECKSUMS = "csum";
 
+  /**
+   * The index of router ports and NAT rows by their own and external addresses, in canonical form.
+   */
+  public static final String ADDRESS = "address";
+
   private DerivedIndexes() {}
 
   static List<Index> of(Kind kind) {
@@ -57,6 +66,14 @@ public final class DerivedIndexes {
                       .getOtherConfigOrDefault(OBSERVED, "")
                       .equalsIgnoreCase("true")));
     }
+    if (kind.type() == LogicalRouterPort.class) {
+      return List.of(
+          new Index(kind, ADDRESS, row -> addresses(((LogicalRouterPort) row).getNetworksList())));
+    }
+    if (kind.type() == Nat.class) {
+      return List.of(
+          new Index(kind, ADDRESS, row -> addresses(List.of(((Nat) row).getExternalIp()))));
+    }
     if (kind.type() == Chassis.class) {
       return List.of(
           by(
@@ -75,6 +92,15 @@ public final class DerivedIndexes {
             having(
                 kind, ZONE_LIMITS, row -> ((LogicalRouter) row).containsOptions("ct-zone-limit")))
         : List.of();
+  }
+
+  /** Leaves out prefix lengths, and texts that are no address. */
+  private static List<String> addresses(List<String> networks) {
+    return networks.stream()
+        .flatMap(network -> AddressText.ip(network.split("/", -1)[0]).stream())
+        .map(IPAddress::toCanonicalString)
+        .distinct()
+        .toList();
   }
 
   private static List<String> linkedSwitch(LogicalSwitchPort port) {
