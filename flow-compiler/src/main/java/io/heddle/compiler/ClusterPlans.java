@@ -23,7 +23,10 @@ import java.util.function.Supplier;
  * have compiled.
  */
 public final class ClusterPlans implements AutoCloseable {
-  /** Time for other members to count the flows that a transaction would change. */
+  /**
+   * Time for other members to count the flows that a transaction would change, besides twice the
+   * time that this member has needed.
+   */
   public static final Duration FORECAST_TIME = Duration.ofSeconds(10);
 
   /** Time for other members to send the hashes of their plans. */
@@ -57,16 +60,17 @@ public final class ClusterPlans implements AutoCloseable {
    */
   CompletableFuture<Forecast> forecast(Transaction transaction, long revision) {
     var reported = new ConcurrentHashMap<String, HostFlows>();
+    long begun = compiler.scheduler().nanos();
     return compiler
         .forecast(transaction, revision, Set.of())
         .thenCompose(
             own ->
-                askForecasts(transaction, own, reported)
+                askForecasts(transaction, own, begun, reported)
                     .thenCompose(asked -> complete(transaction, own, Map.copyOf(reported))));
   }
 
   private CompletableFuture<Void> askForecasts(
-      Transaction transaction, PartialForecast own, Map<String, HostFlows> reported) {
+      Transaction transaction, PartialForecast own, long begun, Map<String, HostFlows> reported) {
     if (own.foreign().isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
@@ -76,7 +80,7 @@ public final class ClusterPlans implements AutoCloseable {
     return forecasts.ask(
         question.array(),
         others.get(),
-        FORECAST_TIME,
+        FORECAST_TIME.plusNanos(2 * (compiler.scheduler().nanos() - begun)),
         answer -> {
           try {
             ChangePlan.parseFrom(answer)
