@@ -62,7 +62,10 @@ public final class Status extends QueryCommand {
         lacking.isEmpty() ? Optional.empty() : Optional.of("Heddle is not ready."));
   }
 
-  /** Hashes for comparing the plans of members; empty if the compiler is busy or missing. */
+  /**
+   * Hashes of the plans; empty if the compiler is busy or missing, or if other members do not
+   * report theirs.
+   */
   private static JsonObject plans(Progress progress) {
     var hashes =
         progress
