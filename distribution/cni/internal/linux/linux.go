@@ -106,6 +106,22 @@ func LinksWith(address netip.Addr) ([]netlink.Link, error) {
 	return links, err
 }
 
+// Network is an address of an interface.
+type Network struct {
+	netip.Prefix
+	LinkIndex int
+}
+
+// Networks returns the addresses of all interfaces.
+func Networks() ([]Network, error) {
+	all, err := listAddresses(nil)
+	var networks []Network
+	for _, one := range all {
+		networks = append(networks, Network{Prefix(one.IPNet), one.LinkIndex})
+	}
+	return networks, err
+}
+
 func listAddresses(link netlink.Link) ([]netlink.Addr, error) {
 	for {
 		// EINTR means that an address has changed during the listing.

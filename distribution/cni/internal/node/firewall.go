@@ -23,6 +23,7 @@ var defaultPorts = map[string]uint16{"geneve": 6081, "vxlan": 4789}
 type firewall struct {
 	script string            // as last applied
 	udp    map[udpEntry]bool // the entries that conntrack agrees with; nil after a start
+	egress []egress          // as last applied
 }
 
 func (f *firewall) apply(n notes, tunnelPorts []uint16) error {
@@ -44,10 +45,10 @@ func (f *firewall) apply(n notes, tunnelPorts []uint16) error {
 		return err
 	}
 	udp := udpEntries(n)
-	if err := flushUDP(f.udp, udp); err != nil {
+	if err := first(flushUDP(f.udp, udp), flushEgress(f.egress, n.egress)); err != nil {
 		return err
 	}
-	f.script, f.udp = script, udp
+	f.script, f.udp, f.egress = script, udp, n.egress
 	return nil
 }
 

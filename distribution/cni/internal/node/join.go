@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"heddle.io/cni/internal/floating"
 	"heddle.io/cni/internal/linux"
 	"heddle.io/cni/internal/ovsdb"
 	"heddle.io/cni/internal/podport"
@@ -27,13 +28,14 @@ const (
 )
 
 // join points Open vSwitch to the controllers. Parts whose input is missing stay as they are, and are reported as errors.
-func join(db *ovsdb.Client, o options) error {
+func join(db *ovsdb.Client, o options, probes floating.Status) error {
 	roots := db.Rows(rootTable)
 	if len(roots) == 0 {
 		return errors.New("the database of Open vSwitch is empty; run `ovs-vsctl init`")
 	}
 	present := roots[0].Map("external_ids")
 	wanted, settingsErr := settings(present, o)
+	wanted[cmsOptionsKey] = withMisses(wanted[cmsOptionsKey], probes)
 	operations := changeSettings(present, wanted)
 	targets, err := o.targets()
 	if err == nil {

@@ -18,6 +18,7 @@ import (
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 
+	"heddle.io/cni/internal/floating"
 	"heddle.io/cni/internal/ovsdb"
 	"heddle.io/cni/internal/podport"
 )
@@ -44,6 +45,7 @@ type daemon struct {
 	options
 	firewall  firewall
 	health    healthServers
+	floating  floating.Keeper
 	wake      chan struct{}
 	installed bool
 
@@ -70,6 +72,7 @@ func Run(arguments []string) error {
 	d := &daemon{options: o, health: healthServers{}, wake: make(chan struct{}, 1)}
 	d.report(errors.New("starting"), nil)
 	go d.watchInterface()
+	go d.floating.Run(d.startRound)
 	for {
 		d.report(fmt.Errorf("%w; check that Open vSwitch runs", d.session()), nil)
 		time.Sleep(retryInterval)
@@ -101,7 +104,7 @@ func (d *daemon) session() error {
 	defer db.Close()
 	d.inspected = time.Time{}
 	for err = db.Monitor(watches); err == nil; {
-		joinErr := join(db, d.options)
+		joinErr := join(db, d.options, d.floating.Status())
 		warnings, applyErr := d.apply(db)
 		problem := first(joinErr, applyErr)
 		if problem == nil && !(d.installed && isInstalled(d.options)) {
@@ -145,8 +148,19 @@ func (d *daemon) apply(db *ovsdb.Client) (warnings []string, err error) {
 	if err = d.firewall.apply(n, ports); err == nil {
 		err = configureInterface(n)
 	}
+	d.floating.Follow(n.floatingPlan(d.tunnelAddress))
+	if fault := d.floating.Status().Fault; fault != "" {
+		n.faults = append(n.faults, fault)
+	}
 	unanswered := d.health.serve(healthReplies(n, uint16(d.healthPort), err == nil))
 	return slices.Concat(n.faults, d.findings, unanswered), err
+}
+
+func (d *daemon) startRound() {
+	select {
+	case d.wake <- struct{}{}:
+	default:
+	}
 }
 
 // watchInterface starts a round when the node's interface changes, because a restart of Open vSwitch may recreate it.
@@ -155,8 +169,8 @@ func (d *daemon) watchInterface() {
 		updates, done := make(chan netlink.LinkUpdate), make(chan struct{})
 		if netlink.LinkSubscribe(updates, done) == nil {
 			for update := range updates {
-				if update.Attrs().Name == podport.NodeInterface && len(d.wake) == 0 {
-					d.wake <- struct{}{}
+				if update.Attrs().Name == podport.NodeInterface {
+					d.startRound()
 				}
 			}
 		}

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"sort"
 	"strings"
+
+	"heddle.io/cni/internal/floating"
 )
 
 const notePrefix = "heddle-host:"
@@ -21,6 +23,10 @@ type notes struct {
 	checks         map[uint16]healthCheck
 	leaving        bool     // whether the node is about to be deleted
 	faults         []string // notes that are ignored
+
+	floating []floating.Address
+	egress   []egress
+	peers    []netip.Addr // the nodes that watch each other
 }
 
 // network is the node's own network of pods for one IP version.
@@ -82,6 +88,10 @@ func parseNotes(ids map[string]string, tunnelPorts []uint16) (notes, error) {
 			n.services, err = appendNetworks(n.services, ids[key])
 		case "entry":
 			err = n.readEntries(ids[key], taken, reserved)
+		case "floating":
+			err = n.readFloating(ids[key])
+		case "peer":
+			err = n.readPeer(ids[key])
 		case "leaving":
 			err = json.Unmarshal([]byte(ids[key]), &n.leaving)
 		case "health":

@@ -10,6 +10,7 @@ import (
 	"github.com/vishvananda/netlink/nl"
 	"golang.org/x/sys/unix"
 
+	"heddle.io/cni/internal/floating"
 	"heddle.io/cni/internal/linux"
 	"heddle.io/cni/internal/ovsdb"
 	"heddle.io/cni/internal/podport"
@@ -20,7 +21,7 @@ var controllerMarks = []string{"heddle", "ovn-chassis-id", "ovn-localnet-port", 
 
 // remove undoes the set-up as far as it can, and returns the first error. Forwarding stays on, because other programs may need it.
 func remove(o options) error {
-	var result error
+	result := floating.Release()
 	for _, path := range []string{o.configuration(), o.binary(), o.readyFile} {
 		if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
 			result = first(result, err)
@@ -74,7 +75,7 @@ func leave(db *ovsdb.Client) error {
 
 func withoutOwnSettings(present map[string]string) map[string]string {
 	wanted := map[string]string{
-		cmsOptionsKey: withElement(present[cmsOptionsKey], cmsOption, ""),
+		cmsOptionsKey: withElement(withElement(present[cmsOptionsKey], cmsOption, ""), missesOption, ""),
 		mappingsKey:   withElement(present[mappingsKey], mappingPrefix, ""),
 	}
 	for record, value := range present {

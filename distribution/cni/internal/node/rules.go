@@ -30,6 +30,7 @@ type table struct {
 	TunnelPorts               []uint16
 	Elements                  map[string][]string // by the name of their set or map
 	Sources                   [][]netip.Prefix    // one chain for each
+	Egress                    []egress
 	Client                    string
 }
 
@@ -60,6 +61,11 @@ func rules(n notes, tunnelPorts []uint16) (string, error) {
 		for _, e := range n.entries {
 			if e.To.Is4() == own.Gateway.Is4() {
 				t.addEntry(e)
+			}
+		}
+		for _, e := range n.egress {
+			if e.Address.Is4() == own.Gateway.Is4() {
+				t.Egress = append(t.Egress, e)
 			}
 		}
 		if err := parsed.Execute(&script, t); err != nil {

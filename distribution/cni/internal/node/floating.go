@@ -1,0 +1,115 @@
+package node
+
+// The notes about addresses that move between nodes, and the report about silent nodes.
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/vishvananda/netlink"
+	"golang.org/x/sys/unix"
+
+	"heddle.io/cni/internal/floating"
+	"heddle.io/cni/internal/linux"
+)
+
+const (
+	// missesOption begins the element of ovn-cms-options from which the controller learns of silent nodes.
+	missesOption = "heddle-misses="
+	// The controller reads 4096 characters of these options.
+	mostMisses = 64
+)
+
+// egress is the source address for the packets that the router sends from one MAC address.
+type egress struct {
+	MAC     string
+	Address netip.Addr
+}
+
+func (n *notes) readFloating(text string) error {
+	var all []struct {
+		Address   netip.Addr
+		Nodes     []netip.Addr
+		Layer2    bool
+		EgressMAC string
+	}
+	if err := json.Unmarshal([]byte(text), &all); err != nil {
+		return err
+	}
+	for _, one := range all {
+		if !isPlain(one.Address) || !one.Address.IsGlobalUnicast() {
+			return fmt.Errorf("%q is no unicast address", one.Address)
+		}
+		if one.EgressMAC != "" {
+			mac, _ := net.ParseMAC(one.EgressMAC)
+			taken := func(e egress) bool { return e.MAC == mac.String() && e.Address.Is4() == one.Address.Is4() }
+			if len(mac) != 6 || slices.ContainsFunc(n.egress, taken) {
+				return errors.New("its MAC address is invalid, or that of an earlier note")
+			}
+			n.egress = append(n.egress, egress{mac.String(), one.Address})
+		}
+		n.floating = append(n.floating, floating.Address{Address: one.Address, Nodes: one.Nodes, Layer2: one.Layer2})
+	}
+	return nil
+}
+
+func (n *notes) readPeer(text string) error {
+	var peer netip.Addr
+	err := json.Unmarshal([]byte(text), &peer)
+	if err == nil {
+		n.peers = append(n.peers, peer)
+	}
+	return err
+}
+
+func (n notes) floatingPlan(uplink netip.Addr) floating.Plan {
+	own := n.networks[0]
+	return floating.Plan{Self: own.Address.Addr(), Router: own.Gateway, Uplink: uplink, Ring: n.peers, Addresses: n.floating}
+}
+
+// withMisses puts the silent nodes into ovn-cms-options.
+func withMisses(options string, status floating.Status) string {
+	if !status.Known {
+		return options
+	}
+	if len(status.Missed) == 0 {
+		return withElement(options, missesOption, "")
+	}
+	var nodes []string
+	for _, node := range status.Missed[:min(len(status.Missed), mostMisses)] {
+		nodes = append(nodes, node.String())
+	}
+	return withElement(options, missesOption, missesOption+strings.Join(nodes, ";"))
+}
+
+// flushEgress deletes the connections that have a former egress address as their source.
+func flushEgress(before, after []egress) error {
+	former := sourceFilter{}
+	for _, one := range before {
+		former[one.Address] = true
+	}
+	for _, one := range after {
+		delete(former, one.Address)
+	}
+	if len(former) == 0 {
+		return nil
+	}
+	for _, family := range []netlink.InetFamily{unix.AF_INET, unix.AF_INET6} {
+		if _, err := netlink.ConntrackDeleteFilters(netlink.ConntrackTable, family, former); err != nil {
+			return fmt.Errorf("cannot flush the connections of former egress addresses from conntrack: %w", err)
+		}
+	}
+	return nil
+}
+
+type sourceFilter map[netip.Addr]bool
+
+// MatchConntrackFlow implements netlink.CustomConntrackFilter.
+func (f sourceFilter) MatchConntrackFlow(flow *netlink.ConntrackFlow) bool {
+	return f[linux.Addr(flow.Reverse.DstIP)]
+}
