@@ -95,7 +95,8 @@ public final class Explainer {
   }
 
   private Explanation result(boolean works, String verdict) {
-    return new Explanation(works, verdict, List.of(), legs, List.copyOf(assumptions));
+    var sentence = verdict + NodeTranslations.of(legs, snapshot);
+    return new Explanation(works, sentence, List.of(), legs, List.copyOf(assumptions));
   }
 
   /** Describes what happens to any packet. */

@@ -1,5 +1,6 @@
 package io.heddle.web;
 
+import io.heddle.model.analysis.ExternalMarks;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.observation.RowNames;
@@ -10,8 +11,10 @@ import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** The ports of switches. */
 final class PortData {
@@ -76,12 +79,30 @@ final class PortData {
         .build();
   }
 
+  /** The addresses that nodes hold for a pod, as further fields of its page. */
+  static List<Page.Field> externalAddresses(Row row, Snapshot snapshot) {
+    var port = row.as(LogicalSwitchPort.class);
+    if (!RowNames.isPod(port)) {
+      return List.of();
+    }
+    return Stream.of(
+            field("Egress address", ExternalMarks.egress(port, snapshot)),
+            field("Load balancers", ExternalMarks.services(port, snapshot)))
+        .filter(field -> field.getTotal() > 0)
+        .toList();
+  }
+
   static String namespace(LogicalSwitchPort port) {
     return RowNames.isPod(port) ? port.getName().substring(0, port.getName().indexOf('/')) : "";
   }
 
   static String state(LogicalSwitchPort port) {
     return port.hasEnabled() && !port.getEnabled() ? "disabled" : port.getUp() ? "up" : "down";
+  }
+
+  private static Page.Field field(String name, List<String> texts) {
+    var shown = texts.stream().limit(WebLimits.VALUES).toList();
+    return Page.Field.newBuilder().setName(name).setTotal(texts.size()).addAllTexts(shown).build();
   }
 
   private static String words(Row row) {

@@ -15,6 +15,7 @@ import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.RowRef;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -39,6 +40,8 @@ final class RowData {
             .setRow(RowNames.of(row))
             .setCreated(row.created())
             .setVersion(row.version())
+            .addAllFields(
+                port.map(found -> PortData.externalAddresses(found, snapshot)).orElse(List.of()))
             .addAllFields(
                 row.kind().columns().stream()
                     .map(column -> field(column, row, snapshot))
