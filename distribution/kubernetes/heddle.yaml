@@ -45,6 +45,176 @@ metadata:
     app.kubernetes.io/name: heddle
     app.kubernetes.io/component: controllers
 ---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: addresspools.k8s.heddle.io
+spec:
+  group: k8s.heddle.io
+  scope: Cluster
+  names: {kind: AddressPool, plural: addresspools}
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      additionalPrinterColumns:
+        - {name: Addresses, type: string, jsonPath: .spec.addresses}
+        - {name: Announce, type: string, jsonPath: .spec.announce}
+      schema:
+        openAPIV3Schema:
+          type: object
+          required: [spec]
+          properties:
+            spec:
+              type: object
+              description: Addresses for services of the type LoadBalancer.
+              required: [addresses]
+              properties:
+                addresses:
+                  description: Networks, ranges FIRST-LAST or single addresses, of IPv4 and IPv6.
+                  type: array
+                  minItems: 1
+                  items: {type: string}
+                autoAssign:
+                  description: Whether services get an address without naming it or the pool.
+                  type: boolean
+                  default: true
+                avoidBuggyIPs:
+                  description: Leaves out IPv4 addresses that end in .0 or .255.
+                  type: boolean
+                serviceSelector:
+                  description: The services that may use the pool; by default all.
+                  type: object
+                  x-kubernetes-map-type: atomic
+                  properties:
+                    matchLabels: {type: object, additionalProperties: {type: string}}
+                    matchExpressions:
+                      type: array
+                      items:
+                        type: object
+                        required: [key, operator]
+                        properties:
+                          key: {type: string}
+                          operator: {type: string, enum: [In, NotIn, Exists, DoesNotExist]}
+                          values: {type: array, items: {type: string}}
+                namespaceSelector:
+                  description: The namespaces that use the addresses. An empty selector means all.
+                  type: object
+                  x-kubernetes-map-type: atomic
+                  properties:
+                    matchLabels: {type: object, additionalProperties: {type: string}}
+                    matchExpressions:
+                      type: array
+                      items:
+                        type: object
+                        required: [key, operator]
+                        properties:
+                          key: {type: string}
+                          operator: {type: string, enum: [In, NotIn, Exists, DoesNotExist]}
+                          values: {type: array, items: {type: string}}
+                nodeSelector:
+                  description: The nodes that may hold the addresses; by default all.
+                  type: object
+                  x-kubernetes-map-type: atomic
+                  properties:
+                    matchLabels: {type: object, additionalProperties: {type: string}}
+                    matchExpressions:
+                      type: array
+                      items:
+                        type: object
+                        required: [key, operator]
+                        properties:
+                          key: {type: string}
+                          operator: {type: string, enum: [In, NotIn, Exists, DoesNotExist]}
+                          values: {type: array, items: {type: string}}
+                announce:
+                  description: Layer2 means ARP and neighbour discovery.
+                  type: string
+                  enum: [Layer2, BGP]
+                  default: Layer2
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: egressaddresses.k8s.heddle.io
+spec:
+  group: k8s.heddle.io
+  scope: Cluster
+  names: {kind: EgressAddress, plural: egressaddresses}
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      additionalPrinterColumns:
+        - {name: Addresses, type: string, jsonPath: .spec.addresses}
+        - {name: Announce, type: string, jsonPath: .spec.announce}
+      schema:
+        openAPIV3Schema:
+          type: object
+          required: [spec]
+          properties:
+            spec:
+              type: object
+              description: The source address of some pods' connections to the outside.
+              required: [addresses, namespaceSelector]
+              properties:
+                addresses:
+                  description: One address, or one of each IP version.
+                  type: array
+                  minItems: 1
+                  maxItems: 2
+                  items: {type: string}
+                podSelector:
+                  description: The pods in the selected namespaces; by default all.
+                  type: object
+                  x-kubernetes-map-type: atomic
+                  properties:
+                    matchLabels: {type: object, additionalProperties: {type: string}}
+                    matchExpressions:
+                      type: array
+                      items:
+                        type: object
+                        required: [key, operator]
+                        properties:
+                          key: {type: string}
+                          operator: {type: string, enum: [In, NotIn, Exists, DoesNotExist]}
+                          values: {type: array, items: {type: string}}
+                namespaceSelector:
+                  description: The namespaces that use the addresses. An empty selector means all.
+                  type: object
+                  x-kubernetes-map-type: atomic
+                  properties:
+                    matchLabels: {type: object, additionalProperties: {type: string}}
+                    matchExpressions:
+                      type: array
+                      items:
+                        type: object
+                        required: [key, operator]
+                        properties:
+                          key: {type: string}
+                          operator: {type: string, enum: [In, NotIn, Exists, DoesNotExist]}
+                          values: {type: array, items: {type: string}}
+                nodeSelector:
+                  description: The nodes that may hold the addresses; by default all.
+                  type: object
+                  x-kubernetes-map-type: atomic
+                  properties:
+                    matchLabels: {type: object, additionalProperties: {type: string}}
+                    matchExpressions:
+                      type: array
+                      items:
+                        type: object
+                        required: [key, operator]
+                        properties:
+                          key: {type: string}
+                          operator: {type: string, enum: [In, NotIn, Exists, DoesNotExist]}
+                          values: {type: array, items: {type: string}}
+                announce:
+                  description: Layer2 means ARP and neighbour discovery.
+                  type: string
+                  enum: [Layer2, BGP]
+                  default: Layer2
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -65,6 +235,12 @@ rules:
   - apiGroups: [""]
     resources: [events]
     verbs: [create]
+  - apiGroups: [k8s.heddle.io]
+    resources: [addresspools, egressaddresses]
+    verbs: [list, watch]
+  - apiGroups: [""]
+    resources: [services/status]
+    verbs: [patch]
   - apiGroups: [certificates.k8s.io]
     resources: [certificatesigningrequests]
     verbs: [watch]

@@ -5,6 +5,7 @@ import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.rows.Translation;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Fault;
+import io.heddle.kubernetes.store.Grant;
 import io.heddle.kubernetes.store.RowWriter;
 import io.heddle.model.state.Change;
 import io.heddle.model.store.Store;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
@@ -68,6 +70,11 @@ public final class Reconciler implements AutoCloseable {
 
   public List<Fault> faults() {
     return writer.faults();
+  }
+
+  /** Returns the addresses that the status of services does not show yet. */
+  public Set<Grant> grants() {
+    return translation.grants();
   }
 
   /** Returns a measure of all work so far. */

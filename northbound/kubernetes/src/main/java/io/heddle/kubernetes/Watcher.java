@@ -17,6 +17,7 @@ import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;
+import io.heddle.v1.AddressSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -154,12 +156,19 @@ public final class Watcher implements AutoCloseable {
   }
 
   private Set<ObjectKind> expected() {
-    var kind = ObjectKind.CLUSTER_POLICY;
-    return store.snapshot().rows(Acl.class).values().stream()
-            .map(row -> row.as(Acl.class).getExternalIdsOrDefault(OwnedRows.OWNER, ""))
-            .anyMatch(owner -> owner.startsWith(kind.text() + " "))
-        ? Set.of(kind)
-        : Set.of();
+    var snapshot = store.snapshot();
+    var owners =
+        Stream.concat(
+                snapshot.rows(Acl.class).values().stream()
+                    .map(row -> row.as(Acl.class).getExternalIdsMap()),
+                snapshot.rows(AddressSet.class).values().stream()
+                    .map(row -> row.as(AddressSet.class).getExternalIdsMap()))
+            .map(ids -> ids.getOrDefault(OwnedRows.OWNER, ""))
+            .toList();
+    return Stream.of(ObjectKind.values())
+        .filter(ObjectKind::isOptional)
+        .filter(kind -> owners.stream().anyMatch(owner -> owner.startsWith(kind.text() + " ")))
+        .collect(Collectors.toSet());
   }
 
   private void report(ApiServer server, List<Fault> faults) {
@@ -226,7 +235,10 @@ public final class Watcher implements AutoCloseable {
         retried = scheduler.nanos();
         rows.retry();
       }
-      return rows.update(objects).thenRun(() -> report(server, rows.faults()));
+      var written = rows.update(objects);
+      var refused = server.write(rows.grants());
+      return written.thenRun(
+          () -> report(server, Stream.concat(rows.faults().stream(), refused.stream()).toList()));
     }
   }
 }

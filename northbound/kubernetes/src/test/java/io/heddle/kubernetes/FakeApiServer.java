@@ -33,6 +33,9 @@ final class FakeApiServer implements AutoCloseable {
   /** The bodies of the events that were created. */
   final List<String> events = new CopyOnWriteArrayList<>();
 
+  /** The patches of a status, as "PATH BODY". All are refused. */
+  final List<String> patches = new CopyOnWriteArrayList<>();
+
   /** HTTP status codes for all requests about a kind. */
   final Map<ObjectKind, Integer> refused = new ConcurrentHashMap<>();
 
@@ -101,6 +104,14 @@ final class FakeApiServer implements AutoCloseable {
         var body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         events.add(body);
         reply(exchange, 201, body);
+        return;
+      }
+      if (exchange.getRequestMethod().equals("PATCH")) {
+        patches.add(
+            path
+                + " "
+                + new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+        reply(exchange, 403, GSON.toJson(status(403)));
         return;
       }
       var kind =

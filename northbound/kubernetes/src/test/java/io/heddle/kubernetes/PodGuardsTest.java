@@ -99,6 +99,19 @@ class PodGuardsTest {
   }
 
   @Test
+  void anEgressAddressLeavesOnlyTheWayOutOfItsPodsUndecided() {
+    cluster.apply(
+        Manifests.object(
+            "EgressAddress",
+            "all",
+            "",
+            "spec: {addresses: [192.0.2.60], namespaceSelector: {}, podSelector: {matchLabels: {app: db}}}"));
+    expect(Verdict.NOT_DECIDED, "always-reaches", "port:shop/db", "outside", "tcp.dst == 443");
+    theOutsideIsBehindTheNodes();
+    endsAreNamespacesAndLabels();
+  }
+
+  @Test
   void theOutsideIsBehindTheNodes() {
     expect(Verdict.HOLDS, "isolated", "outside", "namespace:bank", "");
     expect(Verdict.BROKEN, "never-reaches", "namespace:shop", "outside", "");

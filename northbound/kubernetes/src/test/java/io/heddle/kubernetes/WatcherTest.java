@@ -149,6 +149,29 @@ class WatcherTest {
   }
 
   @Test
+  void worksWithoutHeddlesKindsUntilTheyHaveObjects() throws IOException {
+    server.refused.putAll(Map.of(ObjectKind.ADDRESS_POOL, 403, ObjectKind.EGRESS_ADDRESS, 404));
+    try (var unused = start()) {
+      becomes(List.of("a", "b", "c"), this::pods);
+      server.apply(
+          PoolCluster.pool("lan", "addresses: [192.0.2.50]")
+              + PoolCluster.balancer("shop/web", 1, ""));
+      server.refused.clear();
+      eventually(
+          "the refusal is reported", () -> reports("addresses cannot be written: error 403"));
+      for (var part :
+          List.of("/api/v1/namespaces/shop/services/web/status ", "192.0.2.50", "uid-shop/web")) {
+        assertTrue(server.patches.get(0).contains(part), server.patches::toString);
+      }
+    }
+
+    server.refused.put(ObjectKind.ADDRESS_POOL, 403);
+    try (var unused = start()) {
+      eventually("the pools are missed", () -> reports("does not deliver its addresspools"));
+    }
+  }
+
+  @Test
   void writesTheRowsWhenTheStoreIsBack() throws IOException {
     try (var unused = start()) {
       becomes(List.of("a", "b", "c"), this::pods);

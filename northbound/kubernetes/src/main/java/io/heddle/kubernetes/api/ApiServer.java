@@ -10,6 +10,7 @@ import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.store.Fault;
+import io.heddle.kubernetes.store.Grant;
 import io.heddle.runtime.BackgroundTasks;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -41,6 +42,7 @@ public final class ApiServer implements AutoCloseable {
   private final KubernetesClient client;
   private final List<KindWatch> watches;
   private final Events events;
+  private final ServiceStatus status;
   private final Runnable changed;
   private final ScheduledExecutorService thread = BackgroundTasks.thread("heddle-kubernetes-api");
   private volatile boolean dead;
@@ -55,6 +57,7 @@ public final class ApiServer implements AutoCloseable {
     var requests = new WatchRequests();
     this.client = client(location, requests);
     this.events = new Events(client);
+    this.status = new ServiceStatus(client);
     this.watches =
         Stream.of(ObjectKind.values())
             .map(kind -> new KindWatch(client, requests, kind, this::put))
@@ -132,6 +135,11 @@ public final class ApiServer implements AutoCloseable {
                     .formatted(this, why));
   }
 
+  /** Writes addresses into the status of services, and returns the failures of earlier attempts. */
+  public List<Fault> write(Set<Grant> grants) {
+    return status.write(grants);
+  }
+
   /** Creates events about the faults that last. */
   public void report(List<Fault> faults) {
     events.report(faults);
@@ -146,6 +154,7 @@ public final class ApiServer implements AutoCloseable {
   public void close() {
     thread.shutdownNow();
     events.close();
+    status.close();
     watches.forEach(KindWatch::close);
     client.close();
   }

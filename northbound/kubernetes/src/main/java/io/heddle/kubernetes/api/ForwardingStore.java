@@ -96,7 +96,7 @@ final class ForwardingStore implements ItemStore<GenericKubernetesResource> {
   }
 
   /** Returns an object with nothing but its name. The informer expects null for none. */
-  private static GenericKubernetesResource stub(ObjectId id) {
+  static GenericKubernetesResource stub(ObjectId id) {
     if (id == null) {
       return null;
     }

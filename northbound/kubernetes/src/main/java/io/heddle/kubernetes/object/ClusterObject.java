@@ -5,4 +5,12 @@ package io.heddle.kubernetes.object;
  * value, and so cost no work.
  */
 public sealed interface ClusterObject
-    permits Namespace, Node, Pod, Service, EndpointSlice, ServiceCidr, Policy {}
+    permits Namespace,
+        Node,
+        Pod,
+        Service,
+        EndpointSlice,
+        ServiceCidr,
+        Policy,
+        AddressPool,
+        EgressAddress {}

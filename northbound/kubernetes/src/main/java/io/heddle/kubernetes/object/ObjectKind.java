@@ -10,6 +10,8 @@ public enum ObjectKind {
   SERVICE("Service", "v1", "services"),
   ENDPOINT_SLICE("EndpointSlice", "discovery.k8s.io/v1", "endpointslices"),
   SERVICE_CIDR("ServiceCIDR", "networking.k8s.io/v1", "servicecidrs"),
+  ADDRESS_POOL("AddressPool", "k8s.heddle.io/v1alpha1", "addresspools"),
+  EGRESS_ADDRESS("EgressAddress", "k8s.heddle.io/v1alpha1", "egressaddresses"),
   NETWORK_POLICY("NetworkPolicy", "networking.k8s.io/v1", "networkpolicies"),
   CLUSTER_POLICY(
       "ClusterNetworkPolicy", "policy.networking.k8s.io/v1alpha2", "clusternetworkpolicies");
@@ -44,7 +46,12 @@ public enum ObjectKind {
 
   /** Returns whether an API server may lack the kind. */
   public boolean isOptional() {
-    return this == SERVICE_CIDR || this == CLUSTER_POLICY;
+    return this == SERVICE_CIDR || this == CLUSTER_POLICY || isHeddles();
+  }
+
+  /** Returns whether Heddle's chart defines the kind. */
+  public boolean isHeddles() {
+    return apiVersion.startsWith("k8s.heddle.io/");
   }
 
   /** Reads the fields that rows depend on; empty if the object needs no rows. */
@@ -56,6 +63,8 @@ public enum ObjectKind {
       case SERVICE -> Service.read(object);
       case ENDPOINT_SLICE -> EndpointSlice.read(object);
       case SERVICE_CIDR -> Optional.of(ServiceCidr.read(object));
+      case ADDRESS_POOL -> Optional.of(AddressPool.read(object));
+      case EGRESS_ADDRESS -> Optional.of(EgressAddress.read(object));
       case NETWORK_POLICY -> Optional.of(NetworkPolicyReader.read(object));
       case CLUSTER_POLICY -> Optional.of(ClusterPolicyReader.read(object));
     };

@@ -8,13 +8,14 @@ import java.util.Optional;
 /**
  * A service with cluster IPs that no other proxy serves.
  *
- * @param balancerAddresses the addresses at which a cloud's load balancer or MetalLB delivers
- *     packets
+ * @param balancerAddresses the addresses at which packets arrive, from a pool or another load
+ *     balancer
  * @param sourceRanges the clients of these addresses, as written; empty for all
  * @param internalLocal whether {@code internalTrafficPolicy} is Local
  * @param externalLocal whether {@code externalTrafficPolicy} is Local
  * @param affinitySeconds 0 without session affinity
  * @param healthCheckPort 0 if there is none
+ * @param request empty if pools have nothing to do with the service
  */
 public record Service(
     String uid,
@@ -26,7 +27,8 @@ public record Service(
     boolean internalLocal,
     boolean externalLocal,
     int affinitySeconds,
-    int healthCheckPort)
+    int healthCheckPort,
+    Optional<AddressRequest> request)
     implements ClusterObject {
   private static final int DEFAULT_AFFINITY_SECONDS = 10_800;
   private static final String RANGES = "service.beta.kubernetes.io/load-balancer-source-ranges";
@@ -65,7 +67,8 @@ public record Service(
             spec.at("sessionAffinity").text().equals("ClientIP")
                 ? timeout.number(DEFAULT_AFFINITY_SECONDS)
                 : 0,
-            spec.at("healthCheckNodePort").number(0)));
+            spec.at("healthCheckNodePort").number(0),
+            AddressRequest.read(object)));
   }
 
   private static List<Port> ports(Fields spec) {

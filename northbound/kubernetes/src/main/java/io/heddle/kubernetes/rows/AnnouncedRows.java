@@ -2,6 +2,7 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.Comparators;
 import com.google.common.hash.Hashing;
+import io.heddle.kubernetes.object.Attraction;
 import io.heddle.kubernetes.object.EndpointSlice;
 import io.heddle.kubernetes.object.Node;
 import io.heddle.kubernetes.object.ObjectId;
@@ -18,6 +19,8 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -29,7 +32,7 @@ final class AnnouncedRows {
   /** The most nodes that share the packets for one address. */
   static final int NEXT_HOPS = 16;
 
-  private static final String EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
+  static final String EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
 
   private final NodeRows nodes;
   private Optional<RoutingOptions> options = Optional.empty();
@@ -71,13 +74,19 @@ final class AnnouncedRows {
   /**
    * Leaves out {@code externalIPs}, by which any author of a service could attract foreign traffic.
    */
-  void addAddresses(ObjectId id, Service service, Collection<EndpointSlice> slices, Part part) {
+  void addAddresses(
+      ObjectId id,
+      Service service,
+      Collection<EndpointSlice> slices,
+      Function<Address, Predicate<String>> nextHops,
+      Part part) {
     for (var address : announces(RouteKind.LB) ? service.balancerAddresses() : List.<Address>of()) {
       var candidates =
           service.externalLocal() ? withEndpoints(slices, address) : nodes.names().stream();
       // Rendezvous hashing: a node that comes or goes moves no other one.
       var chosen =
           candidates
+              .filter(nextHops.apply(address))
               .filter(node -> nodes.get(node).filter(AnnouncedRows::accepts).isPresent())
               .flatMap(node -> address(node, address.isIpv6()).stream())
               .collect(
@@ -85,6 +94,26 @@ final class AnnouncedRows {
                       NEXT_HOPS, Comparator.<Address>comparingLong(hop -> rank(hop, address))));
       add(id.path(), Subnet.of(address).toString(), chosen, part);
     }
+  }
+
+  void addEgress(ObjectId id, Address address, String node, Part part) {
+    var nextHop = address(node, address.isIpv6());
+    if (nextHop.isEmpty()) {
+      part.faults()
+          .add(
+              "BGP does not announce %s, because node %s has no address of that IP version"
+                  .formatted(address, node));
+    } else if (announces(RouteKind.LB)) {
+      add(id.toString(), Subnet.of(address).toString(), List.of(nextHop.get()), part);
+    }
+  }
+
+  /** Describes why BGP does not announce addresses that rely on it. */
+  Optional<String> fault(Attraction attraction) {
+    return attraction.layer2() || announces(RouteKind.LB)
+        ? Optional.empty()
+        : Optional.of(
+            "BGP does not announce its addresses; give the router k8s.router the options dynamic-routing=true and dynamic-routing-redistribute=lb");
   }
 
   private boolean announces(RouteKind kind) {
@@ -112,7 +141,7 @@ final class AnnouncedRows {
         .findFirst();
   }
 
-  private static long rank(Address node, Address service) {
+  static long rank(Address node, Address service) {
     return Hashing.murmur3_128()
         .newHasher()
         .putBytes(node.bytes())

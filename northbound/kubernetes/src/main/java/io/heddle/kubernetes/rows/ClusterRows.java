@@ -28,7 +28,7 @@ final class ClusterRows {
           .map(text -> AddressText.address(text).orElseThrow())
           .toList();
 
-  private static final String NODE_ADDRESSES = "k8s_node_addresses";
+  static final String NODE_ADDRESSES = "k8s_node_addresses";
 
   private ClusterRows() {}
 

@@ -54,6 +54,10 @@ final class Names {
     return fit("k8s.node/" + node);
   }
 
+  static String routerPort(String node) {
+    return fit("k8s.router/" + node);
+  }
+
   static UUID nodeSwitch(String node) {
     return uuid("switch " + node);
   }

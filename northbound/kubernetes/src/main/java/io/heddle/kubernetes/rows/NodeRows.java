@@ -112,7 +112,7 @@ final class NodeRows {
 
   private static void link(String name, List<Cidr> networks, Part part) {
     var router = Names.uuid(Names.ROUTER).toString();
-    var routerPort = Names.fit("k8s.router/" + name);
+    var routerPort = Names.routerPort(name);
     var port =
         LogicalRouterPort.newBuilder()
             .setName(routerPort)

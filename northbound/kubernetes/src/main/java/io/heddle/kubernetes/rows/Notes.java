@@ -100,6 +100,26 @@ final class Notes {
     return new Entry(scope, key, all.toString());
   }
 
+  static Entry peer(String node, Address address) {
+    return new Entry(Scope.CLUSTER, HostNotes.PREFIX + "peer:" + node, "\"" + address + "\"");
+  }
+
+  static Entry floating(
+      String node,
+      ObjectId object,
+      Address address,
+      List<Address> nodes,
+      boolean layer2,
+      Optional<String> egressMac) {
+    var one = new JsonObject();
+    one.addProperty("address", address.toString());
+    one.add("nodes", texts(nodes));
+    one.addProperty("layer2", layer2);
+    egressMac.ifPresent(mac -> one.addProperty("egressMac", mac));
+    var key = "floating:" + Names.uuid(object + " " + address);
+    return new Entry(Scope.node(node), HostNotes.PREFIX + key, "[" + one + "]");
+  }
+
   private static JsonArray texts(Collection<?> values) {
     var array = new JsonArray();
     values.forEach(value -> array.add(value.toString()));

@@ -5,6 +5,7 @@ import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Service;
 import io.heddle.kubernetes.store.DesiredRows;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,6 +23,7 @@ final class ServiceRows {
   private final SharedEntries attachments;
   private final SharedEntries notes;
   private final AnnouncedRows announced;
+  private final PoolRows pools;
   private final Map<ObjectId, Service> services = new HashMap<>();
   private final Map<ObjectId, ObjectId> serviceOfSlice = new HashMap<>();
 
@@ -38,7 +40,9 @@ final class ServiceRows {
       NodeRows nodes,
       SharedEntries attachments,
       SharedEntries notes,
-      AnnouncedRows announced) {
+      AnnouncedRows announced,
+      PoolRows pools) {
+    this.pools = pools;
     this.announced = announced;
     this.rows = rows;
     this.nodes = nodes;
@@ -65,6 +69,10 @@ final class ServiceRows {
       slices.computeIfAbsent(service, s -> new TreeMap<>()).put(id.name(), slice.get());
       outdated.add(service);
     }
+  }
+
+  void changed(ObjectId service) {
+    outdated.add(service);
   }
 
   void nodesChanged() {
@@ -97,10 +105,12 @@ final class ServiceRows {
     }
     var own = slices.getOrDefault(id, Collections.emptySortedMap()).values();
     var balancers = new ServiceBalancers(id, service, own, nodes);
-    announced.addAddresses(id, service, own, balancers.part());
+    announced.addAddresses(id, service, own, pools::nextHops, balancers.part());
+    var allNotes = new ArrayList<>(balancers.notes());
+    allNotes.addAll(pools.attract(id, service, own, balancers.part()));
     rows.replace(balancers.part());
     attachments.replace(id, balancers.attachments());
-    notes.replace(id, balancers.notes());
+    notes.replace(id, allNotes);
     boolean hinted =
         own.stream()
             .flatMap(slice -> slice.endpoints().stream())

@@ -13,6 +13,7 @@ import io.heddle.kubernetes.object.Policy;
 import io.heddle.kubernetes.object.Service;
 import io.heddle.kubernetes.object.ServiceCidr;
 import io.heddle.kubernetes.store.DesiredRows;
+import io.heddle.kubernetes.store.Grant;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import java.util.HashMap;
@@ -63,6 +64,7 @@ public final class Translation {
   private final Leases leases;
   private final PolicyRows policies;
   private final PodRows pods;
+  private final ExternalAddresses external;
   private final ServiceRows services;
 
   public Translation(Settings settings, DesiredRows rows) {
@@ -74,7 +76,8 @@ public final class Translation {
     this.policies = new PolicyRows(rows, selections, nodeSets);
     this.pods =
         new PodRows(rows, inventory, nodes, selections, leases, notes, settings.controllerPorts);
-    this.services = new ServiceRows(rows, nodes, attachments, notes, announced);
+    this.external = new ExternalAddresses(rows, nodes, inventory, selections, announced, notes);
+    this.services = new ServiceRows(rows, nodes, attachments, notes, announced, external.pools());
     rows.replace(ClusterRows.rules(settings.controllerPorts));
   }
 
@@ -82,6 +85,7 @@ public final class Translation {
   public void changed(Change change) {
     outdated.addAll(pods.dependingOn(change));
     outdatedRouter |= RouterRows.dependsOn(change);
+    external.changed(change);
   }
 
   /**
@@ -90,6 +94,7 @@ public final class Translation {
    * @param objects the changed objects; empty for deleted ones
    */
   public void update(Map<ObjectId, Optional<ClusterObject>> objects, Snapshot snapshot) {
+    objects.forEach(external::set);
     var regrouped = new LinkedHashSet<ObjectId>();
     each(
         objects,
@@ -120,6 +125,11 @@ public final class Translation {
     regrouped.forEach(selections::update);
     outdated.addAll(regrouped);
     settle(snapshot);
+  }
+
+  /** Returns the addresses that the status of services does not show yet. */
+  public Set<Grant> grants() {
+    return external.pools().grants();
   }
 
   /** Returns a measure of all work so far. */
@@ -192,6 +202,7 @@ public final class Translation {
       services.exposedChanged();
       nodes.names().forEach(name -> outdatedNotes.add(Scope.node(name)));
     }
+    external.settle(changedPods, serviceNetworks(), services, snapshot);
     services.settle();
     nodeSets.settle();
     settleScopes();
@@ -203,6 +214,11 @@ public final class Translation {
     }
     outdatedAddresses = false;
     outdatedRouter = false;
+  }
+
+  private List<Cidr> serviceNetworks() {
+    var ofObjects = serviceCidrs.values().stream().flatMap(one -> one.networks().stream());
+    return Stream.concat(settings.serviceNetworks.stream(), ofObjects).toList();
   }
 
   private void settleScopes() {
@@ -219,8 +235,7 @@ public final class Translation {
     }
     if (outdatedNotes.contains(Scope.CLUSTER)) {
       var networks = new TreeSet<String>();
-      settings.serviceNetworks.forEach(network -> networks.add(network.toString()));
-      serviceCidrs.values().forEach(one -> one.networks().forEach(n -> networks.add(n.toString())));
+      serviceNetworks().forEach(network -> networks.add(network.toString()));
       rows.replace(ClusterRows.nodeGroup(notes.of(Scope.CLUSTER), networks));
     }
     outdatedBalancers.clear();

@@ -11,6 +11,7 @@ import io.heddle.v1.BgpRoute;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerGroup;
 import io.heddle.v1.LogicalRouter;
+import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -40,6 +41,7 @@ public final class OwnedRows {
               BgpRoute.class,
               AddressSet.class,
               PortGroup.class,
+              LogicalRouterPolicy.class,
               Acl.class,
               Qos.class,
               LogicalSwitchPort.class)

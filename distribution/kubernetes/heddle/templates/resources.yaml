@@ -1,0 +1,82 @@
+{{- /* Not in the folder crds, because Helm does not upgrade the definitions there. */ -}}
+{{- define "heddle.selector" -}}
+description: {{ . }}
+type: object
+x-kubernetes-map-type: atomic
+properties:
+  matchLabels: {type: object, additionalProperties: {type: string}}
+  matchExpressions:
+    type: array
+    items:
+      type: object
+      required: [key, operator]
+      properties:
+        key: {type: string}
+        operator: {type: string, enum: [In, NotIn, Exists, DoesNotExist]}
+        values: {type: array, items: {type: string}}
+{{- end }}
+{{- range $kind, $plural := dict "AddressPool" "addresspools" "EgressAddress" "egressaddresses" }}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: {{ $plural }}.k8s.heddle.io
+spec:
+  group: k8s.heddle.io
+  scope: Cluster
+  names: {kind: {{ $kind }}, plural: {{ $plural }}}
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      additionalPrinterColumns:
+        - {name: Addresses, type: string, jsonPath: .spec.addresses}
+        - {name: Announce, type: string, jsonPath: .spec.announce}
+      schema:
+        openAPIV3Schema:
+          type: object
+          required: [spec]
+          properties:
+            spec:
+              type: object
+              {{- if eq $kind "AddressPool" }}
+              description: Addresses for services of the type LoadBalancer.
+              required: [addresses]
+              properties:
+                addresses:
+                  description: Networks, ranges FIRST-LAST or single addresses, of IPv4 and IPv6.
+                  type: array
+                  minItems: 1
+                  items: {type: string}
+                autoAssign:
+                  description: Whether services get an address without naming it or the pool.
+                  type: boolean
+                  default: true
+                avoidBuggyIPs:
+                  description: Leaves out IPv4 addresses that end in .0 or .255.
+                  type: boolean
+                serviceSelector:
+                  {{- include "heddle.selector" "The services that may use the pool; by default all." | nindent 18 }}
+              {{- else }}
+              description: The source address of some pods' connections to the outside.
+              required: [addresses, namespaceSelector]
+              properties:
+                addresses:
+                  description: One address, or one of each IP version.
+                  type: array
+                  minItems: 1
+                  maxItems: 2
+                  items: {type: string}
+                podSelector:
+                  {{- include "heddle.selector" "The pods in the selected namespaces; by default all." | nindent 18 }}
+              {{- end }}
+                namespaceSelector:
+                  {{- include "heddle.selector" "The namespaces that use the addresses. An empty selector means all." | nindent 18 }}
+                nodeSelector:
+                  {{- include "heddle.selector" "The nodes that may hold the addresses; by default all." | nindent 18 }}
+                announce:
+                  description: Layer2 means ARP and neighbour discovery.
+                  type: string
+                  enum: [Layer2, BGP]
+                  default: Layer2
+{{- end }}

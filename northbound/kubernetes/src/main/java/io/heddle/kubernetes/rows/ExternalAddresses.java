@@ -1,0 +1,124 @@
+package io.heddle.kubernetes.rows;
+
+import com.google.common.collect.Sets;
+import io.heddle.kubernetes.object.AddressPool;
+import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.ClusterObject;
+import io.heddle.kubernetes.object.EgressAddress;
+import io.heddle.kubernetes.object.Node;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.Service;
+import io.heddle.kubernetes.store.DesiredRows;
+import io.heddle.kubernetes.store.Part;
+import io.heddle.model.net.Address;
+import io.heddle.model.state.Change;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.AddressSet;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps AddressPools and EgressAddresses up to date. Both compete for addresses and depend on all
+ * nodes, so a change of these computes all of them again. Pods and other services cost no such
+ * work.
+ */
+final class ExternalAddresses {
+  private final NodeRows nodes;
+  private final Holders holders;
+  private final PoolRows pools;
+  private final EgressRows egress;
+  private final EgressChain chain;
+
+  /** Whether an object existed in the last round. */
+  private boolean used;
+
+  private boolean outdatedPlaces;
+  private boolean outdatedShares;
+  private Set<Address> contested = Set.of();
+
+  ExternalAddresses(
+      DesiredRows rows,
+      NodeRows nodes,
+      Inventory inventory,
+      Selections selections,
+      AnnouncedRows announced,
+      SharedEntries notes) {
+    this.nodes = nodes;
+    this.holders = new Holders(rows, nodes, notes);
+    this.pools = new PoolRows(rows, nodes, inventory, holders, announced);
+    this.egress = new EgressRows(rows, nodes, selections, holders, announced, notes);
+    this.chain = new EgressChain(rows, nodes, inventory, selections);
+  }
+
+  /** Adds an empty address set, by which a new leader knows that the object's kind must exist. */
+  static void record(Part part) {
+    var uuid = Names.uuid(part.owner());
+    part.add(uuid, AddressSet.newBuilder().setName(Names.identifier(uuid)));
+  }
+
+  PoolRows pools() {
+    return pools;
+  }
+
+  /** Notes a changed object of any kind, before the nodes are updated. */
+  void set(ObjectId id, Optional<ClusterObject> object) {
+    switch (id.kind()) {
+      case ADDRESS_POOL -> {
+        pools.setPool(id, object.map(AddressPool.class::cast));
+        outdatedPlaces = true;
+      }
+      case EGRESS_ADDRESS -> {
+        egress.set(id, object.map(EgressAddress.class::cast));
+        outdatedPlaces = true;
+      }
+      case SERVICE -> outdatedShares |= pools.setService(id, object.map(Service.class::cast));
+      case NAMESPACE -> outdatedShares = true;
+      case SERVICE_CIDR -> outdatedPlaces |= used;
+      case NODE ->
+          outdatedPlaces |= used && !nodes.get(id.name()).equals(object.map(Node.class::cast));
+      default -> {}
+    }
+  }
+
+  void changed(Change change) {
+    outdatedPlaces |= used && (Holders.dependOn(change) || RouterRows.dependsOn(change));
+  }
+
+  void settle(
+      Set<ObjectId> changedPods,
+      List<Cidr> serviceNetworks,
+      ServiceRows services,
+      Snapshot snapshot) {
+    changedPods.forEach(chain::podChanged);
+    if (!outdatedPlaces && !outdatedShares) {
+      return;
+    }
+    used = pools.exist() || egress.exist();
+    var inner = new ArrayList<>(serviceNetworks);
+    var ofNodes = new HashSet<Address>();
+    for (var node : used ? nodes.all() : List.<Node>of()) {
+      inner.addAll(node.networks());
+      ofNodes.addAll(node.addresses());
+    }
+    if (outdatedPlaces) {
+      holders.follow(used, snapshot);
+      pools.check(inner);
+      chain.build(egress.groups(), inner);
+      services.exposedChanged();
+    }
+    var ofEgress = egress.addresses().collect(Collectors.toSet());
+    pools.allocate(Sets.union(ofNodes, ofEgress)).forEach(services::changed);
+    var before = contested;
+    contested =
+        Set.copyOf(Sets.intersection(ofEgress, Sets.union(ofNodes, pools.addressesOfServices())));
+    if (outdatedPlaces || !contested.equals(before)) {
+      egress.build(inner, contested);
+    }
+    outdatedPlaces = false;
+    outdatedShares = false;
+  }
+}

@@ -1,0 +1,233 @@
+package io.heddle.kubernetes.rows;
+
+import com.google.protobuf.Message;
+import io.heddle.kubernetes.object.AddressPool;
+import io.heddle.kubernetes.object.AddressRange;
+import io.heddle.kubernetes.object.AddressRequest;
+import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.EndpointSlice;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.Selector;
+import io.heddle.kubernetes.object.Service;
+import io.heddle.kubernetes.rows.PoolAllocation.Pool;
+import io.heddle.kubernetes.rows.PoolAllocation.Share;
+import io.heddle.kubernetes.store.DesiredRows;
+import io.heddle.kubernetes.store.Grant;
+import io.heddle.kubernetes.store.Part;
+import io.heddle.model.analysis.ExternalMarks;
+import io.heddle.model.net.Address;
+import io.heddle.v1.LoadBalancer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Gives services the addresses of pools, and has nodes attract the packets for them. */
+final class PoolRows {
+  private final DesiredRows rows;
+  private final NodeRows nodes;
+  private final Inventory inventory;
+  private final Holders holders;
+  private final AnnouncedRows announced;
+  private final Map<ObjectId, AddressPool> objects =
+      new TreeMap<>(Comparator.comparing(ObjectId::name));
+
+  /** The services that have or want the address of a load balancer. */
+  private final Map<ObjectId, Service> services =
+      new TreeMap<>(Comparator.comparing(ObjectId::namespace).thenComparing(ObjectId::name));
+
+  private List<Pool> pools = List.of();
+  private Map<ObjectId, Share> shares = Map.of();
+  private Set<Grant> grants = Set.of();
+
+  PoolRows(
+      DesiredRows rows,
+      NodeRows nodes,
+      Inventory inventory,
+      Holders holders,
+      AnnouncedRows announced) {
+    this.rows = rows;
+    this.nodes = nodes;
+    this.inventory = inventory;
+    this.holders = holders;
+    this.announced = announced;
+  }
+
+  void setPool(ObjectId id, Optional<AddressPool> pool) {
+    objects.remove(id);
+    pool.ifPresentOrElse(one -> objects.put(id, one), () -> rows.remove(id.toString()));
+  }
+
+  /** Replaces a service, and returns whether that concerns the pools. */
+  boolean setService(ObjectId id, Optional<Service> service) {
+    var old = Optional.ofNullable(services.remove(id));
+    var now =
+        service.filter(one -> one.request().isPresent() || !one.balancerAddresses().isEmpty());
+    now.ifPresent(one -> services.put(id, one));
+    return !old.equals(now);
+  }
+
+  boolean exist() {
+    return !objects.isEmpty();
+  }
+
+  Set<Grant> grants() {
+    return grants;
+  }
+
+  Set<Address> addressesOfServices() {
+    return services.values().stream()
+        .flatMap(one -> one.balancerAddresses().stream())
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Finds the faults of all pools.
+   *
+   * @param inner the networks of pods and services
+   */
+  void check(List<Cidr> inner) {
+    var checked = new ArrayList<Pool>();
+    objects.forEach(
+        (id, pool) -> {
+          var part = Part.of(id, pool.uid());
+          Stream.concat(
+                  pool.faults().stream(),
+                  pool.ranges().stream().flatMap(range -> overlap(id, range, inner).stream()))
+              .forEach(fault -> part.faults().add(fault + ", so the pool gives no new addresses"));
+          checked.add(new Pool(id.name(), pool, part.faults().isEmpty()));
+          if (eligible(pool).findAny().isEmpty()) {
+            part.faults()
+                .add(
+                    "no node announces its addresses; check its nodeSelector, and the nodes' label "
+                        + AnnouncedRows.EXCLUDED);
+          }
+          announced.fault(pool.attraction()).ifPresent(part.faults()::add);
+          ExternalAddresses.record(part);
+          rows.replace(part);
+        });
+    pools = checked;
+  }
+
+  /** Divides the addresses, and returns the services with another result. */
+  List<ObjectId> allocate(Set<Address> reserved) {
+    var before = shares;
+    shares = new PoolAllocation(pools, inventory, reserved).divide(services, before);
+    grants =
+        shares.entrySet().stream()
+            .filter(
+                one ->
+                    one.getValue().managed()
+                        && !isWritten(services.get(one.getKey()), one.getValue()))
+            .map(
+                one ->
+                    new Grant(
+                        new Part.Subject(one.getKey(), one.getValue().uid()),
+                        one.getValue().addresses()))
+            .collect(Collectors.toUnmodifiableSet());
+    return shares.keySet().stream().filter(id -> !shares.get(id).equals(before.get(id))).toList();
+  }
+
+  /** Returns the test for the nodes that may be next hops of an address. */
+  Predicate<String> nextHops(Address address) {
+    var selector =
+        PoolAllocation.poolOf(address, pools)
+            .map(pool -> pool.spec().attraction().nodes())
+            .orElse(Selector.ALL);
+    return name ->
+        holders.replies(name)
+            && nodes.get(name).filter(node -> selector.matches(node.labels())).isPresent();
+  }
+
+  /** Adds faults and descriptions to a service's part, and returns its notes for nodes. */
+  List<SharedEntries.Entry> attract(
+      ObjectId id, Service service, Collection<EndpointSlice> slices, Part part) {
+    var share = shares.get(id);
+    if (share == null) {
+      return List.of();
+    }
+    part.faults().addAll(share.faults());
+    var notes = new ArrayList<SharedEntries.Entry>();
+    var places = new ArrayList<String>();
+    for (var address :
+        share.addresses().stream().filter(service.balancerAddresses()::contains).toList()) {
+      var pool = PoolAllocation.poolOf(address, pools).orElseThrow();
+      var eligible = eligible(pool.spec()).collect(Collectors.toSet());
+      var serving = service.externalLocal() ? serving(slices, address, eligible, part) : eligible;
+      var place = "by BGP";
+      if (pool.spec().attraction().layer2()) {
+        var candidates = holders.candidates(serving.stream(), address);
+        notes.addAll(holders.notes(id, address, candidates, true, Optional.empty()));
+        place = "at " + holders.holder(candidates).orElse("no node");
+      }
+      places.add("%s %s (AddressPool %s)".formatted(address, place, pool.name()));
+    }
+    if (!places.isEmpty()) {
+      part.rows().replaceAll((uuid, row) -> described(row, String.join(", ", places)));
+    }
+    return notes;
+  }
+
+  private static Message described(Message row, String places) {
+    return row instanceof LoadBalancer balancer
+        ? balancer.toBuilder().putExternalIds(ExternalMarks.PLACES, places).build()
+        : row;
+  }
+
+  /** Returns the eligible nodes with ready endpoints, or else those with terminating ones. */
+  private static Set<String> serving(
+      Collection<EndpointSlice> slices, Address address, Set<String> eligible, Part part) {
+    var all =
+        slices.stream()
+            .flatMap(slice -> slice.endpoints().stream())
+            .filter(one -> one.address().bits() == address.bits())
+            .toList();
+    var usable = all.stream().filter(one -> eligible.contains(one.node())).toList();
+    if (usable.isEmpty() && !all.isEmpty()) {
+      part.faults()
+          .add(
+              address
+                  + " is not announced: externalTrafficPolicy is Local, but no endpoint is on a node of its AddressPool");
+    }
+    boolean ready = usable.stream().anyMatch(EndpointSlice.Endpoint::ready);
+    return usable.stream()
+        .filter(one -> one.ready() == ready)
+        .map(EndpointSlice.Endpoint::node)
+        .collect(Collectors.toSet());
+  }
+
+  private Stream<String> eligible(AddressPool pool) {
+    return holders
+        .selected(pool.attraction().nodes())
+        .filter(
+            name -> !nodes.get(name).orElseThrow().labels().containsKey(AnnouncedRows.EXCLUDED));
+  }
+
+  private static boolean isWritten(Service service, Share share) {
+    boolean marked = service.request().orElseThrow().status() == AddressRequest.Status.OWN;
+    return marked != share.addresses().isEmpty()
+        && Set.copyOf(share.addresses()).equals(Set.copyOf(service.balancerAddresses()));
+  }
+
+  private Optional<String> overlap(ObjectId own, AddressRange range, List<Cidr> inner) {
+    return Stream.concat(
+            objects.keySet().stream()
+                .filter(
+                    id ->
+                        !id.equals(own)
+                            && objects.get(id).ranges().stream().anyMatch(range::overlaps))
+                .map(ObjectId::toString),
+            inner.stream()
+                .filter(network -> AddressRange.of(network).overlaps(range))
+                .map(network -> "the cluster's network " + network))
+        .findFirst()
+        .map(other -> range + " overlaps " + other);
+  }
+}
