@@ -3,6 +3,8 @@
 import subprocess
 import unittest
 
+import egress
+import pools
 import services
 from cluster import HERE, PATIENCE, install, on, until
 from pods import all_paths
@@ -25,6 +27,10 @@ def on_the_wire(pattern):
 class Variants(unittest.TestCase):
     def check(self, name):
         expect([*all_paths(), *services.to_one_pod(self, name)])
+        pools.resource(self, "AddressPool", "lan", addresses=pools.LAN)
+        egress.egress(self, egress.FIXED)
+        balanced = pools.from_outside(pools.balancer(self, f"{name}-pool", "a1", "Local"), "a1", local=True)
+        expect(balanced + [case for pod in pods("a1 a2") for case in egress.seen_as(pod, egress.FIXED)])
 
     def test_vxlan(self):
         self.addCleanup(install)
