@@ -152,6 +152,11 @@ final class OwnedChassis {
     }
   }
 
+  /** Whether the chassis has been away for long enough to have a problem. */
+  boolean isAbsent(UUID chassis) {
+    return gone.contains(chassis);
+  }
+
   /** Records that the switch is disconnected or has another master. */
   void loses(UUID chassis, long now) {
     if (driven.remove(chassis)) {

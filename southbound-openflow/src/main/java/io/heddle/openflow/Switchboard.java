@@ -219,6 +219,10 @@ final class Switchboard {
       before.channel().close("a newer connection of the same switch replaces it");
       loseControl(chassis);
     }
+    if (own.isAbsent(chassis)) {
+      // Its problem must end before a revision counts as installed there.
+      checkAbsent();
+    }
     states.forget(chassis);
     var channel = connection.channel();
     channel.executor().execute(channel.guarded(() -> connection.assign(chassis)));
@@ -259,9 +263,10 @@ final class Switchboard {
           if (ending.fault()) {
             connectionProblems.ended(connection, ending, isReportedElsewhere(state));
           }
-          List.copyOf(assigned.entrySet()).stream()
+          assigned.entrySet().stream()
               .filter(e -> e.getValue() == connection)
-              .forEach(e -> released(e.getKey(), connection, ending));
+              .findAny()
+              .ifPresent(e -> released(e.getKey(), connection, ending));
         });
     open.remove(connection);
   }
@@ -343,9 +348,12 @@ final class Switchboard {
     executor.execute(
         () -> {
           connectionProblems.forgetOld();
-          own.tick(
-              directory.network(), directory.ownership(), assigned.keySet(), scheduler.nanos());
+          checkAbsent();
         });
+  }
+
+  private void checkAbsent() {
+    own.tick(directory.network(), directory.ownership(), assigned.keySet(), scheduler.nanos());
   }
 
   List<SwitchState> switches() {
