@@ -12,9 +12,8 @@ import io.heddle.openflow.update.FlowSummary;
 import io.heddle.openflow.update.Meters;
 import io.heddle.openflow.update.Reconciler;
 import io.heddle.plan.Plans.PlanChange;
-import io.heddle.plan.Unit;
 import java.nio.ByteBuffer;
-import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +47,9 @@ final class FlowInstaller {
   private long changes;
 
   private long confirmed;
+
+  /** Whether the next session may be using {@link #reconciler}. */
+  private boolean ended;
 
   FlowInstaller(
       SwitchSession session,
@@ -102,11 +104,12 @@ final class FlowInstaller {
    * @param disconnected whether the switch may return with the flows that it has now
    */
   void end(boolean disconnected) {
+    ended = true;
     if (dialogue.isIn(SessionStage.CURRENT)) {
-      Iterable<Unit> installed = disconnected ? reconciler.desired() : List.of();
+      var installed = Optional.of(reconciler).filter(all -> disconnected && !all.due());
       board.shared().remember(chassis, new LastSession(reconciler.zones(), installed));
     } else if (dialogue.isIn(SessionStage.BUNDLE) || dialogue.isIn(SessionStage.ENDED)) {
-      board.shared().remember(chassis, new LastSession(update.ended().interrupted(), List.of()));
+      board.shared().remember(chassis, LastSession.of(update.ended().interrupted()));
     }
   }
 
@@ -167,8 +170,10 @@ final class FlowInstaller {
   }
 
   void plan(PlanChange change) {
-    reconciler.plan(change);
-    proceed();
+    if (!ended) {
+      reconciler.plan(change);
+      proceed();
+    }
   }
 
   /** Reads the summary and the meters of the switch, and its flows only if they are in doubt. */
@@ -218,11 +223,8 @@ final class FlowInstaller {
           outbox.send(ChecksumGroup.write(setupXid, bundle.checksum()));
         }
         sendAll(bundle);
-      } else if (inventory.recognise(
-          List.of(reconciler.desired(), board.shared().lastSession(chassis).installed()))) {
-        sendAll(compare());
       } else {
-        readFlows();
+        recognise().ifPresentOrElse(this::sendAll, this::readFlows);
       }
     } else if (dialogue.isIn(SessionStage.CURRENT) && reconciler.due()) {
       var bundle = reconciler.next();
@@ -246,27 +248,42 @@ final class FlowInstaller {
     send(bundle);
   }
 
+  /** Returns the changes if the summary proves which flows the switch has. */
+  private Optional<Bundle> recognise() {
+    var summary = inventory.takeSummary();
+    var last = board.shared().takeLastSession(chassis);
+    var bundle =
+        last.installed()
+            .flatMap(earlier -> reconciler.resume(earlier, summary, meters()))
+            .or(() -> reconciler.adopt(summary, meters(), last.zones()));
+    bundle.ifPresentOrElse(
+        known -> compared(summary.flows(), known), () -> board.shared().remember(chassis, last));
+    return bundle;
+  }
+
   /** Compares the flows of the switch with the plan. */
   private Bundle compare() {
-    var zones = board.shared().lastSession(chassis).zones();
-    // The switch may miss changes sent after this, so what the last session has left counts once.
-    board.shared().remember(chassis, LastSession.NONE);
+    var zones = board.shared().takeLastSession(chassis).zones();
     var bundle = reconciler.resync(inventory.flows(), inventory.meters(), zones);
     if (inventory.flows().areForeign() && board.directory().comesFromOvn(chassis)) {
       bundle.keepConnections();
       inventory.meters().none(setupXid).ifPresent(outbox::send);
     }
+    compared(inventory.flows().size(), bundle);
+    return bundle;
+  }
+
+  private void compared(int found, Bundle bundle) {
     LOG.info(
         "{}: {} flows on the switch, {} in the plan, {} changes",
         board.directory().name(chassis),
-        inventory.flows().size(),
+        found,
         reconciler.flows(),
         bundle.count());
     if (inventory.lastCompared().isPresent() && !bundle.isEmpty()) {
       switchProblems.noted("its flows differed from the plan by " + bundle.count());
     }
     inventory.compared(board.shared().scheduler());
-    return bundle;
   }
 
   private void send(Bundle bundle) {

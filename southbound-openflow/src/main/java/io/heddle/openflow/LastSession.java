@@ -1,8 +1,8 @@
 package io.heddle.openflow;
 
+import io.heddle.openflow.update.Reconciler;
 import io.heddle.openflow.update.ZoneUses;
-import io.heddle.plan.Unit;
-import java.util.List;
+import java.util.Optional;
 
 /**
  * What a session leaves to the next one of its chassis.
@@ -10,6 +10,10 @@ import java.util.List;
  * @param zones the conntrack zones that were in use
  * @param installed the plan that the switch had when its connection ended; empty if that is unknown
  */
-record LastSession(ZoneUses zones, Iterable<Unit> installed) {
-  static final LastSession NONE = new LastSession(ZoneUses.NONE, List.of());
+record LastSession(ZoneUses zones, Optional<Reconciler> installed) {
+  static final LastSession NONE = of(ZoneUses.NONE);
+
+  static LastSession of(ZoneUses zones) {
+    return new LastSession(zones, Optional.empty());
+  }
 }

@@ -8,6 +8,7 @@ import io.heddle.runtime.JoinQueue;
 import io.heddle.runtime.Scheduler;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -70,8 +71,9 @@ final class SessionResources {
     return unsampled;
   }
 
-  LastSession lastSession(UUID chassis) {
-    return lastSessions.getOrDefault(chassis, LastSession.NONE);
+  /** Returns it only once, because the switch may miss changes that are sent afterwards. */
+  LastSession takeLastSession(UUID chassis) {
+    return Objects.requireNonNullElse(lastSessions.remove(chassis), LastSession.NONE);
   }
 
   void remember(UUID chassis, LastSession last) {
@@ -83,7 +85,7 @@ final class SessionResources {
     lastSessions.remove(chassis);
   }
 
-  /** Drops encoded flows that no session has used lately. */
+  /** See {@link UnitEncoder#forgetOld}. */
   void forgetOld() {
     encoder.forgetOld();
     unlimitedEncoder.forgetOld();

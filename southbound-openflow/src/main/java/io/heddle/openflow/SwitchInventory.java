@@ -5,12 +5,10 @@ import io.heddle.openflow.update.FlowDump;
 import io.heddle.openflow.update.FlowSummary;
 import io.heddle.openflow.update.Groups;
 import io.heddle.openflow.update.Meters;
-import io.heddle.plan.Unit;
 import io.heddle.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -56,17 +54,11 @@ final class SwitchInventory {
     return summary.filter(FlowSummary::hasChecksum).isPresent();
   }
 
-  /**
-   * Uses the summary up. If it proves that the switch has the flows of one of the plans, these
-   * count as read, and this returns true.
-   */
-  boolean recognise(List<Iterable<Unit>> plans) {
-    var used = summary.orElseThrow();
+  /** Returns the summary, which is valid only once. */
+  FlowSummary takeSummary() {
+    var taken = summary.orElseThrow();
     summary = Optional.empty();
-    var proved =
-        plans.stream().flatMap(plan -> used.proves(FlowDump.of(plan)).stream()).findFirst();
-    proved.ifPresent(known -> flows = known);
-    return proved.isPresent();
+    return taken;
   }
 
   /** Records the time of the comparison and frees the flows, of which there may be millions. */

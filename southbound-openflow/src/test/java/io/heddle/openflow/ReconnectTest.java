@@ -98,6 +98,17 @@ class ReconnectTest {
   }
 
   @Test
+  void changesAfterAReconnectOrATakeoverKeepTheProofValid() {
+    reconnect(() -> controller.plans.plan(chassis, units(3, FLOWS + 3)));
+    controller.install(chassis, units(5, FLOWS));
+    restart(() -> {});
+    controller.install(chassis, units(1, FLOWS - 9));
+    reconnect(() -> {});
+    assertEquals(0, dumps.get());
+    assertEquals(keys(units(1, FLOWS - 9)), host.born().keySet());
+  }
+
+  @Test
   void theFlowsOfAnUnknownPlanAreRead() {
     restart(() -> controller.plans.plan(chassis, units(3, FLOWS + 3)));
     assertEquals(6, changes.get());

@@ -30,6 +30,7 @@ class SwitchLocalityTest {
   private static final class Host {
     final Work work = new Work();
     final Reconciler reconciler = new Reconciler();
+    final UnitEncoder encoder = new UnitEncoder(true);
     final TestNetwork network;
     final UUID chassis;
 
@@ -68,7 +69,7 @@ class SwitchLocalityTest {
           () -> {
             reconciler.plan(change);
             var bundle = reconciler.next();
-            assertTrue(Iterators.size(bundle.messages(new UnitEncoder(true))) > 0);
+            assertTrue(Iterators.size(bundle.messages(encoder)) > 0);
             assertFalse(reconciler.refused().isEmpty());
           });
       return work.take();

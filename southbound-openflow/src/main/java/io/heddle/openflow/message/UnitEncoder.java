@@ -1,42 +1,48 @@
 package io.heddle.openflow.message;
 
-import com.google.common.cache.CacheBuilder;
-import com.google.common.cache.CacheLoader;
-import com.google.common.cache.LoadingCache;
 import io.heddle.plan.Unit;
-import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * Caches encoded units for a short time, so that a unit sent to many switches is encoded once. The
- * encoded flows of a whole network would take too much memory. Weak keys compare by identity, so no
- * unit is hashed, and an entry ends with the last plan that holds its unit.
+ * Caches encoded units for a short time, so that a unit sent to many switches is encoded once. Each
+ * unit has one slot, which the next unit with that slot takes over. Most units go to few switches,
+ * so a cache that tracks their use costs more than encoding them. Thread-safe.
  */
 public final class UnitEncoder {
-  /** How long unused bytes are kept. */
-  private static final Duration KEPT = Duration.ofSeconds(30);
+  private static final int SLOTS = 1 << 14;
 
-  private final LoadingCache<Unit, UnitBytes> cache;
+  /** After so many calls of {@link #forgetOld}, each slot has been cleared once. */
+  private static final int ROUNDS = 128;
+
+  private record Entry(Unit unit, UnitBytes bytes) {}
+
+  private final AtomicReferenceArray<Entry> slots = new AtomicReferenceArray<>(SLOTS);
+  private final boolean limited;
+  private int round;
 
   /**
    * @param limited whether the switches have meters for the flows
    */
   public UnitEncoder(boolean limited) {
-    this.cache =
-        CacheBuilder.newBuilder()
-            .weakKeys()
-            .expireAfterAccess(KEPT)
-            .build(CacheLoader.from(unit -> UnitBytes.of(unit, limited)));
+    this.limited = limited;
   }
 
+  @SuppressWarnings("ReferenceEquality") // A unit is one object.
   public UnitBytes encode(Unit unit) {
-    return cache.getUnchecked(unit);
+    int slot = unit.key().hashCode() & (SLOTS - 1);
+    var entry = slots.get(slot);
+    if (entry == null || entry.unit() != unit) {
+      entry = new Entry(unit, UnitBytes.of(unit, limited));
+      slots.set(slot, entry);
+    }
+    return entry.bytes();
   }
 
-  /**
-   * Removes expired entries. Must be called periodically, because the cache expires entries only
-   * when it is used.
-   */
-  public void forgetOld() {
-    cache.cleanUp();
+  /** Clears some slots. To be called several times a second. */
+  public synchronized void forgetOld() {
+    round = (round + 1) % ROUNDS;
+    for (int slot = round; slot < SLOTS; slot += ROUNDS) {
+      slots.set(slot, null);
+    }
   }
 }

@@ -5,6 +5,7 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.StatefulActions.BackendUse;
 import io.heddle.openflow.message.FlowBytes;
 import io.heddle.openflow.message.MessageBuffer;
+import io.heddle.openflow.message.UnitBytes;
 import io.heddle.openflow.message.UnitEncoder;
 import io.heddle.openflow.wire.ByteSlice;
 import io.heddle.plan.Unit;
@@ -164,6 +165,9 @@ public final class Bundle {
     /** Next flow of the current run; -1 before the run has begun. */
     private int place = -1;
 
+    /** The encoded unit of the current run, which the encoder may drop between two pieces. */
+    private UnitBytes bytes;
+
     Messages(UnitEncoder encoder) {
       this.encoder = encoder;
     }
@@ -185,7 +189,9 @@ public final class Bundle {
     }
 
     private ByteSlice piece(Run run) {
-      var bytes = encoder.encode(run.unit());
+      if (place < 0) {
+        bytes = encoder.encode(run.unit());
+      }
       int first = place < 0 ? run.first() : place;
       var slice = bytes.slice(first, run.end(), PIECE);
       int after = Math.min(run.end(), bytes.after(slice, first));

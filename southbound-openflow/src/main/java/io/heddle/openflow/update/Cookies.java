@@ -42,7 +42,7 @@ final class Cookies {
     cookies.changes = counts;
     cookies.size = counts.size();
     counts.forEach((cookie, count) -> cookies.sum += cookie);
-    cookies.order();
+    cookies.compact();
     return cookies;
   }
 

@@ -3,7 +3,6 @@ package io.heddle.openflow.update;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Table;
 import io.heddle.openflow.message.Multipart;
-import io.heddle.plan.Unit;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -35,21 +34,16 @@ public final class FlowDump {
   /** The flows of a learned table that have the cookie of one flow, which has learned them. */
   record Learned(int table, long cookie) {}
 
-  /** Returns what a switch with the flows of these units would report. */
-  public static FlowDump of(Iterable<Unit> units) {
-    var dump = new FlowDump();
-    var seen = new LongHashMap();
-    for (var unit : units) {
-      for (int i = 0; i < unit.flows().size(); i++) {
-        var flow = unit.flows().get(i);
-        if (seen.add(flow.cookie(), 1) == 1) {
-          dump.add(flow.cookie(), place(flow.table().number(), flow.priority()));
-          ZoneUses.forEach(flow, dump.zones::add);
-          BackendUses.forEach(flow, dump.zones.backends()::add);
-        }
-      }
+  /**
+   * Maps each cookie to its position plus one. A cookie that occurs twice gets -1: deleting the
+   * foreign flow by cookie deletes ours too, so both are deleted and ours is added again.
+   */
+  LongHashMap index() {
+    var index = new LongHashMap(size);
+    for (int i = 0; i < size; i++) {
+      index.put(cookies[i], index.get(cookies[i]) == 0 ? i + 1 : -1);
     }
-    return dump;
+    return index;
   }
 
   Set<Learned> learned() {

@@ -4,7 +4,6 @@ import io.heddle.flow.Table;
 import io.heddle.openflow.message.ChecksumGroup;
 import io.heddle.openflow.message.Protocol;
 import java.nio.ByteBuffer;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
@@ -25,7 +24,7 @@ public final class FlowSummary {
   private static final int AGGREGATE = 24;
 
   private static final int FLOWS_AT = 16;
-  private static final int TABLES = 256;
+  static final int TABLES = 256;
 
   private OptionalLong checksum = OptionalLong.empty();
   private final int[] flowsOfTables = new int[TABLES];
@@ -56,22 +55,20 @@ public final class FlowSummary {
     return checksum.isPresent();
   }
 
-  /** Returns the flows if the switch has exactly these, apart from those that it has learned. */
-  public Optional<FlowDump> proves(FlowDump flows) {
-    var inTables = new int[TABLES];
-    long sum = 0;
-    int shortOnes = 0;
-    for (int i = 0; i < flows.size(); i++) {
-      inTables[flows.table(i)]++;
-      sum += flows.cookie(i);
-      shortOnes += (flows.cookie(i) & HIGH_BITS) == 0 ? 1 : 0;
-    }
-    boolean same =
-        checksum.equals(OptionalLong.of(sum))
-            && shortCookies == shortOnes
-            && IntStream.range(0, TABLES)
-                .filter(table -> Table.of(table).filter(Table::learned).isEmpty())
-                .allMatch(table -> flowsOfTables[table] == inTables[table]);
-    return same ? Optional.of(flows) : Optional.empty();
+  /** Whether the switch has exactly these flows, apart from those that it has learned. */
+  boolean proves(SentFlows flows) {
+    return checksum.equals(OptionalLong.of(flows.sum()))
+        && shortCookies == flows.shortCookies()
+        && writtenTables().allMatch(table -> flowsOfTables[table] == flows.inTable(table));
+  }
+
+  /** Number of flows, apart from those that the switch has learned. */
+  public int flows() {
+    return writtenTables().map(table -> flowsOfTables[table]).sum();
+  }
+
+  private static IntStream writtenTables() {
+    return IntStream.range(0, TABLES)
+        .filter(table -> Table.of(table).filter(Table::learned).isEmpty());
   }
 }

@@ -34,6 +34,21 @@ public final class Groups {
     }
   }
 
+  static boolean areNamedBy(Flow flow) {
+    return areNamedBy(flow.actions());
+  }
+
+  private static boolean areNamedBy(List<Action> actions) {
+    for (int i = 0; i < actions.size(); i++) {
+      var action = actions.get(i);
+      if (action instanceof Action.Group
+          || (action instanceof Action.Clone clone && areNamedBy(clone.actions()))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Clears the known groups, so that all are sent again. */
   public void forget() {
     installed.clear();

@@ -12,9 +12,20 @@ final class LongHashMap {
 
   private static final int SMALLEST = 16;
 
-  private long[] keys = new long[SMALLEST];
-  private int[] values = new int[SMALLEST];
+  private long[] keys;
+  private int[] values;
   private int size;
+
+  LongHashMap() {
+    this(0);
+  }
+
+  /** Makes room for so many entries. */
+  LongHashMap(int expected) {
+    int slots = Math.max(SMALLEST, 4 * Integer.highestOneBit(expected));
+    this.keys = new long[slots];
+    this.values = new int[slots];
+  }
 
   int size() {
     return size;

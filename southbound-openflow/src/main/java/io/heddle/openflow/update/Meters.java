@@ -132,6 +132,10 @@ public final class Meters {
         && flow.police().filter(this::missing).isEmpty();
   }
 
+  boolean serveAll(SentFlows flows) {
+    return flows.dependent().stream().allMatch(this::serve);
+  }
+
   private boolean missing(Limit limit) {
     return wanted(limit.id()) && !installed.containsKey(limit.id());
   }

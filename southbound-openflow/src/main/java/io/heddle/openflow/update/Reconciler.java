@@ -1,6 +1,7 @@
 package io.heddle.openflow.update;
 
 import io.heddle.flow.Action;
+import io.heddle.flow.Flow;
 import io.heddle.flow.StatefulActions.BackendUse;
 import io.heddle.pipeline.BackendZones;
 import io.heddle.plan.Plans.PlanChange;
@@ -19,10 +20,7 @@ import java.util.function.Consumer;
 
 /**
  * Compares the flows that one switch should have with those that it was sent. It does no input or
- * output.
- *
- * <p>Flows are identified by their cookies. A flow that several units contain exists once on the
- * switch, so cookies are counted.
+ * output. Flows are identified by their cookies.
  */
 public final class Reconciler {
   /**
@@ -41,8 +39,8 @@ public final class Reconciler {
   /** Units that changed since the last bundle, as they were then. */
   private Map<UnitKey, Optional<Unit>> dirty = new LinkedHashMap<>();
 
-  /** How many units contain each flow, as of the last bundle. */
-  private Cookies sent = Cookies.none();
+  /** The flows as of the last bundle. */
+  private SentFlows sent = new SentFlows(0);
 
   /** Conntrack zones that these flows use. */
   private ZoneUses zones = new ZoneUses();
@@ -181,7 +179,7 @@ public final class Reconciler {
       if (again) {
         listed = Optional.empty();
       }
-      boolean first = sent.add(cookie, 1) == 1;
+      boolean first = sent.add(unit.flows().get(i));
       if (first || again) {
         bundle.add(unit, i);
       }
@@ -222,7 +220,7 @@ public final class Reconciler {
       if (refused.containsKey(flow.cookie())) {
         listed = Optional.empty();
       }
-      boolean last = sent.add(flow.cookie(), -1) == 0;
+      boolean last = sent.remove(flow);
       if (last) {
         ZoneUses.forEach(flow, zones::remove);
         BackendUses.forEach(
@@ -239,6 +237,73 @@ public final class Reconciler {
   }
 
   /**
+   * Continues where the session before has ended, if the switch still has those flows. Only units
+   * that have changed since are examined.
+   *
+   * @param earlier has sent its whole plan, and must not be used afterwards
+   * @return as {@link #resync}; empty if the switch has other flows
+   */
+  @SuppressWarnings("ReferenceEquality") // A unit is one object.
+  public Optional<Bundle> resume(Reconciler earlier, FlowSummary summary, Meters meters) {
+    if (!summary.proves(earlier.sent) || !meters.serveAll(earlier.sent)) {
+      return Optional.empty();
+    }
+    startFrom(earlier.sent, earlier.zones);
+    for (var unit : desired) {
+      var before = earlier.desired.remove(unit.key());
+      if (before.isEmpty() || before.get() != unit) {
+        dirty.put(unit.key(), before);
+      }
+    }
+    earlier.desired.forEach(gone -> dirty.put(gone.key(), Optional.of(gone)));
+    return Optional.of(first());
+  }
+
+  /**
+   * Records the plan as sent if the switch has it already, as after a takeover.
+   *
+   * @return as {@link #resync}; empty if the switch has other flows
+   */
+  public Optional<Bundle> adopt(FlowSummary summary, Meters meters, ZoneUses last) {
+    var flows = new SentFlows(plannedFlows());
+    var uses = new ZoneUses();
+    Consumer<Flow> count =
+        flow -> {
+          if (flows.add(flow)) {
+            uses.addAll(flow);
+          }
+        };
+    desired.forEach(unit -> unit.flows().forEach(count));
+    if (!summary.proves(flows) || !meters.serveAll(flows)) {
+      return Optional.empty();
+    }
+    startFrom(flows, uses);
+    var bundle = first();
+    last.backends().all().forEach(use -> end(bundle, use));
+    return Optional.of(bundle);
+  }
+
+  /** Returns the first bundle for a switch with known flows. */
+  private Bundle first() {
+    refused.clear();
+    var bundle = next();
+    sent.dependent().forEach(bundle::keep);
+    return bundle;
+  }
+
+  private void startFrom(SentFlows flows, ZoneUses uses) {
+    sent = flows;
+    zones = uses;
+    dirty.clear();
+    synced = true;
+    listed = Optional.empty();
+  }
+
+  private int plannedFlows() {
+    return desired.stream().mapToInt(unit -> unit.flows().size()).sum();
+  }
+
+  /**
    * Returns the difference between the switch's flows and the plan, and records it as sent. The
    * bundle needs all meters of the plan.
    *
@@ -248,20 +313,16 @@ public final class Reconciler {
    */
   public Bundle resync(FlowDump dump, Meters meters, ZoneUses last) {
     var bundle = new Bundle();
-    var has = index(dump);
+    var has = dump.index();
     var kept = new BitSet(dump.size());
-    dirty.clear();
-    var counts = new LongHashMap();
-    synced = true;
-    listed = Optional.empty();
-    zones = new ZoneUses();
+    startFrom(new SentFlows(plannedFlows()), new ZoneUses());
     var used = dump.size() == 0 ? last : dump.zones();
     Consumer<Action.ZoneOwner> zone = use -> begin(bundle, use, used);
     Consumer<BackendUse> backend = use -> declare(bundle, use, used);
     for (var unit : desired) {
       for (int i = 0; i < unit.flows().size(); i++) {
         var flow = unit.flows().get(i);
-        if (counts.add(flow.cookie(), 1) > 1) {
+        if (!sent.add(flow)) {
           continue;
         }
         ZoneUses.forEach(flow, zone);
@@ -278,36 +339,23 @@ public final class Reconciler {
     }
     used.backends().all().forEach(use -> end(bundle, use));
     last.backends().all().forEach(use -> end(bundle, use));
-    sent = Cookies.of(counts);
+    sent.compact();
     bundle.leadsTo(sent.sum());
-    refused.keySet().removeIf(cookie -> sent.count(cookie) == 0);
+    refused.keySet().removeIf(cookie -> !sent.contains(cookie));
     for (int i = kept.nextClearBit(0); i < dump.size(); i = kept.nextClearBit(i + 1)) {
       bundle.delete(dump.table(i), dump.cookie(i));
     }
     // No flow of the plan has learned these. A version with other table numbers may have written
     // them.
     dump.learned().stream()
-        .filter(flows -> sent.count(flows.cookie()) == 0)
+        .filter(flows -> !sent.contains(flows.cookie()))
         .forEach(flows -> bundle.delete(flows.table(), flows.cookie()));
     return bundle;
   }
 
-  /**
-   * Maps each cookie to its index in the dump plus one. A cookie that occurs twice gets -1:
-   * deleting the foreign flow by cookie deletes ours too, so both are deleted and ours is added
-   * again.
-   */
-  private static LongHashMap index(FlowDump dump) {
-    var index = new LongHashMap();
-    for (int i = 0; i < dump.size(); i++) {
-      index.put(dump.cookie(i), index.get(dump.cookie(i)) == 0 ? i + 1 : -1);
-    }
-    return index;
-  }
-
   /** Records that the switch refused a flow. */
   public void refuse(long cookie, String reason) {
-    if (sent.count(cookie) != 0) {
+    if (sent.contains(cookie)) {
       refused.put(cookie, reason);
       listed = Optional.empty();
     }

@@ -27,6 +27,10 @@ public final class ZoneUses {
 
   private final BackendUses backends = new BackendUses();
 
+  // Fields, because they are needed for each of millions of flows.
+  private final Consumer<ZoneOwner> addZone = this::add;
+  private final Consumer<Action.BackendUse> addBackend = backends::add;
+
   /** The back ends whose connections depend on the same flows. */
   public BackendUses backends() {
     return backends;
@@ -43,6 +47,12 @@ public final class ZoneUses {
   /** Adds a use by one more flow; returns whether it is the first. */
   boolean add(ZoneOwner use) {
     return flows.merge(use, 1, Integer::sum) == 1;
+  }
+
+  /** Adds the zones and back ends of one more flow. */
+  void addAll(Flow flow) {
+    forEach(flow, addZone);
+    BackendUses.forEach(flow, addBackend);
   }
 
   void remove(ZoneOwner use) {
