@@ -24,6 +24,16 @@ public final class JoinQueue {
 
   private final Set<Turn> waiting = new LinkedHashSet<>();
   private final Set<Turn> running = new HashSet<>();
+  private final int turns;
+
+  public JoinQueue() {
+    this(TURNS);
+  }
+
+  /** Creates a queue for other work of joining hosts, with its own limit. */
+  public JoinQueue(int turns) {
+    this.turns = turns;
+  }
 
   /**
    * Queues a host.
@@ -42,7 +52,7 @@ public final class JoinQueue {
   private void proceed() {
     var begun = new ArrayList<Turn>();
     synchronized (this) {
-      for (var next = waiting.iterator(); next.hasNext() && running.size() < TURNS; ) {
+      for (var next = waiting.iterator(); next.hasNext() && running.size() < turns; ) {
         var turn = next.next();
         next.remove();
         running.add(turn);

@@ -7,6 +7,7 @@ import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
 import io.heddle.ovsdb.host.Observation;
 import io.heddle.runtime.BackgroundTasks;
+import io.heddle.runtime.JoinQueue;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Operation;
@@ -15,6 +16,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -35,7 +37,18 @@ final class FactWriter {
   /** Pause before a commit is retried if the store failed to answer. */
   private static final Duration RETRY = Duration.ofSeconds(1);
 
+  /** A commit with more operations is large, and waits for its turn. */
+  static final int SMALL = 16;
+
+  /**
+   * Limit on a member's large commits in progress. The ports of hundreds of hosts in one batch
+   * would outlast the store's time limit, and be sent again. All other commits would fail with
+   * them.
+   */
+  static final int LARGE_AT_ONCE = 4;
+
   private final Store store;
+  private final JoinQueue largeCommits;
   private final Loop timer;
   private final Executor executor;
   private final Runnable reevaluate;
@@ -46,10 +59,26 @@ final class FactWriter {
   /** Whether something has changed during a commit, so that its refusal may be outdated. */
   private boolean overtaken;
 
-  /**
-   * @param reevaluate triggers a new comparison of the host with the store
-   */
+  /** A turn in {@link #largeCommits} that has begun, and that no commit has taken yet. */
+  private Optional<JoinQueue.Turn> turn = Optional.empty();
+
+  /** Creates a writer that waits for no other host. */
   FactWriter(Store store, Scheduler scheduler, Loop timer, Executor executor, Runnable reevaluate) {
+    this(store, scheduler, timer, executor, reevaluate, new JoinQueue());
+  }
+
+  /**
+   * @param reevaluate schedules a new comparison of the host with the store, on the executor
+   * @param largeCommits shared by all hosts of the member
+   */
+  FactWriter(
+      Store store,
+      Scheduler scheduler,
+      Loop timer,
+      Executor executor,
+      Runnable reevaluate,
+      JoinQueue largeCommits) {
+    this.largeCommits = largeCommits;
     this.store = store;
     this.timer = timer;
     this.pace = new TokenBucket(BURST, PER_SECOND, scheduler);
@@ -88,14 +117,32 @@ final class FactWriter {
       overtaken = false;
       return true;
     }
-    var wait = pace.take();
     busy = true;
+    if (operations.size() > SMALL && turn.isEmpty()) {
+      largeCommits.add(given -> timer.execute(() -> executor.execute(() -> begin(given))));
+      return false;
+    }
+    var wait = pace.take();
     if (wait.isZero()) {
       commit(observation, operations);
     } else {
       resume(wait);
     }
     return false;
+  }
+
+  /** Compares again, because the host may have changed, left or got another owner meanwhile. */
+  private void begin(JoinQueue.Turn given) {
+    turn = Optional.of(given);
+    busy = false;
+    reevaluate.run();
+    executor.execute(() -> takeTurn().ifPresent(JoinQueue.Turn::end));
+  }
+
+  private Optional<JoinQueue.Turn> takeTurn() {
+    var taken = turn;
+    turn = Optional.empty();
+    return taken;
   }
 
   private void commit(Observation observation, List<Operation> operations) {
@@ -109,6 +156,9 @@ final class FactWriter {
     } catch (RuntimeException e) {
       outcome = CompletableFuture.failedFuture(e);
     }
+    var taken = takeTurn();
+    BackgroundTasks.whenComplete(
+        outcome, (result, failure) -> taken.ifPresent(JoinQueue.Turn::end));
     BackgroundTasks.whenComplete(
         outcome,
         (result, failure) -> {

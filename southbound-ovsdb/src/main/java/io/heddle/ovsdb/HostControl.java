@@ -61,7 +61,13 @@ final class HostControl {
     this.dialled = dialled;
     this.check = check;
     this.facts =
-        new FactWriter(context.store(), context.scheduler(), context.timer(), executor, check);
+        new FactWriter(
+            context.store(),
+            context.scheduler(),
+            context.timer(),
+            executor,
+            check,
+            context.largeCommits());
     this.configurator = new Configurator(context, connection, executor, check);
     this.problemDelay =
         new ProblemDelay(context.settings().timing().settling(), context.scheduler());

@@ -40,6 +40,7 @@ record SessionContext(
     StoreChanges changes,
     Collector collector,
     JoinQueue joins,
+    JoinQueue largeCommits,
     Multiset<InetAddress> joining,
     Set<HostSession> sessions,
     Map<UUID, HostSession> byChassis) {
@@ -71,6 +72,7 @@ record SessionContext(
             problems,
             observations),
         new JoinQueue(),
+        new JoinQueue(FactWriter.LARGE_AT_ONCE),
         ConcurrentHashMultiset.create(),
         ConcurrentHashMap.newKeySet(),
         new ConcurrentHashMap<>());
