@@ -24,8 +24,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
@@ -50,6 +53,11 @@ final class Announcer implements PacketInHandler {
   private final AnnouncedPorts ports = new AnnouncedPorts();
   private final AnnouncementSchedule routers = new AnnouncementSchedule();
   private final AnnouncementSchedule vms = new AnnouncementSchedule();
+
+  /** Commits that wait for the next tick, so that the store's thread does no work for them. */
+  private final Queue<Commit> commits = new ConcurrentLinkedQueue<>();
+
+  private record Commit(Snapshot after, List<Change> changes, long nanos) {}
 
   private final Store.Subscription subscription;
   private final Assembly running = new Assembly();
@@ -76,10 +84,23 @@ final class Announcer implements PacketInHandler {
     return this;
   }
 
-  private synchronized void committed(Snapshot after, List<Change> changes) {
+  private void committed(Snapshot after, List<Change> changes) {
+    commits.add(new Commit(after, changes, time.getAsLong()));
+  }
+
+  private void followCommits() {
+    var changes = new ArrayList<Change>();
+    var last = Optional.<Commit>empty();
+    for (var commit = commits.poll(); commit != null; commit = commits.poll()) {
+      changes.addAll(commit.changes());
+      last = Optional.of(commit);
+    }
+    last.ifPresent(commit -> follow(commit.after(), changes, commit.nanos()));
+  }
+
+  private void follow(Snapshot after, List<Change> changes, long now) {
     var difference = ports.follow(after, changes);
     difference.ended().forEach(one -> schedule(one).cancel(one));
-    long now = time.getAsLong();
     difference.begun().forEach(one -> schedule(one).begin(one, now));
   }
 
@@ -97,6 +118,7 @@ final class Announcer implements PacketInHandler {
 
   /** Sends what is due. Routers come first, so that many new VMs delay no failover. */
   synchronized void tick() {
+    followCommits();
     var segments = new HashMap<UUID, Set<UUID>>();
     long now = time.getAsLong();
     var due = new ArrayList<>(routers.due(now, MOST_AT_ONCE));

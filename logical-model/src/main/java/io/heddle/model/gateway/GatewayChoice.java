@@ -1,6 +1,7 @@
 package io.heddle.model.gateway;
 
 import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
 import io.heddle.model.state.Change;
@@ -272,9 +273,7 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
   /** Whether rows name the chassis as a gateway. */
   private static boolean isNamed(String chassis, Snapshot snapshot) {
     return isCandidate(chassis, snapshot)
-        || snapshot.rows(LogicalRouter.class).values().stream()
-            .map(row -> row.as(LogicalRouter.class).getOptionsOrDefault("chassis", ""))
-            .anyMatch(chassis::equals);
+        || !snapshot.index(LogicalRouter.class, DerivedIndexes.ROUTER_CHASSIS, chassis).isEmpty();
   }
 
   private static boolean isRenamed(Change change) {

@@ -27,6 +27,9 @@ public final class DerivedIndexes {
   /** The index of routers that have {@code options:ct-zone-limit}, all with the value "". */
   public static final String ZONE_LIMITS = "zone limits";
 
+  /** The index of routers by this option. */
+  public static final String ROUTER_CHASSIS = "chassis";
+
   /** The switches whose option of this name is true, under the empty value. */
   public static final String OBSERVED = "observe";
 
@@ -90,7 +93,11 @@ public final class DerivedIndexes {
     return kind.type() == LogicalRouter.class
         ? List.of(
             having(
-                kind, ZONE_LIMITS, row -> ((LogicalRouter) row).containsOptions("ct-zone-limit")))
+                kind, ZONE_LIMITS, row -> ((LogicalRouter) row).containsOptions("ct-zone-limit")),
+            by(
+                kind,
+                ROUTER_CHASSIS,
+                row -> ((LogicalRouter) row).getOptionsOrDefault(ROUTER_CHASSIS, "")))
         : List.of();
   }
 
