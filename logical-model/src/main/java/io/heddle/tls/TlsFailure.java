@@ -26,6 +26,12 @@ public final class TlsFailure {
     return cause.getClass().getSimpleName().equals("NotSslRecordException");
   }
 
+  /** Netty reports a connection that never became active as a failed handshake. */
+  private static boolean isClosed(Throwable cause) {
+    return cause instanceof ClosedChannelException
+        || "SslHandler removed before handshake completed".equals(cause.getMessage());
+  }
+
   /**
    * Returns whether a failure is due to the setup of TLS at either end, and not to a connection
    * that was slow or broke.
@@ -34,6 +40,7 @@ public final class TlsFailure {
     var cause = failure;
     for (int depth = 0; cause != null && depth < DEPTH; depth++, cause = cause.getCause()) {
       if (cause instanceof SSLException
+          && !isClosed(cause)
           && !cause.getClass().getSimpleName().equals("SslHandshakeTimeoutException")) {
         return true;
       }
@@ -48,7 +55,7 @@ public final class TlsFailure {
       if (isPlain(cause)) {
         return "it does not use TLS, which this listener requires";
       }
-      if (cause instanceof ClosedChannelException) {
+      if (isClosed(cause)) {
         return "it closed the connection during the TLS handshake, because this end was too slow or it does not trust this end's certificate";
       }
       if (cause instanceof CertificateExpiredException) {
