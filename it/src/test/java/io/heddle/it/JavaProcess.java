@@ -56,7 +56,7 @@ public final class JavaProcess {
     command.addAll(
         List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx512m",
+            "-Xmx" + System.getProperty("heddle.bench.heap", "512m"),
             "-XX:+UseSerialGC",
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseTransparentHugePages",

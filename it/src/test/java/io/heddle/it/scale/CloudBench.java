@@ -101,12 +101,12 @@ class CloudBench {
       print(
           "quiet network: %.1f %% of a processor for each member",
           members.idlePercent(IDLE) / MEMBERS);
-      print(
-          "memory of a member: %,d MB resident, %,d MB of live heap",
-          members.megabytes() / MEMBERS, members.liveMegabytes());
+      print("resident memory of a member: %,d MB", members.megabytes() / MEMBERS);
       if (MEMBERS > 1) {
         loseLeader(members);
       }
+      // Last, because it stops each member for seconds.
+      print("live heap of a remaining member: %,d MB", members.liveMegabytes());
     }
     print("the whole run: %.0f s", (System.nanoTime() - begun) / 1e9);
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.common.collect.Sets;
+import com.google.gson.JsonObject;
 import io.heddle.it.lab.Command;
 import io.heddle.it.packets.DummySwitch;
 import io.heddle.it.packets.SwitchPool;
@@ -14,11 +15,13 @@ import io.heddle.northbound.ovsdb.cloud.Tenants;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -53,7 +56,7 @@ class FloorBench {
         client.load(shape);
         var port = shape.changes().get(Shape.NEW_PORT);
         print("no change: %.1f ms", median(client.repeat(n -> List.of(), REPETITIONS)));
-        print("a new port: %.1f ms", median(client.repeat(port, REPETITIONS)));
+        printSteps(client, port);
         before = flows(host);
         client.install(port.apply(REPETITIONS));
       }
@@ -67,6 +70,21 @@ class FloorBench {
               n -> host.configure("--no-wait", "get", "Interface", name, "name"),
               n -> {});
       print("Open vSwitch alone, the update of an interface: %.1f ms", update);
+    }
+  }
+
+  private static void printSteps(NorthboundClient client, IntFunction<List<JsonObject>> port)
+      throws IOException {
+    client.watch("NB_Global", "sb_cfg");
+    client.watch("Logical_Switch_Port", "up");
+    var runs = new ArrayList<Map<String, Double>>();
+    for (int n = 0; n < REPETITIONS; n++) {
+      runs.add(client.steps(port.apply(n)));
+    }
+    for (var step : List.of(NorthboundClient.COMMITTED, "sb_cfg", "hv_cfg", "up")) {
+      print(
+          "a new port, %s: %.1f ms",
+          step, median(runs.stream().mapToDouble(run -> run.get(step)).toArray()));
     }
   }
 

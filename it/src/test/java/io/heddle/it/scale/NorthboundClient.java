@@ -3,6 +3,7 @@ package io.heddle.it.scale;
 import static io.heddle.northbound.ovsdb.cloud.OvnRows.array;
 import static io.heddle.northbound.ovsdb.cloud.OvnRows.row;
 
+import com.google.common.collect.Maps;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
@@ -17,20 +18,29 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntFunction;
 import javax.net.SocketFactory;
 import jdk.net.ExtendedSocketOptions;
 
 /** A client of OVN_Northbound with an open connection, which monitors {@code hv_cfg}. */
 final class NorthboundClient implements AutoCloseable {
+  static final String COMMITTED = "committed";
+
   private static final String DATABASE = "OVN_Northbound";
   private static final Duration PATIENCE = Duration.ofMinutes(30);
 
   private final Socket socket;
   private final JsonStreamParser messages;
+
+  /** When the last message about each step has arrived, by {@link System#nanoTime}. */
+  private final Map<String, Long> arrivals = new HashMap<>();
+
   private long raised;
   private long installed;
+  private int monitors = 1;
 
   /** Connects to a port of loopback, and creates the row of NB_Global if it is missing. */
   NorthboundClient(int port, SocketFactory sockets) throws IOException {
@@ -46,7 +56,7 @@ final class NorthboundClient implements AutoCloseable {
     } else {
       raised = rows.get(0).getAsJsonObject().get("nb_cfg").getAsLong();
     }
-    call("monitor", array(DATABASE, 1, row("NB_Global", row("columns", array("hv_cfg")))));
+    call("monitor", array(DATABASE, "hv_cfg", row("NB_Global", row("columns", array("hv_cfg")))));
   }
 
   /** Commits a transaction, and returns the result of each operation. */
@@ -68,6 +78,7 @@ final class NorthboundClient implements AutoCloseable {
     all.add(OvnRows.global("nb_cfg", ++raised));
     long start = System.nanoTime();
     write(all);
+    arrivals.put(COMMITTED, System.nanoTime());
     while (installed < raised) {
       read();
       if (System.nanoTime() - start > PATIENCE.toNanos()) {
@@ -75,6 +86,24 @@ final class NorthboundClient implements AutoCloseable {
       }
     }
     return (System.nanoTime() - start) / 1e6;
+  }
+
+  /** Makes {@link #steps} report when the column changes. */
+  void watch(String table, String column) throws IOException {
+    var request = row("columns", array(column), "select", row("initial", false, "insert", false));
+    call("monitor", array(DATABASE, column, row(table, request)));
+    monitors++;
+  }
+
+  /** Like {@link #install}; returns the milliseconds until the reply and each watched column. */
+  Map<String, Double> steps(List<JsonObject> operations) throws IOException {
+    arrivals.clear();
+    long start = System.nanoTime();
+    install(operations);
+    while (arrivals.size() < monitors + 1) {
+      read();
+    }
+    return Map.copyOf(Maps.transformValues(arrivals, at -> (at - start) / 1e6));
   }
 
   /** Builds a network, and returns the seconds until all its ports are up on all hosts. */
@@ -143,6 +172,11 @@ final class NorthboundClient implements AutoCloseable {
               "error",
               JsonNull.INSTANCE));
     } else if (method.equals("update")) {
+      var column = message.getAsJsonArray("params").get(0).getAsString();
+      arrivals.put(column, System.nanoTime());
+      if (!column.equals("hv_cfg")) {
+        return message;
+      }
       var rows =
           message.getAsJsonArray("params").get(1).getAsJsonObject().getAsJsonObject("NB_Global");
       for (var update : rows.asMap().values()) {
