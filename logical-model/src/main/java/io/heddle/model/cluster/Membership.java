@@ -21,6 +21,11 @@ public interface Membership {
   /** Returns the current view of this member. */
   View view();
 
+  /** Returns whether a member has answered before, and is not known to have ended since. */
+  default boolean mayBePaused(String member) {
+    return false;
+  }
+
   /**
    * Calls the listener with every view that differs from the one before, in order, from the
    * returned subscription's {@link Subscription#from} on. The listener must return quickly.

@@ -60,6 +60,7 @@ public final class ChassisDivider implements AutoCloseable {
   private final Membership membership;
   private final ServingMembers serving;
   private final ChassisShares shares;
+  private final PausedMembers paused = new PausedMembers();
   private final Scheduler scheduler;
   private final Loop thread;
   private final Membership.Subscription subscription;
@@ -93,7 +94,8 @@ public final class ChassisDivider implements AutoCloseable {
   private void look(Membership.View view) {
     var snapshot = store.snapshot();
     serving.update(view, snapshot, scheduler.nanos());
-    shares.update(serving.serving(view, snapshot), scheduler.nanos());
+    paused.update(view, membership::mayBePaused, snapshot, scheduler.nanos());
+    shares.update(serving.serving(paused.asLive(view), snapshot), scheduler.nanos());
     if (writing || !view.leads() || !view.majority()) {
       return;
     }
@@ -110,7 +112,7 @@ public final class ChassisDivider implements AutoCloseable {
       Membership.View view, Snapshot snapshot, Optional<Row> current, List<Operation> edits) {
     var before = current.map(r -> r.as(Division.class).getSharesMap()).orElse(Map.of());
     // The first division precedes all hosts. Later ones wait until some member can serve.
-    var able = before.isEmpty() ? view : serving.serving(view, snapshot);
+    var able = before.isEmpty() ? view : serving.serving(paused.asLive(view), snapshot);
     if (able.live().isEmpty()) {
       return false;
     }
