@@ -108,6 +108,7 @@ final class PacketOrigins {
           NEIGHBOUR_ANNOUNCED_ND,
           MULTICAST_GROUPS,
           SHARED_ADDRESS,
+          DNS_ANSWER,
           SERVICE_CHECK,
           OTHER_SENDER ->
           whole.filter(origin -> layers.contains(origin.members())).isPresent();

@@ -98,6 +98,10 @@ final class Names {
     if (!balanced.isEmpty()) {
       return Destination.of(balanced);
     }
+    var answered = ResolvedNames.addresses(snapshot, from, name);
+    if (!answered.isEmpty()) {
+      return Destination.of(answered);
+    }
     throw unknown(name, name + " is neither a logical port nor an IP address");
   }
 

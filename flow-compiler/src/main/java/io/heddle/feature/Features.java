@@ -17,6 +17,7 @@ import io.heddle.feature.direct.DirectRouting;
 import io.heddle.feature.dns.DnsQueries;
 import io.heddle.feature.dns.MachineQueries;
 import io.heddle.feature.dns.RoutedQueries;
+import io.heddle.feature.domain.DomainAnswers;
 import io.heddle.feature.drain.DrainedHosts;
 import io.heddle.feature.evpn.EvpnAnnouncements;
 import io.heddle.feature.evpn.EvpnBridging;
@@ -133,6 +134,7 @@ public final class Features {
           new DnsQueries(),
           new MachineQueries(),
           new RoutedQueries(),
+          new DomainAnswers(),
           new KnownUnicast(),
           new ForwardingGroups(),
           new MacLearning(),

@@ -73,6 +73,9 @@ public sealed interface EgressTables permits Table {
      */
     Band RETURNING_REJECTIONS = Band.at(200);
 
+    /** Answers of the DNS servers of a domain set; above the other frames for their port. */
+    Band DNS_ANSWERS = Band.at(140);
+
     /**
      * Frames that would return to the shared interface they came by, or to another interface of
      * their port; above the delivery of groups.
@@ -304,7 +307,14 @@ public sealed interface EgressTables permits Table {
   /** Sends packets that the tables before accepted out of their port. */
   Table PORT_OUT =
       Table.at(Stage.EGRESS, 28)
-          .matching(FieldSets.LEAVING, INPORT, ETH_DST)
+          .matching(
+              FieldSets.LEAVING,
+              INPORT,
+              ETH_DST,
+              CT_STATE,
+              Field.IPV6_SRC,
+              Field.UDP_SRC,
+              Field.TCP_SRC)
           .banded(ExitBands.class)
           .dropping(DropCause.NOT_RECEIVED);
 
@@ -323,9 +333,18 @@ public sealed interface EgressTables permits Table {
   /** Sends a copy there. */
   Table TO_OTHER_LINK = Table.at(Stage.OTHER_LINKS, 4).matching(LINK).dropping(DropCause.NONE);
 
+  /** Sends DNS answers to the controller if it is there, and otherwise out of their port. */
+  Table DNS_ANSWER =
+      Table.at(Stage.DNS_ANSWERS, 0)
+          .matching(DATAPATH, OUTPORT, Field.PUNT)
+          .dropping(DropCause.NONE);
+
   /** Sends frames out of a port that has only some VLANs. */
   Table VLAN_OUT =
       Table.at(Stage.VLAN_DEPARTURE, 0)
           .matching(DATAPATH, OUTPORT, VLAN_TCI)
           .dropping(DropCause.VLAN);
+
+  /** Has a flow while a controller reads DNS answers. The controller writes none here. */
+  Table DNS_READER = Table.at(Stage.DNS_READER, 0).matching().filledBySwitch();
 }

@@ -197,7 +197,20 @@ public sealed interface LookupTables permits Table {
   }
 
   /** Learns that the controller is there. */
-  Table PRESENCE = Table.at(Stage.PRESENCE, 0).matching(HEARTBEAT).dropping(DropCause.NONE);
+  Table PRESENCE =
+      Table.at(Stage.PRESENCE, 0)
+          .matching(HEARTBEAT)
+          .banded(PresenceBands.class)
+          .dropping(DropCause.NONE);
+
+  /** The priorities of {@link Table#PRESENCE}, from the highest. */
+  interface PresenceBands {
+    /** Heartbeats with a number that names their purpose; above the plain ones. */
+    Band NUMBERED = Band.at(2);
+
+    /** All other heartbeats. */
+    Band PLAIN = Band.at(1);
+  }
 
   /**
    * Finds the output port or group, by destination MAC address. Neighbour advertisements from the

@@ -153,7 +153,9 @@ public enum Punt {
    */
   SHARED_ADDRESS(37, Meter.SHARED_ADDRESSES, Set.of(Field.DATAPATH, Field.INPORT)),
   /** A DHCPv6 server answers a router that requests prefixes (RFC 8415). */
-  PREFIX_DELEGATION(38, Meter.DHCP, Set.of(Field.DATAPATH, Field.INPORT));
+  PREFIX_DELEGATION(38, Meter.DHCP, Set.of(Field.DATAPATH, Field.INPORT)),
+  /** A DNS server of a domain set answers a client. {@link Field#INPORT} is the client's port. */
+  DNS_ANSWER(39, Meter.DNS, Set.of(Field.DATAPATH, Field.INPORT));
 
   private final int number;
   private final Meter meter;

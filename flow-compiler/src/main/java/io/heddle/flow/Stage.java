@@ -105,10 +105,16 @@ public enum Stage {
   EGRESS(30),
 
   /** Frames take the link of another gateway into the physical network too. */
-  OTHER_LINKS(6),
+  OTHER_LINKS(5),
+
+  /** DNS answers go to the controller before they leave by their port. */
+  DNS_ANSWERS(1),
 
   /** Frames to ports that have only some VLANs lose their tag, or are dropped. */
-  VLAN_DEPARTURE(2),
+  VLAN_DEPARTURE(1),
+
+  /** Finds out whether a controller reads DNS answers. */
+  DNS_READER(1),
 
   /** Routers choose the source address of ICMP errors. */
   ROUTER_ERRORS(2),

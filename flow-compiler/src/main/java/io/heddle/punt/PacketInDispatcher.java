@@ -6,6 +6,7 @@ import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.progress.Progress;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.Scheduler;
@@ -44,7 +45,7 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
   /** In reverse order of their start. */
   private final Deque<PacketInHandler> handlers = new ArrayDeque<>();
 
-  /** Starts the handlers in real time. */
+  /** Starts handlers that know of no installed revision. */
   public PacketInDispatcher(
       List<PacketIns> registered,
       Store store,
@@ -53,6 +54,27 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
       MemberMessenger memberMessenger,
       Function<Snapshot, Ownership> ownership,
       Scheduler scheduler) {
+    this(
+        registered,
+        store,
+        problems,
+        tunnels,
+        memberMessenger,
+        ownership,
+        new Progress(),
+        scheduler);
+  }
+
+  /** Starts the handlers. */
+  public PacketInDispatcher(
+      List<PacketIns> registered,
+      Store store,
+      Problems problems,
+      LossyTunnels tunnels,
+      MemberMessenger memberMessenger,
+      Function<Snapshot, Ownership> ownership,
+      Progress progress,
+      Scheduler scheduler) {
     trials = new TunnelTrials(store);
     try {
       for (var packets : registered) {
@@ -60,7 +82,15 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
         start(
             packets,
             new PacketInServices(
-                store, problems, tunnels, memberMessenger, ownership, reached, trials, scheduler));
+                store,
+                problems,
+                tunnels,
+                memberMessenger,
+                ownership,
+                reached,
+                trials,
+                progress,
+                scheduler));
       }
     } catch (RuntimeException fault) {
       close();

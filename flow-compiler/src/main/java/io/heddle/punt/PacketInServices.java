@@ -4,6 +4,7 @@ import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.progress.Progress;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.Loop;
@@ -17,6 +18,7 @@ import java.util.function.Function;
  * @param ownership the assignment of chassis to members, as it follows from a snapshot
  * @param switches takes packets for any connected switch
  * @param trials the tunnels that other parts want to have probed
+ * @param progress the revisions that switches have
  * @param scheduler gives time, random numbers and loops
  */
 public record PacketInServices(
@@ -27,6 +29,7 @@ public record PacketInServices(
     Function<Snapshot, Ownership> ownership,
     ConnectedSwitches switches,
     TunnelTrials trials,
+    Progress progress,
     Scheduler scheduler) {
 
   /** A new loop for delayed and periodic work. The handler closes it when it is closed. */

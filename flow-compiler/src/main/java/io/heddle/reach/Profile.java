@@ -336,6 +336,9 @@ record Profile(
   private record SetProfile(String name) implements Query<Members> {
     @Override
     public Members answer(Reads network) {
+      if (AddressSets.followsDns(name, network)) {
+        return new Members(Optional.empty(), true);
+      }
       return new Members(AddressSets.members(name, network), AddressSets.incomplete(name, network));
     }
   }

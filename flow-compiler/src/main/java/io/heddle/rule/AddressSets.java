@@ -76,7 +76,13 @@ public final class AddressSets {
           (bucket, network) -> List.of(new Pair<>(bucket.set(), bucket.number())));
 
   public static final List<Relation<?, ?>> RELATIONS =
-      List.of(CONTENTS, FILLED, GroupAddresses.ADDRESSES_IN, GroupAddresses.BUCKETS_OF);
+      List.of(
+          CONTENTS,
+          FILLED,
+          GroupAddresses.ADDRESSES_IN,
+          GroupAddresses.BUCKETS_OF,
+          DomainSets.ADDRESSES,
+          DomainSets.BUCKETS);
 
   /** The addresses of an AddressSet row. */
   private record OfRow(UUID set) implements AddressSource {
@@ -133,7 +139,13 @@ public final class AddressSets {
         .<AddressSource>map(OfRow::new)
         .or(() -> ofPorts(name, "_ip4", IpAddress.Family.IPV4, network))
         .or(() -> ofPorts(name, "_ip6", IpAddress.Family.IPV6, network))
-        .or(() -> Optional.of(new OfChecks()).filter(set -> name.equals(OfChecks.NAME)));
+        .or(() -> Optional.of(new OfChecks()).filter(set -> name.equals(OfChecks.NAME)))
+        .or(() -> DomainSets.named(name, network));
+  }
+
+  /** Whether {@code $name} is a DomainSet, whose members change without a commit of a client. */
+  public static boolean followsDns(String name, Reads network) {
+    return named(name, network).filter(DomainSets.Resolved.class::isInstance).isPresent();
   }
 
   private record Large(AddressSource set) implements Query<Boolean> {

@@ -11,6 +11,7 @@ import io.heddle.model.schema.Uuids;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.page.Page;
 import io.heddle.v1.Acl;
+import io.heddle.v1.DomainSet;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.RowRef;
 import java.util.Comparator;
@@ -49,7 +50,11 @@ final class RowData {
                     .toList())
             .addAllRelated(
                 Stream.concat(
-                        port.map(found -> acls(found, snapshot)).stream(), referring(row, snapshot))
+                        port.stream()
+                            .flatMap(
+                                found ->
+                                    Stream.of(acls(found, snapshot), domainSets(found, snapshot))),
+                        referring(row, snapshot))
                     .filter(related -> related.getTotal() > 0)
                     .toList())
             .addAllProblems(
@@ -140,6 +145,15 @@ final class RowData {
     port.getPortGroupsList()
         .forEach(group -> acls.addAll(snapshot.index(Acl.class, "port_groups", group)));
     return related(Schema.rows().kind(Acl.class), "", acls, snapshot);
+  }
+
+  /** The domain sets that a port's DNS answers fill. */
+  private static Page.Related domainSets(Row port, Snapshot snapshot) {
+    var sets = new HashSet<UUID>();
+    port.as(LogicalSwitchPort.class)
+        .getPortGroupsList()
+        .forEach(group -> sets.addAll(snapshot.index(DomainSet.class, "clients", group)));
+    return related(Schema.rows().kind(DomainSet.class), "clients", sets, snapshot);
   }
 
   private static Page.Related related(Kind kind, String field, Set<UUID> uuids, Snapshot snapshot) {

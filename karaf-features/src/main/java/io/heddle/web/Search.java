@@ -12,6 +12,7 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.page.Page;
 import io.heddle.v1.Acl;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.DomainSet;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
@@ -119,6 +120,9 @@ final class Search {
       return shortened(
           "%s, priority %d, %s: %s"
               .formatted(acl.getDirection(), acl.getPriority(), acl.getAction(), acl.getMatch()));
+    }
+    if (row.value() instanceof DomainSet set) {
+      return shortened(String.join(", ", set.getDomainsList()));
     }
     return shortened(texts(row).limit(DETAIL).collect(Collectors.joining(", ")));
   }

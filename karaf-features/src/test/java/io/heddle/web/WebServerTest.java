@@ -27,10 +27,12 @@ import io.heddle.tls.Pki;
 import io.heddle.tls.Tls;
 import io.heddle.v1.BgpPeer;
 import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.DomainSet;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Origin;
+import io.heddle.v1.PortGroup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -172,6 +174,30 @@ class WebServerTest {
       assertTrue(read.contains("blue") && !read.contains("alice"), read);
       var all = send(server, "GET /data/commits", "Authorization: Bearer " + admin.text());
       assertTrue(all.contains("alice"), all);
+    }
+  }
+
+  @Test
+  void aPortShowsItsDomainNames() throws IOException {
+    store
+        .commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(8).build())))
+        .join();
+    commit(
+        LogicalSwitch.newBuilder().setName("s").build(),
+        PortGroup.newBuilder().setName("g").build(),
+        LogicalSwitchPort.newBuilder()
+            .setName("p")
+            .setLogicalSwitch("s")
+            .addPortGroups("g")
+            .build(),
+        DomainSet.newBuilder()
+            .setName("names")
+            .addDomains("*.example.org")
+            .addClients("g")
+            .build());
+    try (var server = serve()) {
+      var page = send(server, "GET /data/row?kind=LogicalSwitchPort&id=p");
+      assertTrue(page.contains("*.example.org"), page);
     }
   }
 

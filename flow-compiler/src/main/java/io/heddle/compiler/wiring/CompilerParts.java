@@ -73,6 +73,7 @@ public final class CompilerParts implements CompilerAnswers, AutoCloseable {
                   boards.tunnels(),
                   messenger,
                   ownership,
+                  progress,
                   scheduler));
       parts.add(new PortStatus(store, progress, ownership, handlers.trials()::first, scheduler));
       parts.add(

@@ -13,6 +13,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.LookupTables.AskBands;
+import io.heddle.flow.LookupTables.PresenceBands;
 import io.heddle.flow.LookupTables.QuestionBands;
 import io.heddle.flow.Match;
 import io.heddle.flow.Punt;
@@ -96,12 +97,12 @@ public final class DnsQueries implements Feature {
     var specs =
         List.<Action.Spec>of(new Action.Spec.LoadValue(Bits.of(Punt.DNS.number()), Field.PUNT));
     var learn = new Action.Learn(Table.PRESENT, 1, PRESENT, 2, specs);
-    out.flow(layer, Flow.of(Table.PRESENCE, 1, Match.ALL, learn));
+    out.flow(layer, Flow.of(Table.PRESENCE, PresenceBands.PLAIN, Match.ALL, learn));
     // Open vSwitch keeps its cached flows when it learns from a packet of the controller, but not
     // when a flow expires. So another one, without effect, expires after a second.
     var wake = new Action.Learn(Table.PRESENT, 0, 1, MOST_DIRECT + 2, List.of());
     var first = Match.of(Field.HEARTBEAT, ControllerHeartbeat.FIRST);
-    out.flow(layer, Flow.of(Table.PRESENCE, 2, first, learn, wake));
+    out.flow(layer, Flow.of(Table.PRESENCE, PresenceBands.NUMBERED, first, learn, wake));
     var port =
         List.<Action.Spec>of(
             new Action.Spec.MatchField(Field.DATAPATH, Field.DATAPATH),
@@ -109,7 +110,7 @@ public final class DnsQueries implements Feature {
     int seconds = (int) DnsLimits.DIRECTLY.toSeconds();
     var direct = new Action.Learn(Table.PRESENT, 2, seconds, MOST_DIRECT, port);
     var busy = Match.of(Field.HEARTBEAT, ControllerHeartbeat.BUSY);
-    out.flow(layer, Flow.of(Table.PRESENCE, 2, busy, direct, wake));
+    out.flow(layer, Flow.of(Table.PRESENCE, PresenceBands.NUMBERED, busy, direct, wake));
   }
 
   private static void emitPort(UUID uuid, Reads network, Emission.Sink out) {

@@ -183,7 +183,7 @@ public final class Ports implements Feature {
    * Sends a frame out of the interface. A container's frames get its tag. Frames between ports that
    * share the interface return by it.
    */
-  private static List<Action> leave(Placed placed, Reads network) {
+  public static List<Action> leave(Placed placed, Reads network) {
     if (placed.port().inVlans()) {
       return List.of(resubmit(Stage.VLAN_DEPARTURE));
     }

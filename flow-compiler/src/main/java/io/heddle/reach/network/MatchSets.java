@@ -292,12 +292,15 @@ public final class MatchSets {
 
   /**
    * The frames in which some bits of a field are a member of an address set; empty if the set does
-   * not exist.
+   * not exist, or may get any address from DNS.
    */
   private record Members(String set, HeaderField field, int width, int low, int bits)
       implements Query<Optional<PacketSet>> {
     @Override
     public Optional<PacketSet> answer(Reads network) {
+      if (AddressSets.followsDns(set, network)) {
+        return Optional.empty();
+      }
       return AddressSets.members(set, network)
           .map(
               all ->

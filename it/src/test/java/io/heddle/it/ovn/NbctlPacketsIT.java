@@ -59,6 +59,7 @@ class NbctlPacketsIT {
           "chassis-resident.packets",
           "containers-mirrors.packets",
           "dhcp-relay.packets",
+          "domain-sets.packets",
           "explanations-names.packets",
           "functions-floods.packets",
           "functions-groups.packets",

@@ -10,6 +10,7 @@ import io.heddle.v1.NamedRow;
 import io.heddle.v1.Nat;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.PortBinding;
+import io.heddle.v1.ResolvedAddress;
 import io.heddle.v1.StaticRoute;
 
 /** Names rows for people, also those without a name. */
@@ -55,6 +56,8 @@ public final class RowNames {
       return options.getCidr();
     } else if (row.value() instanceof PortBinding binding) {
       return binding.getLogicalPort();
+    } else if (row.value() instanceof ResolvedAddress address) {
+      return address.getDomain() + " " + address.getIp();
     } else if (row.value() instanceof Encap encap) {
       return encap.getType() + " " + encap.getIp();
     }

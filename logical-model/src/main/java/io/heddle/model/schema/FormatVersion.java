@@ -162,6 +162,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, hosts can have one port for all tunnels of their own settings. */
   public static final int SHARED_PORTS = 8;
 
+  /** The first version that has {@link io.heddle.v1.DomainSet} rows. */
+  public static final int DOMAIN_SETS = 8;
+
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
 

@@ -1,0 +1,167 @@
+package io.heddle.feature.domain;
+
+import io.heddle.flow.Field;
+import io.heddle.flow.IpAddress;
+import io.heddle.model.net.DomainPattern;
+import io.heddle.model.schema.Row;
+import io.heddle.model.state.Snapshot;
+import io.heddle.packet.Datagram;
+import io.heddle.packet.HeaderOffsets;
+import io.heddle.packet.Packet;
+import io.heddle.packet.ReceivedPacket;
+import io.heddle.punt.Injection;
+import io.heddle.punt.Injector;
+import io.heddle.punt.PacketInHandler;
+import io.heddle.punt.PacketInServices;
+import io.heddle.punt.PuntedPacket;
+import io.heddle.punt.SwitchPorts;
+import io.heddle.runtime.Loop;
+import io.heddle.v1.DomainSet;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.PortBinding;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
+
+/**
+ * Reads the answers of trusted DNS servers. An answer with addresses for a DomainSet goes to its
+ * client when the client's switch has them; other answers go there at once.
+ */
+final class AnswerReader implements PacketInHandler {
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  /** Answers of all switches that wait for the loop. */
+  private static final int BACKLOG = 10_000;
+
+  private record Found(Row set, Resolution resolution) {}
+
+  private final PacketInServices services;
+  private final Loop loop;
+  private final SwitchPorts ports;
+  private final AddressWriter writer;
+  private final HeldAnswers held;
+  private final Semaphore backlog = new Semaphore(BACKLOG);
+
+  /** By port. Guarded by itself. */
+  private final Map<UUID, ClientStreams> streams = new HashMap<>();
+
+  AnswerReader(PacketInServices services) {
+    this.services = services;
+    this.loop = services.loop("domains");
+    this.ports = new SwitchPorts(services.store(), port -> port.getPortGroupsCount() > 0);
+    this.writer = new AddressWriter(services, loop);
+    this.held = new HeldAnswers(services, loop, writer);
+    loop.every(TICK, this::tick);
+  }
+
+  @Override
+  public void punted(UUID chassis, PuntedPacket answer, Injector back) {
+    var packet = answer.packet();
+    if (!packet.headers().l3Whole()) {
+      return;
+    }
+    var datagram =
+        Datagram.of(packet)
+            .map(Datagram::payload)
+            .filter(data -> data.length <= DomainLimits.DATAGRAM);
+    if (datagram.isEmpty() && packet.headers().ipProto() != HeaderOffsets.TCP) {
+      Truncation.of(packet).ifPresent(brief -> back.inject(DomainAnswers.delivery(answer, brief)));
+      return;
+    }
+    Runnable delivery = () -> back.inject(DomainAnswers.delivery(answer, packet));
+    var snapshot = services.store().valid().snapshot();
+    var client = client(chassis, answer, snapshot);
+    if (client.isEmpty()) {
+      delivery.run();
+      return;
+    }
+    var port = client.get().uuid();
+    var resolutions = datagram.map(Resolution::in).orElseGet(() -> inStream(port, packet));
+    var found =
+        sets(client.get(), packet, snapshot)
+            .flatMap(
+                set ->
+                    resolutions.stream()
+                        .filter(one -> DomainPattern.covers(set.as(DomainSet.class), one.domain()))
+                        .map(one -> new Found(set, one)))
+            .toList();
+    if (found.isEmpty()) {
+      delivery.run();
+    } else if (backlog.tryAcquire()) {
+      loop.execute(
+          () -> {
+            backlog.release();
+            var rows = new ArrayList<UUID>();
+            found.forEach(one -> writer.keep(one.set(), one.resolution()).ifPresent(rows::add));
+            writer.flush();
+            held.add(chassis, port, rows, delivery);
+          });
+    }
+  }
+
+  @Override
+  public boolean sendsHeartbeats() {
+    return !services.store().snapshot().rows(DomainSet.class).isEmpty();
+  }
+
+  @Override
+  public void connected(UUID chassis, Injector back) {
+    afterFlows().forEach(back::inject);
+  }
+
+  @Override
+  public List<Injection> afterFlows() {
+    return sendsHeartbeats() ? List.of(DomainAnswers.HEARTBEAT) : List.of();
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+    writer.close();
+    ports.close();
+  }
+
+  /** The port that an answer is for, if the chassis has it. */
+  private Optional<Row> client(UUID chassis, PuntedPacket answer, Snapshot snapshot) {
+    return ports
+        .port(answer.register(Field.DATAPATH).low(), answer.register(Field.INPORT).low())
+        .flatMap(uuid -> snapshot.row(LogicalSwitchPort.class, uuid))
+        .filter(
+            port ->
+                snapshot.index(PortBinding.class, "logical_port", port.name()).stream()
+                    .flatMap(uuid -> snapshot.get(PortBinding.class, uuid).stream())
+                    .anyMatch(binding -> binding.getChassis().equals(chassis.toString())));
+  }
+
+  /** The sets of a client that trust the sender of a packet. */
+  private static Stream<Row> sets(Row client, Packet packet, Snapshot snapshot) {
+    var server = IpAddress.of(new ReceivedPacket(packet).source());
+    return client.as(LogicalSwitchPort.class).getPortGroupsList().stream()
+        .flatMap(group -> snapshot.index(DomainSet.class, "clients", group).stream())
+        .distinct()
+        .flatMap(uuid -> snapshot.row(DomainSet.class, uuid).stream())
+        .filter(set -> DomainAnswers.servers(set.as(DomainSet.class)).anyMatch(server::equals));
+  }
+
+  private List<Resolution> inStream(UUID port, Packet segment) {
+    synchronized (streams) {
+      return streams
+          .computeIfAbsent(port, any -> new ClientStreams())
+          .add(segment, services.scheduler().nanos());
+    }
+  }
+
+  private void tick() {
+    afterFlows().forEach(services.switches()::inject);
+    synchronized (streams) {
+      streams.values().removeIf(client -> client.isIdle(services.scheduler().nanos()));
+    }
+    writer.sweep();
+  }
+}

@@ -1,0 +1,105 @@
+package io.heddle.feature.domain;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import io.heddle.model.state.Snapshot;
+import io.heddle.punt.PacketInServices;
+import io.heddle.runtime.Loop;
+import io.heddle.v1.DomainSet;
+import io.heddle.v1.ResolvedAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+
+/** Answers that wait until their switch has the flows for their addresses. Runs on the loop. */
+final class HeldAnswers {
+  /**
+   * @param rows the ResolvedAddress rows that it needs
+   * @param since nanoseconds
+   */
+  private record Held(UUID chassis, UUID port, List<UUID> rows, long since, Runnable delivery) {}
+
+  /**
+   * A revision that changes no flow reaches a switch without any event, so waiting answers poll.
+   */
+  private static final Duration POLL = Duration.ofMillis(5);
+
+  /**
+   * The wait for the renewal of a row that is about to end. Without a majority, neither happens.
+   */
+  private static final Duration RENEWAL = Duration.ofMillis(500);
+
+  private final PacketInServices services;
+  private final Loop loop;
+  private final AddressWriter writer;
+  private final Multiset<UUID> ports = HashMultiset.create();
+  private List<Held> held = new ArrayList<>();
+
+  HeldAnswers(PacketInServices services, Loop loop, AddressWriter writer) {
+    this.services = services;
+    this.loop = loop;
+    this.writer = writer;
+  }
+
+  /** Delivers an answer now or later, or drops it. */
+  void add(UUID chassis, UUID port, List<UUID> rows, Runnable delivery) {
+    var answer = new Held(chassis, port, rows, services.scheduler().nanos(), delivery);
+    if (!settle(answer) && ports.count(port) < DomainLimits.WAITING) {
+      hold(answer);
+    }
+  }
+
+  private void hold(Held answer) {
+    if (held.isEmpty()) {
+      loop.after(POLL, this::poll);
+    }
+    held.add(answer);
+    ports.add(answer.port());
+  }
+
+  private void poll() {
+    var all = held;
+    held = new ArrayList<>();
+    ports.clear();
+    for (var answer : all) {
+      if (!settle(answer)) {
+        hold(answer);
+      }
+    }
+  }
+
+  /** Returns whether the answer is delivered or given up. */
+  private boolean settle(Held answer) {
+    var waited = Duration.ofNanos(services.scheduler().nanos() - answer.since());
+    boolean renewing =
+        waited.compareTo(RENEWAL) < 0 && answer.rows().stream().anyMatch(writer::awaits);
+    if (!renewing && isInstalled(answer)) {
+      answer.delivery().run();
+      return true;
+    }
+    return waited.compareTo(DomainLimits.WAIT) > 0;
+  }
+
+  /** A deputy cannot change flows, so it delivers answers as a switch without a controller does. */
+  private boolean isInstalled(Held answer) {
+    var installed = services.progress().installed(answer.chassis());
+    var snapshot = services.store().snapshot();
+    return installed.isEmpty()
+        || answer.rows().stream().allMatch(row -> revision(row, snapshot) <= installed.getAsLong());
+  }
+
+  /** The revision from which a row has its effect; the highest number if it does not exist. */
+  private static long revision(UUID uuid, Snapshot snapshot) {
+    return snapshot
+        .row(ResolvedAddress.class, uuid)
+        .flatMap(
+            row ->
+                snapshot
+                    .row(
+                        DomainSet.class,
+                        UUID.fromString(row.as(ResolvedAddress.class).getDomainSet()))
+                    .map(set -> Math.max(row.created(), set.version())))
+        .orElse(Long.MAX_VALUE);
+  }
+}
