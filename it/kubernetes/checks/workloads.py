@@ -117,3 +117,9 @@ def service(test, name, selector=None, servers=(), port=8080, **spec):
 
 def node_name(server):
     return {} if server.node == "out" else {"nodeName": server.node}
+
+
+def await_fault(name, text):
+    """Waits until an object with this name has an event of Heddle that contains the text."""
+    events = f"/api/v1/events?fieldSelector=reason=NotRealised,involvedObject.name={name}"
+    until(f"event '{text}' of {name}", lambda: any(text in event["message"] for event in get(events)["items"]))

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -18,6 +19,7 @@ type order struct {
 	Protocol string  // tcp or udp
 	Address  string  // with the port
 	Source   string  // the client's address; optional
+	Resolver string  // the DNS server for a name in Address, with the port
 	Timeout  float64 // seconds
 	// "connect" only connects, "upload" and "download" move Size bytes, "stream" sends numbered requests until it is
 	// stopped, "insist" repeats its request until it is answered. The default is one request.
@@ -57,6 +59,9 @@ func (o order) talk(r *result, stop <-chan struct{}) error {
 	} else if source != nil {
 		dialer.LocalAddr = &net.UDPAddr{IP: source}
 	}
+	dialer.Resolver = &net.Resolver{PreferGo: true, Dial: func(ctx context.Context, protocol, _ string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, protocol, o.Resolver)
+	}}
 	connection, err := dialer.Dial(o.Protocol, o.Address)
 	if err != nil {
 		return err

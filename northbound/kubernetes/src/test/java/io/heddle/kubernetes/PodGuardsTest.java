@@ -112,6 +112,17 @@ class PodGuardsTest {
   }
 
   @Test
+  void aDomainNameMayGetAnyAddress() {
+    var names =
+        Manifests.clusterPolicy(
+            "names",
+            "tier: Admin, priority: 1, subject: {namespaces: {}}, egress: [{action: Accept, to: [{domainNames: [a.test]}], protocols: [{tcp: {}}]}]");
+    cluster.apply(Manifests.annotated(names, "k8s.heddle.io/dns-servers", "10.96.0.10"));
+    expect(Verdict.NOT_DECIDED, "never-reaches", "namespace:bank", "outside", "tcp");
+    expect(Verdict.HOLDS, "never-reaches", "namespace:bank", "outside", "udp");
+  }
+
+  @Test
   void theOutsideIsBehindTheNodes() {
     expect(Verdict.HOLDS, "isolated", "outside", "namespace:bank", "");
     expect(Verdict.BROKEN, "never-reaches", "namespace:shop", "outside", "");

@@ -1,11 +1,13 @@
 package io.heddle.kubernetes.object;
 
+import com.google.common.base.Splitter;
 import io.heddle.kubernetes.object.Policy.Action;
 import io.heddle.kubernetes.object.Policy.Direction;
 import io.heddle.kubernetes.object.Policy.Peer;
 import io.heddle.kubernetes.object.Policy.Port;
 import io.heddle.kubernetes.object.Policy.Rule;
 import io.heddle.kubernetes.object.Policy.Tier;
+import io.heddle.model.net.DomainPattern;
 import io.heddle.model.net.Quoted;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,9 +47,10 @@ final class ClusterPolicyReader {
       priority = 0;
     }
     boolean onlyDenies = !faults.isEmpty();
+    var servers = object.at("metadata", "annotations", Policy.DNS_SERVERS).text();
     var rules = new ArrayList<Rule>();
     for (var direction : Direction.values()) {
-      rules(direction, spec.at(direction.word()).list(), faults).stream()
+      rules(direction, spec.at(direction.word()).list(), servers, faults).stream()
           .filter(rule -> !onlyDenies || rule.action() != Action.ACCEPT)
           .map(rule -> onlyDenies ? denying(rule) : rule)
           .forEach(rules::add);
@@ -70,7 +73,8 @@ final class ClusterPolicyReader {
     return new Rule(direction, index, Action.DENY, List.of(), List.of());
   }
 
-  private static List<Rule> rules(Direction direction, List<Fields> written, List<String> faults) {
+  private static List<Rule> rules(
+      Direction direction, List<Fields> written, String servers, List<String> faults) {
     var rules = new ArrayList<Rule>();
     for (int index = 0; index < written.size(); index++) {
       if (index == Policy.RULES - 1 && written.size() > Policy.RULES) {
@@ -80,13 +84,13 @@ final class ClusterPolicyReader {
         rules.add(denyAll(direction, index));
         break;
       }
-      rule(direction, index, written.get(index), faults).ifPresent(rules::add);
+      rule(direction, index, written.get(index), servers, faults).ifPresent(rules::add);
     }
     return rules;
   }
 
   private static Optional<Rule> rule(
-      Direction direction, int index, Fields rule, List<String> faults) {
+      Direction direction, int index, Fields rule, String servers, List<String> faults) {
     var found = new ArrayList<String>();
     var action = ACTIONS.get(rule.at("action").text());
     if (action == null) {
@@ -96,7 +100,16 @@ final class ClusterPolicyReader {
     if (writtenPeers.isEmpty()) {
       found.add(direction.peers() + " is empty");
     }
-    var peers = writtenPeers.stream().flatMap(peer -> peers(peer, found).stream()).toList();
+    var peers = new ArrayList<Peer>();
+    for (var peer : writtenPeers) {
+      if (!peer.at("domainNames").isPresent()) {
+        peers.addAll(peers(peer, found));
+      } else if (direction == Direction.EGRESS && action == Action.ACCEPT) {
+        peers.addAll(domains(peer.at("domainNames").texts(), servers, found));
+      } else {
+        found.add("domainNames work only in egress rules with the action Accept");
+      }
+    }
     var writtenPorts = rule.at("protocols").list();
     var ports = writtenPorts.stream().flatMap(port -> port(port).stream()).toList();
     if (ports.size() < writtenPorts.size()) {
@@ -114,7 +127,7 @@ final class ClusterPolicyReader {
     }
     return outdated || peers.isEmpty() || ports.isEmpty() != writtenPorts.isEmpty()
         ? Optional.empty()
-        : Optional.of(new Rule(direction, index, action, peers, ports));
+        : Optional.of(new Rule(direction, index, action, List.copyOf(peers), ports));
   }
 
   private static List<Peer> peers(Fields peer, List<String> faults) {
@@ -130,12 +143,28 @@ final class ClusterPolicyReader {
               network -> peers.add(new Policy.Block(network, List.of())),
               () -> faults.add(Quoted.of(text) + " is not a network"));
     }
-    if (peer.at("domainNames").isPresent()) {
-      faults.add("Heddle does not support domainNames");
-    } else if (peers.isEmpty() && faults.size() == before) {
+    if (peers.isEmpty() && faults.size() == before) {
       faults.add("a peer has no field that Heddle knows");
     }
     return faults.size() == before ? peers : List.of();
+  }
+
+  private static List<Peer> domains(List<String> names, String annotation, List<String> faults) {
+    var written = Splitter.on(',').trimResults().omitEmptyStrings().splitToList(annotation);
+    var servers = Cidr.addresses(written);
+    if (servers.size() < written.size()) {
+      faults.add(
+          "domainNames need different IP addresses, separated by commas, in " + Policy.DNS_SERVERS);
+      return List.of();
+    }
+    var peers = new ArrayList<Peer>();
+    for (var name : names) {
+      DomainPattern.parse(name)
+          .ifPresentOrElse(
+              pattern -> peers.add(new Policy.Domain(pattern, servers)),
+              () -> faults.add(Quoted.of(name) + " in domainNames is not a domain name"));
+    }
+    return peers;
   }
 
   private static Optional<Policy.Pods> pods(Fields peer, Consumer<String> faults) {

@@ -1,5 +1,7 @@
 package io.heddle.kubernetes.object;
 
+import io.heddle.model.net.Address;
+import io.heddle.model.net.DomainPattern;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -27,6 +29,9 @@ public record Policy(
 
   /** The most rules that a ClusterNetworkPolicy has for one direction. */
   public static final int RULES = 25;
+
+  /** The annotation of a ClusterNetworkPolicy with the DNS servers that its domainNames trust. */
+  public static final String DNS_SERVERS = "k8s.heddle.io/dns-servers";
 
   static final int LAST_PORT = 65_535;
 
@@ -77,6 +82,13 @@ public record Policy(
   public record Block(Cidr network, List<Cidr> except) implements Peer {}
 
   public record Nodes(Selector selector) implements Peer {}
+
+  /**
+   * The addresses that DNS returns for some names.
+   *
+   * @param servers the trusted servers; none for those of the cluster
+   */
+  public record Domain(DomainPattern names, List<Address> servers) implements Peer {}
 
   /** The destination ports of connections. */
   public sealed interface Port {}

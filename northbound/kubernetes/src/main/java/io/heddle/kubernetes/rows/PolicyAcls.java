@@ -32,6 +32,7 @@ final class PolicyAcls {
   private final Policy policy;
   private final Function<Selection, List<Group>> groups;
   private final Function<Selector, String> nodes;
+  private final DomainRows domains;
   private final Part part;
 
   /**
@@ -42,11 +43,13 @@ final class PolicyAcls {
       ObjectId id,
       Policy policy,
       Function<Selection, List<Group>> groups,
-      Function<Selector, String> nodes) {
+      Function<Selector, String> nodes,
+      DomainRows domains) {
     this.id = id;
     this.policy = policy;
     this.groups = groups;
     this.nodes = nodes;
+    this.domains = domains;
     this.part = Part.of(id, policy.uid());
   }
 
@@ -56,7 +59,7 @@ final class PolicyAcls {
     for (var direction : policy.isolated()) {
       add(direction.word(), acl(direction, subject, "ip").setAction("drop").setPriority(ISOLATES));
     }
-    for (var rule : policy.rules()) {
+    for (var rule : rules(subject)) {
       var numbers = new ArrayList<String>();
       for (var port : rule.ports()) {
         if (port instanceof Policy.Range range) {
@@ -74,6 +77,29 @@ final class PolicyAcls {
       }
     }
     return part;
+  }
+
+  /** Returns the rules, with one of its own for each domain name. */
+  private List<Rule> rules(Group subject) {
+    var rules = new ArrayList<Rule>();
+    for (var rule : policy.rules()) {
+      var others = new ArrayList<Peer>();
+      for (var peer : rule.peers()) {
+        if (!(peer instanceof Policy.Domain domain)) {
+          others.add(peer);
+        } else if (domains.add(domain, subject.uuid(), part)) {
+          rules.add(withPeers(rule, List.of(peer)));
+        }
+      }
+      if (!others.isEmpty() || rule.peers().isEmpty()) {
+        rules.add(withPeers(rule, others));
+      }
+    }
+    return rules;
+  }
+
+  private static Rule withPeers(Rule rule, List<Peer> peers) {
+    return new Rule(rule.direction(), rule.index(), rule.action(), peers, rule.ports());
   }
 
   private void namedInSubject(Rule rule, Policy.Named port) {
@@ -133,6 +159,10 @@ final class PolicyAcls {
       var set = nodes.apply(selected.selector());
       return Acls.in(side, set, set);
     }
+    if (peer instanceof Policy.Domain domain) {
+      var set = Names.identifier(DomainRows.set(domain, part));
+      return Acls.in(side, set, set);
+    }
     var block = (Policy.Block) peer;
     var field = Acls.field(side, block.network().first());
     var except = block.except().stream().map(Cidr::toString).collect(Collectors.joining(", "));
@@ -166,9 +196,15 @@ final class PolicyAcls {
         policy.tier() == Policy.Tier.NAMESPACE
             ? ADMITS
             : FIRST - policy.priority() * Policy.RULES - rule.index();
-    add(
-        rule.direction().word() + " " + rule.index() + " " + variant,
-        acl(rule.direction(), subject, match).setAction(action).setPriority(priority));
+    var key = rule.direction().word() + " " + rule.index() + " " + variant;
+    var acl = acl(rule.direction(), subject, match).setAction(action).setPriority(priority);
+    if (!rule.peers().isEmpty() && rule.peers().get(0) instanceof Policy.Domain) {
+      // Connections outlast the TTL of their address. They end with the row, so another match gets
+      // another row.
+      add(key + acl.getMatch(), acl.putOptions("persist-established", "true"));
+    } else {
+      add(key, acl);
+    }
   }
 
   private Acl.Builder acl(Direction direction, Group subject, String match) {

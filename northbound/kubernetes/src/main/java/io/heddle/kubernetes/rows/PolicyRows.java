@@ -1,13 +1,17 @@
 package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.Sets;
+import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Policy;
 import io.heddle.kubernetes.object.Selector;
 import io.heddle.kubernetes.rows.Selections.Selection;
 import io.heddle.kubernetes.store.DesiredRows;
+import io.heddle.model.state.Snapshot;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -21,11 +25,24 @@ final class PolicyRows {
   private final Selections selections;
   private final NodeSets nodeSets;
   private final Map<ObjectId, Known> policies = new HashMap<>();
+  private DomainRows domains = new DomainRows(List.of(), Map.of(), false);
 
   PolicyRows(DesiredRows rows, Selections selections, NodeSets nodeSets) {
     this.rows = rows;
     this.selections = selections;
     this.nodeSets = nodeSets;
+  }
+
+  /** Follows the cluster's DNS service. */
+  void followDns(Map<ObjectId, Optional<ClusterObject>> changes, Snapshot snapshot) {
+    var before = domains;
+    domains = before.after(changes, snapshot);
+    if (!domains.equals(before)) {
+      policies.keySet().stream()
+          .filter(id -> id.kind() == ObjectKind.CLUSTER_POLICY)
+          .toList()
+          .forEach(this::rebuild);
+    }
   }
 
   /** Replaces a policy and its rows. */
@@ -64,7 +81,8 @@ final class PolicyRows {
                 nodes.add(selector);
                 nodeSets.use(selector, id);
                 return NodeSets.name(selector);
-              });
+              },
+              domains);
       rows.replace(acls.part());
       policies.put(id, new Known(known.policy, Set.copyOf(used), Set.copyOf(nodes)));
     }

@@ -106,6 +106,7 @@ public final class Translation {
           }
         });
     each(objects, Node.class, ObjectKind.NODE, (id, node) -> setNode(id, node, snapshot));
+    policies.followDns(objects, snapshot);
     // Before the pods: a new selector is compared with each pod of its namespaces, but a new pod
     // finds its selectors in an index.
     each(objects, Policy.class, ObjectKind.NETWORK_POLICY, policies::set);

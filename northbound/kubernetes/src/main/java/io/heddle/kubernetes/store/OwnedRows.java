@@ -8,6 +8,7 @@ import io.heddle.model.schema.Schema;
 import io.heddle.v1.Acl;
 import io.heddle.v1.AddressSet;
 import io.heddle.v1.BgpRoute;
+import io.heddle.v1.DomainSet;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerGroup;
 import io.heddle.v1.LogicalRouter;
@@ -42,6 +43,7 @@ public final class OwnedRows {
               AddressSet.class,
               PortGroup.class,
               LogicalRouterPolicy.class,
+              DomainSet.class,
               Acl.class,
               Qos.class,
               LogicalSwitchPort.class)

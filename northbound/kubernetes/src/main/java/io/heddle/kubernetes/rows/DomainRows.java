@@ -1,0 +1,94 @@
+package io.heddle.kubernetes.rows;
+
+import io.heddle.kubernetes.object.ClusterObject;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.ObjectKind;
+import io.heddle.kubernetes.object.Policy;
+import io.heddle.kubernetes.object.Service;
+import io.heddle.kubernetes.store.Part;
+import io.heddle.model.net.Address;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.DomainSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * The rows for {@code domainNames}. Each name of a policy has its own set, so that it keeps its
+ * addresses when other names change.
+ *
+ * @param servers the cluster IPs of {@link #SERVICE}
+ * @param claims the externalIPs of services with the port of DNS, outside its namespace. Any author
+ *     of a service can choose them
+ * @param supported whether all members know these rows
+ */
+record DomainRows(List<Address> servers, Map<ObjectId, List<Address>> claims, boolean supported) {
+  private static final int PORT = 53;
+
+  static final ObjectId SERVICE = new ObjectId(ObjectKind.SERVICE, "kube-system", "kube-dns");
+
+  /** Returns the state after some changes of objects. */
+  DomainRows after(Map<ObjectId, Optional<ClusterObject>> changes, Snapshot snapshot) {
+    var now =
+        changes.containsKey(SERVICE)
+            ? changes.get(SERVICE).map(one -> ((Service) one).clusterAddresses()).orElse(List.of())
+            : servers;
+    var claimed = new HashMap<>(claims);
+    changes.forEach(
+        (id, object) -> {
+          claimed.remove(id);
+          if (object.orElse(null) instanceof Service service
+              && !service.externalAddresses().isEmpty()
+              && !id.namespace().equals(SERVICE.namespace())
+              && service.ports().stream().anyMatch(port -> port.number() == PORT)) {
+            claimed.put(id, service.externalAddresses());
+          }
+        });
+    return new DomainRows(now, claimed, FormatVersion.of(snapshot) >= FormatVersion.DOMAIN_SETS);
+  }
+
+  /**
+   * The addresses from one server must not outlast the trust in it, so the servers are in the key.
+   */
+  static UUID set(Policy.Domain domain, Part policy) {
+    return Names.uuid(policy.owner() + " domain " + domain.names().text() + " " + domain.servers());
+  }
+
+  /** Adds the set of a name to a policy's rows and returns true, or else adds a fault. */
+  boolean add(Policy.Domain domain, UUID clients, Part policy) {
+    var trusted = domain.servers().isEmpty() ? servers : domain.servers();
+    var fault = obstacle(trusted).map(why -> "domainNames accept nothing, because " + why);
+    if (fault.isPresent()) {
+      fault.filter(text -> !policy.faults().contains(text)).ifPresent(policy.faults()::add);
+      return false;
+    }
+    var uuid = set(domain, policy);
+    policy.add(
+        uuid,
+        DomainSet.newBuilder()
+            .setName(Names.identifier(uuid))
+            .addDomains(domain.names().text())
+            .addAllServers(trusted.stream().map(Address::toString).toList())
+            .addClients(clients.toString()));
+    return true;
+  }
+
+  private Optional<String> obstacle(List<Address> trusted) {
+    if (trusted.isEmpty()) {
+      return Optional.of(
+          "there is no service %s; name the DNS servers of the pods in the annotation %s"
+              .formatted(SERVICE.path(), Policy.DNS_SERVERS));
+    } else if (!supported) {
+      return Optional.of("some members of Heddle do not know them; upgrade all");
+    }
+    return claims.entrySet().stream()
+        .filter(claim -> !Collections.disjoint(claim.getValue(), trusted))
+        .map(claim -> claim.getKey() + " could answer for their DNS server; remove its externalIPs")
+        .min(Comparator.naturalOrder());
+  }
+}

@@ -1,0 +1,116 @@
+package io.heddle.kubernetes;
+
+import static io.heddle.kubernetes.Manifests.annotated;
+import static io.heddle.kubernetes.Manifests.clusterPolicy;
+import static io.heddle.kubernetes.Manifests.pod;
+import static io.heddle.kubernetes.Manifests.service;
+import static io.heddle.kubernetes.Manifests.slice;
+import static io.heddle.kubernetes.Manifests.twoNodes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.Iterables;
+import io.heddle.kubernetes.object.Policy;
+import io.heddle.model.store.Edit;
+import io.heddle.v1.DomainSet;
+import io.heddle.v1.ResolvedAddress;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Policies with domainNames. The test writes the addresses that the controller would read from DNS.
+ */
+class DomainNamesTest {
+  private static final String DNS =
+      service(
+          "kube-system/kube-dns",
+          "clusterIPs: [10.96.0.10, 'fd00:96::a'], ports: [{port: 53, protocol: UDP}]");
+
+  private final TracedCluster traced = new TracedCluster();
+  private final TestCluster cluster = traced.cluster;
+
+  @BeforeEach
+  void start() {
+    cluster.apply(twoNodes() + pod("shop/web", "n1", "app: web") + pod("shop/db", "n2", ""));
+  }
+
+  private static String accepting(String names) {
+    return clusterPolicy(
+        "names",
+        """
+        tier: Admin, priority: 1, subject: {pods: {namespaceSelector: {}, podSelector: {matchLabels: {app: web}}}},
+        egress: [{action: Accept, to: [{domainNames: [%s]}], protocols: [{tcp: {destinationPort: {number: 8080}}}]},
+        {action: Deny, to: [{networks: [0.0.0.0/0, '::/0']}]}]"""
+            .formatted(names));
+  }
+
+  private DomainSet set() {
+    return Iterables.getOnlyElement(traced.store.snapshot().rows(DomainSet.class).values())
+        .as(DomainSet.class);
+  }
+
+  @Test
+  void aNameKeepsItsAddressesWhileItIsInThePolicy() {
+    var db = cluster.addresses("shop/db").get(0);
+    cluster.apply(
+        DNS
+            + accepting("'*.Example.org.'")
+            + service("shop/sql", "clusterIPs: [10.96.0.5], ports: [{port: 80}]")
+            + slice("shop/sql", "{addresses: [" + db + "], nodeName: n2}"));
+    traced.assertFails("shop/web db.example.org tcp 8080", "no address of db.example.org is known");
+    traced.assertFails("shop/web shop/db tcp 8080", "ACL names");
+    assertEquals(List.of(), traced.problems());
+
+    traced.observe(
+        List.of(
+            Edit.put(
+                ResolvedAddress.newBuilder()
+                    .setDomainSet(set().getName())
+                    .setDomain("db.example.org")
+                    .setIp(db)
+                    .build())));
+    cluster.apply(accepting("other.test, '*.example.org'"));
+    cluster.restart();
+    traced.assertPasses("shop/web db.example.org tcp 8080", "reaches");
+    traced.assertPasses("shop/web shop/sql tcp 80", "reaches");
+    traced.assertFails("shop/web db.example.org tcp 22", "ACL names");
+    assertEquals(List.of(), cluster.faults());
+
+    cluster.apply(accepting("other.test"));
+    traced.assertFails("shop/web shop/db tcp 8080", "ACL names");
+  }
+
+  @Test
+  void theServersAreThoseOfTheClusterOrOfTheAnnotation() {
+    cluster.apply(accepting("a.test"));
+    assertFault("there is no service kube-system/kube-dns");
+    cluster.apply(DNS);
+    assertEquals(List.of("10.96.0.10", "fd00:96::a"), set().getServersList());
+    cluster.apply(annotated(accepting("a.test"), Policy.DNS_SERVERS, "10.96.0.3"));
+    assertEquals(List.of("10.96.0.3"), set().getServersList());
+    cluster.apply(annotated(accepting("a.test"), Policy.DNS_SERVERS, "coredns"));
+    assertFault("need different IP addresses");
+    cluster.apply(accepting("'a.*.test'"));
+    assertFault("is not a domain name");
+  }
+
+  @Test
+  void aServerIsNotTrustedWhileAnotherServiceHasItsAddress() {
+    var rival =
+        service(
+            "shop/rival",
+            "clusterIPs: [10.96.0.6], externalIPs: [10.96.0.10], ports: [{port: 53, protocol: UDP}]");
+    cluster.apply(DNS + accepting("a.test"));
+    cluster.apply(rival);
+    assertFault("Service shop/rival could answer");
+    assertTrue(traced.store.snapshot().rows(DomainSet.class).isEmpty());
+    cluster.delete(rival);
+    assertEquals(List.of("a.test"), set().getDomainsList());
+  }
+
+  private void assertFault(String text) {
+    assertTrue(cluster.faults().toString().contains(text), cluster.faults()::toString);
+    traced.assertFails("shop/web shop/db tcp 8080", "ACL names");
+  }
+}
