@@ -86,7 +86,12 @@ func (v *veth) configure(note podNote) error {
 			}
 		}
 		for _, gateway := range note.Gateways {
-			err := netlink.RouteAdd(&netlink.Route{LinkIndex: link.Attrs().Index, Dst: linux.IPNet(everywhere(gateway)), Gw: gateway.AsSlice()})
+			route := netlink.Route{LinkIndex: link.Attrs().Index, Dst: linux.IPNet(everywhere(gateway)), Gw: gateway.AsSlice()}
+			// A fixed address is a network of its own, without the gateway.
+			if slices.ContainsFunc(note.Addresses, netip.Prefix.IsSingleIP) {
+				route.SetFlag(netlink.FLAG_ONLINK)
+			}
+			err := netlink.RouteAdd(&route)
 			if err == nil {
 				v.defaultGateways = append(v.defaultGateways, gateway)
 			} else if !errors.Is(err, unix.EEXIST) { // The default route of another network stays.

@@ -6,6 +6,7 @@ import io.heddle.feature.dhcp.LeasedRoutes;
 import io.heddle.feature.ra.RouterAdvertisement;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
+import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.state.Snapshot;
@@ -57,6 +58,10 @@ final class VmRoutes {
    * @throws Obstacle if the VM has no route, or its only router does not work
    */
   Way to(PortEnd.Held source, IpAddress destination, Optional<Long> preferred) throws Obstacle {
+    var onLink = onLinkGateway(destination.family());
+    if (onLink.isPresent()) {
+      return new Way(onLink.get(), Origin.ROUTER, Optional.empty());
+    }
     var lease = destination.family() == Family.IPV4 ? lease() : Optional.<LeasedRoutes>empty();
     var leased = lease.flatMap(routes -> routes.to(destination));
     if (leased.filter(route -> route.length() > 0).isEmpty() && inOtherSubnet(destination)) {
@@ -72,6 +77,16 @@ final class VmRoutes {
     }
     var advertised = advertised(destination, preferred);
     return advertised.isPresent() ? advertised.get() : configured(source, destination, preferred);
+  }
+
+  /** A pod with fixed addresses sends all packets to the router of its node. */
+  private Optional<IpAddress> onLinkGateway(Family family) {
+    return routers.stream()
+        .filter(any -> vm.port().containsExternalIds(KubernetesMarks.FIXED))
+        .flatMap(Router::networks)
+        .map(Segment::address)
+        .filter(ip -> ip.family() == family)
+        .findFirst();
   }
 
   /** The routes that come with the IPv4 address that the VM gets by DHCP, if it gets one. */

@@ -6,6 +6,7 @@ import io.heddle.feature.ra.RouterAdvertisement;
 import io.heddle.flow.Bits;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
+import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.schema.RowIdentity;
 import io.heddle.reach.network.FirstMatch.Entry;
 import io.heddle.reach.network.HostRoutes.Next;
@@ -18,6 +19,7 @@ import io.heddle.reach.sets.PacketSpace.Subnet;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -210,7 +212,7 @@ final class HostTable {
       }
     }
     // No row names the subnet of the other VMs, so they may take any way.
-    var others = rest.minus(space.union(solicited));
+    var others = rest.minus(space.union(solicited)).minus(addFixed(rest, all, links));
     add(others, all, true, Next.DIRECT, itself);
     links.forEach(link -> add(others, all, true, Next.of(link.port()), row(link)));
     if (!links.isEmpty()) {
@@ -224,6 +226,30 @@ final class HostTable {
         entries.add(new Entry<>(TOP - 1, Estimate.exactly(packets), Next.DIRECT, itself));
       }
     }
+  }
+
+  /**
+   * Pods with fixed addresses send all packets to the router of their node. Returns these packets.
+   */
+  private PacketSet addFixed(PacketSet senders, Subnet all, List<Link> links) {
+    if (links.size() != 1) {
+      return space.none();
+    }
+    var source = key.direction().source();
+    var fixed =
+        vms()
+            .filter(port -> port.ips().stream().anyMatch(ip -> senders.has(source, ip)))
+            .filter(
+                port ->
+                    network
+                        .get(LogicalSwitchPort.class, port.uuid())
+                        .orElseThrow()
+                        .containsExternalIds(KubernetesMarks.FIXED))
+            .flatMap(port -> port.ips().stream())
+            .toList();
+    var packets = senders.and(space.addresses(source, fixed));
+    add(packets, all, true, Next.of(links.get(0).port()), row(links.get(0)));
+    return packets;
   }
 
   private boolean leadsOut(Link link) {

@@ -5,10 +5,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What the watcher of Kubernetes writes into rows, so that guards can name pods and nodes. */
+/**
+ * What the watcher of Kubernetes writes into rows, so that guards and traces know pods and nodes.
+ */
 public final class KubernetesMarks {
   /** The key in the external_ids of a pod's port for its labels, such as "app=web,tier=front". */
   public static final String LABELS = "k8s.heddle.io/labels";
+
+  /**
+   * The key in the external_ids of a pod's port whose addresses are outside the network of its
+   * gateway.
+   */
+  public static final String FIXED = "k8s.heddle.io/fixed-addresses";
 
   /** The port group of all nodes. They carry the packets between pods and the outside. */
   public static final String NODES = "k8s_nodes";

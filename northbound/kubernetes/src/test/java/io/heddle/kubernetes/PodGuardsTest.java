@@ -123,6 +123,20 @@ class PodGuardsTest {
   }
 
   @Test
+  void guardsFollowFixedAddresses() {
+    cluster.apply(
+        Manifests.annotated(
+                namespace("shop", ""),
+                "k8s.heddle.io/fixed-networks",
+                "10.250.0.0/24, fd00:250::/64")
+            + Manifests.annotated(
+                pod("shop/fixed", "n2", ""), "k8s.heddle.io/addresses", "10.250.0.5, fd00:250::5"));
+    expect(Verdict.BROKEN, "never-reaches", "port:shop/web1", "port:shop/fixed", "");
+    expect(Verdict.HOLDS, "always-reaches", "port:shop/web1", "port:shop/fixed", "tcp");
+    expect(Verdict.HOLDS, "isolated", "namespace:bank", "port:shop/fixed", "");
+  }
+
+  @Test
   void theOutsideIsBehindTheNodes() {
     expect(Verdict.HOLDS, "isolated", "outside", "namespace:bank", "");
     expect(Verdict.BROKEN, "never-reaches", "namespace:shop", "outside", "");

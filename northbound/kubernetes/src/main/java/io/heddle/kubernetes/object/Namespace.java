@@ -7,14 +7,22 @@ import java.util.Map;
  * A namespace.
  *
  * @param labels always include {@link #NAME}
+ * @param fixedNetworks the annotation {@link #FIXED_NETWORKS}, as written
  */
-public record Namespace(Map<String, String> labels) implements ClusterObject {
+public record Namespace(String uid, Map<String, String> labels, String fixedNetworks)
+    implements ClusterObject {
   /** The label with the name of a namespace. */
   public static final String NAME = "kubernetes.io/metadata.name";
+
+  /** The annotation with the networks in which pods may have fixed addresses. */
+  public static final String FIXED_NETWORKS = "k8s.heddle.io/fixed-networks";
 
   static Namespace read(Fields object) {
     var labels = new HashMap<>(object.at("metadata", "labels").map());
     labels.put(NAME, object.at("metadata", "name").text());
-    return new Namespace(Map.copyOf(labels));
+    return new Namespace(
+        object.at("metadata", "uid").text(),
+        Map.copyOf(labels),
+        object.at("metadata", "annotations", FIXED_NETWORKS).text());
   }
 }

@@ -26,6 +26,9 @@ public record Pod(
   /** The annotation with the name of an existing switch for the pod. */
   public static final String SWITCH = "k8s.heddle.io/switch";
 
+  /** The annotation with the fixed addresses of the pod, or of all pods of its StatefulSet. */
+  public static final String ADDRESSES = "k8s.heddle.io/addresses";
+
   public static final String INGRESS_BANDWIDTH = "kubernetes.io/ingress-bandwidth";
   public static final String EGRESS_BANDWIDTH = "kubernetes.io/egress-bandwidth";
 
@@ -51,7 +54,7 @@ public record Pod(
     var uid = object.at("metadata", "uid").text();
     var all = object.at("metadata", "annotations");
     var annotations = new HashMap<String, String>();
-    for (var key : List.of(SWITCH, INGRESS_BANDWIDTH, EGRESS_BANDWIDTH)) {
+    for (var key : List.of(SWITCH, ADDRESSES, INGRESS_BANDWIDTH, EGRESS_BANDWIDTH)) {
       if (!all.at(key).text().isBlank()) {
         annotations.put(key, all.at(key).text().strip());
       }

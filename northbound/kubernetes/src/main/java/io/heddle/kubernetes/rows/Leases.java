@@ -88,7 +88,9 @@ final class Leases {
   }
 
   private boolean asks(Pod pod) {
-    return nodes.containsKey(pod.node()) && pod.annotation(Pod.SWITCH).isEmpty();
+    return nodes.containsKey(pod.node())
+        && pod.annotation(Pod.SWITCH).isEmpty()
+        && pod.annotation(Pod.ADDRESSES).isEmpty();
   }
 
   private void end(ObjectId id, Set<ObjectId> pods) {
@@ -119,7 +121,7 @@ final class Leases {
     }
   }
 
-  private static List<Address> stored(ObjectId id, Pod pod, Snapshot snapshot) {
+  static List<Address> stored(ObjectId id, Pod pod, Snapshot snapshot) {
     return snapshot
         .get(LogicalSwitchPort.class, port(id, pod))
         .map(PortAddresses::listed)

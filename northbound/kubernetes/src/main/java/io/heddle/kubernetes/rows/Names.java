@@ -58,6 +58,10 @@ final class Names {
     return fit("k8s.router/" + node);
   }
 
+  static UUID routerPortUuid(String node) {
+    return uuid("router port " + node);
+  }
+
   static UUID nodeSwitch(String node) {
     return uuid("switch " + node);
   }

@@ -31,6 +31,7 @@ final class NodeRows {
 
   private final Map<String, Node> nodes = new HashMap<>();
   private final Multiset<String> zones = HashMultiset.create();
+  private List<Cidr> fixedNetworks = List.of();
 
   /** Replaces a node, and returns the former one. */
   Optional<Node> set(String name, Optional<Node> node) {
@@ -64,6 +65,16 @@ final class NodeRows {
   /** Returns the networks of a node's pods; none if the node is unknown or has no rows. */
   List<Cidr> networks(String name) {
     return get(name).map(NodeRows::networks).orElse(List.of());
+  }
+
+  void setFixedNetworks(List<Cidr> networks) {
+    fixedNetworks = networks;
+  }
+
+  /** Whether a pod of a node can have the address. */
+  boolean isOfPod(String name, Address address) {
+    return Stream.concat(networks(name).stream(), fixedNetworks.stream())
+        .anyMatch(network -> network.contains(address));
   }
 
   static List<Cidr> networks(Node node) {
@@ -130,7 +141,7 @@ final class NodeRows {
               .setIpPrefix(all)
               .setNexthop(network.address(NodeAddresses.NODE).toString()));
     }
-    part.add(Names.uuid("router port " + name), port);
+    part.add(Names.routerPortUuid(name), port);
     part.add(
         Names.uuid("link " + name),
         LogicalSwitchPort.newBuilder()

@@ -27,6 +27,7 @@ final class PodRows {
   private final NodeRows nodes;
   private final Selections selections;
   private final Leases leases;
+  private final FixedAddresses fixed;
   private final SharedEntries notes;
   private final Set<Integer> controllerPorts;
 
@@ -39,6 +40,7 @@ final class PodRows {
       NodeRows nodes,
       Selections selections,
       Leases leases,
+      FixedAddresses fixed,
       SharedEntries notes,
       Set<Integer> controllerPorts) {
     this.controllerPorts = controllerPorts;
@@ -47,6 +49,7 @@ final class PodRows {
     this.nodes = nodes;
     this.selections = selections;
     this.leases = leases;
+    this.fixed = fixed;
     this.notes = notes;
   }
 
@@ -75,10 +78,14 @@ final class PodRows {
   /** Adds the pod's port if it can have one, and returns its addresses. */
   private List<Address> port(ObjectId id, Pod pod, Snapshot snapshot, Part part) {
     var uuid = Leases.port(id, pod);
+    var granted = pod.annotation(Pod.ADDRESSES).map(any -> fixed.of(id, part));
+    if (granted.filter(List::isEmpty).isPresent()) {
+      return List.of();
+    }
     var named = pod.annotation(Pod.SWITCH);
     named.ifPresent(name -> guests.put(uuid, id));
     var foreign = named.flatMap(name -> ForeignSwitch.find(id, name, snapshot, part));
-    var lease = leases.of(id);
+    var lease = granted.or(() -> leases.of(id).map(Leases.Lease::addresses));
     if (foreign.isEmpty() && lease.isEmpty()) {
       if (named.isEmpty() && !nodes.networks(pod.node()).isEmpty()) {
         part.faults()
@@ -105,7 +112,11 @@ final class PodRows {
     var addresses =
         foreign.isPresent()
             ? ForeignSwitch.connect(port, uuid, pod, foreign.get(), snapshot)
-            : connect(port, lease.get().addresses(), nodes.networks(pod.node()));
+            : connect(port, lease.get(), nodes.networks(pod.node()));
+    if (granted.isPresent()) {
+      FixedAddresses.route(pod, addresses, part);
+      port.putExternalIds(KubernetesMarks.FIXED, "true");
+    }
     part.add(uuid, port);
     if (!addresses.isEmpty() && !addresses.containsAll(pod.addresses())) {
       part.faults()
@@ -116,6 +127,11 @@ final class PodRows {
     return addresses;
   }
 
+  /** A fixed address has no neighbours but its gateway. */
+  private static String withLength(Address ip, Cidr network) {
+    return ip + "/" + (network.contains(ip) ? network.length() : ip.bits());
+  }
+
   private static List<Address> connect(
       LogicalSwitchPort.Builder port, List<Address> addresses, List<Cidr> networks) {
     var text = Names.addresses(addresses);
@@ -124,7 +140,7 @@ final class PodRows {
         port,
         Names.mac(addresses.get(0)),
         IntStream.range(0, networks.size())
-            .mapToObj(i -> addresses.get(i) + "/" + networks.get(i).length())
+            .mapToObj(i -> withLength(addresses.get(i), networks.get(i)))
             .toList(),
         networks.stream().map(network -> network.address(NodeAddresses.ROUTER)).toList());
     return addresses;

@@ -203,8 +203,7 @@ final class ServiceBalancers {
   }
 
   private boolean isPod(Backend backend) {
-    return nodes.networks(backend.endpoint().node()).stream()
-        .anyMatch(network -> network.contains(backend.endpoint().address()));
+    return nodes.isOfPod(backend.endpoint().node(), backend.endpoint().address());
   }
 
   private void cluster(Scope scope, Service.Port port, Set<String> vips, List<Backend> chosen) {

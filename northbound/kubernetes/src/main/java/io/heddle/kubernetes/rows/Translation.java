@@ -62,6 +62,8 @@ public final class Translation {
   private final Selections selections;
   private final NodeSets nodeSets;
   private final Leases leases;
+  private final FixedNetworks fixedNetworks;
+  private final FixedAddresses fixed;
   private final PolicyRows policies;
   private final PodRows pods;
   private final ExternalAddresses external;
@@ -73,9 +75,12 @@ public final class Translation {
     this.selections = new Selections(rows, inventory, outdated::add);
     this.nodeSets = new NodeSets(rows, nodes);
     this.leases = new Leases(rows, inventory);
+    this.fixedNetworks = new FixedNetworks(rows, nodes, notes);
+    this.fixed = new FixedAddresses(inventory, nodes, fixedNetworks);
     this.policies = new PolicyRows(rows, selections, nodeSets);
     this.pods =
-        new PodRows(rows, inventory, nodes, selections, leases, notes, settings.controllerPorts);
+        new PodRows(
+            rows, inventory, nodes, selections, leases, fixed, notes, settings.controllerPorts);
     this.external = new ExternalAddresses(rows, nodes, inventory, selections, announced, notes);
     this.services = new ServiceRows(rows, nodes, attachments, notes, announced, external.pools());
     rows.replace(ClusterRows.rules(settings.controllerPorts));
@@ -103,6 +108,7 @@ public final class Translation {
         (id, namespace) -> {
           if (inventory.setNamespace(id.name(), namespace)) {
             regrouped.addAll(inventory.podsIn(id.name()));
+            fixedNetworks.set(id, namespace);
           }
         });
     each(objects, Node.class, ObjectKind.NODE, (id, node) -> setNode(id, node, snapshot));
@@ -169,6 +175,7 @@ public final class Translation {
         || !old.map(Node::zone).equals(node.map(Node::zone))
         || !old.map(Node::addresses).equals(node.map(Node::addresses))) {
       services.nodesChanged();
+      fixedNetworks.clusterChanged();
     }
     if (announced.dependOn(old, node)) {
       services.exposedChanged();
@@ -182,6 +189,7 @@ public final class Translation {
   }
 
   private void setServiceCidr(ObjectId id, Optional<ServiceCidr> cidr) {
+    fixedNetworks.clusterChanged();
     serviceCidrs.remove(id.name());
     cidr.ifPresent(one -> serviceCidrs.put(id.name(), one));
     outdatedNotes.add(Scope.CLUSTER);
@@ -197,6 +205,11 @@ public final class Translation {
       }
     }
     outdated.clear();
+    if (fixedNetworks.settle(serviceNetworks())) {
+      changedPods.addAll(fixed.pods());
+      services.nodesChanged();
+    }
+    fixed.update(changedPods, snapshot);
     leases.update(changedPods, snapshot);
     changedPods.forEach(id -> pods.build(id, snapshot));
     if (outdatedRouter && announced.follow(snapshot)) {

@@ -1,0 +1,152 @@
+package io.heddle.kubernetes.rows;
+
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import io.heddle.kubernetes.object.Namespace;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.Pod;
+import io.heddle.kubernetes.store.Part;
+import io.heddle.model.net.Address;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.LogicalRouterPolicy;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The addresses that pods have on any node. Such a pod is in its node's switch like all others, so
+ * services and the way out are the same. Each node has its own route table, so a policy of the
+ * router, not a route, leads to each address.
+ */
+final class FixedAddresses {
+  /** Above policies that steer packets by their source. */
+  private static final int PRIORITY = 30_000;
+
+  /** A pod's addresses, or the reason why it has none. */
+  private record Request(List<Address> addresses, Optional<String> fault) {}
+
+  private final Inventory inventory;
+  private final NodeRows nodes;
+  private final FixedNetworks networks;
+
+  /** The requests of all pods with the annotation. */
+  private final Map<ObjectId, Request> requests = new HashMap<>();
+
+  private final SetMultimap<Address, ObjectId> claimants = HashMultimap.create();
+  private final Map<Address, ObjectId> holders = new HashMap<>();
+
+  FixedAddresses(Inventory inventory, NodeRows nodes, FixedNetworks networks) {
+    this.inventory = inventory;
+    this.nodes = nodes;
+    this.networks = networks;
+  }
+
+  /** Returns the pods with the annotation. */
+  Set<ObjectId> pods() {
+    return requests.keySet();
+  }
+
+  /**
+   * Follows changed pods. An address stays with the pod whose stored port has it, or else its
+   * status.
+   *
+   * @param pods gets the other pods added that ask for the same addresses
+   */
+  void update(Set<ObjectId> pods, Snapshot snapshot) {
+    for (var id : List.copyOf(pods)) {
+      for (var ip : requested(id)) {
+        claimants.remove(ip, id);
+        holders.remove(ip, id);
+        pods.addAll(claimants.get(ip));
+      }
+      requests.remove(id);
+      inventory
+          .pod(id)
+          .filter(pod -> pod.annotation(Pod.ADDRESSES).isPresent())
+          .ifPresent(pod -> requests.put(id, request(id, pod)));
+      requested(id).forEach(ip -> claimants.put(ip, id));
+    }
+    var order =
+        Comparator.<ObjectId>comparingInt(id -> rank(id, snapshot)).thenComparing(ObjectId::path);
+    for (var id : pods.stream().filter(requests::containsKey).sorted(order).toList()) {
+      if (requested(id).stream().noneMatch(holders::containsKey)) {
+        requested(id).forEach(ip -> holders.put(ip, id));
+      }
+    }
+  }
+
+  /**
+   * Returns the addresses of a pod with the annotation; none, and a fault, if it cannot have them.
+   */
+  List<Address> of(ObjectId id, Part part) {
+    requests.get(id).fault().ifPresent(part.faults()::add);
+    for (var ip : requested(id)) {
+      var holder = holders.getOrDefault(ip, id);
+      if (!holder.equals(id)) {
+        part.faults()
+            .add(
+                "pod %s has the address %s; delete that pod, or choose another address"
+                    .formatted(holder.path(), ip));
+        return List.of();
+      }
+    }
+    return requested(id);
+  }
+
+  /** Adds the rows that lead packets to a pod's node. */
+  static void route(Pod pod, List<Address> addresses, Part part) {
+    for (var ip : addresses) {
+      part.add(
+          Names.uuid(part.owner() + " fixed " + ip + " on " + pod.node()),
+          LogicalRouterPolicy.newBuilder()
+              .setLogicalRouter(Names.uuid(Names.ROUTER).toString())
+              .setPriority(PRIORITY)
+              .setMatch(Acls.field("dst", ip) + " == " + ip)
+              .setAction("reroute")
+              .addNexthops(ip.toString())
+              .setOutputPort(Names.routerPortUuid(pod.node()).toString()));
+    }
+  }
+
+  private List<Address> requested(ObjectId id) {
+    return requests.containsKey(id) ? requests.get(id).addresses() : List.of();
+  }
+
+  private int rank(ObjectId id, Snapshot snapshot) {
+    var pod = inventory.pod(id).orElseThrow();
+    if (Leases.stored(id, pod, snapshot).containsAll(requested(id))) {
+      return 0;
+    }
+    return pod.addresses().containsAll(requested(id)) ? 1 : 2;
+  }
+
+  private Request request(ObjectId id, Pod pod) {
+    if (pod.annotation(Pod.SWITCH).isPresent()) {
+      return refused(Pod.ADDRESSES + " does not work with " + Pod.SWITCH + "; remove one");
+    }
+    try {
+      var addresses =
+          nodes.networks(pod.node()).stream()
+              .map(network -> AddressAnnotation.of(pod, network.isIpv6()))
+              .toList();
+      return addresses.stream()
+          .filter(ip -> !networks.admits(id.namespace(), ip))
+          .findFirst()
+          .map(
+              ip ->
+                  refused(
+                      "%s is in no usable network of the namespace; add one to its annotation %s"
+                          .formatted(ip, Namespace.FIXED_NETWORKS)))
+          .orElse(new Request(addresses, Optional.empty()));
+    } catch (IllegalArgumentException invalid) {
+      return refused(invalid.getMessage());
+    }
+  }
+
+  private static Request refused(String why) {
+    return new Request(List.of(), Optional.of(why));
+  }
+}

@@ -1,0 +1,120 @@
+package io.heddle.kubernetes.rows;
+
+import com.google.common.base.Splitter;
+import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.Namespace;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.store.DesiredRows;
+import io.heddle.kubernetes.store.Part;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.Quoted;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The networks in which the pods of each namespace may have fixed addresses. Nodes treat them as
+ * pod networks.
+ */
+final class FixedNetworks {
+  private static final List<Cidr> SPECIAL =
+      Stream.of("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3", "::/8", "fe00::/7")
+          .map(text -> Cidr.parse(text).orElseThrow())
+          .toList();
+
+  private final DesiredRows rows;
+  private final NodeRows nodes;
+  private final SharedEntries notes;
+  private final Map<ObjectId, Namespace> annotated = new HashMap<>();
+  private Map<String, List<Cidr>> usable = Map.of();
+  private boolean outdated;
+
+  FixedNetworks(DesiredRows rows, NodeRows nodes, SharedEntries notes) {
+    this.rows = rows;
+    this.nodes = nodes;
+    this.notes = notes;
+  }
+
+  void set(ObjectId id, Optional<Namespace> namespace) {
+    if (namespace.filter(one -> !one.fixedNetworks().isBlank()).isPresent()) {
+      annotated.put(id, namespace.get());
+      outdated = true;
+    } else if (annotated.remove(id) != null) {
+      rows.remove(id.toString());
+      notes.replace(id, List.of());
+      outdated = true;
+    }
+  }
+
+  /** Notes that the networks of nodes or services may be others. */
+  void clusterChanged() {
+    outdated = true;
+  }
+
+  boolean admits(String namespace, Address ip) {
+    return usable.getOrDefault(namespace, List.of()).stream()
+        .anyMatch(network -> network.contains(ip));
+  }
+
+  /** Updates notes and faults, and returns whether the usable networks have changed. */
+  boolean settle(List<Cidr> services) {
+    if (!outdated) {
+      return false;
+    }
+    outdated = false;
+    var before = usable;
+    usable = new HashMap<>();
+    annotated.forEach((id, namespace) -> usable.put(id.name(), build(id, namespace, services)));
+    nodes.setFixedNetworks(usable.values().stream().flatMap(List::stream).distinct().toList());
+    return !usable.equals(before);
+  }
+
+  private List<Cidr> build(ObjectId id, Namespace namespace, List<Cidr> services) {
+    var part = Part.of(id, namespace.uid());
+    var networks = new ArrayList<Cidr>();
+    for (var text :
+        Splitter.on(',').trimResults().omitEmptyStrings().split(namespace.fixedNetworks())) {
+      var network = Cidr.parse(text);
+      var fault =
+          network.isEmpty() ? Optional.of("is not a network") : overlap(network.get(), services);
+      fault.ifPresentOrElse(
+          why ->
+              part.faults()
+                  .add(
+                      "%s in %s %s; choose an unused network"
+                          .formatted(Quoted.of(text), Namespace.FIXED_NETWORKS, why)),
+          () -> networks.add(network.orElseThrow()));
+    }
+    rows.replace(part);
+    notes.replace(id, List.of(Notes.podNetworks("namespaces/" + id.name(), networks)));
+    return networks;
+  }
+
+  private Optional<String> overlap(Cidr network, List<Cidr> services) {
+    var ofNodes =
+        nodes.all().stream()
+            .flatMap(
+                node ->
+                    Stream.concat(
+                        node.networks().stream(), node.addresses().stream().map(Cidr::of)));
+    return overlap(network, ofNodes, "of a node")
+        .or(() -> overlap(network, services.stream(), "of services"))
+        .or(
+            () ->
+                overlap(
+                    network,
+                    Stream.concat(SPECIAL.stream(), ClusterRows.HAIRPINS.stream().map(Cidr::of)),
+                    "with special addresses"));
+  }
+
+  private static Optional<String> overlap(Cidr network, Stream<Cidr> others, String use) {
+    return others
+        .filter(other -> other.contains(network.first()) || network.contains(other.first()))
+        .map(other -> "overlaps " + other + " " + use)
+        .min(Comparator.naturalOrder());
+  }
+}
