@@ -65,7 +65,7 @@ func (a addition) removeFormer() error {
 	for _, row := range found[0] {
 		marks := row.Map("external_ids")
 		if other := marks[podport.InterfaceKey]; marks[podport.ContainerKey] == a.container && other != a.containerInterface {
-			return failure(errConflict, "pod %s already has the interface %s in Heddle, and can have only one", a.pod["iface-id"], other)
+			return failure(errConflict, "pod %s already has the interface %s in Heddle, and can have only one without \"switch\" in its configuration", a.pod["iface-id"], other)
 		}
 		former = append(former, row.String("name"))
 	}

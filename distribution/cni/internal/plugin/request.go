@@ -22,6 +22,7 @@ type request struct {
 	Network     string          `json:"name"`
 	Socket      string          `json:"ovsdb"`
 	Timeout     float64         `json:"timeout"` // seconds that ADD waits for the controller
+	Switch      string          `json:"switch"`  // set for a further interface; the controller reads it too
 	Previous    *result         `json:"prevResult"`
 	Attachments json.RawMessage `json:"cni.dev/valid-attachments"`
 
@@ -77,8 +78,12 @@ func (r *request) pod() (map[string]string, error) {
 			return nil, failure(types.ErrInvalidEnvironmentVariables, "CNI_ARGS lacks %s; heddle-cni serves only Kubernetes' pods", key)
 		}
 	}
+	port := arguments["K8S_POD_NAME"]
+	if r.Switch != "" {
+		port += "/" + r.containerInterface
+	}
 	return map[string]string{
-		"iface-id":     podport.LogicalPort(arguments["K8S_POD_NAMESPACE"], arguments["K8S_POD_NAME"]),
+		"iface-id":     podport.LogicalPort(arguments["K8S_POD_NAMESPACE"], port),
 		"iface-id-ver": arguments["K8S_POD_UID"],
 	}, nil
 }

@@ -8,6 +8,7 @@ import io.heddle.kubernetes.rows.Translation;
 import io.heddle.kubernetes.store.Fault;
 import io.heddle.kubernetes.store.OwnedRows;
 import io.heddle.kubernetes.store.RowWriter;
+import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
@@ -18,6 +19,7 @@ import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;
 import io.heddle.v1.AddressSet;
+import io.heddle.v1.LogicalSwitchPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -165,9 +167,19 @@ public final class Watcher implements AutoCloseable {
                     .map(row -> row.as(AddressSet.class).getExternalIdsMap()))
             .map(ids -> ids.getOrDefault(OwnedRows.OWNER, ""))
             .toList();
+    boolean attached =
+        snapshot.rows(LogicalSwitchPort.class).values().stream()
+            .anyMatch(
+                row ->
+                    row.as(LogicalSwitchPort.class)
+                        .containsExternalIds(KubernetesMarks.ATTACHMENT));
     return Stream.of(ObjectKind.values())
         .filter(ObjectKind::isOptional)
-        .filter(kind -> owners.stream().anyMatch(owner -> owner.startsWith(kind.text() + " ")))
+        .filter(
+            kind ->
+                kind == ObjectKind.ATTACHMENT_DEFINITION
+                    ? attached
+                    : owners.stream().anyMatch(owner -> owner.startsWith(kind.text() + " ")))
         .collect(Collectors.toSet());
   }
 

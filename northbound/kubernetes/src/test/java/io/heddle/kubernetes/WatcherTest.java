@@ -10,14 +10,17 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.kubernetes.object.ObjectKind;
+import io.heddle.kubernetes.object.Pod;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.cluster.Membership.View;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.Row;
+import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store.Subscription;
 import io.heddle.runtime.Scheduler;
+import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -168,6 +171,30 @@ class WatcherTest {
     server.refused.put(ObjectKind.ADDRESS_POOL, 403);
     try (var unused = start()) {
       eventually("the pools are missed", () -> reports("does not deliver its addresspools"));
+    }
+  }
+
+  @Test
+  void furtherPortsStayWhileTheirDefinitionsAreRefused() throws IOException {
+    var blue =
+        LogicalSwitch.newBuilder()
+            .setName("blue")
+            .putOtherConfig("subnet", "10.0.1.0/24")
+            .putExternalIds("k8s.heddle.io/namespaces", "shop");
+    store.commit(Edit.transaction(Edit.put(blue.build()))).join();
+    server.apply(
+        FurtherInterfacesTest.STORAGE
+            + Manifests.annotated(pod("shop/a", "n1", ""), Pod.NETWORKS, "storage"));
+    server.refused.put(ObjectKind.ATTACHMENT_DEFINITION, 403);
+    try (var unused = start()) {
+      becomes(List.of("a", "b", "c"), this::pods);
+      server.refused.clear();
+      becomes(List.of("a", "a/net1", "b", "c"), this::pods);
+    }
+    server.refused.put(ObjectKind.ATTACHMENT_DEFINITION, 403);
+    try (var unused = start()) {
+      eventually("they are missed", () -> reports("does not deliver its network-attachment"));
+      assertTrue(pods().contains("a/net1"));
     }
   }
 

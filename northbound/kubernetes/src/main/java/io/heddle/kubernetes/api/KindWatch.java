@@ -111,7 +111,9 @@ final class KindWatch {
   /** An older manifest lacks the permission too, which the server checks first. */
   private boolean meansAbsence(int code) {
     return code == HttpURLConnection.HTTP_FORBIDDEN
-        ? kind.isHeddles() && store.size() == 0 && !expected
+        ? (kind.isHeddles() || kind == ObjectKind.ATTACHMENT_DEFINITION)
+            && store.size() == 0
+            && !expected
         : kind.isOptional() && code == HttpURLConnection.HTTP_NOT_FOUND;
   }
 

@@ -13,4 +13,5 @@ public sealed interface ClusterObject
         ServiceCidr,
         Policy,
         AddressPool,
+        AttachmentDefinition,
         EgressAddress {}

@@ -1,5 +1,7 @@
 package io.heddle.kubernetes.object;
 
+import com.google.gson.Gson;
+import com.google.gson.JsonParseException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +13,7 @@ import java.util.Optional;
  * A part that is missing, or has another type than expected, reads as empty.
  */
 public final class Fields {
+  private static final Gson JSON = new Gson();
   private static final Fields MISSING = new Fields(Optional.empty());
 
   private final Optional<Object> value;
@@ -21,6 +24,15 @@ public final class Fields {
 
   public static Fields of(Map<?, ?> object) {
     return new Fields(Optional.of(object));
+  }
+
+  /** Parses JSON that an object has as a text. Invalid JSON reads as empty. */
+  static Fields parse(String json) {
+    try {
+      return new Fields(Optional.ofNullable(JSON.fromJson(json, Object.class)));
+    } catch (JsonParseException invalid) {
+      return MISSING;
+    }
   }
 
   /** Returns the part below these keys. */

@@ -7,6 +7,8 @@ public enum ObjectKind {
   NAMESPACE("Namespace", "v1", "namespaces"),
   NODE("Node", "v1", "nodes"),
   POD("Pod", "v1", "pods"),
+  ATTACHMENT_DEFINITION(
+      "NetworkAttachmentDefinition", "k8s.cni.cncf.io/v1", "network-attachment-definitions"),
   SERVICE("Service", "v1", "services"),
   ENDPOINT_SLICE("EndpointSlice", "discovery.k8s.io/v1", "endpointslices"),
   SERVICE_CIDR("ServiceCIDR", "networking.k8s.io/v1", "servicecidrs"),
@@ -41,12 +43,19 @@ public enum ObjectKind {
   }
 
   public boolean hasNamespaces() {
-    return this == POD || this == SERVICE || this == ENDPOINT_SLICE || this == NETWORK_POLICY;
+    return this == POD
+        || this == ATTACHMENT_DEFINITION
+        || this == SERVICE
+        || this == ENDPOINT_SLICE
+        || this == NETWORK_POLICY;
   }
 
   /** Returns whether an API server may lack the kind. */
   public boolean isOptional() {
-    return this == SERVICE_CIDR || this == CLUSTER_POLICY || isHeddles();
+    return this == SERVICE_CIDR
+        || this == CLUSTER_POLICY
+        || this == ATTACHMENT_DEFINITION
+        || isHeddles();
   }
 
   /** Returns whether Heddle's chart defines the kind. */
@@ -60,6 +69,7 @@ public enum ObjectKind {
       case NAMESPACE -> Optional.of(Namespace.read(object));
       case NODE -> Optional.of(Node.read(object));
       case POD -> Pod.read(object);
+      case ATTACHMENT_DEFINITION -> AttachmentDefinition.read(object);
       case SERVICE -> Service.read(object);
       case ENDPOINT_SLICE -> EndpointSlice.read(object);
       case SERVICE_CIDR -> Optional.of(ServiceCidr.read(object));

@@ -29,6 +29,9 @@ public record Pod(
   /** The annotation with the fixed addresses of the pod, or of all pods of its StatefulSet. */
   public static final String ADDRESSES = "k8s.heddle.io/addresses";
 
+  /** The annotation with the further interfaces that Multus adds. */
+  public static final String NETWORKS = "k8s.v1.cni.cncf.io/networks";
+
   public static final String INGRESS_BANDWIDTH = "kubernetes.io/ingress-bandwidth";
   public static final String EGRESS_BANDWIDTH = "kubernetes.io/egress-bandwidth";
 
@@ -54,7 +57,7 @@ public record Pod(
     var uid = object.at("metadata", "uid").text();
     var all = object.at("metadata", "annotations");
     var annotations = new HashMap<String, String>();
-    for (var key : List.of(SWITCH, ADDRESSES, INGRESS_BANDWIDTH, EGRESS_BANDWIDTH)) {
+    for (var key : List.of(SWITCH, NETWORKS, ADDRESSES, INGRESS_BANDWIDTH, EGRESS_BANDWIDTH)) {
       if (!all.at(key).text().isBlank()) {
         annotations.put(key, all.at(key).text().strip());
       }

@@ -96,10 +96,27 @@ final class ForeignSwitch {
   /** Sets the addresses of a pod's port, and returns those that the switch has allocated. */
   static List<Address> connect(
       LogicalSwitchPort.Builder port, UUID uuid, Pod pod, Row logicalSwitch, Snapshot snapshot) {
+    return connect(
+        port, uuid, pod.addresses(), routers(logicalSwitch, snapshot), logicalSwitch, snapshot);
+  }
+
+  /** The same for a further interface, which has no default route. */
+  static void attach(
+      LogicalSwitchPort.Builder port, UUID uuid, Row logicalSwitch, Snapshot snapshot) {
+    connect(port, uuid, List.of(), List.of(), logicalSwitch, snapshot);
+  }
+
+  private static List<Address> connect(
+      LogicalSwitchPort.Builder port,
+      UUID uuid,
+      List<Address> running,
+      List<Address> routers,
+      Row logicalSwitch,
+      Snapshot snapshot) {
     var subnets = subnets(logicalSwitch);
     // A running pod needs its address again if its port was lost.
     port.addAddresses(
-        pod.addresses().stream()
+        running.stream()
             .filter(ip -> ip.isIpv4() && subnets.stream().anyMatch(subnet -> subnet.contains(ip)))
             .findFirst()
             .map(ip -> "dynamic " + ip)
@@ -118,7 +135,6 @@ final class ForeignSwitch {
     var mac = Address.mac(given.get().mac()).toString();
     port.addPortSecurity(
         ips.stream().map(Address::toString).collect(Collectors.joining(" ", mac + " ", "")));
-    var routers = routers(logicalSwitch, snapshot);
     var addresses = new ArrayList<String>();
     var gateways = new ArrayList<Address>();
     for (var subnet : subnets) {

@@ -28,6 +28,7 @@ final class PodRows {
   private final Selections selections;
   private final Leases leases;
   private final FixedAddresses fixed;
+  private final FurtherInterfaces further;
   private final SharedEntries notes;
   private final Set<Integer> controllerPorts;
 
@@ -41,6 +42,7 @@ final class PodRows {
       Selections selections,
       Leases leases,
       FixedAddresses fixed,
+      FurtherInterfaces further,
       SharedEntries notes,
       Set<Integer> controllerPorts) {
     this.controllerPorts = controllerPorts;
@@ -50,6 +52,7 @@ final class PodRows {
     this.selections = selections;
     this.leases = leases;
     this.fixed = fixed;
+    this.further = further;
     this.notes = notes;
   }
 
@@ -72,7 +75,19 @@ final class PodRows {
             .map(one -> HostPorts.of(id, one, port(id, one, snapshot, part), controllerPorts, part))
             .orElse(List.of());
     notes.replace(id, hostPorts);
+    further.build(id, pod, snapshot, part);
     rows.replace(part);
+  }
+
+  /** Returns a port of a pod, without addresses and without the groups of policies. */
+  static LogicalSwitchPort.Builder newPort(String name, Pod pod, UUID logicalSwitch) {
+    return LogicalSwitchPort.newBuilder()
+        .setName(name)
+        .setLogicalSwitch(logicalSwitch.toString())
+        .putOptions("requested-chassis", pod.node())
+        .putOptions("iface-id-ver", pod.sandboxUid())
+        .putExternalIds(KubernetesMarks.LABELS, KubernetesMarks.write(pod.labels()))
+        .addPortGroups(ALL_PODS);
   }
 
   /** Adds the pod's port if it can have one, and returns its addresses. */
@@ -101,14 +116,7 @@ final class PodRows {
       return List.of();
     }
     var port =
-        LogicalSwitchPort.newBuilder()
-            .setName(Names.podPort(id))
-            .setLogicalSwitch(logicalSwitch.toString())
-            .putOptions("requested-chassis", pod.node())
-            .putOptions("iface-id-ver", pod.sandboxUid())
-            .putExternalIds(KubernetesMarks.LABELS, KubernetesMarks.write(pod.labels()))
-            .addPortGroups(ALL_PODS)
-            .addAllPortGroups(selections.groupsOf(id));
+        newPort(Names.podPort(id), pod, logicalSwitch).addAllPortGroups(selections.groupsOf(id));
     var addresses =
         foreign.isPresent()
             ? ForeignSwitch.connect(port, uuid, pod, foreign.get(), snapshot)

@@ -1,6 +1,7 @@
 package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.Sets;
+import io.heddle.kubernetes.object.AttachmentDefinition;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.EndpointSlice;
@@ -64,6 +65,7 @@ public final class Translation {
   private final Leases leases;
   private final FixedNetworks fixedNetworks;
   private final FixedAddresses fixed;
+  private final FurtherInterfaces further = new FurtherInterfaces();
   private final PolicyRows policies;
   private final PodRows pods;
   private final ExternalAddresses external;
@@ -80,7 +82,15 @@ public final class Translation {
     this.policies = new PolicyRows(rows, selections, nodeSets);
     this.pods =
         new PodRows(
-            rows, inventory, nodes, selections, leases, fixed, notes, settings.controllerPorts);
+            rows,
+            inventory,
+            nodes,
+            selections,
+            leases,
+            fixed,
+            further,
+            notes,
+            settings.controllerPorts);
     this.external = new ExternalAddresses(rows, nodes, inventory, selections, announced, notes);
     this.services = new ServiceRows(rows, nodes, attachments, notes, announced, external.pools());
     rows.replace(ClusterRows.rules(settings.controllerPorts));
@@ -89,6 +99,7 @@ public final class Translation {
   /** Notes a change of the store for the next {@link #update}. */
   public void changed(Change change) {
     outdated.addAll(pods.dependingOn(change));
+    outdated.addAll(further.dependingOn(change));
     outdatedRouter |= RouterRows.dependsOn(change);
     external.changed(change);
   }
@@ -126,6 +137,11 @@ public final class Translation {
             regrouped.add(id);
           }
         });
+    each(
+        objects,
+        AttachmentDefinition.class,
+        ObjectKind.ATTACHMENT_DEFINITION,
+        (id, definition) -> outdated.addAll(further.set(id, definition)));
     each(objects, Service.class, ObjectKind.SERVICE, services::setService);
     each(objects, EndpointSlice.class, ObjectKind.ENDPOINT_SLICE, services::setSlice);
     each(objects, ServiceCidr.class, ObjectKind.SERVICE_CIDR, this::setServiceCidr);
