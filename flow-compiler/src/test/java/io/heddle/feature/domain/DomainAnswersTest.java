@@ -193,6 +193,14 @@ class DomainAnswersTest {
   }
 
   @Test
+  void aDeputyStoresAddressesButDoesNotWait() throws IOException {
+    progress.gone(chassis);
+    ask(TRUSTED, answer("exact.test", WEB));
+    assertEquals(1, received.size());
+    assertEquals(List.of("exact.test " + WEB), known());
+  }
+
+  @Test
   void aFullSetTakesNoFurtherAddress() throws IOException {
     var fifty = IntStream.range(0, 50).mapToObj(i -> "10.1.0." + i).toArray(String[]::new);
     for (int i = 0; i <= DomainLimits.ADDRESSES / fifty.length; i++) {
