@@ -6,10 +6,11 @@ import unittest
 import egress
 import pools
 import services
+from addresses import ADDRESSES, admit
 from cluster import HERE, PATIENCE, install, on, until
 from pods import all_paths
 from traffic import direct, expect, faults
-from workloads import pods
+from workloads import own_pod, pods
 
 setUpModule = services.setUpModule
 
@@ -27,6 +28,10 @@ def on_the_wire(pattern):
 class Variants(unittest.TestCase):
     def check(self, name):
         expect([*all_paths(), *services.to_one_pod(self, name)])
+        admit("10.250.0.0/24, fd00:250::/64")
+        self.addCleanup(admit, None)
+        fixed = own_pod(self, name, "n2", annotations={ADDRESSES: "10.250.0.7, fd00:250::7"}).await_running()
+        expect(case for peer in pods("a1 a2") for case in direct(peer, fixed) + direct(fixed, peer))
         pools.resource(self, "AddressPool", "lan", addresses=pools.LAN)
         egress.egress(self, egress.FIXED)
         balanced = pools.from_outside(pools.balancer(self, f"{name}-pool", "a1", "Local"), "a1", local=True)
