@@ -1,7 +1,7 @@
 package io.heddle.openflow.message;
 
 import io.heddle.plan.Unit;
-import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.Arrays;
 
 /**
  * Caches encoded units for a short time, so that a unit sent to many switches is encoded once. Each
@@ -9,14 +9,17 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  * so a cache that tracks their use costs more than encoding them. Thread-safe.
  */
 public final class UnitEncoder {
-  private static final int SLOTS = 1 << 14;
+  /** Several times the units that all switches share in a network of 10,000 hosts. */
+  private static final int SLOTS = 1 << 16;
 
   /** After so many calls of {@link #forgetOld}, each slot has been cleared once. */
   private static final int ROUNDS = 128;
 
   private record Entry(Unit unit, UnitBytes bytes) {}
 
-  private final AtomicReferenceArray<Entry> slots = new AtomicReferenceArray<>(SLOTS);
+  /** Needs no lock: entries have only final fields, and a lost one is encoded again. */
+  private final Entry[] slots = new Entry[SLOTS];
+
   private final boolean limited;
   private int round;
 
@@ -30,10 +33,10 @@ public final class UnitEncoder {
   @SuppressWarnings("ReferenceEquality") // A unit is one object.
   public UnitBytes encode(Unit unit) {
     int slot = unit.key().hashCode() & (SLOTS - 1);
-    var entry = slots.get(slot);
+    var entry = slots[slot];
     if (entry == null || entry.unit() != unit) {
       entry = new Entry(unit, UnitBytes.of(unit, limited));
-      slots.set(slot, entry);
+      slots[slot] = entry;
     }
     return entry.bytes();
   }
@@ -41,8 +44,6 @@ public final class UnitEncoder {
   /** Clears some slots. To be called several times a second. */
   public synchronized void forgetOld() {
     round = (round + 1) % ROUNDS;
-    for (int slot = round; slot < SLOTS; slot += ROUNDS) {
-      slots.set(slot, null);
-    }
+    Arrays.fill(slots, round * SLOTS / ROUNDS, (round + 1) * SLOTS / ROUNDS, null);
   }
 }
