@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
@@ -88,14 +87,15 @@ final class Announcer implements PacketInHandler {
     commits.add(new Commit(after, changes, time.getAsLong()));
   }
 
+  /**
+   * Follows each commit by itself. If an address has left and returned since the last tick, another
+   * member may have announced it elsewhere.
+   */
   private void followCommits() {
-    var changes = new ArrayList<Change>();
-    var last = Optional.<Commit>empty();
-    for (var commit = commits.poll(); commit != null; commit = commits.poll()) {
-      changes.addAll(commit.changes());
-      last = Optional.of(commit);
+    for (int left = commits.size(); left > 0; left--) {
+      var commit = commits.remove();
+      follow(commit.after(), commit.changes(), commit.nanos());
     }
-    last.ifPresent(commit -> follow(commit.after(), changes, commit.nanos()));
   }
 
   private void follow(Snapshot after, List<Change> changes, long now) {

@@ -171,6 +171,17 @@ class GatewayAnnouncerTest {
     assertEquals(2 * AnnouncementSchedule.TIMES, copies);
   }
 
+  /** The owner of gw2 may have had a tick between the two commits. */
+  @Test
+  void aGatewayThatReturnsWithinOneTickAnnouncesAgain() {
+    gateway("gw1", 20);
+    link("");
+    sentUntil(100);
+    gateway("gw2", 30);
+    gateway("gw2", 10);
+    assertEquals(Map.of("gw1", packets(PORT, PORT6)), sentUntil(101));
+  }
+
   @Test
   void aRouterOrItsSwitchPortCanDisableAnnouncements() {
     var router = LogicalRouter.newBuilder().setName("r");
