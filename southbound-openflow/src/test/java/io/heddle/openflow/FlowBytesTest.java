@@ -3,6 +3,7 @@ package io.heddle.openflow;
 import static io.heddle.openflow.TablePlans.unit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
@@ -17,6 +18,11 @@ import io.heddle.openflow.message.FlowBytes;
 import io.heddle.openflow.message.MessageBuffer;
 import io.heddle.openflow.message.UnitBytes;
 import io.heddle.openflow.message.UnitEncoder;
+import io.heddle.openflow.update.FlowDump;
+import io.heddle.openflow.update.Meters;
+import io.heddle.openflow.update.Reconciler;
+import io.heddle.openflow.update.ZoneUses;
+import io.heddle.plan.Plans.PlanChange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -246,6 +252,28 @@ class FlowBytesTest {
     assertEquals(4, out.size());
     var unit = unit("x", Flow.of(Table.PHYSICAL_OUT, 1, Match.ALL, many));
     assertEquals(true, UnitBytes.of(unit, true).tooLong(0));
+  }
+
+  @Test
+  void aBundleEncodesAUnitOnceWhileAnotherSwitchGetsAnotherVersion() {
+    var kept = Flow.of(Table.PHYSICAL_OUT, 2, Match.ALL);
+    var before = unit("x", kept);
+    var after =
+        unit(
+            "x",
+            Flow.of(Table.PHYSICAL_OUT, 1, Match.ALL),
+            kept,
+            Flow.of(Table.PHYSICAL_OUT, 3, Match.ALL));
+    var reconciler = new Reconciler();
+    reconciler.plan(new PlanChange(1, true, List.of(before), List.of()));
+    reconciler.resync(new FlowDump(), new Meters(), ZoneUses.NONE);
+    reconciler.plan(new PlanChange(2, false, List.of(after), List.of()));
+
+    var encoder = new UnitEncoder(true);
+    var messages = reconciler.next().messages(encoder);
+    var first = messages.next();
+    encoder.encode(before);
+    assertSame(first.bytes(), messages.next().bytes());
   }
 
   @Test

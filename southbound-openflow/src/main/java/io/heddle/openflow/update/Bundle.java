@@ -188,8 +188,9 @@ public final class Bundle {
       return piece(added.get(nextRun));
     }
 
+    @SuppressWarnings("ReferenceEquality") // A unit is one object.
     private ByteSlice piece(Run run) {
-      if (place < 0) {
+      if (place < 0 && (nextRun == 0 || added.get(nextRun - 1).unit() != run.unit())) {
         bytes = encoder.encode(run.unit());
       }
       int first = place < 0 ? run.first() : place;
