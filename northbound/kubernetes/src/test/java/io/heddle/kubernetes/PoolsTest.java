@@ -87,6 +87,21 @@ class PoolsTest {
     site.assertFault("which is no IP address");
   }
 
+  @ParameterizedTest
+  @CsvSource({"dns, 80", "other, 81"})
+  void theServiceThatEndsTheSharingLosesTheAddress(String value, String port) {
+    var key = "k8s.heddle.io/allow-shared-ip";
+    var guest = balancer("bank/guest", 2, "");
+    site.apply(LAN, annotated(balancer("shop/web", 1, ""), key, "dns"));
+    site.apply(annotated(guest, key, "dns").replace("80", "81"));
+    assertEquals("192.0.2.50", site.addresses("bank/guest"));
+    cluster.restart();
+
+    site.apply(annotated(guest, key, value).replace("80", port));
+    assertEquals("192.0.2.50", site.addresses("shop/web"));
+    assertEquals("192.0.2.51", site.addresses("bank/guest"));
+  }
+
   @Test
   void poolsChooseTheirServicesAndSkipTheAddressesOfNodes() {
     var name = "k8s.heddle.io/address-pool";

@@ -33,9 +33,10 @@ final class PoolAllocation {
   /**
    * The result for one service.
    *
+   * @param service as it was at that time
    * @param managed false if its status must stay as it is
    */
-  record Share(String uid, boolean managed, List<Address> addresses, List<String> faults) {}
+  record Share(Service service, boolean managed, List<Address> addresses, List<String> faults) {}
 
   /**
    * @param valid false if the pool gives no new addresses, and takes none away
@@ -82,10 +83,13 @@ final class PoolAllocation {
           service.balancerAddresses().forEach(address -> inStatus.put(address, id));
           service.request().ifPresent(request -> shares.put(id, enter(id, service, request)));
         });
-    // Of two services with one address in their status, the known owner keeps it.
+    // Of two services with one address in their status, the known owner keeps it. Of two that have
+    // shared it, the unchanged one does.
     claims.sort(
         Comparator.comparing(
-            claim -> !former(claim, before).containsAll(claim.service.balancerAddresses())));
+                (Claim claim) ->
+                    !former(claim, before).containsAll(claim.service.balancerAddresses()))
+            .thenComparing(claim -> sharesDifferently(claim, before)));
     claims.forEach(claim -> keep(claim, claim.service.balancerAddresses()));
     var open = claims.stream().filter(claim -> claim.share.managed).toList();
     open.forEach(claim -> keep(claim, former(claim, before)));
@@ -96,8 +100,7 @@ final class PoolAllocation {
 
   private Share enter(ObjectId id, Service service, AddressRequest request) {
     var share =
-        new Share(
-            service.uid(), manages(id, service, request), new ArrayList<>(), new ArrayList<>());
+        new Share(service, manages(id, service, request), new ArrayList<>(), new ArrayList<>());
     if (request.wanted()) {
       var addresses = new ArrayList<Address>();
       for (var text : request.addresses()) {
@@ -128,7 +131,16 @@ final class PoolAllocation {
 
   private static List<Address> former(Claim claim, Map<ObjectId, Share> before) {
     var share = before.get(claim.id);
-    return share != null && share.uid.equals(claim.service.uid()) ? share.addresses : List.of();
+    return share != null && share.service.uid().equals(claim.service.uid())
+        ? share.addresses
+        : List.of();
+  }
+
+  private static boolean sharesDifferently(Claim claim, Map<ObjectId, Share> before) {
+    var share = before.get(claim.id);
+    return share == null
+        || !share.service.request().orElseThrow().sharing().equals(claim.request.sharing())
+        || !ports(share.service).containsAll(ports(claim.service));
   }
 
   private void keep(Claim claim, List<Address> addresses) {
@@ -236,13 +248,11 @@ final class PoolAllocation {
             other ->
                 sharing.isPresent()
                     && sharing.equals(other.request.sharing())
-                    && Collections.disjoint(ports(claim), ports(other)));
+                    && Collections.disjoint(ports(claim.service), ports(other.service)));
   }
 
-  private static List<String> ports(Claim claim) {
-    return claim.service.ports().stream()
-        .map(port -> port.protocol() + "/" + port.number())
-        .toList();
+  private static List<String> ports(Service service) {
+    return service.ports().stream().map(port -> port.protocol() + "/" + port.number()).toList();
   }
 
   private void take(Claim claim, Address address) {

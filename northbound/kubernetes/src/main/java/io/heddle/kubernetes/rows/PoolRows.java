@@ -129,7 +129,7 @@ final class PoolRows {
             .map(
                 one ->
                     new Grant(
-                        new Part.Subject(one.getKey(), one.getValue().uid()),
+                        new Part.Subject(one.getKey(), one.getValue().service().uid()),
                         one.getValue().addresses()))
             .collect(Collectors.toUnmodifiableSet());
     return shares.keySet().stream().filter(id -> !shares.get(id).equals(before.get(id))).toList();
