@@ -155,6 +155,28 @@ class EgressTest {
   }
 
   @Test
+  void fixedNetworksBelongToTheCluster() {
+    var bank = Manifests.namespace("bank", "");
+    site.apply(PoolCluster.pool("lan", "addresses: [192.0.2.50]"));
+    site.apply(
+        Manifests.annotated(bank, "k8s.heddle.io/fixed-networks", "192.0.2.0/24"),
+        PoolCluster.balancer("shop/s", 1, ""));
+    site.assertFault("192.0.2.60 is in a network of pods");
+    site.assertFault("192.0.2.50 overlaps the cluster's network 192.0.2.0/24");
+    assertEquals("", site.addresses("shop/s"));
+
+    site.apply(bank);
+    assertEquals(List.of(), cluster.faults());
+    assertEquals("192.0.2.50", site.addresses("shop/s"));
+    assertEquals("n3 translates", exit("shop/a" + OUT));
+  }
+
+  @Test
+  void aDnsCacheWithALinkLocalAddressIsThatOfThePodsNode() {
+    assertEquals("n2", exit("shop/a 169.254.20.10 udp 53"));
+  }
+
+  @Test
   void aPodCostsNoWorkForTheAddress() {
     var notes = site.floating("n3");
     long before = cluster.reconciler().work();

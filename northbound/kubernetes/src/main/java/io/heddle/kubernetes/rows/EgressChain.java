@@ -24,6 +24,9 @@ final class EgressChain {
   private static final String CHAIN = "k8s_egress";
   private static final String INNER = "k8s_inner_networks";
 
+  /** Each node has its own services there, such as NodeLocal DNSCache. */
+  private static final String LINK_LOCAL = "169.254.0.0/16";
+
   /** The mark of replies; ovn-kubernetes uses the same one for this. */
   private static final int REPLY = 42;
 
@@ -118,7 +121,11 @@ final class EgressChain {
   }
 
   private static void exemptCluster(List<Cidr> inner, Part part) {
-    var networks = inner.stream().map(Cidr::toString).distinct().sorted().toList();
+    var networks =
+        Stream.concat(inner.stream().map(Cidr::toString), Stream.of(LINK_LOCAL))
+            .distinct()
+            .sorted()
+            .toList();
     part.add(Names.uuid(INNER), AddressSet.newBuilder().setName(INNER).addAllAddresses(networks));
     var sets = Stream.of(INNER, ClusterRows.NODE_ADDRESSES).map(set -> Acls.in("dst", set, set));
     part.add(

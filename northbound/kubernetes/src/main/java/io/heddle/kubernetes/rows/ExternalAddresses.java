@@ -88,6 +88,10 @@ final class ExternalAddresses {
     outdatedPlaces |= used && (Holders.dependOn(change) || RouterRows.dependsOn(change));
   }
 
+  void fixedNetworksChanged() {
+    outdatedPlaces |= used;
+  }
+
   void settle(
       Set<ObjectId> changedPods,
       List<Cidr> serviceNetworks,
@@ -99,6 +103,7 @@ final class ExternalAddresses {
     }
     used = pools.exist() || egress.exist();
     var inner = new ArrayList<>(serviceNetworks);
+    inner.addAll(nodes.fixedNetworks());
     var ofNodes = new HashSet<Address>();
     for (var node : used ? nodes.all() : List.<Node>of()) {
       inner.addAll(node.networks());

@@ -67,6 +67,10 @@ final class NodeRows {
     return get(name).map(NodeRows::networks).orElse(List.of());
   }
 
+  List<Cidr> fixedNetworks() {
+    return fixedNetworks;
+  }
+
   void setFixedNetworks(List<Cidr> networks) {
     fixedNetworks = networks;
   }

@@ -223,6 +223,7 @@ public final class Translation {
     outdated.clear();
     if (fixedNetworks.settle(serviceNetworks())) {
       changedPods.addAll(fixed.pods());
+      external.fixedNetworksChanged();
       services.nodesChanged();
     }
     fixed.update(changedPods, snapshot);
