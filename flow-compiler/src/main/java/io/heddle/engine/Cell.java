@@ -3,29 +3,28 @@ package io.heddle.engine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Something that queries read (a row, a member of an index, an answer) and the memos that read it.
  */
 class Cell {
-  /**
-   * Up to this number of readers, a linear search is about as fast as hashing and takes less
-   * memory.
-   */
-  private static final int FEW = 256;
+  /** Up to this number of readers, a removal searches them. */
+  private static final int FEW = 64;
+
+  private static final int MARK = Integer.MIN_VALUE;
 
   private static final Memo[] NO_READERS = {};
 
   private final Object key;
-  private final int hash;
+
+  /** Hash of the key, and the bit of {@link #mark}. */
+  private int hash;
 
   /**
-   * One memo, an array of several that may have free space at its end, or a set of very many. There
-   * are very many cells, and most have few readers, for which a collection would be larger than the
-   * cell.
+   * One memo, an array of several that may have free space at its end, or {@link ManyReaders}.
+   * There are very many cells, and most have few readers, for which a collection would be larger
+   * than the cell.
    */
   private Object readers = NO_READERS;
 
@@ -35,11 +34,13 @@ class Cell {
   }
 
   /**
-   * Includes the type, because queries of different types about one row have the same hash code.
+   * Includes the type of a record, because queries of different types about one row have the same
+   * hash code. Other keys, such as lists, may be equal in spite of their types.
    */
   static int hash(Object key) {
-    int hash = (31 * key.getClass().hashCode() + key.hashCode()) * 0x9e37_79b9;
-    return hash ^ hash >>> 16;
+    int type = key instanceof Record ? key.getClass().hashCode() : 0;
+    int hash = (31 * type + key.hashCode()) * 0x9e37_79b9;
+    return (hash ^ hash >>> 16) & ~MARK;
   }
 
   Object key() {
@@ -48,7 +49,22 @@ class Cell {
 
   /** Hash of the key. */
   int hash() {
-    return hash;
+    return hash & ~MARK;
+  }
+
+  /**
+   * Sets or clears a mark, by which lists of cells are compared without a hash table. Returns
+   * whether it was set. No cell has it while a query runs.
+   */
+  boolean mark(boolean set) {
+    boolean before = (hash & MARK) != 0;
+    hash = set ? hash | MARK : hash();
+    return before;
+  }
+
+  /** Removes an unread cell from its table, which by default is the graph's. */
+  void drop(Cells ofGraph) {
+    ofGraph.remove(key);
   }
 
   boolean isFor(Object other) {
@@ -62,12 +78,7 @@ class Cell {
     if (readers instanceof Memo[] several) {
       return Arrays.asList(several).subList(0, count(several));
     }
-    return many();
-  }
-
-  @SuppressWarnings("unchecked")
-  private Set<Memo> many() {
-    return (Set<Memo>) readers;
+    return ((ManyReaders) readers).all();
   }
 
   private static int count(Memo[] several) {
@@ -87,19 +98,19 @@ class Cell {
     } else if (readers instanceof Memo[] several) {
       add(several, memo);
     } else {
-      many().add(memo);
+      ((ManyReaders) readers).add(memo);
     }
   }
 
   private void add(Memo[] several, Memo memo) {
     int count = count(several);
-    if (count == FEW) {
-      var many = new LinkedHashSet<>(Arrays.asList(several).subList(0, count));
+    if (count >= FEW && count == several.length) {
+      var many = new ManyReaders(several);
       many.add(memo);
       readers = many;
       return;
     }
-    var roomy = count < several.length ? several : Arrays.copyOf(several, count + 1 + count / 2);
+    var roomy = count < several.length ? several : Arrays.copyOf(several, 2 * count);
     roomy[count] = memo;
     readers = roomy;
   }
@@ -109,8 +120,9 @@ class Cell {
       readers = NO_READERS;
     } else if (readers instanceof Memo[] several) {
       remove(several, memo);
-    } else if (readers instanceof Set<?>) {
-      many().remove(memo);
+    } else if (readers instanceof ManyReaders many) {
+      many.remove(memo);
+      readers = many.isEmpty() ? NO_READERS : many;
     }
   }
 
@@ -130,7 +142,7 @@ class Cell {
   }
 
   boolean unread() {
-    return readers == NO_READERS || (readers instanceof Set<?> many && many.isEmpty());
+    return readers == NO_READERS;
   }
 
   /** Marks the readers as dirty and all memos that depend on them as suspect. */

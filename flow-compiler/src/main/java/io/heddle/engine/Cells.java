@@ -3,9 +3,9 @@ package io.heddle.engine;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** All cells by key, in a hash table without an object per entry, because there are very many. */
+/** Cells by key, in a hash table without an object per entry, because there are very many. */
 final class Cells {
-  private static final int SMALLEST = 64;
+  private static final int SMALLEST = 8;
 
   /**
    * The length is a power of two, and at least a quarter is empty. A cell is at its home slot or
@@ -76,7 +76,7 @@ final class Cells {
 
   /** The high bits, which do not determine the home slot. */
   private static byte mark(int hash) {
-    return (byte) (hash >>> 24);
+    return (byte) (hash >>> 23);
   }
 
   private int home(int hash) {

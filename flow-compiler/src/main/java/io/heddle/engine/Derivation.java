@@ -28,10 +28,12 @@ public final class Derivation<K, V> {
             states
                 .get(source)
                 .listen(
-                    (pair, step) ->
-                        pairs
-                            .apply((A) pair.key(), (B) pair.value())
-                            .forEach(derived -> target.accept(derived, step))));
+                    (pair, step) -> {
+                      var derived = pairs.apply((A) pair.key(), (B) pair.value());
+                      for (int i = 0; i < derived.size(); i++) {
+                        target.accept(derived.get(i), step);
+                      }
+                    }));
   }
 
   /** The pairs of the source, with keys and values exchanged. */

@@ -1,6 +1,5 @@
 package io.heddle.engine;
 
-import io.heddle.model.schema.RowIdentity;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import java.util.ArrayList;
@@ -27,7 +26,7 @@ public final class Engine {
   public record Changed<V>(Query<V> root, Optional<V> before, Optional<V> after) {}
 
   /** Approximate number of cells per row. */
-  private static final int CELLS_PER_ROW = 5;
+  private static final int CELLS_PER_ROW = 12;
 
   private final Graph graph = new Graph();
   private final Map<Relation<?, ?>, RelationState> relations = new LinkedHashMap<>();
@@ -39,11 +38,8 @@ public final class Engine {
 
   private final OutdatedRoots outdatedRoots = new OutdatedRoots();
 
-  /** Roots whose answers may have changed in this update, each once. */
-  private List<RecordedRoot> recorded = new ArrayList<>();
-
-  /** A root and its answer before this update. */
-  private record RecordedRoot(Memo root, Optional<Object> before) {}
+  /** The changes of this update. */
+  private List<Changed<?>> changed = new ArrayList<>();
 
   /**
    * @param relations in the order of their updates; see {@link RelationOrder}
@@ -114,16 +110,13 @@ public final class Engine {
     feeds.run(feed -> feed.settle(arrivals));
     families.run(
         family -> arrivals.in(family.domain(), (key, exists) -> follow(family, key, exists)));
-    outdatedRoots.drain(
-        memo -> {
-          record(memo, memo.answer());
-          graph.validate(memo);
-        });
-    var changed = changed();
+    outdatedRoots.drain(this::refresh);
+    var result = changed;
+    changed = new ArrayList<>();
     moved.forEach(RelationState::endUpdate);
     moved.clear();
     graph.sweep();
-    return changed;
+    return result;
   }
 
   /**
@@ -163,24 +156,12 @@ public final class Engine {
     families.schedule(domain);
   }
 
-  private void record(Memo root, Optional<Object> before) {
-    if (root.markRecorded()) {
-      recorded.add(new RecordedRoot(root, before));
+  private void refresh(Memo root) {
+    var before = root.markNew(false) ? Optional.empty() : root.answer();
+    graph.validate(root);
+    if (before.isEmpty() ? !root.isEmpty() : !before.get().equals(root.held())) {
+      changed.add(changed(root.query(), before, root.answer()));
     }
-  }
-
-  private List<Changed<?>> changed() {
-    var changed = new ArrayList<Changed<?>>(recorded.size());
-    for (var one : recorded) {
-      var root = one.root();
-      root.clearRecorded();
-      var now = root.root() ? root.answer() : Optional.empty();
-      if (!one.before().equals(now)) {
-        changed.add(changed(root.query(), one.before(), now));
-      }
-    }
-    recorded = new ArrayList<>();
-    return changed;
   }
 
   @SuppressWarnings("unchecked")
@@ -189,7 +170,7 @@ public final class Engine {
   }
 
   private void touch(Change change) {
-    graph.touch(new RowIdentity(change.kind(), change.uuid()));
+    graph.rows(change.kind()).touch(change.uuid());
     if (change.before().isPresent() != change.after().isPresent()) {
       graph.touch(change.kind());
     }
@@ -207,7 +188,7 @@ public final class Engine {
   private void add(Roots<?, ?> family, Object key) {
     var memo = graph.memo(query(family, key));
     if (!memo.root()) {
-      record(memo, Optional.empty());
+      memo.markNew(true);
       memo.becomeRoot(outdatedRoots);
     }
   }
@@ -215,7 +196,7 @@ public final class Engine {
   private void remove(Roots<?, ?> family, Object key) {
     var memo = graph.memo(query(family, key));
     if (memo.root()) {
-      record(memo, memo.answer());
+      changed.add(changed(memo.query(), memo.answer(), Optional.empty()));
     }
     graph.release(memo);
   }

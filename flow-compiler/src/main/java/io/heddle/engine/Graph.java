@@ -3,13 +3,11 @@ package io.heddle.engine;
 import io.heddle.model.schema.IndexKey;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
-import io.heddle.model.schema.RowIdentity;
 import io.heddle.model.state.Snapshot;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,9 +20,8 @@ final class Graph implements Reads {
   // RelationKey has its own equals and hashCode: those that Java generates for records took a third
   // of the compile time, because keys are looked up all the time.
 
-  /** The ways to read a relation. */
+  /** The ways to read a relation that have cells of their own. */
   enum Asked {
-    VALUES,
     FIRST,
     COUNTS
   }
@@ -48,10 +45,8 @@ final class Graph implements Reads {
 
   record MembersKey(Partition<?> partition, Object least) {}
 
-  /** Up to this number of reads, a linear search is faster than hashing. */
-  private static final int FEW = 24;
-
   private final Cells cells = new Cells();
+  private final Map<Kind, RowCells> rows = new HashMap<>();
   private final Map<Relation<?, ?>, RelationState> related = new HashMap<>();
   private final Map<Partition<?>, PartitionState<?>> partitionState = new HashMap<>();
 
@@ -67,7 +62,7 @@ final class Graph implements Reads {
    * Reads of the queries that are running, those of the innermost query last. May contain a cell
    * several times.
    */
-  private Cell[] reading = new Cell[FEW];
+  private Cell[] reading = new Cell[64];
 
   private int readSoFar;
 
@@ -79,7 +74,9 @@ final class Graph implements Reads {
   }
 
   int size() {
-    return cells.size();
+    return cells.size()
+        + rows.values().stream().mapToInt(RowCells::size).sum()
+        + related.values().stream().mapToInt(RelationState::size).sum();
   }
 
   void observe(Consumer<Query<?>> queries) {
@@ -105,6 +102,15 @@ final class Graph implements Reads {
 
   void touch(Object key) {
     cells.find(key).ifPresent(Cell::touch);
+  }
+
+  RowCells rows(Kind kind) {
+    return rows.computeIfAbsent(kind, first -> new RowCells());
+  }
+
+  /** Lets the next {@link #sweep} drop a cell if it is not needed then. */
+  void orphan(Cell cell) {
+    orphans.add(cell);
   }
 
   void invalidate(Query<?> query) {
@@ -160,7 +166,7 @@ final class Graph implements Reads {
     boolean answered = false;
     try {
       Object answer = memo.ask(this);
-      memo.answered(answer, distinct(first), orphans);
+      memo.answered(answer, reading, first, distinct(first), orphans);
       answered = true;
     } finally {
       Arrays.fill(reading, first, readSoFar, null);
@@ -171,23 +177,18 @@ final class Graph implements Reads {
     }
   }
 
-  /** The innermost query's reads without duplicates. */
-  private Cell[] distinct(int first) {
-    if (readSoFar - first > FEW) {
-      var all = Arrays.asList(reading).subList(first, readSoFar);
-      return new LinkedHashSet<>(all).toArray(new Cell[0]);
-    }
+  /** Removes duplicates from the innermost query's reads, and returns their end. */
+  private int distinct(int first) {
     int end = first;
     for (int i = first; i < readSoFar; i++) {
-      var cell = reading[i];
-      reading[end] = cell;
-      int same = first;
-      while (reading[same] != cell) {
-        same++;
+      if (!reading[i].mark(true)) {
+        reading[end++] = reading[i];
       }
-      end = Math.max(end, same + 1);
     }
-    return Arrays.copyOfRange(reading, first, end);
+    for (int i = first; i < end; i++) {
+      reading[i].mark(false);
+    }
+    return end;
   }
 
   /** Drops cells without readers. */
@@ -197,7 +198,7 @@ final class Graph implements Reads {
       if (!cell.unread() || (cell instanceof Memo memo && memo.root())) {
         continue;
       }
-      cells.remove(cell.key());
+      cell.drop(cells);
       if (cell instanceof Memo memo) {
         memo.forget(orphans);
       }
@@ -217,7 +218,7 @@ final class Graph implements Reads {
 
   @Override
   public Optional<Row> row(Kind kind, UUID uuid) {
-    read(new RowIdentity(kind, uuid));
+    read(rows(kind).of(uuid));
     return snapshot.row(kind, uuid);
   }
 
@@ -246,9 +247,10 @@ final class Graph implements Reads {
 
   @Override
   public <K, V> Set<V> related(Relation<K, V> relation, K key) {
-    read(new RelationKey(relation, Asked.VALUES, key));
+    var cell = settled(relation).cell(key);
+    read(cell);
     @SuppressWarnings("unchecked")
-    var found = (Set<V>) settled(relation).of(key);
+    var found = (Set<V>) cell.values();
     return found;
   }
 

@@ -1,7 +1,6 @@
 package io.heddle.engine;
 
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,8 +34,11 @@ final class Memo extends Cell {
   /** Whether the memo is in that queue. */
   private boolean queued;
 
-  /** Whether its answer before the update is recorded. */
-  private boolean recorded;
+  /** The next memo in that queue, which alone uses this field. */
+  Memo nextOutdated;
+
+  /** Whether it has become a root in this update. */
+  private boolean newRoot;
 
   Memo(Query<?> query) {
     super(query);
@@ -62,6 +64,12 @@ final class Memo extends Cell {
     return answer;
   }
 
+  /** Whether the answer, which must exist, is {@link Query#isEmpty}. */
+  @SuppressWarnings("unchecked")
+  boolean isEmpty() {
+    return ((Query<Object>) query()).isEmpty(answer);
+  }
+
   Optional<Object> answer() {
     return Optional.ofNullable(answer);
   }
@@ -77,7 +85,7 @@ final class Memo extends Cell {
 
   void becomeRoot(OutdatedRoots waitingRoots) {
     outdatedRoots = waitingRoots;
-    if (state != State.CLEAN) {
+    if (state != State.CLEAN || newRoot) {
       enqueue();
     }
   }
@@ -98,16 +106,11 @@ final class Memo extends Cell {
     queued = false;
   }
 
-  /** Marks the answer before the update as recorded; returns whether it was not recorded yet. */
-  boolean markRecorded() {
-    boolean first = !recorded;
-    recorded = true;
-    return first;
-  }
-
-  /** Resets the mark for the next update. */
-  void clearRecorded() {
-    recorded = false;
+  /** Sets or clears the mark of a new root; returns whether it was set. */
+  boolean markNew(boolean set) {
+    boolean before = newRoot;
+    newRoot = set;
+    return before;
   }
 
   void dirty() {
@@ -143,10 +146,10 @@ final class Memo extends Cell {
   /**
    * Stores the answer of a run. Readers are marked as dirty only if it differs from the last one.
    *
-   * @param latestReads cells that the run read, each once
+   * @param latestReads has the cells that the run read in the given range, each once
    */
-  void answered(Object latest, Cell[] latestReads, List<Cell> orphans) {
-    replaceReads(latestReads, orphans);
+  void answered(Object latest, Cell[] latestReads, int from, int to, List<Cell> orphans) {
+    replaceReads(latestReads, from, to, orphans);
     state = State.CLEAN;
     if (!latest.equals(answer)) {
       var before = answer();
@@ -158,21 +161,25 @@ final class Memo extends Cell {
     }
   }
 
-  private void replaceReads(Cell[] latest, List<Cell> orphans) {
+  private void replaceReads(Cell[] latest, int from, int to, List<Cell> orphans) {
     var before = reads();
-    if (Arrays.equals(before, latest)) {
+    if (Arrays.equals(before, 0, before.length, latest, from, to)) {
       return;
     }
-    reads = latest.length == 1 ? latest[0] : latest;
-    if (before.length == 0) {
-      for (var cell : latest) {
-        cell.addReader(this);
+    reads = to - from == 1 ? latest[from] : Arrays.copyOfRange(latest, from, to);
+    for (var cell : before) {
+      cell.mark(true);
+    }
+    for (int i = from; i < to; i++) {
+      if (!latest[i].mark(false)) {
+        latest[i].addReader(this);
       }
-      return;
     }
-    var had = new HashSet<>(Arrays.asList(before));
-    Arrays.stream(latest).filter(c -> !had.remove(c)).forEach(c -> c.addReader(this));
-    had.forEach(c -> abandon(c, orphans));
+    for (var cell : before) {
+      if (cell.mark(false)) {
+        abandon(cell, orphans);
+      }
+    }
   }
 
   /** Removes the memo from the readers of all cells that it read. */

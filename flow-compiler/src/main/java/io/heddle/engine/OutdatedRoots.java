@@ -1,7 +1,5 @@
 package io.heddle.engine;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -10,7 +8,10 @@ import java.util.function.Consumer;
 final class OutdatedRoots {
   private final BiConsumer<Optional<Object>, Object> answers;
   private final Runnable filled;
-  private List<Memo> memos = new ArrayList<>();
+
+  // The ends of a list through the memos themselves; null if it is empty.
+  private Memo first;
+  private Memo last;
 
   OutdatedRoots() {
     this((before, after) -> {}, () -> {});
@@ -32,17 +33,24 @@ final class OutdatedRoots {
 
   /** Adds a memo, which keeps track of whether it is here already. */
   void add(Memo memo) {
-    if (memos.isEmpty()) {
+    if (first == null) {
+      first = memo;
       filled.run();
+    } else {
+      last.nextOutdated = memo;
     }
-    memos.add(memo);
+    last = memo;
   }
 
   /** Removes all memos and passes on those that still are roots. */
   void drain(Consumer<Memo> each) {
-    var all = memos;
-    memos = new ArrayList<>();
-    for (var memo : all) {
+    var next = first;
+    first = null;
+    last = null;
+    while (next != null) {
+      var memo = next;
+      next = memo.nextOutdated;
+      memo.nextOutdated = null;
       memo.dequeued();
       if (memo.root()) {
         each.accept(memo);

@@ -18,4 +18,9 @@ public interface Query<V> {
   default V revise(V earlier, Reads reads) {
     return answer(reads);
   }
+
+  /** Whether an answer means the same as none. The engine does not report a new root with it. */
+  default boolean isEmpty(V answer) {
+    return false;
+  }
 }

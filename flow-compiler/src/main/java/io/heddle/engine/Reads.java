@@ -46,7 +46,8 @@ public interface Reads extends RowSource {
   <N extends Comparable<N>> Set<N> members(Partition<N> partition, N node);
 
   default <T extends Message> Optional<T> get(Class<T> type, UUID uuid) {
-    return row(Schema.rows().kind(type), uuid).map(r -> r.as(type));
+    var row = row(type, uuid);
+    return row.isEmpty() ? Optional.empty() : Optional.of(row.get().as(type));
   }
 
   @Override

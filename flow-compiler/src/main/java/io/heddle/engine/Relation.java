@@ -40,7 +40,20 @@ public final class Relation<K, V> {
       implements Query<Collection<Pair<K, V>>> {
     @Override
     public Collection<Pair<K, V>> answer(Reads reads) {
-      return List.copyOf(of.pairs(subject, reads));
+      var pairs = of.pairs(subject, reads);
+      return pairs.isEmpty() ? List.of() : List.copyOf(pairs);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Contributed<?, ?, ?> that
+          && relation == that.relation
+          && subject.equals(that.subject);
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * relation.hashCode() + subject.hashCode();
     }
   }
 

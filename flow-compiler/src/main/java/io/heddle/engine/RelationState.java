@@ -2,19 +2,17 @@ package io.heddle.engine;
 
 import io.heddle.engine.Relation.Pair;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 
 /**
@@ -28,10 +26,10 @@ final class RelationState {
   private final BooleanSupplier settled;
   private final Consumer<Relation<?, ?>> changed;
 
-  /**
-   * There are very many keys, and most have one value; their maps are immutable single-entry maps.
-   */
-  private final Map<Object, Map<Object, Integer>> values = new HashMap<>();
+  /** The keys that have values or readers. */
+  private final Cells keys = new Cells();
+
+  private final Function<Object, Cell> create = OfKey::new;
 
   private final List<ObjIntConsumer<Pair<?, ?>>> listeners = new ArrayList<>();
 
@@ -41,19 +39,35 @@ final class RelationState {
   /** The ways in which the relation was ever read. Changes are signalled only for these. */
   private final Set<Graph.Asked> asked = EnumSet.noneOf(Graph.Asked.class);
 
-  /** True during the first update, in which all keys are new and none was read. */
-  private boolean fresh = true;
+  /** Whether the relation has changed in this update; the first one changes all. */
+  private boolean changing = true;
 
-  private List<Object> firstKeys = new ArrayList<>();
-
-  /**
-   * Keys that may have been added or removed in this update, and whether they existed before it.
-   */
-  private Map<Object, Boolean> keysBefore = new LinkedHashMap<>();
+  /** Keys that were added or removed in this update, possibly several times. */
+  private List<OfKey> movedKeys = new ArrayList<>();
 
   private List<Moved> moved = new ArrayList<>();
 
   private Optional<RelationState> union = Optional.empty();
+
+  /** A key's values, and the cell of the queries that read them. */
+  final class OfKey extends Cell {
+    private Values values = Values.NONE;
+
+    private OfKey(Object key) {
+      super(key);
+    }
+
+    Set<?> values() {
+      return values;
+    }
+
+    @Override
+    void drop(Cells ofGraph) {
+      if (values.isEmpty()) {
+        keys.remove(key());
+      }
+    }
+  }
 
   /** A pair that was added or removed in this update. */
   record Moved(Pair<?, ?> pair, boolean added) {}
@@ -98,15 +112,22 @@ final class RelationState {
 
   /** Ends the update. Creates new collections, because cleared ones would keep their capacity. */
   void endUpdate() {
-    fresh = false;
-    firstKeys = List.of();
-    keysBefore = new LinkedHashMap<>();
+    changing = false;
+    movedKeys = new ArrayList<>();
     moved = new ArrayList<>();
   }
 
-  Set<?> of(Object key) {
-    asked.add(Graph.Asked.VALUES);
-    return Collections.unmodifiableSet(values.getOrDefault(key, Map.of()).keySet());
+  int size() {
+    return keys.size();
+  }
+
+  OfKey cell(Object key) {
+    return (OfKey) keys.get(key, create);
+  }
+
+  Values of(Object key) {
+    var found = keys.find(key);
+    return found.isEmpty() ? Values.NONE : ((OfKey) found.get()).values;
   }
 
   /** The key's first value in order. */
@@ -115,17 +136,13 @@ final class RelationState {
       throw new IllegalStateException(relation + " has no order");
     }
     asked.add(Graph.Asked.FIRST);
-    return first(values.getOrDefault(key, Map.of()));
-  }
-
-  private static Optional<Object> first(Map<Object, Integer> counts) {
-    return counts.isEmpty() ? Optional.empty() : Optional.of(counts.keySet().iterator().next());
+    return of(key).first();
   }
 
   /** The key's values, each with the number of subjects that contribute it. */
   Map<?, Integer> counts(Object key) {
     asked.add(Graph.Asked.COUNTS);
-    return Collections.unmodifiableMap(values.getOrDefault(key, Map.of()));
+    return of(key).counts();
   }
 
   /**
@@ -135,16 +152,9 @@ final class RelationState {
     return moved;
   }
 
-  /** Passes on the keys that were added (true) or removed (false) in this update. */
+  /** Passes on the keys that may have been added (true) or removed (false) in this update. */
   void forEachKeyChange(BiConsumer<Object, Boolean> each) {
-    firstKeys.forEach(key -> each.accept(key, true));
-    keysBefore.forEach(
-        (key, before) -> {
-          boolean now = values.containsKey(key);
-          if (before != now) {
-            each.accept(key, now);
-          }
-        });
+    movedKeys.forEach(cell -> each.accept(cell.key(), !cell.values.isEmpty()));
   }
 
   /** Applies the change of one subject's answer, which may be absent before or after. */
@@ -168,8 +178,12 @@ final class RelationState {
 
   private void count(Object answer, int step) {
     var pairs = relation.pairs(answer);
-    // Most answers contribute nothing to most relations.
-    if (!pairs.isEmpty()) {
+    // Most answers contribute few pairs or none, for which an iterator would be the main cost.
+    if (pairs instanceof List<?> list) {
+      for (int i = 0; i < list.size(); i++) {
+        count((Pair<?, ?>) list.get(i), step);
+      }
+    } else {
       for (var pair : pairs) {
         count(pair, step);
       }
@@ -183,70 +197,40 @@ final class RelationState {
     if (union.isPresent()) {
       union.get().count(pair, step);
     }
-    var counts = values.getOrDefault(pair.key(), Map.of());
-    int before = counts.getOrDefault(pair.value(), 0);
-    boolean ordered = !fresh && asked.contains(Graph.Asked.FIRST);
-    var firstBefore = ordered ? first(counts) : Optional.empty();
-    var after = with(counts, pair.value(), before + step);
-    if (after != counts) {
-      replace(pair.key(), after);
+    if (!changing) {
+      changing = true;
+      changed.accept(relation);
     }
-    boolean other = before == 0 || before + step == 0;
-    if (other && !listeners.isEmpty()) {
-      listeners.forEach(listener -> listener.accept(pair, before == 0 ? 1 : -1));
-    }
-    if (other && links) {
-      moved.add(new Moved(pair, before == 0));
-    }
-    if (!fresh) {
-      if (keysBefore.isEmpty()) {
-        changed.accept(relation);
+    var cell = cell(pair.key());
+    int before = cell.values.count(pair.value());
+    set(cell, pair.value(), before + step);
+    if (before == 0 || before + step == 0) {
+      cell.touch();
+      for (int i = 0; i < listeners.size(); i++) {
+        listeners.get(i).accept(pair, before == 0 ? 1 : -1);
       }
-      keysBefore.putIfAbsent(pair.key(), !counts.isEmpty());
-      touch(Graph.Asked.COUNTS, pair.key());
-      if (other) {
-        touch(Graph.Asked.VALUES, pair.key());
+      if (links) {
+        moved.add(new Moved(pair, before == 0));
       }
-      if (ordered && !firstBefore.equals(first(after))) {
-        touch(Graph.Asked.FIRST, pair.key());
-      }
-    } else if (counts.isEmpty()) {
-      firstKeys.add(pair.key());
     }
   }
 
-  private void touch(Graph.Asked what, Object key) {
-    if (asked.contains(what)) {
-      graph.touch(new Graph.RelationKey(relation, what, key));
+  private void set(OfKey cell, Object value, int count) {
+    boolean ordered = asked.contains(Graph.Asked.FIRST);
+    var firstBefore = ordered ? cell.values.first() : Optional.empty();
+    boolean wasEmpty = cell.values.isEmpty();
+    cell.values = cell.values.with(value, count, order);
+    if (wasEmpty != cell.values.isEmpty()) {
+      movedKeys.add(cell);
     }
-  }
-
-  private void replace(Object key, Map<Object, Integer> counts) {
-    if (counts.isEmpty()) {
-      values.remove(key);
-    } else {
-      values.put(key, counts);
+    if (cell.values.isEmpty()) {
+      graph.orphan(cell);
     }
-  }
-
-  /** Changes the map in place if it had, and still has, more than one value. */
-  private Map<Object, Integer> with(Map<Object, Integer> counts, Object value, int count) {
-    if (counts.isEmpty()) {
-      return Map.of(value, count);
+    if (asked.contains(Graph.Asked.COUNTS)) {
+      graph.touch(new Graph.RelationKey(relation, Graph.Asked.COUNTS, cell.key()));
     }
-    var changed = counts.size() > 1 ? counts : several(counts);
-    if (count == 0) {
-      changed.remove(value);
-    } else {
-      changed.put(value, count);
+    if (ordered && !firstBefore.equals(cell.values.first())) {
+      graph.touch(new Graph.RelationKey(relation, Graph.Asked.FIRST, cell.key()));
     }
-    return changed.size() > 1 ? changed : Map.copyOf(changed);
-  }
-
-  private Map<Object, Integer> several(Map<Object, Integer> counts) {
-    Map<Object, Integer> several =
-        order.<Map<Object, Integer>>map(TreeMap::new).orElseGet(HashMap::new);
-    several.putAll(counts);
-    return several;
   }
 }

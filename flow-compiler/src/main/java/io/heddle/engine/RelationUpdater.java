@@ -69,8 +69,8 @@ final class RelationUpdater {
 
   private void move(Optional<Object> before, Optional<Object> after) {
     if (!before.equals(after)) {
-      for (var relation : relations) {
-        relation.move(before, after);
+      for (int i = 0; i < relations.size(); i++) {
+        relations.get(i).move(before, after);
       }
     }
   }
