@@ -12,6 +12,7 @@ import java.util.Optional;
 public final class Band implements Priority {
   private final int lowest;
   private final int highest;
+  private final Optional<Band> itself = Optional.of(this);
 
   private Band(int lowest, int highest) {
     this.lowest = lowest;
@@ -34,7 +35,7 @@ public final class Band implements Priority {
 
   @Override
   public Optional<Band> band() {
-    return Optional.of(this);
+    return itself;
   }
 
   /** Its highest priority, for flows that count down from there. */

@@ -60,7 +60,7 @@ public record Bits(long high, long low) {
   }
 
   public Bits and(Bits other) {
-    return new Bits(high & other.high, low & other.low);
+    return within(other) ? this : new Bits(high & other.high, low & other.low);
   }
 
   public Bits or(Bits other) {

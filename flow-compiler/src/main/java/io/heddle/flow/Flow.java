@@ -71,7 +71,10 @@ public final class Flow {
   public static Flow of(Table table, Priority priority, Match match, List<Action> actions) {
     var flow =
         checked(table, priority.value(), priority.band().isPresent(), match, List.copyOf(actions));
-    priority.band().ifPresent(band -> FlowCheck.checkBand(flow, band));
+    var band = priority.band();
+    if (band.isPresent()) {
+      FlowCheck.checkBand(flow, band.get());
+    }
     return flow;
   }
 

@@ -29,7 +29,8 @@ final class FlowCheck {
   }
 
   static void checkBand(Flow flow, Band band) {
-    boolean own = flow.table().bands().filter(all -> all.names().containsKey(band)).isPresent();
+    var bands = flow.table().bands();
+    boolean own = bands.isPresent() && bands.get().names().containsKey(band);
     require(own, flow, "names a band of another table");
     require(band.contains(flow.priority()), flow, "is outside its band, ", band);
   }
@@ -184,7 +185,7 @@ final class FlowCheck {
     public Void resubmit(Action.Resubmit resubmit) {
       var table = resubmit.table();
       boolean forward = table.compareTo(flow.table()) > 0;
-      require(forward || table.entrance(), flow, "goes back to " + table);
+      require(forward || table.entrance(), flow, "goes back to ", table);
       checkStage(flow, table);
       return null;
     }
@@ -315,9 +316,9 @@ final class FlowCheck {
     @Override
     public Void conjunction(Action.Conjunction conjunction) {
       int clauses = conjunction.clauses();
-      require(clauses >= 2 && clauses <= 64, flow, "has " + clauses + " clauses");
+      require(clauses >= 2 && clauses <= 64, flow, "has ", clauses, " clauses");
       int clause = conjunction.clause();
-      require(clause >= 0 && clause < clauses, flow, "is clause " + clause + " of " + clauses);
+      require(clause >= 0 && clause < clauses, flow, "is clause ", clause, " of ", clauses);
       boolean first =
           flow.match().get(Field.CONJUNCTION).filter(id -> !id.value().isZero()).isEmpty();
       require(first, flow, "is a clause of another conjunction's result");
@@ -417,11 +418,16 @@ final class FlowCheck {
     for (int i = 0; i < registers.size(); i++) {
       var register = registers.get(i);
       if (register.overlaps(bits)) {
-        require(register.lifetime().includes(table), flow, "uses ", register, " in ", table);
-        nameless = nameless.and(register.bits().not());
+        if (!register.lifetime().includes(table)) {
+          require(false, flow, "uses ", register, " in ", table);
+        }
+        nameless =
+            nameless.within(register.bits()) ? Bits.ZERO : nameless.and(register.bits().not());
       }
     }
-    require(registers.isEmpty() || nameless.isZero(), flow, "uses ", nameless, field);
+    if (!registers.isEmpty() && !nameless.isZero()) {
+      require(false, flow, "uses ", nameless, field);
+    }
   }
 
   private static void checkWidth(Flow flow, Field field, int offset, int width) {
@@ -432,6 +438,18 @@ final class FlowCheck {
   private static void require(boolean holds, Flow flow, Object... fault) {
     if (!holds) {
       throw new IllegalArgumentException(flow + " " + Joiner.on("").join(fault));
+    }
+  }
+
+  // A flow passes dozens of checks, so the usual ones create no array of arguments.
+
+  private static void require(boolean holds, Flow flow, String fault) {
+    require(holds, flow, fault, "");
+  }
+
+  private static void require(boolean holds, Flow flow, String fault, Object subject) {
+    if (!holds) {
+      throw new IllegalArgumentException(flow + " " + fault + subject);
     }
   }
 }

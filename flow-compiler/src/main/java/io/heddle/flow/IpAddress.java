@@ -79,7 +79,7 @@ public record IpAddress(Family family, Bits bits) {
 
   /** The first address of the network with this prefix length that contains this address. */
   public IpAddress network(int length) {
-    return new IpAddress(family, bits.and(mask(length)));
+    return length == family.width() ? this : new IpAddress(family, bits.and(mask(length)));
   }
 
   /**
@@ -139,6 +139,6 @@ public record IpAddress(Family family, Bits bits) {
 
   /** Network mask for a prefix length. */
   public Bits mask(int length) {
-    return Bits.ones(family.width()).and(Bits.ones(family.width() - length).not());
+    return length == 0 ? Bits.ZERO : Bits.ones(length).shiftLeft(family.width() - length);
   }
 }

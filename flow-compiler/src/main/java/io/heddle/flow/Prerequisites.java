@@ -61,12 +61,16 @@ public final class Prerequisites {
             && !state.value().overlaps(invalid));
   }
 
-  private static boolean type(Match match, int... types) {
-    return matches(match, Field.ETH_TYPE, types);
+  private static boolean type(Match match, int type) {
+    return match.requires(Field.ETH_TYPE, type);
+  }
+
+  private static boolean type(Match match, int one, int other) {
+    return type(match, one) || type(match, other);
   }
 
   private static boolean transport(Match match, int protocol) {
-    return type(match, IPV4, IPV6) && matches(match, Field.IP_PROTO, protocol);
+    return type(match, IPV4, IPV6) && match.requires(Field.IP_PROTO, protocol);
   }
 
   private static boolean icmpv6(Match match) {
