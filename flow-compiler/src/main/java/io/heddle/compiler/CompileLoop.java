@@ -31,7 +31,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -190,14 +189,15 @@ public final class CompileLoop implements Plans, AutoCloseable {
     var now =
         Optional.of(ownership.apply(snapshot))
             .filter(any -> FormatVersion.of(snapshot) >= FormatVersion.SHARED_COMPILING);
-    if (!now.map(Ownership::shares).equals(divided.map(Ownership::shares))) {
+    if (!now.map(Ownership::shares).equals(divided.map(Ownership::shares))
+        || !now.map(Ownership::gateways).equals(divided.map(Ownership::gateways))) {
       divided = now;
-      network.own(owned());
+      network.share(owned());
     }
   }
 
-  private Predicate<String> owned() {
-    return divided.<Predicate<String>>map(assignment -> assignment::owns).orElse(name -> true);
+  private Ownership owned() {
+    return divided.orElseGet(() -> Ownership.sole("", 0));
   }
 
   private void announce(Network.Step step, long revision) {
@@ -234,7 +234,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
         snapshot.revision(),
         fault);
     var replacement = new Network(features, followers.chassis());
-    replacement.own(owned());
+    replacement.share(owned());
 
     replacement.update(snapshot, Network.all(snapshot));
     network = replacement;

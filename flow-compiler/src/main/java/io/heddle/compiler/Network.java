@@ -5,6 +5,7 @@ import io.heddle.engine.Engine.Changed;
 import io.heddle.engine.Query;
 import io.heddle.model.bgp.Announcement;
 import io.heddle.model.bgp.Announcements;
+import io.heddle.model.cluster.Ownership;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.progress.PlanHashes;
 import io.heddle.model.schema.Schema;
@@ -130,6 +131,14 @@ public final class Network {
   /** Compiles only the plans of the chassis with these names, from the next update on. */
   public void own(Predicate<String> names) {
     share.own(names, snapshot);
+  }
+
+  /** The same for a member's chassis, also before there are any. An update must follow at once. */
+  void share(Ownership assignment) {
+    own(assignment::owns);
+    if (!assignment.others().isEmpty()) {
+      share.divide(engine::invalidate);
+    }
   }
 
   /** Compiles the plans of further chassis, until {@link #endLoans}. No other plan changes. */
@@ -294,7 +303,9 @@ public final class Network {
     return Collections.unmodifiableSet(placements.getOrDefault(chassis, Set.of()));
   }
 
-  /** Units of a layer; none if only foreign chassis need it. The caller must not change them. */
+  /**
+   * Units of a layer; possibly none unless a compiled plan has it. The caller must not change them.
+   */
   public Units units(Layer layer) {
     return units.getOrDefault(layer, new Units());
   }

@@ -22,7 +22,7 @@ final class NetworkEngine {
     for (var feature : features) {
       int number = 0;
       for (var rule : feature.rules()) {
-        roots.add(EmissionQuery.roots(feature.name(), number++, rule.finishedBy(finishers)));
+        roots.add(EmissionQuery.roots(feature.name(), number++, rule.finishedBy(finishers), share));
       }
     }
     roots.addAll(Placement.ROOTS);
@@ -38,7 +38,8 @@ final class NetworkEngine {
     exported.add(Presence.RELATIONS);
     var own = features.stream().<Relation<?, ?>>flatMap(feature -> feature.relations().stream());
     var all = Stream.concat(RelationOrder.of(exported).stream(), own).distinct().toList();
-    // Adds the unions of the features' own relations and of the share, which only rules can read.
+    // Adds the unions of the features' own relations, and the relations of the share, which only
+    // rules can read.
     return RelationOrder.of(List.of(Relation.all(all, share.relations())));
   }
 }

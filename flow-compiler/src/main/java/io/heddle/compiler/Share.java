@@ -1,5 +1,6 @@
 package io.heddle.compiler;
 
+import com.google.common.collect.Iterables;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Facts;
 import io.heddle.engine.Query;
@@ -8,8 +9,8 @@ import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
-import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
+import io.heddle.plan.NeededLayers;
 import io.heddle.topology.Presence;
 import io.heddle.v1.Chassis;
 import java.util.Collection;
@@ -22,9 +23,42 @@ import java.util.function.Predicate;
 
 /**
  * The chassis whose plans a {@link Network} compiles: those that the member owns, and those whose
- * plans it has borrowed. All others are foreign, and so are the layers that only they need.
+ * plans it has borrowed. All others are foreign. A member compiles a network only for a chassis
+ * that needs it, whereas a single controller also compiles the networks that are on no chassis yet.
  */
-final class Share {
+final class Share implements NeededLayers {
+  /** The types of the layers that {@link Presence} gives to chassis. */
+  private static final Set<Class<?>> OF_NETWORKS =
+      Set.of(
+          Layer.Datapath.class,
+          Layer.Domain.class,
+          Layer.Routers.class,
+          Layer.GatewayPort.class,
+          Layer.Groups.class,
+          Layer.Services.class,
+          Layer.RouterServices.class);
+
+  /** The host layers of the chassis that are not foreign. */
+  private final Relation<Layer, Boolean> hosts =
+      new Relation<>(
+          "NEEDED_HOSTS",
+          new Facts<>(Domain.rows(Chassis.class), chassis -> new HostLayer(this, chassis)),
+          pairs -> pairs);
+
+  /** The layers of their networks. */
+  private final Relation<Layer, Boolean> networks =
+      new Relation<>(
+          "NEEDED_NETWORKS",
+          Domain.keys(Presence.CHASSIS),
+          (layer, network) ->
+              marked(
+                  layer,
+                  Iterables.any(
+                      network.related(Presence.CHASSIS, layer),
+                      one -> !network.related(hosts, new Layer.Host(one)).isEmpty())));
+
+  private final Query<Boolean> undivided = network -> !this.divided;
+
   private final Set<UUID> foreign = new HashSet<>();
 
   /** Chassis that may have become foreign, or ceased to be, since the last update. */
@@ -35,6 +69,11 @@ final class Share {
   private Predicate<String> owned = name -> true;
 
   /**
+   * Whether there are or were other members. It stays set, so queries need not depend on it then.
+   */
+  private boolean divided;
+
+  /**
    * @param followed a view of the chassis that must not become foreign. The session of a switch
    *     ends later than its ownership, and must never get an incomplete plan
    */
@@ -42,34 +81,40 @@ final class Share {
     this.followed = followed;
   }
 
-  /** The only query that reads something else than rows; {@link #decide} reports its changes. */
+  /** Reads something else than rows; {@link #decide} reports its changes. */
   private record HostLayer(Share share, UUID chassis)
       implements Query<Collection<Pair<Layer, Boolean>>> {
     @Override
     public Collection<Pair<Layer, Boolean>> answer(Reads network) {
-      return marked(new Layer.Host(chassis), share.isForeign(chassis));
+      return marked(new Layer.Host(chassis), !share.isForeign(chassis));
     }
   }
 
-  /** Creates the parts of {@link Emission#FOREIGN}, which follow {@link Presence#CHASSIS}. */
+  /** They follow {@link Presence#CHASSIS}. */
   List<Relation<?, ?>> relations() {
-    var facts = new Facts<>(Domain.rows(Chassis.class), chassis -> new HostLayer(this, chassis));
-    var hosts =
-        Emission.FOREIGN.part(new Relation<Layer, Boolean>("FOREIGN_HOSTS", facts, pairs -> pairs));
-    var networks =
-        new Relation<Layer, Boolean>(
-            "FOREIGN_NETWORKS",
-            Domain.keys(Presence.CHASSIS),
-            (layer, network) ->
-                marked(
-                    layer,
-                    network.related(Presence.CHASSIS, layer).stream()
-                        .noneMatch(one -> network.related(hosts, new Layer.Host(one)).isEmpty())));
-    return List.of(hosts, Emission.FOREIGN.part(networks));
+    return List.of(hosts, networks);
   }
 
-  private static List<Pair<Layer, Boolean>> marked(Layer layer, boolean foreign) {
-    return foreign ? List.of(new Pair<>(layer, true)) : List.of();
+  @Override
+  public boolean includes(Layer layer, Reads network) {
+    if (!divided) {
+      return network.ask(undivided);
+    } else if (layer instanceof Layer.Host) {
+      return !network.related(hosts, layer).isEmpty();
+    }
+    return !OF_NETWORKS.contains(layer.getClass()) || !network.related(networks, layer).isEmpty();
+  }
+
+  /** Notes that there are other members, just before an update. A foreign chassis implies that. */
+  void divide(Consumer<Query<?>> outdated) {
+    if (!divided) {
+      divided = true;
+      outdated.accept(undivided);
+    }
+  }
+
+  private static List<Pair<Layer, Boolean>> marked(Layer layer, boolean needed) {
+    return needed ? List.of(new Pair<>(layer, true)) : List.of();
   }
 
   /** Whether the chassis was foreign in the last update. A chassis without a row is not. */
@@ -117,6 +162,7 @@ final class Share {
     for (var chassis : undecided) {
       if (shouldBeForeign(chassis, next) ? foreign.add(chassis) : foreign.remove(chassis)) {
         outdated.accept(new HostLayer(this, chassis));
+        divide(outdated);
       }
     }
     undecided.clear();

@@ -13,6 +13,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Priority;
 import io.heddle.flow.Table;
 import io.heddle.plan.Feature.Rule;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -98,11 +99,11 @@ public final class Conjunctions {
           if (!out.wants(part.layer())) {
             return;
           }
-          var conjunctions =
-              network.related(parts, part).stream()
-                  .flatMap(clause -> network.related(clauses, clause).stream())
-                  .sorted(ORDER)
-                  .toList();
+          var conjunctions = new ArrayList<Action.Conjunction>();
+          network
+              .related(parts, part)
+              .forEach(clause -> conjunctions.addAll(network.related(clauses, clause)));
+          conjunctions.sort(ORDER);
           out.flow(
               part.layer(),
               Flow.of(part.table(), part.priority(), part.match(), List.copyOf(conjunctions)));

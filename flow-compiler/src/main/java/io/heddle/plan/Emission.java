@@ -1,7 +1,6 @@
 package io.heddle.plan;
 
 import io.heddle.engine.Reads;
-import io.heddle.engine.Relation;
 import io.heddle.flow.Flow;
 import io.heddle.model.bgp.Announcement;
 import io.heddle.model.problem.Impact;
@@ -26,9 +25,6 @@ public record Emission(
     List<Announcement> announcements,
     List<Problem> problems) {
 
-  /** The layers that only chassis of other members need. Their flows are not compiled. */
-  public static final Relation<Layer, Boolean> FOREIGN = Relation.union("FOREIGN_LAYERS");
-
   /** Initial capacity; most outputs have one or two flows. */
   private static final int FEW = 2;
 
@@ -50,8 +46,9 @@ public record Emission(
     private List<Announcement> announcements = List.of();
     private List<Problem> problems = List.of();
 
-    private final Optional<UUID> row;
-    private final Optional<Reads> network;
+    // Both are null in a sink that belongs to no query.
+    private final EmissionQuery<?> query;
+    private final Reads network;
 
     /** The layer of the last question, because most flows are in the layer of the flow before. */
     private Layer asked = PIPELINE;
@@ -60,14 +57,11 @@ public record Emission(
 
     /** Creates a sink that wants all layers. */
     public Sink() {
-      this(Optional.empty(), Optional.empty());
+      this(null, null);
     }
 
-    /**
-     * @param row the row that the output is about
-     */
-    Sink(Optional<UUID> row, Optional<Reads> network) {
-      this.row = row;
+    Sink(EmissionQuery<?> query, Reads network) {
+      this.query = query;
       this.network = network;
     }
 
@@ -77,9 +71,9 @@ public record Emission(
      * not depend on the answer.
      */
     public boolean wants(Layer layer) {
-      if (network.isPresent() && !layer.equals(asked)) {
+      if (query != null && !layer.equals(asked)) {
         asked = layer;
-        wanted = network.get().related(FOREIGN, layer).isEmpty();
+        wanted = query.needed().includes(layer, network);
       }
       return wanted;
     }
@@ -87,6 +81,16 @@ public record Emission(
     /** Whether this member {@link #wants} the layer {@code Host} of a chassis. */
     public boolean wantsHost(UUID chassis) {
       return wants(new Layer.Host(chassis));
+    }
+
+    /** Whether this member {@link #wants} any of the layers. */
+    public boolean wantsAny(List<Layer> some) {
+      for (int i = 0; i < some.size(); i++) {
+        if (wants(some.get(i))) {
+          return true;
+        }
+      }
+      return false;
     }
 
     public void flow(Layer layer, Flow flow) {
@@ -162,6 +166,10 @@ public record Emission(
       if (problems.isEmpty()) {
         problems = new ArrayList<>(1);
       }
+      var row =
+          query != null && query.key() instanceof UUID uuid
+              ? Optional.of(uuid)
+              : Optional.<UUID>empty();
       problems.add(new Problem(kind, name, message, impact, row));
     }
 
@@ -173,8 +181,15 @@ public record Emission(
     }
 
     private Map<Layer, List<Flow>> byLayer() {
-      if (flows.size() == 1) {
-        return Map.of(layers.get(0), List.of(flows.get(0)));
+      int same = 1;
+      while (same < layers.size() && layers.get(same).equals(layers.get(0))) {
+        same++;
+      }
+      if (same == flows.size()) {
+        return Map.of(layers.get(0), same == 1 ? List.of(flows.get(0)) : List.copyOf(flows));
+      }
+      if (flows.size() == 2) {
+        return Map.of(layers.get(0), List.of(flows.get(0)), layers.get(1), List.of(flows.get(1)));
       }
       var all = new LinkedHashMap<Layer, List<Flow>>();
       for (int i = 0; i < flows.size(); i++) {

@@ -3,21 +3,22 @@ package io.heddle.plan;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Roots;
-import java.util.Optional;
-import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The output of one rule of a feature for one key, as a query. */
-public record EmissionQuery<K>(String feature, int number, Feature.Rule<K> rule, K key)
+public record EmissionQuery<K>(
+    String feature, int number, Feature.Rule<K> rule, NeededLayers needed, K key)
     implements Query<Emission> {
   private static final Logger LOG = LoggerFactory.getLogger(EmissionQuery.class);
 
-  public static <K> Roots<K, Emission> roots(String feature, int number, Feature.Rule<K> rule) {
-    return new Roots<>(rule.domain(), key -> new EmissionQuery<>(feature, number, rule, key));
+  public static <K> Roots<K, Emission> roots(
+      String feature, int number, Feature.Rule<K> rule, NeededLayers needed) {
+    return new Roots<>(
+        rule.domain(), key -> new EmissionQuery<>(feature, number, rule, needed, key));
   }
 
-  // Excludes the rule, which is determined by the other fields and expensive to compare.
+  // Excludes the rule and the layers, which follow from the other fields in one engine.
 
   @Override
   public boolean equals(Object other) {
@@ -32,8 +33,11 @@ public record EmissionQuery<K>(String feature, int number, Feature.Rule<K> rule,
     return 31 * (31 * feature.hashCode() + number) + key.hashCode();
   }
 
-  private Optional<UUID> row() {
-    return key instanceof UUID uuid ? Optional.of(uuid) : Optional.empty();
+  @Override
+  public boolean isEmpty(Emission answer) {
+    return answer.flows().isEmpty()
+        && answer.announcements().isEmpty()
+        && answer.problems().isEmpty();
   }
 
   /**
@@ -43,7 +47,7 @@ public record EmissionQuery<K>(String feature, int number, Feature.Rule<K> rule,
   @Override
   public Emission answer(Reads network) {
     try {
-      var sink = new Emission.Sink(row(), Optional.of(network));
+      var sink = new Emission.Sink(this, network);
       rule.emitter().emit(key, network, sink);
       return sink.emission();
     } catch (RuntimeException fault) {

@@ -81,8 +81,8 @@ public interface Feature {
           domain,
           (key, network, out) -> {
             emitter.emit(key, network, out);
-            if (out.hasFlows()) {
-              finishers.forEach(finisher -> finisher.finish(network, out));
+            for (int i = 0; out.hasFlows() && i < finishers.size(); i++) {
+              finishers.get(i).finish(network, out);
             }
           });
     }

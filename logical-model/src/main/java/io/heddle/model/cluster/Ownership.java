@@ -30,7 +30,8 @@ import java.util.function.Function;
  * <p>This is weighted rendezvous hashing: each member gets a score from a hash of its name and the
  * chassis' name, and the member with the highest score owns the chassis. When a member leaves, only
  * its chassis move, evenly to the other members. When a member joins, it takes its share from all
- * others, and no other chassis moves.
+ * others, and no other chassis moves. Hashing is uneven for a few chassis, so the {@link Division}
+ * names the owners of large gateways.
  *
  * @see <a href="https://doi.org/10.1109/90.663936">Thaler, Ravishankar: Using Name-Based Mappings
  *     to Increase Hit Rates</a>
@@ -42,12 +43,23 @@ public final class Ownership {
   public static final UUID ROW =
       UUID.nameUUIDFromBytes("Division".getBytes(StandardCharsets.UTF_8));
 
+  /** A new digest costs more than its use. */
+  private static final ThreadLocal<MessageDigest> DIGEST =
+      ThreadLocal.withInitial(Ownership::sha256);
+
   private final String self;
   private final long division;
   private final long epoch;
   private final SortedMap<String, Integer> shares;
+  private final Map<String, String> gateways;
 
-  private Ownership(String self, long division, long epoch, Map<String, Integer> shares) {
+  private Ownership(
+      String self,
+      long division,
+      long epoch,
+      Map<String, Integer> shares,
+      Map<String, String> gateways) {
+    this.gateways = gateways;
     this.self = self;
     this.division = division;
     this.epoch = epoch;
@@ -56,14 +68,19 @@ public final class Ownership {
 
   /** Returns the assignment for a single member, which owns all chassis. */
   public static Ownership sole(String self, long epoch) {
-    return new Ownership(self, 0, epoch, Map.of(self, 1));
+    return new Ownership(self, 0, epoch, Map.of(self, 1), Map.of());
   }
 
   /**
    * Returns the assignment for these members and weights; without members, no chassis has an owner.
    */
   public static Ownership divided(String self, long epoch, Map<String, Integer> shares) {
-    return new Ownership(self, epoch, epoch, shares);
+    return new Ownership(self, epoch, epoch, shares, Map.of());
+  }
+
+  /** Returns the assignment of a row. */
+  public static Ownership divided(String self, long epoch, Division row) {
+    return new Ownership(self, epoch, epoch, row.getSharesMap(), row.getGatewaysMap());
   }
 
   /**
@@ -78,10 +95,12 @@ public final class Ownership {
     long agreed = division.map(Row::version).orElse(0L);
     if (alone) {
       long started = start(snapshot, self).map(Row::version).orElse(0L);
-      return new Ownership(self, agreed, Math.max(agreed, started), Map.of(self, 1));
+      return new Ownership(self, agreed, Math.max(agreed, started), Map.of(self, 1), Map.of());
     }
     return divided(
-        self, agreed, division.map(d -> d.as(Division.class).getSharesMap()).orElse(Map.of()));
+        self,
+        agreed,
+        division.map(d -> d.as(Division.class)).orElse(Division.getDefaultInstance()));
   }
 
   /** Returns the assignment in a snapshot for a member with this view. */
@@ -134,6 +153,11 @@ public final class Ownership {
     return Collections.unmodifiableMap(shares);
   }
 
+  /** Returns the owners of large gateways, by chassis. */
+  public Map<String, String> gateways() {
+    return gateways;
+  }
+
   /** Returns the other members that own chassis. */
   public Set<String> others() {
     var others = new TreeSet<>(shares.keySet());
@@ -151,6 +175,10 @@ public final class Ownership {
     if (shares.size() == 1) {
       return Optional.of(shares.firstKey());
     }
+    var named = gateways.get(name);
+    if (named != null && shares.containsKey(named)) {
+      return Optional.of(named);
+    }
     Optional<String> best = Optional.empty();
     double highest = 0;
     for (var share : shares.entrySet()) {
@@ -165,12 +193,16 @@ public final class Ownership {
 
   /** Returns a number between 0 and 1, both exclusive. */
   private static double hash(String member, String name) {
+    var digest = DIGEST.get();
+    digest.update(member.getBytes(StandardCharsets.UTF_8));
+    digest.update((byte) 0);
+    long bits = ByteBuffer.wrap(digest.digest(name.getBytes(StandardCharsets.UTF_8))).getLong();
+    return ((bits >>> 11) + 0.5) * UNIT;
+  }
+
+  private static MessageDigest sha256() {
     try {
-      var digest = MessageDigest.getInstance("SHA-256");
-      digest.update(member.getBytes(StandardCharsets.UTF_8));
-      digest.update((byte) 0);
-      long bits = ByteBuffer.wrap(digest.digest(name.getBytes(StandardCharsets.UTF_8))).getLong();
-      return ((bits >>> 11) + 0.5) * UNIT;
+      return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java has SHA-256", e);
     }

@@ -159,6 +159,9 @@ public record FormatVersion(int version, String schema) {
   /** Members compile only the plans of their own chassis, and ask each other about the others. */
   public static final int SHARED_COMPILING = 8;
 
+  /** From this version on, the division names the owners of large gateways. */
+  public static final int SPREAD_GATEWAYS = 8;
+
   /** From this version on, hosts can have one port for all tunnels of their own settings. */
   public static final int SHARED_PORTS = 8;
 

@@ -1,5 +1,6 @@
 package io.heddle.northbound.division;
 
+import io.heddle.model.cluster.LargeGateways;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.cluster.Ownership;
@@ -71,6 +72,10 @@ public final class ChassisDivider implements AutoCloseable {
   /** Why members do not get their next step. Used only by the thread. */
   private Map<String, String> obstacles = Map.of();
 
+  // The large gateways, and the revision in which they were searched. Used only by the thread.
+  private LargeGateways gateways = new LargeGateways(Snapshot.empty());
+  private long searched;
+
   /**
    * @param progress tells which hosts this member can serve
    */
@@ -110,20 +115,39 @@ public final class ChassisDivider implements AutoCloseable {
 
   private boolean divide(
       Membership.View view, Snapshot snapshot, Optional<Row> current, List<Operation> edits) {
-    var before = current.map(r -> r.as(Division.class).getSharesMap()).orElse(Map.of());
+    var row = current.map(r -> r.as(Division.class)).orElse(Division.getDefaultInstance());
+    var before = row.getSharesMap();
     // The first division precedes all hosts. Later ones wait until some member can serve.
     var able = before.isEmpty() ? view : serving.serving(paused.asLive(view), snapshot);
     if (able.live().isEmpty()) {
       return false;
     }
     var next = withoutEarlyGains(before, shares.next(before, able, scheduler.nanos()), snapshot);
-    if (next.equals(before)) {
+    var division = withGateways(row.toBuilder().clearShares().putAllShares(next).build(), snapshot);
+    if (division.equals(row)) {
       return false;
     }
-    LOG.info("New division of the chassis among the members: {} (was {})", next, before);
+    LOG.info(
+        "New division of the chassis among the members: {} (was {}); large gateways: {}",
+        next,
+        before,
+        division.getGatewaysMap());
     var uuid = current.map(Row::uuid).orElse(Ownership.ROW);
-    edits.add(Edit.put(uuid, Division.newBuilder().putAllShares(next).build()));
+    edits.add(Edit.put(uuid, division));
     return true;
+  }
+
+  /** A member gets a large gateway from another one only after its last step. */
+  private Division withGateways(Division division, Snapshot snapshot) {
+    if (searched != snapshot.revision()) {
+      searched = snapshot.revision();
+      gateways = new LargeGateways(snapshot);
+    }
+    return gateways.spread(
+        division,
+        (member, chassis) ->
+            division.getSharesOrThrow(member) == ChassisShares.WHOLE
+                && serving.canServe(member, chassis, snapshot));
   }
 
   /** Takes back the gains of members that cannot serve all the hosts that they would get. */

@@ -11,6 +11,7 @@ import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -152,6 +153,15 @@ final class ServingMembers implements AutoCloseable {
         .sorted()
         .findFirst()
         .map(chassis -> "chassis " + chassis + " is not connected to it");
+  }
+
+  /** Whether a member is up to date, and the chassis of this name is connected to it. */
+  boolean canServe(String member, String chassis, Snapshot network) {
+    var report = reports.get(member);
+    return report != null
+        && !mayHaveRestarted(member)
+        && report.compiled() >= required
+        && Collections.disjoint(report.missing(), network.index(Chassis.class, "name", chassis));
   }
 
   private Set<UUID> missing(String member) {
