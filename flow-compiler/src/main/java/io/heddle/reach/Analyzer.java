@@ -202,7 +202,8 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
   }
 
   private static Supplier<List<Change>> changes(Snapshot before, Snapshot after) {
-    return Suppliers.memoize(() -> Configuration.changes(Difference.between(before, after)));
+    return Suppliers.memoize(
+        () -> Configuration.changes(Difference.between(before, after, kind -> !kind.observed())));
   }
 
   /** Adds the objections of the guards that limit deletions. */

@@ -11,6 +11,7 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.reach.sets.PacketSpace;
 import io.heddle.rule.AddressSets;
 import io.heddle.topology.Relations;
+import io.heddle.v1.LearnedRoute;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -109,7 +110,9 @@ public final class AccessModel {
   @SuppressWarnings("ReferenceEquality") // Snapshots are compared only to save work.
   private void moveTo(Snapshot next) {
     if (next != snapshot) {
-      engine.update(next.valid(), snapshot.validChanges(next, Difference.between(snapshot, next)));
+      // The model reads what routers may learn, never the many routes that they have learned.
+      var changes = Difference.between(snapshot, next, kind -> kind.type() != LearnedRoute.class);
+      engine.update(next.valid(), snapshot.validChanges(next, changes));
       snapshot = next;
     }
   }

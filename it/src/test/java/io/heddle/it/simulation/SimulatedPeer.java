@@ -77,6 +77,13 @@ final class SimulatedPeer {
         .orElse(Set.of());
   }
 
+  /**
+   * Announces further networks to all members that have a session, in the form of {@link #routes}.
+   */
+  void announce(List<String> networks) {
+    sessions.values().forEach(session -> session.reach(String.join("", networks)));
+  }
+
   /** Calls the observer with the member and the network whenever a member takes a route back. */
   void onWithdrawal(BiConsumer<String, String> observer) {
     observers.add(observer);
@@ -160,9 +167,13 @@ final class SimulatedPeer {
     }
 
     private void announce() {
-      var hop = HexFormat.of().formatHex(InetAddresses.forString(nextHop()).getAddress());
-      send(Hex.update("", "40 01 01 00  40 02 06 02 01 0000fde9  40 03 04 " + hop, "00"));
+      reach("00");
       send(Hex.update("", "", ""));
+    }
+
+    private void reach(String networks) {
+      var hop = HexFormat.of().formatHex(InetAddresses.forString(nextHop()).getAddress());
+      send(Hex.update("", "40 01 01 00  40 02 06 02 01 0000fde9  40 03 04 " + hop, networks));
     }
 
     /** An empty update marks the end of the member's routes. */

@@ -6,16 +6,22 @@ import io.heddle.model.schema.Schema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Computes the changes between two snapshots, for a member that skipped the commits in between. */
 public final class Difference {
   private Difference() {}
 
-  @SuppressWarnings("ReferenceEquality") // Unchanged parts of snapshots are the same objects.
   public static List<Change> between(Snapshot before, Snapshot after) {
+    return between(before, after, kind -> true);
+  }
+
+  /** The changes of some kinds. A kind with any change costs as much as all its rows. */
+  @SuppressWarnings("ReferenceEquality") // Unchanged parts of snapshots are the same objects.
+  public static List<Change> between(Snapshot before, Snapshot after, Predicate<Kind> wanted) {
     var changes = new ArrayList<Change>();
     for (var kind : Schema.rows().kinds()) {
-      if (before.rows(kind) == after.rows(kind)) {
+      if (!wanted.test(kind) || before.rows(kind) == after.rows(kind)) {
         continue;
       }
       var written = new ArrayList<Change>();
