@@ -53,6 +53,9 @@ record Clause(Map<Field, Integer> sets) {
 
   /** Returns the intersection of both; empty if no packet can match. */
   Optional<Clause> meet(Clause other, ValueSets values) throws BadExpression {
+    if (sets.isEmpty() || other.sets.isEmpty()) {
+      return Optional.of(sets.isEmpty() ? other : this);
+    }
     var both = new EnumMap<Field, Integer>(Field.class);
     both.putAll(sets);
     for (var entry : other.sets.entrySet()) {

@@ -1,9 +1,11 @@
 package io.heddle.expression;
 
+import com.google.common.collect.Iterables;
 import io.heddle.flow.Match;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -72,6 +74,23 @@ public sealed interface Expression {
     return this instanceof Compare compare
         ? Stream.of(compare)
         : Residents.parts(this).stream().flatMap(Expression::comparisons);
+  }
+
+  /** Whether the expression or any of its parts, at any depth, passes a test. */
+  default boolean has(Predicate<Expression> test) {
+    var parts = Residents.parts(this);
+    for (int i = 0; i < parts.size(); i++) {
+      if (parts.get(i).has(test)) {
+        return true;
+      }
+    }
+    return test.test(this);
+  }
+
+  /** The same for the values that it compares with. */
+  default boolean hasValue(Predicate<Value> test) {
+    return has(
+        part -> part instanceof Compare compare && Iterables.any(compare.values(), test::test));
   }
 
   /** The ports that the expression asks for with {@code is_chassis_resident}. */
@@ -155,11 +174,11 @@ public sealed interface Expression {
 
     @Override
     public String toString() {
-      var all = values.stream().map(Object::toString).collect(Collectors.joining(", "));
-      return symbol.name()
-          + bits()
-          + (" " + relation + " ")
-          + (values.size() == 1 ? all : "{" + all + "}");
+      var all =
+          values.size() == 1
+              ? values.get(0).toString()
+              : values.stream().map(Object::toString).collect(Collectors.joining(", ", "{", "}"));
+      return symbol.name() + bits() + " " + relation + " " + all;
     }
   }
 

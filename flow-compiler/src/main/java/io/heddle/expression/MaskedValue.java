@@ -26,6 +26,9 @@ record MaskedValue(Bits bits, Bits mask) {
    * bits, from the highest on, so that the set needs no nodes except its own.
    */
   static int join(List<MaskedValue> all, ValueSets sets) throws BadExpression {
+    if (all.size() == 1) {
+      return sets.of(all.get(0).bits, all.get(0).mask);
+    }
     var bits = Bits.ZERO;
     for (var some : all) {
       bits = bits.or(some.mask);
@@ -73,8 +76,13 @@ record MaskedValue(Bits bits, Bits mask) {
       return ValueSets.ALL;
     }
     int ones = first(prefixes, bit);
-    int zero = divided(prefixes.subList(0, ones), bit - 1, sets);
-    return sets.node(bit, zero, divided(prefixes.subList(ones, prefixes.size()), bit - 1, sets));
+    int zero = divided(part(prefixes, 0, ones), bit - 1, sets);
+    return sets.node(bit, zero, divided(part(prefixes, ones, prefixes.size()), bit - 1, sets));
+  }
+
+  /** Most bits are the same in all prefixes. */
+  private static List<MaskedValue> part(List<MaskedValue> all, int from, int to) {
+    return from == to ? List.of() : to - from == all.size() ? all : all.subList(from, to);
   }
 
   /** The index of the first prefix with this bit. */
@@ -83,7 +91,7 @@ record MaskedValue(Bits bits, Bits mask) {
     int high = prefixes.size();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (prefixes.get(middle).bits.shiftRight(bit).low() % 2 == 0) {
+      if (!ValueSets.bit(prefixes.get(middle).bits, bit)) {
         low = middle + 1;
       } else {
         high = middle;

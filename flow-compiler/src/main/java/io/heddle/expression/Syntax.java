@@ -30,7 +30,9 @@ final class Syntax {
     var lexer = new MatchLanguageLexer(CharStreams.fromString(text));
     lexer.removeErrorListeners();
     var tokens = new CommonTokenStream(lexer);
-    checkNesting(tokens);
+    if (text.indexOf('(') >= 0) {
+      checkNesting(tokens);
+    }
     var parser = new MatchLanguageParser(tokens);
     parser.removeErrorListeners();
     parser.addErrorListener(new FirstFault(text));

@@ -218,8 +218,11 @@ final class ValueSets {
     } else if (set != NONE) {
       var node = nodes.get(set);
       var one = Bits.of(1).shiftLeft(node.bit());
-      eachMask(node.zero(), bits, mask.or(one), taker);
-      eachMask(node.one(), bits.or(one), mask.or(one), taker);
+      var longer = mask.or(one);
+      eachMask(node.zero(), bits, longer, taker);
+      if (node.one() != NONE) {
+        eachMask(node.one(), bits.or(one), longer, taker);
+      }
     }
   }
 
@@ -274,7 +277,7 @@ final class ValueSets {
     return a != 0 && b > Long.MAX_VALUE / a ? Long.MAX_VALUE : a * b;
   }
 
-  private static boolean bit(Bits bits, int i) {
+  static boolean bit(Bits bits, int i) {
     return (i < 64 ? bits.low() >>> i : bits.high() >>> (i - 64)) % 2 != 0;
   }
 }

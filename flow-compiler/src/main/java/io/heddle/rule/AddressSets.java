@@ -1,5 +1,6 @@
 package io.heddle.rule;
 
+import com.google.common.collect.Collections2;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Facts;
 import io.heddle.engine.Query;
@@ -109,11 +110,9 @@ public final class AddressSets {
 
     @Override
     public List<Member> members(int bucket, Reads network) {
-      return network
-          .related(GroupAddresses.ADDRESSES_IN, new GroupAddresses.Bucket(ports, bucket))
-          .stream()
-          .map(Member::of)
-          .toList();
+      var ips =
+          network.related(GroupAddresses.ADDRESSES_IN, new GroupAddresses.Bucket(ports, bucket));
+      return List.copyOf(Collections2.transform(ips, Member::of));
     }
   }
 

@@ -13,7 +13,7 @@ import io.heddle.topology.Addressing;
 import io.heddle.topology.PortGroups;
 import io.heddle.topology.Topology;
 import io.heddle.v1.LogicalSwitchPort;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.BiFunction;
@@ -37,10 +37,13 @@ final class GroupAddresses {
     @Override
     public List<Pair<Family, IpAddress>> answer(Reads network) {
       var row = network.get(LogicalSwitchPort.class, port).orElseThrow();
-      var pairs = new LinkedHashSet<Pair<Family, IpAddress>>();
+      var pairs = new ArrayList<Pair<Family, IpAddress>>(2);
       var groups = network.ask(new Topology.PortOf(port)).orElseThrow().groups();
-      for (var address : PortAddresses.listed(row)) {
-        var ip = Addressing.ip(address);
+      var ips =
+          PortAddresses.isPlain(row)
+              ? network.ask(new Addressing.AddressesOf(port)).held().get(0).ips()
+              : Lists.transform(PortAddresses.listed(row), Addressing::ip);
+      for (var ip : ips) {
         groups.forEach(group -> pairs.add(new Pair<>(new Family(group, ip.family()), ip)));
       }
       return List.copyOf(pairs);

@@ -1,5 +1,6 @@
 package io.heddle.rule;
 
+import com.google.common.collect.Lists;
 import io.heddle.engine.Reads;
 import io.heddle.expression.BadExpression;
 import io.heddle.expression.Expression;
@@ -18,11 +19,13 @@ import io.heddle.topology.PortGroups.Part;
 import io.heddle.topology.PortGroups.Scope;
 import io.heddle.v1.PortGroup;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -83,15 +86,17 @@ public record PortTerms(RuleSet set, Scope scope, Reads network) {
    * @throws BadExpression if it names a group that does not exist
    */
   public Expression checked(Expression expression) throws BadExpression {
-    var missing =
-        expression
-            .comparisons()
-            .flatMap(compare -> compare.values().stream())
-            .filter(value -> value instanceof Value.PortGroup group && group(group).isEmpty())
-            .findFirst();
-    if (missing.isPresent()) {
+    Predicate<Value> unknown =
+        value -> value instanceof Value.PortGroup group && group(group).isEmpty();
+    if (expression.hasValue(unknown)) {
+      var missing =
+          expression
+              .comparisons()
+              .flatMap(compare -> compare.values().stream())
+              .filter(unknown)
+              .findFirst();
       throw new BadExpression(
-          missing.get() + ": there is no such port group; create it or name another");
+          missing.orElseThrow() + ": there is no such port group; create it or name another");
     }
     return of(expression);
   }
@@ -102,7 +107,7 @@ public record PortTerms(RuleSet set, Scope scope, Reads network) {
       return negated(of(not.operand()));
     }
     if (expression instanceof All all) {
-      return all(all.parts().stream().map(this::of).toList());
+      return all(Lists.transform(all.parts(), this::of));
     }
     if (expression instanceof Any any) {
       return any(any.parts().stream().map(this::of).toList());
@@ -119,7 +124,8 @@ public record PortTerms(RuleSet set, Scope scope, Reads network) {
   }
 
   private static Expression all(List<Expression> parts) {
-    var needed = parts.stream().filter(part -> !part.equals(ALWAYS)).toList();
+    var needed = new ArrayList<>(parts);
+    needed.removeIf(ALWAYS::equals);
     if (needed.contains(NEVER)) {
       return NEVER;
     }
@@ -157,7 +163,7 @@ public record PortTerms(RuleSet set, Scope scope, Reads network) {
       return any(List.of(named, members(port.field(), groups, in.logicalSwitch())));
     }
     var own = network.related(PortGroups.GROUPS_OF, number(scope));
-    return new Constant(groups.stream().anyMatch(own::contains));
+    return new Constant(!Collections.disjoint(own, groups));
   }
 
   private static long number(Scope scope) {
@@ -165,7 +171,8 @@ public record PortTerms(RuleSet set, Scope scope, Reads network) {
   }
 
   private Optional<UUID> group(Value.PortGroup value) {
-    return network.index(PortGroup.class, "name", value.name()).stream().findFirst();
+    var named = network.index(PortGroup.class, "name", value.name());
+    return named.isEmpty() ? Optional.empty() : Optional.of(named.iterator().next());
   }
 
   /** Compares the port's sets of groups or, for the other end of a frame, its key. */

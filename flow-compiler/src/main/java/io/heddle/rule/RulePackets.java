@@ -62,6 +62,9 @@ public record RulePackets(List<Product> products, boolean drops, List<String> fa
   /** The missing members of a set matter where a rule restricts them, or permits all others. */
   private static Expression withoutIncompleteSets(
       Expression expression, boolean restricts, Reads network, Collection<String> causes) {
+    if (!expression.hasValue(Value.AddressSet.class::isInstance)) {
+      return expression;
+    }
     return Superset.without(
         expression,
         (compare, equal) -> {
@@ -79,6 +82,8 @@ public record RulePackets(List<Product> products, boolean drops, List<String> fa
   }
 
   private static List<String> problems(String effect, Collection<String> causes) {
-    return causes.stream().map(cause -> "match: " + cause + effect).toList();
+    return causes.isEmpty()
+        ? List.of()
+        : causes.stream().map(cause -> "match: " + cause + effect).toList();
   }
 }

@@ -19,6 +19,9 @@ public final class RulePlaces {
 
   /** Why a match can never be true where it asks for ports. */
   public static List<String> faults(Expression match, Reads network) {
+    if (!match.has(Expression.Resident.class::isInstance)) {
+      return List.of();
+    }
     return match.residents().stream()
         .filter(port -> !network.ask(new Exists(port)))
         .map(

@@ -1,8 +1,13 @@
 package io.heddle.rule;
 
+import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
+import io.heddle.expression.BadExpression;
+import io.heddle.expression.Expression;
 import io.heddle.expression.Member;
 import io.heddle.expression.Names;
+import io.heddle.expression.Product;
+import io.heddle.expression.Value;
 import io.heddle.topology.PortGroups.Scope;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalSwitchPort;
@@ -17,6 +22,30 @@ import java.util.UUID;
  * @param chassis the only chassis where the frames are; empty for all
  */
 public record SwitchNames(Scope scope, Optional<UUID> chassis, Reads network) implements Names {
+  /** The products of an expression without names; empty if it is too large. */
+  private record Nameless(Expression expression) implements Query<Optional<List<Product>>> {
+    @Override
+    public Optional<List<Product>> answer(Reads network) {
+      try {
+        return Optional.of(expression.products(Names.NONE));
+      } catch (BadExpression e) {
+        return Optional.empty();
+      }
+    }
+  }
+
+  /**
+   * The products of an expression. Most tenants have the same rules apart from their groups, so an
+   * expression without names is expanded once for all.
+   */
+  public List<Product> products(Expression expression) throws BadExpression {
+    boolean named =
+        expression.has(Expression.Resident.class::isInstance)
+            || expression.hasValue(value -> !(value instanceof Value.Number));
+    var shared = named ? Optional.<List<Product>>empty() : network.ask(new Nameless(expression));
+    return shared.isPresent() ? shared.get() : expression.products(this);
+  }
+
   @Override
   public OptionalInt port(String name) {
     return network.index(LogicalSwitchPort.class, "name", name).stream()

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -103,13 +104,18 @@ public final class Addressing {
     @Override
     public Addresses answer(Reads network) {
       var row = network.get(LogicalSwitchPort.class, port).orElseThrow();
+      var own = network.ask(new PortOf(port)).orElseThrow();
+      if (PortAddresses.isSecuredAsAddressed(row)) {
+        var only = held((PortAddresses.Known) PortAddresses.parse(row.getAddresses(0)));
+        return new Addresses(
+            Claim.of(own), own.logicalSwitch(), List.of(only), List.of(), own.inVlans());
+      }
       var held = new ArrayList<Held>(1);
       if (row.getType().equals("router")) {
         network
             .ask(new Routing.RouterPortBehind(port))
             .ifPresent(behind -> held.add(held(behind.addresses())));
       }
-      var own = network.ask(new PortOf(port)).orElseThrow();
       for (var addresses : PortAddresses.of(row)) {
         if (addresses instanceof PortAddresses.Known known && own.behind() != Behind.MACHINE) {
           held.add(held(known));
@@ -126,6 +132,9 @@ public final class Addressing {
     }
 
     private static Held held(PortAddresses.Known known) {
+      if (known.ips().size() == 1) {
+        return new Held(known.mac(), List.of(ip(known.ips().get(0))));
+      }
       var ips = new ArrayList<IpAddress>(known.ips().size());
       for (var address : known.ips()) {
         ips.add(ip(address));
@@ -162,6 +171,10 @@ public final class Addressing {
         addresses -> {
           if (addresses.local()) {
             return List.of();
+          }
+          if (addresses.held().size() == 1 && addresses.held().get(0).ips().size() == 1) {
+            var key = keys.apply(addresses.logicalSwitch(), addresses.held().get(0)).get(0);
+            return List.of(new Pair<>(key, addresses.claim()));
           }
           var pairs = new ArrayList<Pair<K, Claim>>(1);
           for (var held : addresses.held()) {
@@ -216,10 +229,11 @@ public final class Addressing {
 
   /** The MAC address that belongs to an IP address of a port. */
   public static long mac(Reads network, Port owner, IpAddress ip) {
-    return network.ask(new AddressesOf(owner.uuid())).held().stream()
-        .filter(held -> held.ips().contains(ip))
-        .findFirst()
-        .orElseThrow()
-        .mac();
+    for (var held : network.ask(new AddressesOf(owner.uuid())).held()) {
+      if (held.ips().contains(ip)) {
+        return held.mac();
+      }
+    }
+    throw new NoSuchElementException(owner.name() + " does not have " + ip.text());
   }
 }

@@ -59,7 +59,9 @@ public final class BoundPorts {
 
     /** The layers for flows that each chassis with an interface of the port needs. */
     public List<Layer> hosts() {
-      return each().stream().<Layer>map(one -> new Layer.Host(one.binding.chassis())).toList();
+      return others.isEmpty()
+          ? List.of(new Layer.Host(binding.chassis()))
+          : each().stream().<Layer>map(one -> new Layer.Host(one.binding.chassis())).toList();
     }
   }
 
@@ -103,12 +105,14 @@ public final class BoundPorts {
       if (!port.enabled() || port.behind() != Behind.VM || untagged) {
         return Optional.empty();
       }
+      var claims = AdditionalClaim.of(port.name(), port.carrier(), port.requested(), network);
       var others =
-          AdditionalClaim.of(port.name(), port.carrier(), port.requested(), network).stream()
-              .map(other -> binding(other.claim(), other.waiting(), network))
-              .toList();
-      return Optional.of(
-          new Placed(port, binding(claim, false, network), others.isEmpty() ? List.of() : others));
+          claims.isEmpty()
+              ? List.<Binding>of()
+              : claims.stream()
+                  .map(other -> binding(other.claim(), other.waiting(), network))
+                  .toList();
+      return Optional.of(new Placed(port, binding(claim, false, network), others));
     }
 
     private static Binding binding(PortBinding claim, boolean waiting, Reads network) {
@@ -182,7 +186,8 @@ public final class BoundPorts {
     return new Site(placed.port().logicalSwitch(), placed.binding().chassis());
   }
 
-  private static <K, V> Relation<K, V> ofInterfaces(
+  /** Derives pairs from each interface of each placed port. */
+  static <K, V> Relation<K, V> ofInterfaces(
       String name, Function<Placed, Collection<Pair<K, V>>> pairs) {
     return ofPlacedPorts(
         name,

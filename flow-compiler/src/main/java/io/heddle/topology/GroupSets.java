@@ -6,6 +6,7 @@ import io.heddle.engine.Reads;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortGroup;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /**
@@ -25,9 +26,16 @@ final class GroupSets {
 
   /** The groups of a port. */
   static List<UUID> of(LogicalSwitchPort row) {
-    return row.getPortGroupsCount() == 0
-        ? List.of()
-        : row.getPortGroupsList().stream().map(UUID::fromString).distinct().sorted().toList();
+    if (row.getPortGroupsCount() == 0) {
+      return List.of();
+    } else if (row.getPortGroupsCount() == 1) {
+      return List.of(UUID.fromString(row.getPortGroups(0)));
+    }
+    var groups = new TreeSet<UUID>();
+    for (int i = 0; i < row.getPortGroupsCount(); i++) {
+      groups.add(UUID.fromString(row.getPortGroups(i)));
+    }
+    return List.copyOf(groups);
   }
 
   /**
@@ -37,12 +45,16 @@ final class GroupSets {
    * @param datapath key of the switch if the port leads to a router or another switch; otherwise 0
    */
   static long number(List<UUID> groups, int datapath, Reads network) {
-    if (groups.isEmpty()) {
-      return 0;
+    return groups.isEmpty() ? 0 : network.ask(new NumberOf(groups, datapath));
+  }
+
+  private record NumberOf(List<UUID> groups, int datapath) implements Query<Long> {
+    @Override
+    public Long answer(Reads network) {
+      var names = groups.stream().map(group -> network.ask(new NameOf(group))).sorted().toList();
+      return Hashing.farmHashFingerprint64()
+          .hashUnencodedChars(datapath + "@" + String.join("@", names))
+          .asLong();
     }
-    var names = groups.stream().map(group -> network.ask(new NameOf(group))).sorted().toList();
-    return Hashing.farmHashFingerprint64()
-        .hashUnencodedChars(datapath + "@" + String.join("@", names))
-        .asLong();
   }
 }

@@ -69,8 +69,7 @@ public final class Nodes {
 
     private static boolean hasGateway(UUID port, Reads network) {
       var row = network.get(LogicalRouterPort.class, port).orElseThrow();
-      var choice = GatewayChoice.of(port, row, network);
-      return choice.isOfPort() || choice.origin() == GatewayChoice.Origin.ROUTER;
+      return GatewayChoice.namesGateways(port, row, network);
     }
 
     private static boolean relays(UUID router, Reads network) {

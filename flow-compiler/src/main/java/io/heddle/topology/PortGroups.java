@@ -2,7 +2,6 @@ package io.heddle.topology;
 
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
-import io.heddle.topology.BoundPorts.Whereabouts;
 import io.heddle.topology.Topology.Port;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -74,19 +73,12 @@ public final class PortGroups {
 
   /** The sets of groups of the ports on a chassis. */
   public static final Relation<UUID, Long> SETS_AT =
-      new Relation<>(
+      BoundPorts.ofInterfaces(
           "SETS_AT",
-          BoundPorts.WHEREABOUTS,
-          (Whereabouts port) ->
-              port.placed()
-                  .filter(placed -> !placed.port().groups().isEmpty())
-                  .map(
-                      placed ->
-                          placed.each().stream()
-                              .map(
-                                  one -> new Pair<>(one.binding().chassis(), one.port().groupSet()))
-                              .toList())
-                  .orElse(List.of()));
+          one ->
+              one.port().groups().isEmpty()
+                  ? List.of()
+                  : List.of(new Pair<>(one.binding().chassis(), one.port().groupSet())));
 
   static final List<Relation<?, ?>> RELATIONS =
       List.of(GROUPS_IN, SWITCHES_WITH, SCOPES_OF, GROUPS_OF, SETS_IN, KEYS_IN, GROUPED, SETS_AT);
@@ -101,8 +93,8 @@ public final class PortGroups {
           }
           var port = found.get();
           var all = new ArrayList<Pair<K, V>>(port.groups().size());
-          for (var group : port.groups()) {
-            all.add(pair.apply(port, group));
+          for (int i = 0; i < port.groups().size(); i++) {
+            all.add(pair.apply(port, port.groups().get(i)));
           }
           return all;
         };

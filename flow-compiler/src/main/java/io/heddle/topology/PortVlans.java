@@ -61,8 +61,9 @@ public record PortVlans(boolean applies, int tag, List<Range> trunks, Optional<S
 
   /** The VLANs of a port; empty if it has neither option. */
   static Optional<PortVlans> of(LogicalSwitchPort port, boolean ofVm, Reads network) {
-    var tag = port.getOptionsOrDefault(TAG, "").strip();
-    var trunks = port.getOptionsOrDefault(TRUNKS, "").strip();
+    var options = port.getOptionsMap();
+    var tag = options.getOrDefault(TAG, "").strip();
+    var trunks = options.getOrDefault(TRUNKS, "").strip();
     if (tag.isEmpty() && trunks.isEmpty()) {
       return Optional.empty();
     }

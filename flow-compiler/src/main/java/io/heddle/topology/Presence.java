@@ -7,11 +7,13 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.flow.IpAddress;
+import io.heddle.model.net.Address;
 import io.heddle.plan.Layer;
 import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.ConnectedDatapaths.DomainOf;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -214,10 +216,16 @@ public final class Presence {
       return List.of(whole);
     }
     var behind = network.ask(new Routing.RouterPortBehind(port.uuid())).orElseThrow();
-    var hosts =
-        with(new Layer.GatewayPort(behind.uuid()), network)
-            .filter(chassis -> !network.related(ASKING, new Holder(part, chassis)).isEmpty());
-    return Stream.<Layer>concat(Stream.of(part), hosts.map(Layer.Host::new)).toList();
+    var hosts = new ArrayList<UUID>();
+    for (var chassis : network.related(CHASSIS, new Layer.GatewayPort(behind.uuid()))) {
+      if (!network.related(ASKING, new Holder(part, chassis)).isEmpty()) {
+        hosts.add(chassis);
+      }
+    }
+    return hosts.isEmpty()
+        ? List.of(part)
+        : Stream.<Layer>concat(Stream.of(part), hosts.stream().sorted().map(Layer.Host::new))
+            .toList();
   }
 
   /** The same for an IP address of the port. Gateways answer only for those of their routers. */
@@ -229,9 +237,7 @@ public final class Presence {
                 .orElseThrow()
                 .addresses()
                 .ips()
-                .stream()
-                .map(Addressing::ip)
-                .anyMatch(ip::equals)
+                .contains(new Address(ip.family().width(), ip.bits().high(), ip.bits().low()))
         ? layers
         : List.of(whole);
   }

@@ -1,5 +1,6 @@
 package io.heddle.topology;
 
+import com.google.common.collect.ImmutableSet;
 import inet.ipaddr.mac.MACAddress;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
@@ -78,8 +79,10 @@ public final class Routing {
       OptionalInt mtu) {
 
     public PortAddresses.Known addresses() {
-      var all = Stream.concat(networks.stream(), linkLocals.stream()).map(Prefix::address);
-      return new PortAddresses.Known(mac, all.distinct().map(Address::of).toList());
+      var ips = ImmutableSet.<Address>builder();
+      networks.forEach(network -> ips.add(Address.of(network.address())));
+      linkLocals.forEach(network -> ips.add(Address.of(network.address())));
+      return new PortAddresses.Known(mac, ips.build().asList());
     }
   }
 
@@ -308,7 +311,7 @@ public final class Routing {
         name,
         LogicalRouterPort.class,
         (uuid, network) ->
-            network.ask(new RouterPortOf(uuid)).stream().flatMap(pairs).distinct().toList());
+            network.ask(new RouterPortOf(uuid)).map(pairs).map(Stream::toList).orElse(List.of()));
   }
 
   /** Returns the oldest of several ports that conflict, and reports a problem for the others. */

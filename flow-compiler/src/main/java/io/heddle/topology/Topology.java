@@ -138,11 +138,15 @@ public final class Topology {
                 var row = found.as(LogicalSwitchPort.class);
                 var owner = UUID.fromString(row.getLogicalSwitch());
                 var behind = behind(row.getType());
+                var options = row.getOptionsMap();
                 int datapath = network.ask(new DatapathKey(owner));
-                boolean silent = row.getOptionsOrDefault(SILENT, "").equalsIgnoreCase("true");
-                boolean function = row.getOptionsOrDefault(FUNCTION, "").equalsIgnoreCase("true");
+                boolean silent = options.getOrDefault(SILENT, "").equalsIgnoreCase("true");
+                boolean function = options.getOrDefault(FUNCTION, "").equalsIgnoreCase("true");
                 var groups = GroupSets.of(row);
-                var vlans = PortVlans.of(row, behind == Behind.VM, network);
+                var vlans =
+                    options.isEmpty()
+                        ? Optional.<PortVlans>empty()
+                        : PortVlans.of(row, behind == Behind.VM, network);
                 boolean unknown =
                     PortAddresses.takesUnknown(row) || vlans.filter(PortVlans::applies).isPresent();
                 return new Port(
@@ -156,13 +160,13 @@ public final class Topology {
                     unknown,
                     behind == Behind.VM
                         && (unknown || silent || network.ask(new PortVlans.Passes(owner))),
-                    !function && !row.getOptionsOrDefault(FLOODED, "").equalsIgnoreCase("false"),
+                    !function && !options.getOrDefault(FLOODED, "").equalsIgnoreCase("false"),
                     behind == Behind.ROUTER || row.getAddressesList().contains("router"),
                     function,
                     !function
-                        && !row.getOptionsOrDefault(LEARNS, "").equalsIgnoreCase("false")
-                        && !row.getOptionsOrDefault("lsp_learn_mac", "").equalsIgnoreCase("false"),
-                    lookup(row),
+                        && !options.getOrDefault(LEARNS, "").equalsIgnoreCase("false")
+                        && !options.getOrDefault("lsp_learn_mac", "").equalsIgnoreCase("false"),
+                    options.isEmpty() ? Lookup.PORT : lookup(row),
                     behind,
                     row.getPortSecurityCount() > 0,
                     PortClaims.carrier(row),
@@ -171,7 +175,7 @@ public final class Topology {
                     groups,
                     GroupSets.number(groups, behind.ofVms() ? 0 : datapath, network),
                     vlans,
-                    PortQueue.isWanted(row),
+                    !options.isEmpty() && PortQueue.isWanted(row),
                     mirrors(row),
                     row.getSenderKey(),
                     row.getContainerZone());
@@ -179,7 +183,7 @@ public final class Topology {
     }
 
     private static Lookup lookup(LogicalSwitchPort row) {
-      if (row.getOptionsCount() == 0 || !row.getType().isEmpty()) {
+      if (!row.getType().isEmpty()) {
         return Lookup.PORT;
       }
       if (row.getOptionsOrDefault("force_fdb_lookup", "").equalsIgnoreCase("true")

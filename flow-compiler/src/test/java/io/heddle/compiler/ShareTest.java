@@ -1,16 +1,21 @@
 package io.heddle.compiler;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.feature.Features;
 import io.heddle.model.Seeds;
 import io.heddle.model.Work;
 import io.heddle.model.apply.StateMachine;
+import io.heddle.model.cluster.LargeGateways;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.TransactionResult;
 import io.heddle.model.store.Edit;
+import io.heddle.plan.Layer;
+import io.heddle.v1.Division;
+import io.heddle.v1.LogicalSwitch;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,12 +38,17 @@ class ShareTest {
     final long work;
     final long flows;
 
+    /** The work including the cookies, of which the compiler computes most only on demand. */
+    final long untilSent;
+
     Member(Snapshot snapshot, Predicate<String> owned) {
       var rows = Network.all(snapshot);
       var counted = new Work();
       network.own(owned);
       counted.run(() -> network.update(snapshot, rows));
       work = counted.take();
+      counted.run(network::hashes);
+      untilSent = work + counted.take();
       flows = flows();
     }
 
@@ -74,6 +84,7 @@ class ShareTest {
     for (var member : members(snapshot, single).values()) {
       assertAtMost(0.5, member.flows, single.flows, "flows");
       assertAtMost(0.6, member.work, single.work, "bytes");
+      assertAtMost(0.5, member.untilSent, single.untilSent, "bytes with cookies");
     }
   }
 
@@ -94,6 +105,43 @@ class ShareTest {
               assertAtMost(gateways < 2 ? 0.5 : 0.6, member.flows, single.flows, "flows");
               assertAtMost(0.6 + 0.1 * gateways, member.work, single.work, "bytes");
             });
+  }
+
+  /** Nearly every tenant has a VM at each member, and a gateway has the routers of all. */
+  @Test
+  void withSpreadGatewaysEachMemberHasHalfOfTheFlowsAndThoseWithoutOneHalfOfTheWork() {
+    var snapshot = Clouds.tenants(100, 50, 10);
+    var single = single(snapshot);
+    var even = Division.newBuilder();
+    MEMBERS.forEach(name -> even.putShares(name, 1));
+    var division = new LargeGateways(snapshot).spread(even.build(), (member, chassis) -> true);
+    assertEquals(Tenants.GATEWAYS, Set.copyOf(division.getGatewaysMap().values()).size());
+    for (var name : MEMBERS) {
+      var member = new Member(snapshot, Ownership.divided(name, 1, division)::owns);
+      double part = division.getGatewaysMap().containsValue(name) ? 0.62 : 0.5;
+      assertAtMost(0.5, member.flows, single.flows, "flows");
+      assertAtMost(part, member.untilSent, single.untilSent, "bytes with cookies");
+    }
+  }
+
+  @Test
+  void aMemberCompilesNoFlowsForATenantOnNoChassis() {
+    var snapshot = Clouds.tenants(2, 1, 1);
+    var result = StateMachine.apply(snapshot, Edit.observation(Tenants.unbound(1, false, 3)));
+    var layer =
+        new Layer.Datapath(
+            result.snapshot().index(LogicalSwitch.class, "name", "s1").iterator().next());
+    var member = new Member(snapshot, "hv0"::equals);
+    member.follow(result);
+    assertTrue(member.network.units(layer).isEmpty());
+
+    var bound =
+        StateMachine.apply(result.snapshot(), Edit.observation(TestNetwork.bind("p1-0", "hv0", 9)));
+    member.follow(bound);
+    assertFalse(member.network.units(layer).isEmpty());
+    assertEquals(
+        Network.of(Features.ALL, bound.snapshot()).units(layer).hash(),
+        member.network.units(layer).hash());
   }
 
   @Test

@@ -191,6 +191,9 @@ public final class AccessRules implements Feature {
    */
   private static UUID decider(Stored rule, Reads network) {
     var rows = network.related(Acls.STORED, rule);
+    if (rows.size() == 1) {
+      return rows.iterator().next();
+    }
     Comparator<UUID> order =
         Comparator.<UUID>comparingInt(uuid -> network.ask(new MeaningOf(uuid)).tier())
             .thenComparingInt(uuid -> -network.ask(new MeaningOf(uuid)).priority());

@@ -1,5 +1,6 @@
 package io.heddle.feature.acl;
 
+import com.google.common.collect.Lists;
 import com.google.common.hash.Hashing;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
@@ -29,13 +30,13 @@ import io.heddle.topology.PortGroups.Scope;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.v1.Acl;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Queries about access rules: what they mean, for which ports, and which packets they match. */
@@ -190,7 +191,7 @@ public final class Acls {
       var names = new SwitchNames(applied.scope(), applied.chassis(), network);
       var packets =
           RulePackets.of(
-              written, meaning.restricts(), some -> terms.checked(some).products(names), network);
+              written, meaning.restricts(), some -> names.products(terms.checked(some)), network);
       var all = written.superset().orElseThrow();
       boolean grouped = !(applied.scope() instanceof Scope.Switch);
       long rule = rule(meaning, (grouped ? terms.of(all) : all).toString());
@@ -259,9 +260,11 @@ public final class Acls {
     var numbers = numbers(network.ask(new MeaningOf(applied.acl())));
     var here = here(applied.scope(), network);
     var products = network.ask(new PacketsOf(applied)).products();
-    return IntStream.range(0, products.size())
-        .mapToObj(i -> Conjunctions.result(products.get(i), numbers, i, here))
-        .toList();
+    var matches = new ArrayList<Match>(products.size());
+    for (int i = 0; i < products.size(); i++) {
+      matches.add(Conjunctions.result(products.get(i), numbers, i, here));
+    }
+    return matches;
   }
 
   /** The rule that decides if several have the same match and priority: the oldest. */
@@ -345,9 +348,9 @@ public final class Acls {
           "ACL_FAULTS",
           Domain.keys(APPLIED),
           (applied, network) ->
-              network.ask(new PacketsOf(applied)).faults().stream()
-                  .map(fault -> new Pair<>(applied.acl(), fault))
-                  .toList());
+              Lists.transform(
+                  network.ask(new PacketsOf(applied)).faults(),
+                  fault -> new Pair<>(applied.acl(), fault)));
 
   /**
    * Whether a rule without variables has no {@link #faults}, for engines without their relation.

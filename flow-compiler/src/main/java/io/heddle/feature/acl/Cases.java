@@ -8,6 +8,7 @@ import io.heddle.feature.acl.Acls.Applied;
 import io.heddle.feature.acl.Acls.MeaningOf;
 import io.heddle.flow.Match;
 import io.heddle.flow.Table;
+import java.util.ArrayList;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -30,13 +31,13 @@ final class Cases {
           Domain.keys(Acls.APPLIED),
           (applied, network) -> {
             var meaning = network.ask(new MeaningOf(applied.acl()));
-            return meaning.tables().stream()
-                .flatMap(
-                    table ->
-                        Acls.matches(applied, network).stream()
-                            .map(match -> decided(applied, table, meaning, match)))
-                .map(decided -> new Pair<>(decided, applied.acl()))
-                .toList();
+            var pairs = new ArrayList<Pair<Case, UUID>>();
+            for (var match : Acls.matches(applied, network)) {
+              for (var table : meaning.tables()) {
+                pairs.add(new Pair<>(decided(applied, table, meaning, match), applied.acl()));
+              }
+            }
+            return pairs;
           });
 
   private static Case decided(Applied applied, Table table, Acls.Meaning meaning, Match match) {

@@ -98,9 +98,9 @@ final class FilteredPorts {
     for (var uuid : network.related(BoundPorts.PORTS_AT, site)) {
       var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
       var port = placed.port();
-      var here =
-          placed.each().stream().filter(one -> one.binding().chassis().equals(site.chassis()));
       if (out.wantsHost(site.chassis())) {
+        var here =
+            placed.each().stream().filter(one -> one.binding().chassis().equals(site.chassis()));
         var zone =
             filter.has(Need.TRACKING)
                 ? here.findFirst().flatMap(one -> Zones.at(one, network))

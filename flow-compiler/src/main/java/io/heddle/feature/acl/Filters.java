@@ -1,5 +1,7 @@
 package io.heddle.feature.acl;
 
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Facts;
@@ -123,7 +125,7 @@ public final class Filters {
     }
 
     private static List<UUID> uuids(List<String> references) {
-      return references.stream().map(UUID::fromString).distinct().toList();
+      return ImmutableSet.copyOf(Lists.transform(references, UUID::fromString)).asList();
     }
   }
 
@@ -166,8 +168,7 @@ public final class Filters {
 
   private static Relation<UUID, Demand> owned(String name, Function<Owned, List<UUID>> owners) {
     Function<Owned, Collection<Pair<UUID, Demand>>> pairs =
-        owned ->
-            owners.apply(owned).stream().map(owner -> new Pair<>(owner, owned.demand())).toList();
+        owned -> Lists.transform(owners.apply(owned), owner -> new Pair<>(owner, owned.demand()));
     return new Relation<>(name, ACLS, pairs);
   }
 

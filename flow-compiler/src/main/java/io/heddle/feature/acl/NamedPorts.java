@@ -44,6 +44,9 @@ final class NamedPorts {
    */
   static Optional<String> fault(
       Expression match, RuleSet set, Supplier<Set<UUID>> switches, Reads network) {
+    if (set == RuleSet.LEAVING && !match.hasValue(Value.Text.class::isInstance)) {
+      return Optional.empty();
+    }
     return comparisons(match)
         .filter(compare -> compare.symbol() instanceof Symbol.Port)
         .flatMap(

@@ -1,5 +1,6 @@
 package io.heddle.feature.acl;
 
+import com.google.common.collect.Iterables;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -32,6 +33,9 @@ final class RuleClauses {
           "SAME_ACLS",
           Domain.keys(Acls.APPLIED),
           (applied, network) -> {
+            if (!hasClauses(applied, network)) {
+              return List.of();
+            }
             var places = places(applied, network);
             return network.ask(new PacketsOf(applied)).products().stream()
                 .filter(product -> !product.clauses().isEmpty())
@@ -49,6 +53,11 @@ final class RuleClauses {
   /** Clauses of rules that match several addresses and ports at once. */
   static final Conjunctions CLAUSES =
       new Conjunctions("ACL", Domain.keys(Acls.APPLIED), RuleClauses::clauses);
+
+  private static boolean hasClauses(Applied applied, Reads network) {
+    return Iterables.any(
+        network.ask(new PacketsOf(applied)).products(), product -> !product.clauses().isEmpty());
+  }
 
   private static List<Conjunctions.Place> places(Applied applied, Reads network) {
     var meaning = network.ask(new MeaningOf(applied.acl()));
@@ -73,6 +82,9 @@ final class RuleClauses {
   }
 
   private static List<Pair<Clause, Action.Conjunction>> clauses(Applied applied, Reads network) {
+    if (!hasClauses(applied, network)) {
+      return List.of();
+    }
     var numbers = Acls.numbers(network.ask(new MeaningOf(applied.acl())));
     var products = network.ask(new PacketsOf(applied)).products();
     Function<String, AddressSource> sets = name -> AddressSets.named(name, network).orElseThrow();

@@ -1,5 +1,6 @@
 package io.heddle.feature.acl;
 
+import com.google.common.collect.Lists;
 import io.heddle.engine.Derivation;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Facts;
@@ -46,8 +47,8 @@ final class RuleScopes {
       var meaning = network.ask(new Acls.MeaningOf(acl));
       var expression =
           WrittenMatch.of(row.getMatch(), Optional.empty(), network).packets(meaning.restricts());
-      var switches = row.getSwitchesList().stream().map(UUID::fromString).toList();
-      var groups = row.getPortGroupsList().stream().map(UUID::fromString).toList();
+      var switches = List.copyOf(Lists.transform(row.getSwitchesList(), UUID::fromString));
+      var groups = List.copyOf(Lists.transform(row.getPortGroupsList(), UUID::fromString));
       boolean confined =
           switches.isEmpty()
               && expression.isPresent()
@@ -114,7 +115,7 @@ final class RuleScopes {
         name,
         OWNERS,
         (Owners owners) ->
-            keys.apply(owners).stream().map(key -> new Pair<>(key, owners.acl())).toList());
+            Lists.transform(keys.apply(owners), key -> new Pair<>(key, owners.acl())));
   }
 
   private static Pair<Scoped, UUID> inSwitch(UUID acl, UUID logicalSwitch) {

@@ -67,8 +67,8 @@ final class Samples {
     @Override
     public List<Action.Sample> answer(Reads network) {
       var application = network.ask(new Application(kind.application));
-      var sample = sample(acl, kind, network);
-      if (application.isEmpty() || sample.isEmpty()) {
+      var sample = application.flatMap(id -> sample(acl, kind, network));
+      if (sample.isEmpty()) {
         return List.of();
       }
       int label = network.ask(new MeaningOf(acl)).label();
@@ -90,9 +90,8 @@ final class Samples {
   }
 
   private static Optional<Sample> sample(UUID acl, Kind kind, Reads network) {
-    return network.index(Sample.class, kind.column, acl.toString()).stream()
-        .flatMap(uuid -> network.get(Sample.class, uuid).stream())
-        .findFirst();
+    var rows = network.index(Sample.class, kind.column, acl.toString());
+    return rows.isEmpty() ? Optional.empty() : network.get(Sample.class, rows.iterator().next());
   }
 
   /** Why the packets of a rule are not sampled, although a Sample row names the rule. */

@@ -36,17 +36,18 @@ public final class Verdicts {
    * the flow passes packets to the next tier, or decides by their connection.
    */
   public static Optional<Effect> of(Flow flow, boolean leaving) {
-    return flow.actions().stream()
-        .filter(Action.Load.class::isInstance)
-        .map(Action.Load.class::cast)
-        .filter(load -> load.field() == Tables.rule(leaving) && !load.value().isZero())
-        .findFirst()
-        .map(
-            load ->
-                load.value().low() != Tables.REFUSED
-                    ? Effect.ACCEPTS
-                    : flow.actions().contains(RejectedPackets.copy(leaving))
-                        ? Effect.REJECTS
-                        : Effect.DROPS);
+    for (var action : flow.actions()) {
+      if (action instanceof Action.Load load
+          && load.field() == Tables.rule(leaving)
+          && !load.value().isZero()) {
+        return Optional.of(
+            load.value().low() != Tables.REFUSED
+                ? Effect.ACCEPTS
+                : flow.actions().contains(RejectedPackets.copy(leaving))
+                    ? Effect.REJECTS
+                    : Effect.DROPS);
+      }
+    }
+    return Optional.empty();
   }
 }

@@ -22,8 +22,10 @@ import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
+import io.heddle.topology.Addressing.AddressesOf;
 import io.heddle.topology.BoundPorts;
 import io.heddle.topology.Topology.DatapathKey;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -69,13 +71,17 @@ final class UnlistedHairpins {
 
   private static List<Pair<Backend, UUID>> listed(UUID port, Reads network) {
     var sources = Hairpins.sources(port, network);
-    return sources.isEmpty()
-        ? List.of()
-        : Hairpins.addresses(port, network)
-            .flatMap(
-                ip -> sources.stream().map(source -> new Backend(source, ip, Optional.empty())))
-            .map(backend -> new Pair<>(backend, port))
-            .toList();
+    if (sources.isEmpty()) {
+      return List.of();
+    }
+    var pairs = new ArrayList<Pair<Backend, UUID>>(sources.size());
+    for (var held : network.ask(new AddressesOf(port)).held()) {
+      for (var ip : held.ips()) {
+        sources.forEach(
+            source -> pairs.add(new Pair<>(new Backend(source, ip, Optional.empty()), port)));
+      }
+    }
+    return pairs;
   }
 
   /** The uses of a back end in switches, unless a port lists it. */

@@ -1,5 +1,6 @@
 package io.heddle.feature.dhcp;
 
+import com.google.common.collect.Iterables;
 import io.heddle.flow.Bits;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
@@ -36,7 +37,13 @@ final class ClientAddresses {
 
   /** Whether any client has an address in a network. */
   static boolean in(Prefix network, LogicalSwitchPort port) {
-    return known(port).flatMap(known -> known.ips().stream()).anyMatch(ip -> contains(network, ip));
+    for (var element : PortAddresses.of(port)) {
+      if (element instanceof Known known
+          && Iterables.any(known.ips(), ip -> contains(network, ip))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static Stream<Known> known(LogicalSwitchPort port) {
@@ -45,6 +52,9 @@ final class ClientAddresses {
 
   private static boolean contains(Prefix network, Address ip) {
     var other = Address.of(network.address());
+    if (other.isIpv4() && ip.isIpv4()) {
+      return (other.low() ^ ip.low()) >>> (ip.bits() - network.length()) == 0;
+    }
     return other.bits() == ip.bits()
         && Addressing.ip(ip)
             .network(network.length())

@@ -47,7 +47,9 @@ final class OptionTexts {
   SortedMap<RowOption, byte[]> encoded(List<RowOption> known) {
     var data = new TreeMap<RowOption, byte[]>();
     for (var option : known) {
-      take(option.name(), option.type()::encode).ifPresent(bytes -> data.put(option, bytes));
+      if (texts.containsKey(option.name())) {
+        take(option.name(), option.type()::encode).ifPresent(bytes -> data.put(option, bytes));
+      }
     }
     var unknown = "is not known for " + (ipv4 ? "IPv4" : "IPv6") + "; remove it";
     texts.keySet().forEach(name -> leaveOut(name, unknown));

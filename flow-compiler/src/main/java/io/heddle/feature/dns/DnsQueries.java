@@ -115,7 +115,7 @@ public final class DnsQueries implements Feature {
 
   private static void emitPort(UUID uuid, Reads network, Emission.Sink out) {
     var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
-    if (placed.hosts().stream().noneMatch(out::wants)) {
+    if (!out.wantsAny(placed.hosts())) {
       return;
     }
     var port = placed.port();

@@ -84,14 +84,16 @@ public final class PromisedMtus implements Feature {
           "SWITCHES_WITH_OPTIONS",
           LogicalSwitchPort.class,
           (uuid, network) ->
-              network.get(LogicalSwitchPort.class, uuid).stream()
+              network
+                  .get(LogicalSwitchPort.class, uuid)
                   .filter(LogicalSwitchPort::hasDhcpv4Options)
                   .map(
                       port ->
-                          new Pair<>(
-                              UUID.fromString(port.getDhcpv4Options()),
-                              UUID.fromString(port.getLogicalSwitch())))
-                  .toList());
+                          List.of(
+                              new Pair<>(
+                                  UUID.fromString(port.getDhcpv4Options()),
+                                  UUID.fromString(port.getLogicalSwitch()))))
+                  .orElse(List.of()));
 
   @Override
   public List<Relation<?, ?>> relations() {
@@ -151,6 +153,9 @@ public final class PromisedMtus implements Feature {
 
   /** Reads a number as DHCP options may have it; their own features report invalid ones. */
   private static Optional<Integer> number(String text) {
+    if (text.isEmpty()) {
+      return Optional.empty();
+    }
     var word = text.strip().replaceAll("^\"(.*)\"$", "$1");
     if (word.matches("0[xX]\\p{XDigit}{1,7}")) {
       return Optional.of(Integer.decode(word));

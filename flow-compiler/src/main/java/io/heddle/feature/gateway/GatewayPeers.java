@@ -152,18 +152,26 @@ public final class GatewayPeers {
 
   /** The port's gateways with a link into its physical network. */
   private static List<UUID> connected(UUID routerPort, Reads network) {
-    var gateways = network.ask(new PlaceOf(routerPort)).chassis();
-    var at = attached(routerPort, network);
-    return gateways.size() < 2 || at.isEmpty()
+    return network.ask(new PlaceOf(routerPort)).chassis().size() < 2
         ? List.of()
-        : gateways.stream()
-            .filter(c -> network.ask(new ChassisKey(c)) <= WatchPort.MOST_OVER_LINK)
-            .filter(
-                c ->
-                    network
-                        .first(Uplinks.UPLINKS, new Site(at.get().logicalSwitch(), c))
-                        .isPresent())
-            .toList();
+        : network.ask(new Connected(routerPort));
+  }
+
+  private record Connected(UUID routerPort) implements Query<List<UUID>> {
+    @Override
+    public List<UUID> answer(Reads network) {
+      var at = attached(routerPort, network);
+      return at.isEmpty()
+          ? List.of()
+          : network.ask(new PlaceOf(routerPort)).chassis().stream()
+              .filter(c -> network.ask(new ChassisKey(c)) <= WatchPort.MOST_OVER_LINK)
+              .filter(
+                  c ->
+                      network
+                          .first(Uplinks.UPLINKS, new Site(at.get().logicalSwitch(), c))
+                          .isPresent())
+              .toList();
+    }
   }
 
   /** A chassis that is no gateway. */
@@ -234,9 +242,9 @@ public final class GatewayPeers {
     var gateways = connected(port, network);
     var pairs = new ArrayList<Pair<Link, Way>>();
     for (var from : gateways) {
+      var at = attached(port, network).orElseThrow();
       for (var to : gateways) {
         if (!from.equals(to)) {
-          var at = attached(port, network).orElseThrow();
           pairs.add(new Pair<>(new Link(from, to), new Way(at.datapath(), at.logicalSwitch())));
         }
       }

@@ -1,5 +1,6 @@
 package io.heddle.feature.gateway;
 
+import com.google.common.collect.Lists;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
@@ -212,14 +213,16 @@ public final class Gateways {
           new Relation<>("PASSAGES_OF_GATEWAYS", LogicalRouterPort.class, Gateways::passages));
 
   private static Collection<Pair<Passage, UUID>> passages(UUID port, Reads network) {
-    return network.ask(new PlaceOf(port)).chassis().stream()
-        .flatMap(
-            chassis ->
-                network.ask(new RouterPortOf(port)).stream()
-                    .flatMap(p -> network.ask(new Attachment(p.name())).stream())
-                    .map(at -> network.ask(new PortOf(at)).orElseThrow().logicalSwitch())
-                    .map(to -> new Pair<>(new Passage(port, to, chassis), chassis)))
-        .toList();
+    var gateways = network.ask(new PlaceOf(port)).chassis();
+    return gateways.isEmpty()
+        ? List.of()
+        : network
+            .ask(new RouterPortOf(port))
+            .flatMap(p -> network.ask(new Attachment(p.name())))
+            .map(at -> network.ask(new PortOf(at)).orElseThrow().logicalSwitch())
+            .map(
+                to -> Lists.transform(gateways, one -> new Pair<>(new Passage(port, to, one), one)))
+            .orElse(List.of());
   }
 
   /** Switches that a chassis is a gateway to, or from. */

@@ -12,7 +12,6 @@ import io.heddle.topology.Presence;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * The chassis on which packets pass a router's port that not all chassis have. They need the flows
@@ -76,12 +75,9 @@ public final class Passages {
               "CHASSIS_WITH_PASSAGES",
               Domain.keys(ALL),
               (at, network) ->
-                  Stream.of(
-                          domain(at.routerPort(), network),
-                          network.ask(new DomainOf(at.logicalSwitch())))
-                      .distinct()
-                      .map(domain -> new Pair<>(domain, at.chassis()))
-                      .toList()));
+                  List.of(
+                      new Pair<>(domain(at.routerPort(), network), at.chassis()),
+                      new Pair<>(network.ask(new DomainOf(at.logicalSwitch())), at.chassis()))));
 
   static final List<Relation<?, ?>> RELATIONS =
       List.of(ALL, SWITCHES, LAYERS, WITH_PORTS, WITH_PASSAGES, CHASSIS_IN);

@@ -49,6 +49,6 @@ public final class RouterEntrance {
             // A packet may leave the router by the port it came from.
             Action.mayReturn(),
             resubmit(port.mtu().isPresent() ? Stage.ROUTER_LENGTH : Stage.ROUTER_ADMISSION));
-    return Stream.concat(copies.stream(), entering.stream()).toList();
+    return copies.isEmpty() ? entering : Stream.concat(copies.stream(), entering.stream()).toList();
   }
 }

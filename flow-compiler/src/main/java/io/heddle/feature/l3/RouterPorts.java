@@ -26,7 +26,6 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.flow.TransmissionTables.UplinkBands;
-import io.heddle.model.net.Prefix;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
@@ -220,13 +219,14 @@ public final class RouterPorts implements Feature {
         .distinct()
         .forEach(own -> emitAddress(layer, own.in(Field.IPV6_DST, here), out));
     port.linkLocals().stream()
-        .map(own -> new Prefix(own.network(), own.length()))
+        .map(
+            own ->
+                new RouterNetwork(
+                    port.router(),
+                    IpAddress.of(own.address().getBytes()).network(own.length()),
+                    own.length()))
         .distinct()
-        .forEach(
-            link -> {
-              var ip = IpAddress.of(link.address().getBytes());
-              emitNetwork(layer, port, ip, link.length(), here, out);
-            });
+        .forEach(link -> emitNetwork(layer, port, link.ip(), link.length(), here, out));
   }
 
   /**

@@ -32,8 +32,7 @@ public final class SilentGateways implements Feature {
           LogicalRouterPort.class,
           (uuid, network) -> {
             var row = network.get(LogicalRouterPort.class, uuid).orElseThrow();
-            var choice = GatewayChoice.of(uuid, row, network);
-            return choice.isOfPort() || choice.origin() == GatewayChoice.Origin.ROUTER
+            return GatewayChoice.namesGateways(uuid, row, network)
                 ? List.of(new Relation.Pair<>(UUID.fromString(row.getLogicalRouter()), uuid))
                 : List.of();
           });

@@ -137,6 +137,7 @@ public final class Mirroring {
           BoundPorts.WHEREABOUTS,
           (Whereabouts port) ->
               port.placed()
+                  .filter(placed -> !placed.port().mirrors().isEmpty())
                   .map(
                       placed ->
                           placed.port().mirrors().stream()

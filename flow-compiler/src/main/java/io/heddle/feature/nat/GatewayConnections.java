@@ -112,16 +112,20 @@ public final class GatewayConnections {
   private static List<Pair<UUID, UUID>> routers(
       UUID nat, BiPredicate<RouterAddress, Reads> translated, Reads network) {
     boolean distributed = network.get(Nat.class, nat).orElseThrow().hasExternalMac();
-    return network.ask(new Written(nat)).rule().stream()
-        .filter(rule -> rule.stateless() || distributed)
-        .flatMap(
-            rule ->
-                Nats.routers(nat, network).stream()
-                    .filter(
-                        router ->
-                            translated.test(new RouterAddress(router, rule.logical()), network)))
-        .map(router -> new Pair<>(nat, router))
-        .toList();
+    var floating =
+        network.ask(new Written(nat)).rule().filter(rule -> rule.stateless() || distributed);
+    return floating.isEmpty()
+        ? List.of()
+        : floating.stream()
+            .flatMap(
+                rule ->
+                    Nats.routers(nat, network).stream()
+                        .filter(
+                            router ->
+                                translated.test(
+                                    new RouterAddress(router, rule.logical()), network)))
+            .map(router -> new Pair<>(nat, router))
+            .toList();
   }
 
   private static boolean hasOther(RouterAddress target, UUID nat, Reads network) {

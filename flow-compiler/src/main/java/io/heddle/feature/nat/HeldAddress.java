@@ -136,14 +136,16 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
    */
   public void emitTunnelled(Priority priority, Match addressed, Reads network, Emission.Sink out) {
     var port = network.ask(new RouterPortBehind(at.uuid())).orElseThrow();
+    var redirecting = network.ask(new RedirectingAt(port.uuid()));
+    if (redirecting.isEmpty()) {
+      return;
+    }
     var leaving = Match.of(Field.DATAPATH, at.datapath()).and(Field.ETH_SRC, port.mac());
     var packets = leaving.and(addressed).and(Flag.BY_GATEWAY, true);
     var flow =
         Flow.of(Table.TO_GATEWAY, priority, packets, NextHopMacs.search(ip.family()))
             .then(Stage.TRANSMISSION);
-    network
-        .ask(new RedirectingAt(port.uuid()))
-        .forEach(chassis -> out.flow(new Layer.Host(chassis), flow));
+    redirecting.forEach(chassis -> out.flow(new Layer.Host(chassis), flow));
   }
 
   /**

@@ -26,7 +26,7 @@ import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -55,10 +55,11 @@ public final class NatKeys {
 
   private static Stream<Case> cases(UUID nat, List<At> all, boolean leaving, Reads network) {
     return all.stream()
-        .flatMap(
-            at ->
-                Selection.at(at, nat, leaving, network).selections().stream()
-                    .map(packets -> new Case(at, leaving, packets)));
+        .mapMulti(
+            (at, out) ->
+                Selection.at(at, nat, leaving, network)
+                    .selections()
+                    .forEach(packets -> out.accept(new Case(at, leaving, packets))));
   }
 
   /** An external address, for packets that enter by a gateway port. */
@@ -208,14 +209,16 @@ public final class NatKeys {
           (uuid, places, rule, network) ->
               central(places, places.leaving())
                   .filter(at -> rule.ofSources())
-                  .flatMap(
-                      at ->
-                          Stream.concat(
-                                  network.ask(new OwnAddresses(at.port())).stream(),
-                                  Stream.of(rule.external())
-                                      .filter(ip -> !ip.equals(rule.logical())))
-                              .filter(rule::translates)
-                              .map(ip -> new Own(at, ip))));
+                  .<Own>mapMulti(
+                      (at, out) -> {
+                        network
+                            .ask(new OwnAddresses(at.port()))
+                            .forEach(ip -> out.accept(new Own(at, ip)));
+                        if (!rule.external().equals(rule.logical())) {
+                          out.accept(new Own(at, rule.external()));
+                        }
+                      })
+                  .filter(own -> rule.translates(own.ip())));
 
   /** All addresses of the router that a port belongs to. */
   private record OwnAddresses(UUID port) implements Query<List<IpAddress>> {
@@ -330,11 +333,11 @@ public final class NatKeys {
           SHARED_SOURCES);
 
   private static Stream<At> central(Places places, List<At> all) {
-    return all.stream().filter(at -> places.scope() instanceof Scope.Gateways);
+    return places.scope() instanceof Scope.Gateways ? all.stream() : Stream.empty();
   }
 
   private static Stream<At> floating(Places places) {
-    return places.all().stream().filter(at -> places.scope() instanceof Scope.OfPort);
+    return places.scope() instanceof Scope.OfPort ? places.all().stream() : Stream.empty();
   }
 
   private interface Keys<K> {
@@ -347,7 +350,7 @@ public final class NatKeys {
         Nat.class,
         (uuid, network) -> {
           var rule = network.ask(new RuleOf(uuid)).rule();
-          var pairs = new LinkedHashSet<Pair<K, UUID>>();
+          var pairs = new ArrayList<Pair<K, UUID>>();
           for (var router : rule.isEmpty() ? List.<UUID>of() : Nats.routers(uuid, network)) {
             var places = network.ask(new PlacesOf(uuid, router));
             if (places.port().isPresent()) {

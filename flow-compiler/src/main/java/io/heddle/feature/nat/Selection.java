@@ -175,6 +175,9 @@ public record Selection(Priority priority, Match packets, Effect effect) {
 
     /** Sets can have names that expressions cannot contain. */
     private static Optional<String> unusableSet(Nat row, Reads network) {
+      if (!row.hasAllowedExtIps() && !row.hasExemptedExtIps()) {
+        return Optional.empty();
+      }
       return Stream.of(row.getAllowedExtIps(), row.getExemptedExtIps())
           .filter(set -> !set.isEmpty())
           .map(set -> network.require(AddressSet.class, set).getName())

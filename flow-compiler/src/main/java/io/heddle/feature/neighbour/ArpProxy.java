@@ -238,12 +238,15 @@ public final class ArpProxy implements Feature {
 
   /** The number of a switch's proxied networks that contain a prefix, or equal it. */
   public static int around(UUID logicalSwitch, IpAddress ip, int length, Reads network) {
-    return (int)
-        network.related(LENGTHS, logicalSwitch).stream()
-            .filter(outer -> outer <= length)
-            .map(outer -> new Proxied(logicalSwitch, ip.network(outer), outer))
-            .filter(outer -> !network.related(NETWORKS, outer).isEmpty())
-            .count();
+    var lengths = network.related(LENGTHS, logicalSwitch);
+    return lengths.isEmpty()
+        ? 0
+        : (int)
+            lengths.stream()
+                .filter(outer -> outer <= length)
+                .map(outer -> new Proxied(logicalSwitch, ip.network(outer), outer))
+                .filter(outer -> !network.related(NETWORKS, outer).isEmpty())
+                .count();
   }
 
   /** Leaves requests from physical networks for a port's address to the port. */

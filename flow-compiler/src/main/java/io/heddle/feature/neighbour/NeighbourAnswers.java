@@ -88,8 +88,12 @@ public final class NeighbourAnswers implements Feature {
       Layer layer,
       Reads network,
       Emission.Sink out) {
-    var own = unanswered(ReplyBands.OWN_ADDRESSES, question.and(Field.INPORT, owner.key()));
-    senders(owner, layer, network).forEach(where -> out.flow(where, own));
+    for (var where : senders(owner, layer, network)) {
+      if (out.wants(where)) {
+        out.flow(
+            where, unanswered(ReplyBands.OWN_ADDRESSES, question.and(Field.INPORT, owner.key())));
+      }
+    }
     out.flow(
         layer,
         isAbsent(owner, network)

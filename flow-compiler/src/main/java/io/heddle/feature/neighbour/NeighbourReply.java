@@ -18,6 +18,7 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Flows by which a switch replies to hosts that ask for the MAC address of an IP address, or of any
@@ -141,8 +142,8 @@ public record NeighbourReply(int datapath, int port, long mac, boolean router) {
   private Flow flow(
       Priority priority, Match questions, IpAddress ip, int length, List<Action> first) {
     boolean ipv4 = ip.family() == Family.IPV4;
-    var actions = new ArrayList<>(first);
-    actions.addAll(ipv4 ? arp(ip, length) : owner());
+    var reply = ipv4 ? arp(ip, length) : owner();
+    var actions = first.isEmpty() ? reply : Stream.concat(first.stream(), reply.stream()).toList();
     var flow = Flow.of(Table.SWITCH_IN_NEIGHBOURS, priority, questions, actions);
     return ipv4 ? flow.then(Stage.AFTER_LOOKUP) : flow.then(Table.SWITCH_IN_ANSWER);
   }

@@ -3,6 +3,7 @@ package io.heddle.feature.neighbour;
 import static io.heddle.flow.Action.clear;
 import static io.heddle.flow.Action.load;
 
+import com.google.common.collect.Lists;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.flow.Field;
@@ -43,7 +44,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * Finds the MAC address of a routed packet's next hop. Chassis that have ports of the switch know
@@ -86,19 +86,19 @@ public final class Neighbours implements Feature {
     }
   }
 
-  private static Stream<Flow> known(
+  private static List<Flow> known(
       Priority priority, UUID logicalSwitch, IpAddress ip, Topology.Port owner, Reads network) {
-    return nexthop(logicalSwitch, ip, network).stream()
-        .map(
-            match ->
-                Flow.of(
-                        Table.NEIGHBOUR,
-                        priority,
-                        match,
-                        load(Field.ETH_DST, Addressing.mac(network, owner, ip)),
-                        // The packet may have come by a tunnel, but not yet within this switch.
-                        clear(Flag.FROM_TUNNEL))
-                    .then(SwitchNeeds.afterRouters(logicalSwitch, network)));
+    return Lists.transform(
+        nexthop(logicalSwitch, ip, network),
+        match ->
+            Flow.of(
+                    Table.NEIGHBOUR,
+                    priority,
+                    match,
+                    load(Field.ETH_DST, Addressing.mac(network, owner, ip)),
+                    // The packet may have come by a tunnel, but not yet within this switch.
+                    clear(Flag.FROM_TUNNEL))
+                .then(SwitchNeeds.afterRouters(logicalSwitch, network)));
   }
 
   /**
@@ -106,6 +106,9 @@ public final class Neighbours implements Feature {
    */
   private static void emitToLinked(
       IpAddress ip, Topology.Port owner, Reads network, Emission.Sink out) {
+    if (network.ask(new Members(owner.logicalSwitch())).size() == 1) {
+      return;
+    }
     var routed =
         network.ask(new Members(owner.logicalSwitch())).stream()
             .filter(member -> network.ask(new Routed(member)))

@@ -173,7 +173,7 @@ public final class PortSecurity implements Feature {
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
     var placed = network.ask(new WhereaboutsOf(uuid)).placed();
-    boolean wanted = placed.isPresent() && placed.get().hosts().stream().anyMatch(out::wants);
+    boolean wanted = placed.isPresent() && out.wantsAny(placed.get().hosts());
     if (!wanted && SecuredPorts.isFaultless(uuid, network)) {
       return;
     }

@@ -1,6 +1,5 @@
 package io.heddle.feature.security;
 
-import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -12,6 +11,7 @@ import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.PortSecurity;
 import io.heddle.model.net.PortSecurity.MacPrefix;
 import io.heddle.model.net.Prefix;
@@ -20,7 +20,6 @@ import io.heddle.model.schema.ModelLimits;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Port;
-import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -54,10 +53,11 @@ public final class SecuredPorts {
   public static final Relation<UUID, UUID> SECURED_IN =
       new Relation<>(
           "SECURED_IN",
-          Domain.keys(SECURED_PORTS),
-          (uuid, network) ->
-              List.of(
-                  new Pair<>(network.ask(new PortOf(uuid)).orElseThrow().logicalSwitch(), uuid)));
+          Topology.PORTS,
+          (Optional<Port> port) ->
+              port.filter(Port::secured)
+                  .map(one -> List.of(new Pair<>(one.logicalSwitch(), one.uuid())))
+                  .orElse(List.of()));
 
   private SecuredPorts() {}
 
@@ -196,8 +196,9 @@ public final class SecuredPorts {
 
   /** Whether the port's {@link Rules} have no faults. This neither builds nor keeps the rules. */
   static boolean isFaultless(UUID port, Reads network) {
-    return RulesOf.read(network.get(LogicalSwitchPort.class, port).orElseThrow(), valid -> {})
-        .isEmpty();
+    var row = network.get(LogicalSwitchPort.class, port).orElseThrow();
+    return (PortAddresses.isSecuredAsAddressed(row) && row.getPortSecurity(0).length() <= LENGTH)
+        || RulesOf.read(row, valid -> {}).isEmpty();
   }
 
   /** Returns the port security that applies to a port, if any does. */

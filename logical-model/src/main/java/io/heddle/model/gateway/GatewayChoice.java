@@ -1,5 +1,7 @@
 package io.heddle.model.gateway;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.Row;
@@ -14,7 +16,9 @@ import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LostGateway;
 import io.heddle.v1.Nat;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -83,20 +87,29 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
     return own.candidates().isEmpty() ? NONE : own;
   }
 
+  /** Whether the origin of a port's choice is the port or its router. Reads no candidate. */
+  public static boolean namesGateways(UUID uuid, LogicalRouterPort port, RowSource rows) {
+    return port.hasHaChassisGroup()
+        || !rows.index(GatewayChassis.class, "router_ports", uuid.toString()).isEmpty()
+        || ofRouter(UUID.fromString(port.getLogicalRouter()), rows).isPresent();
+  }
+
   /** The choice among the chassis of a group. */
   public static GatewayChoice ofGroup(String group, RowSource rows) {
     return among(members(group, rows), rows);
   }
 
-  private static GatewayChoice among(Stream<Candidate> candidates, RowSource rows) {
-    var names = candidates.sorted(PREFERRED_FIRST).map(Candidate::chassis).distinct().toList();
-    // The sort is stable, so drained chassis keep their order at the end.
-    var drainedLast =
-        Comparator.<String, Boolean>comparing(
-            name ->
-                rows.index(Chassis.class, "name", name).stream()
-                    .anyMatch(chassis -> Drain.is(chassis, rows)));
-    return new GatewayChoice(Origin.PORT, names.stream().sorted(drainedLast).toList());
+  private static GatewayChoice among(List<Candidate> candidates, RowSource rows) {
+    var names = new LinkedHashSet<String>();
+    var drained = new ArrayList<String>();
+    for (var candidate : ImmutableList.sortedCopyOf(PREFERRED_FIRST, candidates)) {
+      var named = rows.index(Chassis.class, "name", candidate.chassis());
+      (Iterables.any(named, chassis -> Drain.is(chassis, rows)) ? drained : names)
+          .add(candidate.chassis());
+    }
+    // Drained chassis keep their order at the end.
+    names.addAll(drained);
+    return new GatewayChoice(Origin.PORT, List.copyOf(names));
   }
 
   private static GatewayChoice ofOtherPort(LogicalRouterPort port, RowSource rows) {
@@ -118,18 +131,24 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
         .filter(name -> !name.isEmpty());
   }
 
-  private static Stream<Candidate> members(String group, RowSource rows) {
-    return rows.index(HaChassis.class, "groups", group).stream()
-        .flatMap(member -> rows.row(HaChassis.class, member).stream())
-        .map(row -> row.as(HaChassis.class))
-        .map(row -> new Candidate(row.getPriority(), row.getChassisName()));
+  private static List<Candidate> members(String group, RowSource rows) {
+    var all = new ArrayList<Candidate>();
+    for (var uuid : rows.index(HaChassis.class, "groups", group)) {
+      rows.row(HaChassis.class, uuid)
+          .map(row -> row.as(HaChassis.class))
+          .ifPresent(row -> all.add(new Candidate(row.getPriority(), row.getChassisName())));
+    }
+    return all;
   }
 
-  private static Stream<Candidate> ofPort(UUID port, RowSource rows) {
-    return rows.index(GatewayChassis.class, "router_ports", port.toString()).stream()
-        .flatMap(one -> rows.row(GatewayChassis.class, one).stream())
-        .map(row -> row.as(GatewayChassis.class))
-        .map(row -> new Candidate(row.getPriority(), row.getChassisName()));
+  private static List<Candidate> ofPort(UUID port, RowSource rows) {
+    var all = new ArrayList<Candidate>();
+    for (var uuid : rows.index(GatewayChassis.class, "router_ports", port.toString())) {
+      rows.row(GatewayChassis.class, uuid)
+          .map(row -> row.as(GatewayChassis.class))
+          .ifPresent(row -> all.add(new Candidate(row.getPriority(), row.getChassisName())));
+    }
+    return all;
   }
 
   /**

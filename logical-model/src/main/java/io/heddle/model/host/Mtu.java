@@ -105,7 +105,7 @@ public final class Mtu {
 
   /** Parses an MTU; empty if the text is not a number or outside the limits. */
   public static OptionalInt within(String text, int least) {
-    if (!text.matches("[1-9][0-9]{0,4}")) {
+    if (text.isEmpty() || !text.matches("[1-9][0-9]{0,4}")) {
       return OptionalInt.empty();
     }
     int mtu = Integer.parseInt(text);

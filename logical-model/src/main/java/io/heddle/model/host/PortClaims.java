@@ -68,6 +68,9 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
 
   /** Returns where the port may be. */
   public static Requested requested(LogicalSwitchPort port) {
+    if (port.getType().isEmpty() && port.getOptionsCount() == 0) {
+      return Requested.ANYWHERE;
+    }
     var chassis = RequestedChassis.of(port);
     if (port.getType().equals(RemoteChassis.PORT_TYPE)) {
       var names =
@@ -238,9 +241,9 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
 
   /** Returns the claim in effect, if there is one and its interface has an OpenFlow port number. */
   public Optional<Row> holder() {
-    return accepted.stream()
-        .findFirst()
-        .filter(claim -> claim.as(PortBinding.class).getOfport() != 0);
+    return accepted.isEmpty() || accepted.get(0).as(PortBinding.class).getOfport() == 0
+        ? Optional.empty()
+        : Optional.of(accepted.get(0));
   }
 
   /**

@@ -47,6 +47,9 @@ public sealed interface PortAddresses {
     if (port.getType().equals("virtual")) {
       return List.of();
     }
+    if (isPlain(port)) {
+      return List.of(parse(port.getAddresses(0)));
+    }
     var all = new ArrayList<PortAddresses>(port.getAddressesCount());
     var given = given(port);
     boolean first = true;
@@ -62,6 +65,23 @@ public sealed interface PortAddresses {
     }
     given.ifPresent(all::add);
     return List.copyOf(all);
+  }
+
+  /** Whether the port is a VM's and has one element with fixed addresses, as nearly all do. */
+  static boolean isPlain(LogicalSwitchPort port) {
+    return port.getType().isEmpty()
+        && port.getAddressesCount() == 1
+        && port.getDynamicAddresses().isEmpty()
+        && port.getAddresses(0).contains(":")
+        && !port.getAddresses(0).contains("dynamic");
+  }
+
+  /** Whether the port_security of such a port repeats this element, and so needs no parsing. */
+  static boolean isSecuredAsAddressed(LogicalSwitchPort port) {
+    return isPlain(port)
+        && port.getPortSecurityCount() == 1
+        && port.getPortSecurity(0).equals(port.getAddresses(0))
+        && port.getAddresses(0).equals(port.getAddresses(0).strip());
   }
 
   /** Returns whether a port may request addresses: a quick check that rules out most ports. */
@@ -157,6 +177,9 @@ public sealed interface PortAddresses {
   }
 
   private static List<Address> ips(List<String> words) {
+    if (words.size() == 1) {
+      return List.of(AddressText.address(words.get(0)).orElseThrow());
+    }
     var ips = new ArrayList<Address>(words.size());
     for (var word : words) {
       ips.add(AddressText.address(word).orElseThrow());

@@ -1,6 +1,5 @@
 package io.heddle.model.net;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,7 +27,12 @@ public enum TunnelType {
 
   /** Returns the type that Open vSwitch and OVN know by this name. */
   public static Optional<TunnelType> of(String text) {
-    return Arrays.stream(values()).filter(type -> type.text.equals(text)).findFirst();
+    for (var type : values()) {
+      if (type.text.equals(text)) {
+        return Optional.of(type);
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns the type of a row, whose text the store has checked. */
