@@ -1,5 +1,6 @@
 package io.heddle.feature.neighbour;
 
+import io.heddle.topology.Presence;
 import io.heddle.feature.neighbour.Links.Link;
 import io.heddle.feature.neighbour.NeighbourAction.Held;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
@@ -74,6 +75,9 @@ public final class NeighbourDiscovery implements PacketInHandler {
 
   /** The time of the last search for monitored next hops. */
   private long searched;
+
+  /** Whether routers may have got addresses since that search. */
+  private boolean routersChanged = true;
 
   /** The snapshot after the last change. */
   private Snapshot snapshot;
@@ -184,6 +188,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
         reconnected.take(snapshot, links).forEach(neighbour -> table.verify(neighbour, now));
         if (now - searched >= NeighbourLimits.MONITORING.toNanos()) {
           searched = now;
+          forgetContradicted();
           MonitoredNextHops.forEach(
               snapshot, links, (router, hop) -> perform(table.seek(router, hop, now)));
         }
@@ -193,6 +198,20 @@ public final class NeighbourDiscovery implements PacketInHandler {
       macBindingWriter.flush();
     } catch (RuntimeException fault) {
       LOG.error("could not process neighbours", fault);
+    }
+  }
+
+  /** A machine may have claimed an address before a router got it. */
+  private void forgetContradicted() {
+    if (!routersChanged || snapshot.rows(LogicalRouterPort.class).size() <= Presence.KNOWN_ROUTERS) {
+      return;
+    }
+    routersChanged = false;
+    for (var row : snapshot.rows(MacBinding.class).values()) {
+      long mac = PortAddresses.macBits(row.as(MacBinding.class).getMac());
+      if (RouterMacs.contradict(neighbour(row), mac, links, snapshot)) {
+        macBindingWriter.write(neighbour(row), Optional.empty());
+      }
     }
   }
 
@@ -218,6 +237,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
     snapshot = after;
     for (var change : changes) {
       links.follow(change);
+      routersChanged = routersChanged || RouterMacs.dependOn(change);
       var type = change.kind().type();
       if (type == MacBinding.class) {
         change

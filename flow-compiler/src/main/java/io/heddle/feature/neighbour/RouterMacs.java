@@ -1,16 +1,26 @@
 package io.heddle.feature.neighbour;
 
+import com.google.protobuf.Message;
+import inet.ipaddr.IPAddress;
+import io.heddle.feature.neighbour.Links.Link;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
+import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.DerivedIndexes;
+import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.rule.Templates;
 import io.heddle.topology.Presence;
+import io.heddle.v1.ChassisTemplateVar;
+import io.heddle.v1.LoadBalancer;
+import io.heddle.v1.LoadBalancerGroup;
+import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.Nat;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -19,49 +29,129 @@ import java.util.stream.Stream;
  * divert the packets between two tenants.
  */
 final class RouterMacs {
-  private RouterMacs() {}
+  /** The kinds of row whose changes can give a router an address in a switch, besides links. */
+  private static final Set<Class<?>> SOURCES =
+      Set.of(
+          LogicalRouter.class,
+          Nat.class,
+          LoadBalancer.class,
+          LoadBalancerGroup.class,
+          ChassisTemplateVar.class);
 
-  /** Whether another router in such a switch has the address, and not at this MAC address. */
+  private static final String LOAD_BALANCER = "load_balancer";
+
+  private final IPAddress address;
+  private final UUID logicalSwitch;
+  private final Links links;
+  private final Snapshot snapshot;
+
+  private RouterMacs(IPAddress address, UUID logicalSwitch, Links links, Snapshot snapshot) {
+    this.address = address;
+    this.logicalSwitch = logicalSwitch;
+    this.links = links;
+    this.snapshot = snapshot;
+  }
+
+  /** Whether a router in such a switch has the address, and not at this MAC address. */
   static boolean contradict(Neighbour neighbour, long mac, Links links, Snapshot snapshot) {
     return links
         .named(snapshot, neighbour.routerPort())
         .filter(
             link -> links.inSwitch(snapshot, link.switchDatapath()).size() > Presence.KNOWN_ROUTERS)
-        .map(link -> of(neighbour, link.logicalSwitch(), links, snapshot))
+        .map(
+            link ->
+                new RouterMacs(Links.address(neighbour.ip()), link.logicalSwitch(), links, snapshot)
+                    .all())
         .filter(macs -> !macs.isEmpty() && !macs.contains(mac))
         .isPresent();
   }
 
-  private static Set<Long> of(
-      Neighbour neighbour, UUID logicalSwitch, Links links, Snapshot snapshot) {
-    var address = Links.address(neighbour.ip()).toCanonicalString();
+  /** Whether a change may contradict bindings that were learned before it. */
+  static boolean dependOn(Change change) {
+    return SOURCES.contains(change.kind().type())
+        || change.after().flatMap(Links::routerPort).isPresent();
+  }
+
+  private Set<Long> all() {
     var macs = new HashSet<Long>();
-    var owners = snapshot.index(LogicalRouterPort.class, DerivedIndexes.ADDRESS, address);
-    macs.addAll(inSwitch(owners.stream(), logicalSwitch, links, snapshot));
-    for (var uuid : snapshot.index(Nat.class, DerivedIndexes.ADDRESS, address)) {
+    inSwitch(withAddress(LogicalRouterPort.class)).forEach(link -> macs.add(link.mac()));
+    ofRouters(withAddress(LogicalRouter.class))
+        .filter(this::isNear)
+        .forEach(link -> macs.add(link.mac()));
+    withAddress(LoadBalancer.class).flatMap(this::ofBalancer).forEach(link -> macs.add(link.mac()));
+    for (var uuid :
+        snapshot.index(LoadBalancer.class, DerivedIndexes.ADDRESS, DerivedIndexes.VARIABLE)) {
+      ofBalancer(uuid).filter(link -> hasVip(uuid, link)).forEach(link -> macs.add(link.mac()));
+    }
+    for (var uuid : withAddress(Nat.class).toList()) {
       var nat = snapshot.get(Nat.class, uuid).orElseThrow();
-      var ports =
-          nat.getRoutersList().stream()
-              .flatMap(
-                  router ->
-                      snapshot.index(LogicalRouterPort.class, "logical_router", router).stream());
-      var ofRouter = inSwitch(ports, logicalSwitch, links, snapshot);
-      macs.addAll(ofRouter);
-      if (!ofRouter.isEmpty() && !nat.getExternalMac().isEmpty()) {
+      var ofRouters = ofRouters(nat.getRoutersList().stream().map(UUID::fromString)).toList();
+      ofRouters.forEach(link -> macs.add(link.mac()));
+      if (!ofRouters.isEmpty() && !nat.getExternalMac().isEmpty()) {
         macs.add(PortAddresses.macBits(nat.getExternalMac()));
       }
     }
     return macs;
   }
 
-  /** The MAC addresses of those router ports that lead into the switch. */
-  private static Set<Long> inSwitch(
-      Stream<UUID> routerPorts, UUID logicalSwitch, Links links, Snapshot snapshot) {
+  private Stream<UUID> withAddress(Class<? extends Message> type) {
+    return snapshot.index(type, DerivedIndexes.ADDRESS, address.toCanonicalString()).stream();
+  }
+
+  /** The links that answer for the address if it is a VIP. Otherwise a machine may have it. */
+  private Stream<Link> ofBalancer(UUID uuid) {
+    var row = snapshot.get(LoadBalancer.class, uuid).orElseThrow();
+    var responder = row.getOptionsOrDefault("neighbor_responder", "");
+    boolean near = !responder.equals("none") && !Templates.is(row);
+    var direct = snapshot.index(LogicalRouter.class, LOAD_BALANCER, uuid.toString()).stream();
+    var byGroups =
+        snapshot.index(LoadBalancerGroup.class, LOAD_BALANCER, uuid.toString()).stream()
+            .flatMap(
+                group ->
+                    snapshot
+                        .index(LogicalRouter.class, "load_balancer_group", group.toString())
+                        .stream());
+    return ofRouters(Stream.concat(direct, byGroups))
+        .filter(link -> responder.equals("all") || (near && isNear(link)));
+  }
+
+  /** Whether the address is a VIP of a template on one of the link's gateways. */
+  private boolean hasVip(UUID template, Link link) {
+    var row = snapshot.get(LoadBalancer.class, template).orElseThrow();
+    return snapshot.index(LogicalRouterPort.class, "name", link.name()).stream()
+        .map(
+            port ->
+                GatewayChoice.of(
+                    port, snapshot.get(LogicalRouterPort.class, port).orElseThrow(), snapshot))
+        .flatMap(choice -> choice.candidates().stream())
+        .flatMap(chassis -> snapshot.index(ChassisTemplateVar.class, "chassis", chassis).stream())
+        .map(uuid -> snapshot.get(ChassisTemplateVar.class, uuid).orElseThrow().getVariablesMap())
+        .flatMap(
+            variables ->
+                row.getVipsMap().keySet().stream()
+                    .flatMap(vip -> Templates.value(row, vip, variables).stream()))
+        .flatMap(vip -> AddressText.ip(AddressText.withoutPort(vip)).stream())
+        .anyMatch(address::equals);
+  }
+
+  private boolean isNear(Link link) {
+    return link.networks().stream().anyMatch(network -> network.contains(address));
+  }
+
+  private Stream<Link> ofRouters(Stream<UUID> routers) {
+    return inSwitch(
+        routers.flatMap(
+            router ->
+                snapshot
+                    .index(LogicalRouterPort.class, "logical_router", router.toString())
+                    .stream()));
+  }
+
+  /** The links of those router ports that lead into the switch. */
+  private Stream<Link> inSwitch(Stream<UUID> routerPorts) {
     return routerPorts
         .flatMap(uuid -> snapshot.row(LogicalRouterPort.class, uuid).stream())
         .flatMap(row -> links.named(snapshot, row.name()).stream())
-        .filter(link -> link.logicalSwitch().equals(logicalSwitch))
-        .map(Links.Link::mac)
-        .collect(Collectors.toSet());
+        .filter(link -> link.logicalSwitch().equals(logicalSwitch));
   }
 }

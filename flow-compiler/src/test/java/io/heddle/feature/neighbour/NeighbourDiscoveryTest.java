@@ -30,6 +30,7 @@ import io.heddle.topology.Presence;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.GatewayChassis;
+import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
@@ -194,6 +195,28 @@ class NeighbourDiscoveryTest {
     answer(ip, "0c:66");
     time.runFor(Duration.ofSeconds(5));
     assertEquals(List.of(mac), rows().stream().map(MacBinding::getMac).toList());
+  }
+
+  @Test
+  void amongManyRoutersANewVipEndsAForgedBinding() {
+    for (int n = 1; n <= Presence.KNOWN_ROUTERS; n++) {
+      addRouter(n);
+    }
+    learned("r1-s1");
+    time.runFor(Duration.ofSeconds(5));
+    assertEquals(1, rows().size());
+    var other = store.snapshot().index(LogicalRouter.class, "name", "other1").iterator().next();
+    host.commit(
+        Edit.put(LoadBalancer.newBuilder().setName("web").putVips("10.0.0.99", "10.1.0.2").build()),
+        Edit.update(
+            other, LogicalRouter.newBuilder().addLoadBalancer("web").build(), "load_balancer"));
+    time.eventually("the row is deleted", () -> rows().isEmpty());
+    want("10.0.0.99");
+    answer("10.0.0.99", "0c:99");
+    time.runFor(Duration.ofSeconds(1));
+    assertEquals(List.of(), rows());
+    answer("10.0.0.99", "0e:00:00:00:01:01");
+    time.eventually("the router's reply is written", () -> rows().size() == 1);
   }
 
   private void addRouter(int n) {

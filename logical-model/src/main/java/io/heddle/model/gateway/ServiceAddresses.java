@@ -31,21 +31,9 @@ final class ServiceAddresses {
         .map(UUID::fromString)
         .flatMap(uuid -> snapshot.get(LoadBalancer.class, uuid).stream())
         .flatMap(balancer -> balancer.getVipsMap().keySet().stream().sorted())
-        .flatMap(service -> address(service).stream())
+        .flatMap(service -> AddressText.address(AddressText.withoutPort(service)).stream())
         .distinct()
         .toList();
-  }
-
-  /** Parses {@code IPV4}, {@code IPV4:PORT}, {@code IPV6} or {@code [IPV6]:PORT}. */
-  private static Optional<Address> address(String service) {
-    var text = service.strip();
-    int colon = text.indexOf(':');
-    if (text.startsWith("[")) {
-      text = text.substring(1, Math.max(1, text.indexOf(']')));
-    } else if (colon >= 0 && colon == text.lastIndexOf(':')) {
-      text = text.substring(0, colon);
-    }
-    return AddressText.address(text);
   }
 
   /** Returns the routers whose services may have changed with a row. */

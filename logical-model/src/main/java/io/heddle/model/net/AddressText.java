@@ -66,6 +66,21 @@ public final class AddressText {
     return usual < 0 ? ip(text).map(Address::of) : Optional.of(Address.ipv4(usual));
   }
 
+  /** The address in {@code IPV4}, {@code IPV4:PORT}, {@code IPV6} or {@code [IPV6]:PORT}. */
+  public static String withoutPort(String endpoint) {
+    var text = endpoint.strip();
+    if (text.startsWith("[")) {
+      return text.substring(1, Math.max(1, text.indexOf(']')));
+    }
+    int colon = text.indexOf(':');
+    return colon >= 0 && colon == text.lastIndexOf(':') ? text.substring(0, colon) : text;
+  }
+
+  /** Like {@link #ip}, but returns the canonical text of the address (RFC 5952). */
+  public static Optional<String> canonical(String text) {
+    return usualIpv4(text) < 0 ? ip(text).map(IPAddress::toCanonicalString) : Optional.of(text);
+  }
+
   /** Fast path for the usual notation of IPv4 addresses; -1 for all others. */
   private static long usualIpv4(String text) {
     long bits = 0;

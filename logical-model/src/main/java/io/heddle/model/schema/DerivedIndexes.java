@@ -1,5 +1,6 @@
 package io.heddle.model.schema;
 
+import io.heddle.v1.LoadBalancer;
 import com.google.protobuf.Message;
 import inet.ipaddr.IPAddress;
 import io.heddle.model.net.AddressText;
@@ -46,9 +47,13 @@ public final class DerivedIndexes {
   public static final String CHECKSUMS = "csum";
 
   /**
-   * The index of router ports and NAT rows by their own and external addresses, in canonical form.
+   * The index of router ports, NAT rows, load balancers and routers by their own addresses, external
+   * addresses, VIPs and forced source addresses, in canonical form.
    */
   public static final String ADDRESS = "address";
+
+  /** The value in {@link #ADDRESS} of load balancers with a variable in a VIP's address. */
+  public static final String VARIABLE = "^";
 
   private DerivedIndexes() {}
 
@@ -77,6 +82,9 @@ public final class DerivedIndexes {
       return List.of(
           new Index(kind, ADDRESS, row -> addresses(List.of(((Nat) row).getExternalIp()))));
     }
+    if (kind.type() == LoadBalancer.class) {
+      return List.of(new Index(kind, ADDRESS, row -> vips((LoadBalancer) row)));
+    }
     if (kind.type() == Chassis.class) {
       return List.of(
           by(
@@ -97,15 +105,31 @@ public final class DerivedIndexes {
             by(
                 kind,
                 ROUTER_CHASSIS,
-                row -> ((LogicalRouter) row).getOptionsOrDefault(ROUTER_CHASSIS, "")))
+                row -> ((LogicalRouter) row).getOptionsOrDefault(ROUTER_CHASSIS, "")),
+            new Index(kind, ADDRESS, row -> forcedSources((LogicalRouter) row)))
         : List.of();
+  }
+
+  private static List<String> vips(LoadBalancer row) {
+    return row.getVipsMap().keySet().stream()
+        .map(AddressText::withoutPort)
+        .flatMap(vip -> vip.contains(VARIABLE) ? Stream.of(VARIABLE) : AddressText.canonical(vip).stream())
+        .distinct()
+        .toList();
+  }
+
+  private static List<String> forcedSources(LogicalRouter row) {
+    return addresses(
+        Stream.of("lb_force_snat_ip", "dnat_force_snat_ip")
+            .filter(row::containsOptions)
+            .flatMap(option -> Stream.of(row.getOptionsOrThrow(option).split("[\\s,]+", -1)))
+            .toList());
   }
 
   /** Leaves out prefix lengths, and texts that are no address. */
   private static List<String> addresses(List<String> networks) {
     return networks.stream()
-        .flatMap(network -> AddressText.ip(network.split("/", -1)[0]).stream())
-        .map(IPAddress::toCanonicalString)
+        .flatMap(network -> AddressText.canonical(network.split("/", -1)[0]).stream())
         .distinct()
         .toList();
   }
