@@ -74,8 +74,13 @@ record Exchange(Packet sent, List<String> heddle, List<String> ovn) {
     if (lines.isEmpty()) {
       return Optional.empty();
     }
-    requests.forEach(line -> lines.add("  only OVN:    " + line));
+    requests.forEach(line -> lines.add("  OVN asks:    " + line));
     return Optional.of(String.join("\n", lines));
+  }
+
+  /** Whether a line of a {@link #difference} is a part of it, and not a hint at its cause. */
+  static boolean isResult(String line) {
+    return line.startsWith("  only ");
   }
 
   private static List<String> without(List<String> lines, List<String> others) {

@@ -6,6 +6,7 @@ import io.heddle.it.packets.PacketFiles;
 import io.heddle.it.packets.SwitchPool;
 import io.heddle.packets.Script;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -15,7 +16,8 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Plays the packet files under OVN, which must deliver the same packets unless a comment or a
- * {@link GeneralRule} gives a reason.
+ * {@link GeneralRule} gives a reason. A deliberate difference must have its {@link
+ * RecordedResults}.
  */
 class OraclePacketsIT {
   /**
@@ -85,7 +87,18 @@ class OraclePacketsIT {
         }
       }
     }
-    return reasons.finish();
+    return withResults(script.path().getFileName().toString(), reasons);
+  }
+
+  private static synchronized List<String> withResults(String file, Reasons reasons)
+      throws IOException {
+    var faults = new ArrayList<>(reasons.finish());
+    var recorded = new RecordedResults(RecordedResults.FILE);
+    if (Boolean.getBoolean("oracle.record")) {
+      recorded.replace(file, reasons.excused());
+    }
+    recorded.fault(file, reasons.excused()).ifPresent(faults::add);
+    return faults;
   }
 
   /** Returns whether the next line can be played too. */

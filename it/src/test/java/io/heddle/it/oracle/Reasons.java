@@ -10,6 +10,7 @@ import java.util.Optional;
 final class Reasons {
   private final String file;
   private final List<String> faults = new ArrayList<>();
+  private final List<String> excused = new ArrayList<>();
   private Optional<OvnReason> current = Optional.empty();
   private int line;
   private boolean used;
@@ -42,11 +43,13 @@ final class Reasons {
     if (current.isEmpty()) {
       fault(entry.number(), "no reason for a difference: " + entry.line() + "\n" + difference);
     }
+    keep(entry, difference.lines().filter(Exchange::isResult).toList());
   }
 
   /** OVN cannot be given this line or those after it. */
   void stops(Script.Entry entry, String why) {
     used = true;
+    keep(entry, List.of("  OVN stops here"));
     if (!coversRest()) {
       fault(entry.number(), why + "; this needs \"# ovn from here: KIND: reason\"");
     }
@@ -56,6 +59,18 @@ final class Reasons {
   List<String> finish() {
     end();
     return List.copyOf(faults);
+  }
+
+  /** Returns each command at which a deliberate difference showed, followed by that difference. */
+  List<String> excused() {
+    return List.copyOf(excused);
+  }
+
+  private void keep(Script.Entry entry, List<String> results) {
+    if (current.filter(reason -> reason.kind() == OvnReason.Kind.DELIBERATE).isPresent()) {
+      excused.add(entry.line());
+      excused.addAll(results);
+    }
   }
 
   private boolean coversRest() {
