@@ -295,6 +295,7 @@ public sealed interface RouterInTables permits Table {
               IPV4_SRC,
               IPV4_DST,
               IPV6_SRC,
+              IPV6_DST,
               IP_PROTO,
               IP_TTL,
               ICMPV4_TYPE,
@@ -314,6 +315,9 @@ public sealed interface RouterInTables permits Table {
 
     /** Other BFD packets, which are dropped without an error; below those of neighbours. */
     Band DISTANT_BFD = Band.at(90);
+
+    /** BFD packets of no session, which are dropped too; above the refusal of UDP. */
+    Band UNKNOWN_BFD = Band.at(80);
 
     /** Other packets for a router with a gateway, which are dropped; above the refusals. */
     Band SILENT_GATEWAYS = Band.at(70);

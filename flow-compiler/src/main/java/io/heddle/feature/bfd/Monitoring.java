@@ -12,7 +12,6 @@ import io.heddle.model.schema.RowSource;
 import io.heddle.v1.Bfd;
 import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.StaticRoute;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -72,6 +71,4 @@ public final class Monitoring {
                   .map(row -> new Pair<>(Neighbour.of(row.getLogicalPort(), row.getDstIp()), uuid))
                   .stream()
                   .toList());
-
-  static final List<Relation<?, ?>> RELATIONS = List.of(SESSIONS);
 }

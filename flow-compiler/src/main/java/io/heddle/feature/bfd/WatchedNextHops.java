@@ -3,6 +3,7 @@ package io.heddle.feature.bfd;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.l3.PolicyLabel;
 import io.heddle.feature.l3.Routes;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
@@ -21,9 +22,12 @@ import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.punt.PacketIns;
+import io.heddle.topology.Addressing;
 import io.heddle.topology.ConnectedDatapaths.EntryLayer;
+import io.heddle.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing.RouterAddress;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortNamed;
 import io.heddle.topology.Routing.RouterPortOf;
@@ -38,16 +42,21 @@ import java.util.UUID;
 /**
  * Sends the BFD packets (RFC 5880) of next hops that a router port watches to the controller, which
  * keeps the sessions. Only the next hop's own packets are accepted, and only if no router has
- * forwarded them (RFC 5881 section 5).
+ * forwarded them (RFC 5881 section 5). As in OVN, a port with a session drops all other BFD packets
+ * without an error.
  */
 public final class WatchedNextHops implements Feature {
   private static final int UDP = 17;
   private static final int CONTROL = 3784;
   private static final int NEIGHBOURS_TTL = 255;
 
+  /** The addresses of the ports that have a session, used or not, with these ports. */
+  private static final Relation<RouterAddress, UUID> LISTENING =
+      new Relation<>("BFD_ADDRESSES", Bfd.class, WatchedNextHops::addresses);
+
   @Override
   public List<Relation<?, ?>> relations() {
-    return Monitoring.RELATIONS;
+    return List.of(Monitoring.SESSIONS, LISTENING);
   }
 
   @Override
@@ -59,6 +68,7 @@ public final class WatchedNextHops implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(Domain.keys(Monitoring.SESSIONS), WatchedNextHops::emit),
+        Rule.forEach(Domain.keys(LISTENING), WatchedNextHops::emitSilence),
         Rule.forEach(Domain.rows(Bfd.class), WatchedNextHops::report));
   }
 
@@ -94,6 +104,33 @@ public final class WatchedNextHops implements Feature {
             said.and(Field.IP_TTL, NEIGHBOURS_TTL),
             new ProtocolLimit(port.router(), Protocol.BFD).punt(Punt.BFD, share, network)));
     out.flow(layer, Flow.of(Table.ROUTER_IN_OWN, RouterOwnBands.DISTANT_BFD, said));
+  }
+
+  private static List<Pair<RouterAddress, UUID>> addresses(UUID session, Reads network) {
+    return network
+        .ask(new RouterPortNamed(network.get(Bfd.class, session).orElseThrow().getLogicalPort()))
+        .flatMap(uuid -> network.ask(new RouterPortOf(uuid)))
+        .stream()
+        .flatMap(
+            port ->
+                port.addresses().ips().stream()
+                    .map(
+                        ip ->
+                            new Pair<>(
+                                new RouterAddress(port.router(), Addressing.ip(ip)), port.uuid())))
+        .toList();
+  }
+
+  private static void emitSilence(RouterAddress own, Reads network, Emission.Sink out) {
+    var here = Match.of(Field.DATAPATH, network.ask(new Routing.RouterOf(own.router())).datapath());
+    var packets =
+        own.ip()
+            .in(own.ip().family().destination(), here)
+            .and(Field.IP_PROTO, UDP)
+            .and(Field.UDP_DST, CONTROL);
+    out.flow(
+        network.ask(new RouterDomain(own.router())),
+        Flow.of(Table.ROUTER_IN_OWN, RouterOwnBands.UNKNOWN_BFD, packets));
   }
 
   private static void report(UUID uuid, Reads network, Emission.Sink out) {
