@@ -8,6 +8,7 @@ import io.heddle.expression.Expression.Not;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -38,21 +39,35 @@ public final class Superset {
    *     to match the whole expression, that is, with all negations applied
    */
   public static Expression without(Expression expression, BiPredicate<Compare, Boolean> unknown) {
-    return without(expression, false, unknown);
+    return replaced(
+        expression,
+        false,
+        unknown,
+        compare ->
+            compare.symbol() instanceof Symbol.Numeric n ? n.prerequisite() : new Constant(true));
   }
 
-  private static Expression without(
-      Expression expression, boolean negated, BiPredicate<Compare, Boolean> unknown) {
+  /** Like {@link #without}, but the comparisons also match packets that lack their field. */
+  public static Expression always(Expression expression, BiPredicate<Compare, Boolean> selected) {
+    return replaced(expression, false, selected, compare -> new Constant(true));
+  }
+
+  private static Expression replaced(
+      Expression expression,
+      boolean negated,
+      BiPredicate<Compare, Boolean> unknown,
+      Function<Compare, Expression> by) {
     if (expression instanceof Not not) {
-      return new Not(without(not.operand(), !negated, unknown));
+      return new Not(replaced(not.operand(), !negated, unknown, by));
     } else if (expression instanceof All all) {
-      return new All(all.parts().stream().map(part -> without(part, negated, unknown)).toList());
+      return new All(
+          all.parts().stream().map(part -> replaced(part, negated, unknown, by)).toList());
     } else if (expression instanceof Any any) {
-      return new Any(any.parts().stream().map(part -> without(part, negated, unknown)).toList());
+      return new Any(
+          any.parts().stream().map(part -> replaced(part, negated, unknown, by)).toList());
     } else if (expression instanceof Compare compare
         && unknown.test(compare, (compare.relation() == Relation.EQUAL) != negated)) {
-      var any =
-          compare.symbol() instanceof Symbol.Numeric n ? n.prerequisite() : new Constant(true);
+      var any = by.apply(compare);
       return negated ? new Not(any) : any;
     }
     return expression;

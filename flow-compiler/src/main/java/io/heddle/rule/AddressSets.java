@@ -7,7 +7,10 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.expression.Expression;
 import io.heddle.expression.Member;
+import io.heddle.expression.Superset;
+import io.heddle.expression.Value;
 import io.heddle.flow.IpAddress;
 import io.heddle.model.schema.Schema;
 import io.heddle.plan.AddressSource;
@@ -157,6 +160,29 @@ public final class AddressSets {
   /** Whether rules should refer to the set that expressions call {@code $name} by its name. */
   public static boolean large(String name, Reads network) {
     return named(name, network).filter(set -> network.ask(new Large(set))).isPresent();
+  }
+
+  private record Empty(AddressSource set) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      return set.buckets(network).isEmpty();
+    }
+  }
+
+  /**
+   * The packets of a rule that drops. As in OVN, {@code ip4.src != $set} is true for all packets
+   * while the set is empty, also for those without the field.
+   */
+  public static Expression dropped(Expression match, Reads network) {
+    return Superset.always(
+        match,
+        (compare, equal) ->
+            !equal && compare.values().stream().allMatch(value -> isEmpty(value, network)));
+  }
+
+  private static boolean isEmpty(Value value, Reads network) {
+    return value instanceof Value.AddressSet set
+        && named(set.name(), network).filter(source -> network.ask(new Empty(source))).isPresent();
   }
 
   private record Incomplete(UUID set) implements Query<Boolean> {

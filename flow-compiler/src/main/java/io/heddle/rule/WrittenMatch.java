@@ -64,6 +64,15 @@ public record WrittenMatch(
     return restricts ? superset : expression;
   }
 
+  /** The match as a rule that drops or rejects means it; see {@link AddressSets#dropped}. */
+  public WrittenMatch dropping(boolean drops, Reads network) {
+    if (!drops || expression.isEmpty()) {
+      return this;
+    }
+    var packets = expression.map(match -> AddressSets.dropped(match, network));
+    return new WrittenMatch(packets, packets, faults);
+  }
+
   /**
    * Reads a match.
    *

@@ -33,19 +33,21 @@ final class MatchText {
   private final List<String> tokens = new ArrayList<>();
   private final Map<String, String> fields;
   private final Surroundings around;
+  private final boolean drops;
   private int next;
 
-  private MatchText(String text, Map<String, String> fields, Surroundings around) {
+  private MatchText(String text, Map<String, String> fields, Surroundings around, boolean drops) {
     TOKEN.matcher(text).results().forEach(token -> tokens.add(token.group()));
     if (!String.join("", tokens).equals(text.replace(" ", ""))) {
       throw new IllegalArgumentException("cannot read " + text);
     }
     this.fields = fields;
     this.around = around;
+this.drops = drops;
   }
 
-  static boolean holds(String text, Map<String, String> fields, Surroundings around) {
-    var reader = new MatchText(text, fields, around);
+  static boolean holds(String text, Map<String, String> fields, Surroundings around, boolean drops) {
+    var reader = new MatchText(text, fields, around, drops);
     var truth = reader.any();
     if (reader.next != reader.tokens.size()) {
       throw new IllegalArgumentException("unexpected " + reader.token() + " in " + text);
@@ -119,7 +121,9 @@ final class MatchText {
           ? equal(value, List.of(constant), relation)
           : compare(value, relation, number(constant));
     }
-    return equal(value, constants(), relation);
+    var constants = constants();
+    // OVN replaces a comparison with an empty set by a constant.
+    return drops && constants.isEmpty() ? Truth.of(relation.equals("!=")) : equal(value, constants, relation);
   }
 
   /** The constants of a set, with address sets in place of their names. */

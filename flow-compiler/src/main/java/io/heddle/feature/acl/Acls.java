@@ -189,9 +189,13 @@ public final class Acls {
       var written = WrittenMatch.of(match(applied.acl(), network), applied.chassis(), network);
       var terms = new PortTerms(meaning.set(), applied.scope(), network);
       var names = new SwitchNames(applied.scope(), applied.chassis(), network);
+      boolean drops = meaning.verdict() == Verdict.DROP;
       var packets =
           RulePackets.of(
-              written, meaning.restricts(), some -> names.products(terms.checked(some)), network);
+              written.dropping(drops, network),
+              meaning.restricts(),
+              some -> names.products(terms.checked(some)),
+              network);
       var all = written.superset().orElseThrow();
       boolean grouped = !(applied.scope() instanceof Scope.Switch);
       long rule = rule(meaning, (grouped ? terms.of(all) : all).toString());

@@ -104,7 +104,9 @@ public final class Policies {
     public RulePackets answer(Reads network) {
       var row = network.get(LogicalRouterPolicy.class, policy).orElseThrow();
       var unknown = new LinkedHashSet<String>();
-      var written = WrittenMatch.of(row.getMatch(), chassis, network);
+      var written =
+          WrittenMatch.of(row.getMatch(), chassis, network)
+              .dropping(row.getAction().equals("drop"), network);
       var router = UUID.fromString(row.getLogicalRouter());
       var names = new RouterNames(router, network, unknown, "policies", chassis);
       var packets =

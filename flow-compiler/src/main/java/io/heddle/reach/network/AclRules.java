@@ -1,5 +1,6 @@
 package io.heddle.reach.network;
 
+import io.heddle.rule.AddressSets;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Facts;
 import io.heddle.engine.Query;
@@ -67,6 +68,10 @@ public final class AclRules {
       List<Compare> ports) {
     boolean restricts() {
       return function || !action.startsWith("allow");
+    }
+
+    boolean drops() {
+      return action.equals("drop") || action.equals("reject");
     }
 
     boolean namesSenders() {
@@ -216,6 +221,7 @@ public final class AclRules {
               network, direction, compare -> Optional.of(among.get(rule.ports().indexOf(compare))));
       var frames =
           rule.expression()
+              .map(match -> rule.drops() ? AddressSets.dropped(match, network) : match)
               .map(sets::of)
               .orElseGet(() -> Estimate.atMost(Packets.space(network).all()));
       return network.ask(new IsExact(acl)) ? frames : frames.doubted();

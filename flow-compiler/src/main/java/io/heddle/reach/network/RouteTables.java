@@ -211,7 +211,10 @@ final class RouteTables {
       var id = Cause.row(LogicalRouterPolicy.class, uuid);
       BiConsumer<Estimate, Ruling> add =
           (packets, ruling) -> entries.add(new Entry<>(row.getPriority(), packets, ruling, id));
-      var written = WrittenMatch.of(row.getMatch(), Optional.empty(), network).expression();
+      var written =
+          WrittenMatch.of(row.getMatch(), Optional.empty(), network)
+              .dropping(row.getAction().equals("drop"), network)
+              .expression();
       var sets = new MatchSets(network, direction, compare -> Optional.of(isAmong(compare)));
       var packets = written.map(sets::of).orElseGet(() -> Estimate.atMost(space.all()));
       if (!network.ask(new IsExact(router, row.getMatch()))) {

@@ -26,7 +26,7 @@ class CheckLossesIT extends FollowerTestBase {
         -- create Address_Set name=known addresses=10.0.0.1 -- mirror-add m gre 1 to-lport 192.0.2.9
       nb pg-add vms vm public -- lsp-attach-mirror parent m
       nb acl-add vms to-lport 1 'outport == @vms && ip' drop -- acl-add vms to-lport 2 tcp allow-related \\
-        -- --name=strangers acl-add plain from-lport 1 'ip4.src != $known' reject
+        -- --name=strangers acl-add plain from-lport 1 'ip4.src != $known' allow -- acl-add plain from-lport 2 udp reject
       """;
 
   private static final String LOSING =

@@ -212,7 +212,7 @@ final class LossConditions {
             .map(row -> row.text("name"))
             .collect(Collectors.toSet());
     return rows("ACL")
-        .filter(LossConditions::drops)
+        .filter(acl -> !drops(acl))
         .filter(
             acl ->
                 NEGATED_SET
