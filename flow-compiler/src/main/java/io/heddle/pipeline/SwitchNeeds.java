@@ -35,6 +35,8 @@ public final class SwitchNeeds {
     SENDERS,
     /** Rules may keep frames out because of that port. */
     REFUSED_SENDERS,
+    /** Rules for frames that leave name ports, so each port on a frame's way must apply them. */
+    NAMED_PORTS,
     /** Rejected packets are answered; see {@link RejectedPackets}. */
     REJECTIONS,
     /** Frames that enter are marked, or their rate is limited. */

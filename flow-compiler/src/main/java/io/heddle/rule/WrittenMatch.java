@@ -143,4 +143,9 @@ public record WrittenMatch(
   public static boolean namesSenders(String match) {
     return match.contains("inport") || Templates.isMatch(match);
   }
+
+  /** The same for the ports that frames came in or leave by. */
+  public static boolean namesPorts(String match) {
+    return match.contains("outport") || namesSenders(match);
+  }
 }

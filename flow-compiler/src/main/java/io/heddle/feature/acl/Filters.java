@@ -52,6 +52,8 @@ public final class Filters {
     INPORT,
     /** Such a rule may keep frames out because of that port. */
     REFUSES_SENDERS,
+    /** A rule for frames that leave may match either of their ports. */
+    PORTS,
     /** A rule may match something that a reply does not show about its request. */
     ONE_SIDED,
     /** A rule sends packets to network functions. */
@@ -76,6 +78,9 @@ public final class Filters {
             || Templates.isMatch(match)) {
           traits.add(Trait.REFUSES_SENDERS);
         }
+      }
+      if (set == RuleSet.LEAVING && WrittenMatch.namesPorts(match)) {
+        traits.add(Trait.PORTS);
       }
       if (ONE_SIDED.matcher(match).find() || Templates.isMatch(match)) {
         traits.add(Trait.ONE_SIDED);
@@ -106,6 +111,9 @@ public final class Filters {
       // again.
       if (functions || traits.contains(Trait.INPORT) || (rejects && set == RuleSet.LEAVING)) {
         needs.add(Need.SENDERS);
+      }
+      if (traits.contains(Trait.PORTS)) {
+        needs.add(Need.NAMED_PORTS);
       }
       if (traits.contains(Trait.REFUSES_SENDERS)) {
         needs.add(Need.REFUSED_SENDERS);

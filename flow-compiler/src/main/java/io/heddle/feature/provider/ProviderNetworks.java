@@ -134,8 +134,9 @@ public final class ProviderNetworks implements Feature {
         layer, Flow.of(Table.UPLINK, UplinkBands.FLOODS, several, toNetwork).then(Stage.EGRESS));
     var actions = new ArrayList<>(List.of(toNetwork));
     if (Need.LEAVING.in(site.logicalSwitch(), network)
+        && !Need.NAMED_PORTS.in(site.logicalSwitch(), network)
         && !Need.SERVICES.in(site.logicalSwitch(), network)) {
-      // The chassis of the receiver applies the rules, because it knows the port's connections.
+      // The chassis of the receiver applies the same rules, and knows the port's connections.
       actions.add(Action.set(Flag.ANSWER));
     }
     if (!GlobalOptions.isTrue("always_tunnel", false, network)) {

@@ -1,6 +1,5 @@
 package io.heddle.reach.network;
 
-import io.heddle.rule.AddressSets;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Facts;
 import io.heddle.engine.Query;
@@ -14,6 +13,7 @@ import io.heddle.expression.Value;
 import io.heddle.feature.acl.Acls;
 import io.heddle.flow.Field;
 import io.heddle.reach.sets.Estimate;
+import io.heddle.rule.AddressSets;
 import io.heddle.rule.PortTerms;
 import io.heddle.rule.RuleSet;
 import io.heddle.rule.WrittenMatch;
@@ -53,6 +53,7 @@ public final class AclRules {
    *
    * @param expression empty if the match has variables, or is invalid and only accepts
    * @param exact whether the match is valid and the same on all hosts
+   * @param namesPorts whether it is for frames that leave, and may match one of their ports
    * @param ports its comparisons of ports
    */
   public record Rule(
@@ -65,6 +66,7 @@ public final class AclRules {
       Optional<Expression> expression,
       boolean exact,
       boolean function,
+      boolean namesPorts,
       List<Compare> ports) {
     boolean restricts() {
       return function || !action.startsWith("allow");
@@ -105,6 +107,7 @@ public final class AclRules {
           row.getAclKey() != 0
               && written.expression().filter(e -> e.residents().isEmpty()).isPresent(),
           row.hasNetworkFunctionGroup(),
+          set == RuleSet.LEAVING && WrittenMatch.namesPorts(row.getMatch()),
           expression.stream()
               .flatMap(Expression::comparisons)
               .filter(compare -> compare.symbol() instanceof Symbol.Port)

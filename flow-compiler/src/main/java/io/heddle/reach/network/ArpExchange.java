@@ -103,6 +103,11 @@ public final class ArpExchange {
     if (!packets.isEmpty()) {
       addReceived(asker.identity(), owner, Direction.ARP_REQUEST, packets, all);
       addSent(owner, Direction.ARP_REPLY, packets, all);
+      for (var uplink : crossing.between(asker, owner)) {
+        var leaving =
+            crossing.filter(uplink, RuleSet.LEAVING, owner.identity(), Direction.ARP_REPLY);
+        add(doubted(leaving), packets, all);
+      }
     }
   }
 

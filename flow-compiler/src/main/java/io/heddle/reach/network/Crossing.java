@@ -67,7 +67,7 @@ public final class Crossing {
           rules(uplink, Direction.REQUEST)
               .and(passing(to, RuleSet.LEAVING, uplink.identity(), Direction.REQUEST));
       var sure = result.passing().sure().and(again.sure());
-      if (model.balances()) {
+      if (model.balances() || namesPorts()) {
         sure =
             sure.and(passing(uplink, RuleSet.LEAVING, from.identity(), Direction.REQUEST).sure());
       }
@@ -101,7 +101,13 @@ public final class Crossing {
         valid, Condition.of(valid, row(), "knows no connection for it", "", network));
   }
 
-  private List<PortClass> between(PortClass from, PortClass to) {
+  /** Whether the ACLs may treat a frame in another way at a localnet port than at its receiver. */
+  private boolean namesPorts() {
+    return network.ask(new SwitchRules.Of(logicalSwitch)).namesPorts();
+  }
+
+  /** The localnet ports that frames pass if the two ports are on different hosts. */
+  List<PortClass> between(PortClass from, PortClass to) {
     return from.type() == PortClass.Type.UPLINK || to.type() == PortClass.Type.UPLINK
         ? List.of()
         : model.uplinks();
@@ -151,6 +157,9 @@ public final class Crossing {
           tracks(client)
               ? stateless(client, RuleSet.LEAVING, uplink.identity(), reply).not()
               : passing(client, RuleSet.LEAVING, uplink.identity(), reply);
+      if (namesPorts()) {
+        again = again.and(known.or(passing(uplink, RuleSet.LEAVING, server.identity(), reply)));
+      }
       last =
           new Estimate(last.sure().and(rules(uplink, reply).sure()).and(again.sure()), space.all());
     }

@@ -19,6 +19,7 @@ import java.util.UUID;
  * @param drops whether it drops frames that match no ACL
  * @param stateful whether an ACL makes it track connections
  * @param namesSenders whether an ACL for frames that leave looks at the port that they came in by
+ * @param namesPorts whether such an ACL may look at either port
  */
 public record SwitchRules(
     List<Owned> shared,
@@ -26,9 +27,11 @@ public record SwitchRules(
     boolean drops,
     boolean stateful,
     boolean stateless,
-    boolean namesSenders) {
+    boolean namesSenders,
+    boolean namesPorts) {
   /** The same for one owner. It seldom changes when an ACL does. */
-  private record Traits(boolean any, boolean stateful, boolean stateless, boolean namesSenders) {}
+  private record Traits(
+      boolean any, boolean stateful, boolean stateless, boolean namesSenders, boolean namesPorts) {}
 
   private record TraitsOf(Owned owned) implements Query<Traits> {
     @Override
@@ -38,7 +41,8 @@ public record SwitchRules(
           !rules.isEmpty(),
           rules.stream().anyMatch(rule -> rule.action().equals("allow-related")),
           rules.stream().anyMatch(rule -> rule.action().equals("allow-stateless")),
-          rules.stream().anyMatch(Rule::namesSenders));
+          rules.stream().anyMatch(Rule::namesSenders),
+          rules.stream().anyMatch(Rule::namesPorts));
     }
   }
 
@@ -65,7 +69,8 @@ public record SwitchRules(
           all.stream().anyMatch(Traits::any) && network.ask(new Filters.DropsOthers()),
           all.stream().anyMatch(Traits::stateful),
           all.stream().anyMatch(Traits::stateless),
-          all.stream().anyMatch(Traits::namesSenders));
+          all.stream().anyMatch(Traits::namesSenders),
+          all.stream().anyMatch(Traits::namesPorts));
     }
   }
 }

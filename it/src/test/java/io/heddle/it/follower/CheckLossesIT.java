@@ -39,6 +39,7 @@ class CheckLossesIT extends FollowerTestBase {
         -- lsp-add pub pub-r -- set Logical_Switch_Port pub-r type=router options:router-port=r-pub \\
         -- lsp-add s s-other -- set Logical_Switch_Port s-other type=router options:router-port=other-s \\
         -- set Logical_Router_Port other-s options:reside-on-redirect-chassis=true 'networks="fd00::1/64"' \\
+        -- ls-add vlan -- lsp-add vlan wire -- lsp-set-type wire localnet -- acl-add vlan to-lport 1 ip drop \\
         -- lsp-add s child parent 5 -- lsp-set-options public requested-chassis=a,b \\
         -- lsp-add pub ln2 -- set Logical_Switch_Port ln2 type=localnet options:mcast_flood=true
       """;
@@ -47,7 +48,7 @@ class CheckLossesIT extends FollowerTestBase {
       """
       DISTRIBUTED_SERVICES r
       FILTERED_EXITS pub and 1 more
-      FILTERED_PROVIDER_NETWORKS pub
+      FILTERED_PROVIDER_NETWORKS vlan
       IPV6_ON_KERNELS other-s
       LEARNING vm
       MIRRORED_PARENTS parent

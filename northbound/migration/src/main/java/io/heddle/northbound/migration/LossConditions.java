@@ -104,7 +104,7 @@ final class LossConditions {
       case DeliberateDifference.NOT_IN_ROWS -> Stream.of();
       case "FILTERED_EXITS" ->
           rows(SWITCH).filter(this::tracks).filter(this::filtersExits).filter(this::hasDistantExit);
-      case "FILTERED_PROVIDER_NETWORKS" -> providers().filter(this::filtersExits);
+      case "FILTERED_PROVIDER_NETWORKS" -> providers().filter(this::filtersExits).filter(row -> !namesPorts(row));
       case "STATELESS_REJECTS" ->
           rows(SWITCH)
               .filter(row -> has(row, "reject") && !tracks(row) && dropsOnEgress(row, acl -> true));
@@ -194,6 +194,13 @@ final class LossConditions {
           var outport = ONE_OUTPORT.matcher(acl.text("match").strip());
           return !outport.matches() || exits.contains(outport.group(1));
         });
+  }
+
+  private boolean namesPorts(DatabaseRow logicalSwitch) {
+    return acls.get(logicalSwitch.uuid()).stream()
+        .filter(acl -> acl.text("direction").equals("to-lport"))
+        .map(acl -> acl.text("match"))
+        .anyMatch(match -> match.contains("inport") || match.contains("outport"));
   }
 
   private boolean hasDistantExit(DatabaseRow logicalSwitch) {
