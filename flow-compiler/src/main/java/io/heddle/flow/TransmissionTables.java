@@ -244,7 +244,16 @@ public sealed interface TransmissionTables permits Table {
   Table TUNNEL_OUT =
       Table.at(Stage.TUNNELS, 0)
           .matching(
-              DATAPATH, CHASSIS, FLAGS, CONJUNCTION, ETH_DST, ETH_SRC, ETH_TYPE, IPV4_DST, IPV6_DST)
+              DATAPATH,
+              CHASSIS,
+              FLAGS,
+              CONJUNCTION,
+              ETH_DST,
+              ETH_SRC,
+              Field.VLAN_TCI,
+              ETH_TYPE,
+              IPV4_DST,
+              IPV6_DST)
           .banded(TunnelOutBands.class)
           .droppingUnmatched(DropCause.NO_TUNNEL);
 

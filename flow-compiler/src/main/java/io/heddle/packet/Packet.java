@@ -180,6 +180,16 @@ public final class Packet {
     return headers;
   }
 
+  /** Returns this untagged frame with the VLAN tags of another one, whatever their types are. */
+  public Packet withTagsOf(Packet other) {
+    int addresses = HeaderOffsets.ETHERNET - Short.BYTES;
+    int tags = other.headers().l3() - HeaderOffsets.ETHERNET;
+    var own = bytes();
+    var tagged = ByteBuffer.allocate(own.length + tags).put(own, 0, addresses);
+    tagged.put(other.bytes(), addresses, tags).put(own, addresses, own.length - addresses);
+    return corrected(tagged);
+  }
+
   private byte[] slice(int from, int length) {
     return Arrays.copyOfRange(frame, from, from + length);
   }

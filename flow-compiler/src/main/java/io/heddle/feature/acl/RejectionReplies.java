@@ -4,6 +4,7 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Stage;
+import io.heddle.packet.HeaderOffsets;
 import io.heddle.packet.Packet;
 import io.heddle.packet.Rejection;
 import io.heddle.punt.Injection;
@@ -14,12 +15,18 @@ import java.util.List;
 
 /** Answers rejected packets, and returns the answers to the port that the packets came by. */
 final class RejectionReplies implements Replies {
+  /** The longest Ethernet header that leaves room for the tag of answers in tunnels. */
+  private static final int ONE_TAG = HeaderOffsets.ETHERNET + 4;
+
   @Override
   public List<Injection> replies(PuntedPacket packet) {
-    if (packet.returned()) {
+    if (packet.returned() || packet.packet().headers().l3() > ONE_TAG) {
       return List.of();
     }
-    return Rejection.of(packet.packet()).map(answer -> back(answer, packet)).stream().toList();
+    return Rejection.of(packet.packet())
+        .map(answer -> back(answer.withTagsOf(packet.packet()), packet))
+        .stream()
+        .toList();
   }
 
   private static Injection back(Packet answer, PuntedPacket rejected) {

@@ -44,8 +44,8 @@ import java.util.UUID;
  * packet came by. No rule applies to the answer on its way, also in other switches, but it updates
  * the connections that it belongs to.
  *
- * <p>The answer may have to pass a tunnel. There it has a VLAN tag with the ID 4095, which VMs
- * cannot send: 802.1Q reserves the ID, and switches drop frames that have it.
+ * <p>The answer may have to pass a tunnel. There it has an outer VLAN tag with the ID 4095, which
+ * VMs cannot send: 802.1Q reserves the ID, and switches drop frames that have it.
  */
 public final class Rejections implements Feature {
   /** Bits of the port key that select the meter. */
@@ -57,7 +57,6 @@ public final class Rejections implements Feature {
   /** The answers while they are in a tunnel. */
   public static final Match IN_TUNNEL = Match.ALL.and(Field.VLAN_TCI, TAG, TAG);
 
-  private static final Bits TAGGED = Bits.of(0x1000);
   private static final Bits GROUP = Bits.of(PortAddresses.GROUP);
 
   /** Priority above all rules and the flows for connections. */
@@ -94,10 +93,12 @@ public final class Rejections implements Feature {
     var several = exempt.and(Field.CHASSIS, ReservedPorts.EVERYWHERE);
     out.flow(
         layer,
-        Flow.of(Table.TRANSMIT, TransmitBands.REJECTIONS.plus(5), several, tag)
+        Flow.of(Table.TRANSMIT, TransmitBands.REJECTIONS.plus(5), several, Action.Vlan.PUSH, tag)
             .then(Table.REPLICATE));
     out.flow(
-        layer, Flow.of(Table.TRANSMIT, TransmitBands.REJECTIONS, exempt, tag).then(Stage.TUNNELS));
+        layer,
+        Flow.of(Table.TRANSMIT, TransmitBands.REJECTIONS, exempt, Action.Vlan.PUSH, tag)
+            .then(Stage.TUNNELS));
 
     out.flow(
         layer,
@@ -105,7 +106,7 @@ public final class Rejections implements Feature {
                 Table.TUNNEL_EXEMPT,
                 TunnelExemptBands.REJECTIONS,
                 IN_TUNNEL,
-                load(Field.VLAN_TCI, 0),
+                Action.Vlan.POP,
                 Action.set(Flag.EXEMPT))
             .proceed());
     out.flow(
@@ -119,10 +120,6 @@ public final class Rejections implements Feature {
             Table.CONTROL,
             ControlBands.UNANSWERED.plus(10),
             rejected.and(Field.ETH_DST, GROUP, GROUP)));
-    out.flow(
-        layer,
-        Flow.of(
-            Table.CONTROL, ControlBands.UNANSWERED, rejected.and(Field.VLAN_TCI, TAGGED, TAGGED)));
   }
 
   /**

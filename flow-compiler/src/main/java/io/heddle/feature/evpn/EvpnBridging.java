@@ -11,6 +11,7 @@ import io.heddle.feature.evpn.Vteps.Vtep;
 import io.heddle.feature.fabric.NextHopMacs;
 import io.heddle.flow.Action;
 import io.heddle.flow.ArrivalTables.PhysicalInBands;
+import io.heddle.flow.Bits;
 import io.heddle.flow.EgressTables.ExitBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
@@ -64,6 +65,9 @@ import java.util.UUID;
  * all of these (RFC 8365 section 9).
  */
 public final class EvpnBridging implements Feature {
+  /** The bit of VLAN_TCI that is set if there is a tag. */
+  private static final Bits TAGGED = Bits.of(0x1000);
+
   private static final String KIND = "LogicalSwitch";
 
   @Override
@@ -170,11 +174,12 @@ public final class EvpnBridging implements Feature {
         if (escaped) {
           actions.add(NextHopMacs.UNESCAPE);
         }
-        if (rejection) {
-          actions.add(load(Field.VLAN_TCI, 0));
-        }
         var frames =
             (escaped ? leaving.and(NextHopMacs.ESCAPED) : leaving).and(Flag.EXEMPT, rejection);
+        if (rejection) {
+          frames = frames.and(Field.VLAN_TCI, TAGGED, TAGGED);
+          actions.add(Action.Vlan.POP);
+        }
         out.flow(
             new Layer.Host(site.chassis()),
             Flow.of(Table.TUNNEL_OUT, TunnelOutBands.VTEPS.plus(escaped ? 1 : 0), frames, actions)

@@ -69,7 +69,7 @@ public final class RemoteTunnels implements Feature {
   private static void emit(Emission.Sink out) {
     var layer = new Layer.Pipeline();
     var marks = Table.REMOTE_MARKS;
-    var untag = load(Field.VLAN_TCI, 0);
+    var untag = Action.Vlan.POP;
     var escaped = NextHopMacs.ESCAPED;
     out.flow(
         layer,
