@@ -1,5 +1,6 @@
 package io.heddle.feature;
 
+import io.heddle.feature.multicast.NetworkMembers;
 import io.heddle.feature.acl.AccessRules;
 import io.heddle.feature.acl.AddressSetMembers;
 import io.heddle.feature.acl.FilteredSwitches;
@@ -143,6 +144,7 @@ public final class Features {
           new SwitchLinks(),
           new MulticastSnooping(),
           new MulticastGroups(),
+ new NetworkMembers(),
           new MulticastRelay(),
           new ProviderNetworks(),
           new RoutingHosts(),

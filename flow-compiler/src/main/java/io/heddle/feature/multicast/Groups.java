@@ -29,14 +29,23 @@ final class Groups {
   static final List<Range> ALL = List.of(ipv4(0xe000_0000L, 4), ipv6(0xff00_0000_0000_0000L, 0, 8));
 
   /**
-   * Groups on one link, which hosts use without joining them, and those of all routers (RFC 4541
+   * The IPv4 groups of one link, and those of all nodes, solicited nodes and all routers (RFC 4541
    * section 2.1.2, RFC 4291 section 2.7.1). Their packets go to all ports.
    */
   static final List<Range> FLOODED =
       List.of(
           ipv4(0xe000_0000L, 24),
-          ipv6(0xff02_0000_0000_0000L, 0, 16),
+          ipv6(0xff02_0000_0000_0000L, 0, 127),
+          ipv6(0xff02_0000_0000_0000L, 2, 128),
+          ipv6(0xff02_0000_0000_0000L, 0x1_ff00_0000L, 104),
           ipv6(0xff05_0000_0000_0000L, 2, 128));
+
+  /** The IPv6 groups of one link, which no router forwards. */
+  static final Range LINK_LOCAL = ipv6(0xff02_0000_0000_0000L, 0, 16);
+
+  /** The groups whose packets a switch that floods them does not copy for its routers. */
+  static final List<Range> UNROUTED =
+      List.of(ipv4(0xe000_0000L, 24), LINK_LOCAL, ipv6(0xff05_0000_0000_0000L, 2, 128));
 
   /** 224.0.0.1, all hosts of a link, to which general queries of IGMP go. */
   static final IpAddress ALL_HOSTS = ipv4(0xe000_0001L, 32).first();

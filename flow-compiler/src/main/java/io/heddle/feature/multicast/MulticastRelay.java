@@ -43,6 +43,7 @@ public final class MulticastRelay implements Feature {
   static final int STANDBY = 130;
   private static final int MESSAGES = 120;
   private static final int EXPIRED = 110;
+  private static final int ONE_LINK = 105;
   private static final int GROUP = 100;
   private static final int OTHERS = 90;
 
@@ -134,6 +135,7 @@ public final class MulticastRelay implements Feature {
     }
     var here = Match.of(Field.DATAPATH, sides.get(0).datapath());
     var copies = copies(flooding.stream());
+    out.flow(layer, Flow.of(Table.MULTICAST_RELAY, ONE_LINK, Groups.LINK_LOCAL.to(here)));
     // Reports are for one link, but these ports get them too.
     Messages.all(here)
         .forEach(match -> out.flow(layer, Flow.of(Table.MULTICAST_RELAY, MESSAGES, match, copies)));

@@ -19,6 +19,7 @@ import io.heddle.flow.Punt;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.PortShare;
 import io.heddle.pipeline.ProtocolLimit;
@@ -48,9 +49,9 @@ import java.util.UUID;
  *
  * <p>Reports of VMs go only to ports that need them, such as those of multicast routers. VMs do not
  * see each other's reports, because a VM that hears another one does not report its own membership
- * (RFC 2236 section 3). Queries go to all ports. Physical networks and linked switches get all
- * multicast packets, since members may be there. The groups that {@link Groups#FLOODED} lists have
- * no members; their packets go to all ports.
+ * (RFC 2236 section 3). Queries go to all ports. Linked switches get all multicast packets, since
+ * members may be there; for physical networks see {@link NetworkMembers}. The groups that {@link
+ * Groups#FLOODED} lists have no members; their packets go to all ports.
  */
 public final class MulticastSnooping implements Feature {
   private static final Priority QUERIES = LookupBands.SPECIAL_GROUPS.plus(12);
@@ -105,7 +106,13 @@ public final class MulticastSnooping implements Feature {
     for (int outport : List.of(ReservedPorts.MEMBERS, ReservedPorts.REPORTS)) {
       var packets = here.and(Field.OUTPORT, outport);
       var local = LocalMembers.copies(new Audience(uuid, outport, Optional.empty()), network);
-      out.flow(layer, Copies.everywhere(uuid, packets, local, network));
+      boolean stays =
+          outport == ReservedPorts.MEMBERS && network.ask(new NetworkMembers.Selective(uuid));
+      out.flow(
+          layer,
+          stays
+              ? Flow.of(Table.LOCATE, LocateBands.GROUPS, packets).then(Stage.DELIVERY)
+              : Copies.everywhere(uuid, packets, local, network));
       // For chassis without such ports.
       out.flow(Relays.layer(uuid, network), Flow.of(Table.DELIVER, DeliverBands.NO_PORTS, packets));
     }
@@ -118,7 +125,7 @@ public final class MulticastSnooping implements Feature {
     for (var range : Groups.ALL) {
       out.flow(layer, lookup(OTHER_GROUPS, range.to(here), ReservedPorts.FLOOD, Stage.MULTICAST));
     }
-    for (var range : Groups.FLOODED) {
+    for (var range : Groups.UNROUTED) {
       out.flow(layer, flood(FLOODED_GROUPS, range.to(here)));
     }
   }

@@ -11,23 +11,27 @@ import io.heddle.v1.LogicalSwitchPort;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
- * The chassis that learns the groups of machines in a switch's physical network, which a router
- * with {@code mcast_relay} forwards there. All chassis hear the machines, so one has to be chosen.
+ * The chassis that learns the groups of machines in a switch's physical network: the gateway of a
+ * router with {@code mcast_relay}, or else the designated one. All chassis hear the machines, so
+ * one has to be chosen.
  *
  * @param uplink the key of the switch's port into that network
  */
 record RelayGateway(UUID chassis, int uplink) {
-  /** Empty if the switch has no such router, or no physical network. */
+  /** Empty if the switch has no physical network. */
   static Optional<RelayGateway> of(UUID logicalSwitch, Snapshot snapshot) {
     var in = logicalSwitch.toString();
-    return AnnouncingPorts.toRouters(in, snapshot)
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
-        .sorted(Comparator.comparingInt(LogicalSwitchPort::getTunnelKey))
-        .flatMap(port -> AnnouncedAddresses.end(port).stream())
-        .flatMap(name -> snapshot.index(LogicalRouterPort.class, "name", name).stream())
-        .flatMap(uuid -> gateway(uuid, in, snapshot).stream())
+    var gateways =
+        AnnouncingPorts.toRouters(in, snapshot)
+            .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+            .sorted(Comparator.comparingInt(LogicalSwitchPort::getTunnelKey))
+            .flatMap(port -> AnnouncedAddresses.end(port).stream())
+            .flatMap(name -> snapshot.index(LogicalRouterPort.class, "name", name).stream())
+            .flatMap(uuid -> gateway(uuid, in, snapshot).stream());
+    return Stream.concat(gateways, PhysicalNetworks.designated(in, snapshot).stream())
         .flatMap(
             chassis ->
                 PhysicalNetworks.uplink(chassis, in, snapshot).stream()

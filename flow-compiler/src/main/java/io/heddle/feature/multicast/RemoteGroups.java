@@ -142,7 +142,7 @@ public final class RemoteGroups implements Feature {
     var band = RemoteInBands.RELAYED;
     return Stream.concat(
         Groups.ALL.stream().map(range -> Flow.of(Table.REMOTE_IN, band, range.to(packets), copies)),
-        Groups.FLOODED.stream()
+        Groups.UNROUTED.stream()
             .map(range -> Flow.of(Table.REMOTE_IN, band.top(), range.to(packets))));
   }
 }

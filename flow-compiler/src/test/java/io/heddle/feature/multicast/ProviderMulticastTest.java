@@ -132,6 +132,25 @@ class ProviderMulticastTest {
     }
   }
 
+  @Test
+  void theNetworkGetsAGroupOnceAMachineHasJoinedIt() {
+    List.of(
+            "row ClusterVersion version=7",
+            "host hv1 geneve 192.0.2.1",
+            "switch s mcast_snoop=true",
+            "port ln on s at hv1 addresses unknown",
+            "set LogicalSwitchPort ln type=localnet options.network_name=phys",
+            "port v on s at hv1 addresses 0c:01")
+        .forEach(scene::perform);
+    var send = "send v eth 0c:01 > " + GROUP.formatted("192.0.2.200") + "udp 5000 > 5000";
+    assertTrue(scene.perform(send).get(0).startsWith("dropped"));
+    try (var member = member()) {
+      fromNetwork("hv1", join(1), member);
+      await(() -> !groups().isEmpty());
+      assertTrue(scene.perform(send).get(0).startsWith("hv1 ln:"));
+    }
+  }
+
   private UUID host(String name) {
     return scene.snapshot().index(Chassis.class, "name", name).iterator().next();
   }

@@ -114,7 +114,6 @@ class CheckAndExportIT extends FollowerTestBase {
         List.of(
             "dhcpv4_options",
             "looser",
-            "looser",
             "options",
             "options:requested-chassis",
             "other_config:mcast_snoop",

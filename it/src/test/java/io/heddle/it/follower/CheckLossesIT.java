@@ -41,7 +41,7 @@ class CheckLossesIT extends FollowerTestBase {
         -- set Logical_Router_Port other-s options:reside-on-redirect-chassis=true 'networks="fd00::1/64"' \\
         -- ls-add vlan -- lsp-add vlan wire -- lsp-set-type wire localnet -- acl-add vlan to-lport 1 ip drop \\
         -- lsp-add s child parent 5 -- lsp-set-options public requested-chassis=a,b \\
-        -- lsp-add pub ln2 -- set Logical_Switch_Port ln2 type=localnet options:mcast_flood=true
+        -- lsp-add pub ln2 -- set Logical_Switch_Port ln2 type=localnet options:mcast_flood_reports=true
       """;
 
   private static final String CONCERNED =
@@ -62,7 +62,6 @@ class CheckLossesIT extends FollowerTestBase {
       SEVERAL_GATEWAY_PORTS r
       SEVERAL_PROVIDER_NETWORKS pub
       SEVERAL_RELAYS other-s and 1 more
-      SNOOPING pub
       SNOOPING_WITH_EXITS ln
       STATELESS_REJECTS plain
       TAGGED_FILTERS plain

@@ -104,7 +104,8 @@ final class LossConditions {
       case DeliberateDifference.NOT_IN_ROWS -> Stream.of();
       case "FILTERED_EXITS" ->
           rows(SWITCH).filter(this::tracks).filter(this::filtersExits).filter(this::hasDistantExit);
-      case "FILTERED_PROVIDER_NETWORKS" -> providers().filter(this::filtersExits).filter(row -> !namesPorts(row));
+      case "FILTERED_PROVIDER_NETWORKS" ->
+          providers().filter(this::filtersExits).filter(row -> !namesPorts(row));
       case "STATELESS_REJECTS" ->
           rows(SWITCH)
               .filter(row -> has(row, "reject") && !tracks(row) && dropsOnEgress(row, acl -> true));
@@ -119,14 +120,14 @@ final class LossConditions {
                   row ->
                       isOn(row, "options", "stateless")
                           && hasAny(row, "match", "allowed_ext_ips", "exempted_ext_ips"));
-      case "SNOOPING" -> switchesWith("mcast_snoop");
       case "SNOOPING_WITH_EXITS" ->
           switchesWith("mcast_snoop")
               .flatMap(this::ports)
               .filter(
                   port ->
-                      (is(port, LOCALNET) || is(port, "switch"))
-                          && !isOn(port, "options", "mcast_flood"));
+                      ((is(port, LOCALNET) || is(port, "switch"))
+                              && !isOn(port, "options", "mcast_flood_reports"))
+                          || (is(port, "switch") && !isOn(port, "options", "mcast_flood")));
       case "DISTRIBUTED_SERVICES" -> rows(ROUTER).filter(row -> !isCentral(row) && balances(row));
       case "ROUTED_VLANS" -> rows(ROUTER).flatMap(this::vlanPorts);
       case "NAT_BESIDE_ROUTED_VLANS" ->
