@@ -113,7 +113,8 @@ public final class Table
    */
   public boolean entrance() {
     return switch (stage) {
-      case ROUTER_LENGTH, ROUTER_ADMISSION, FUNCTIONS, SWITCH_ADMISSION -> this == first(stage);
+      case ROUTER_LENGTH, ROUTER_ADMISSION, FUNCTIONS, SWITCH_ADMISSION, MULTICAST_RELAY ->
+          this == first(stage);
       default -> false;
     };
   }

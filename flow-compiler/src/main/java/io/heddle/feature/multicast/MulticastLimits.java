@@ -4,6 +4,9 @@ import java.time.Duration;
 
 /** Limits on the work for multicast groups. */
 public final class MulticastLimits {
+  /** Connected routers that forward the packets of each other. One host makes all copies. */
+  public static final int CHAINED_ROUTERS = 16;
+
   /** Interval between commits of changed memberships. */
   public static final Duration TICK = Duration.ofMillis(100);
 

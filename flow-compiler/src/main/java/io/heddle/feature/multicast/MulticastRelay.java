@@ -20,12 +20,14 @@ import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.LocateBands;
+import io.heddle.model.problem.Impact;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
+import io.heddle.topology.Routing.RouterName;
 import io.heddle.topology.Topology.DatapathKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,9 +37,8 @@ import java.util.stream.Stream;
 /**
  * Forwards multicast between the switches of routers with {@code mcast_relay}. A switch gives its
  * routers a copy of each packet. They decrement its TTL and copy it to their other switches that
- * have members of its group. That happens on the sender's chassis, and the copies do not enter
- * another router. So there are no loops, and each member gets a packet once. {@link GatewayRelay}
- * has the differences for switches with a physical network.
+ * have members of its group. That happens on the sender's chassis, also in further routers ({@link
+ * RelayChains}). {@link GatewayRelay} has the differences for switches with a physical network.
  */
 public final class MulticastRelay implements Feature {
   static final int STANDBY = 130;
@@ -129,6 +130,16 @@ public final class MulticastRelay implements Feature {
     var layer = network.ask(new RouterDomain(router));
     var sides = network.related(Relays.OF_ROUTER, router).stream().sorted(Side.ORDER).toList();
     sides.forEach(side -> emitExit(side, layer, network, out));
+    if (RelayChains.isTooLarge(router, network)) {
+      out.problem(
+          Impact.DEGRADED,
+          "LogicalRouter",
+          network.ask(new RouterName(router)),
+          "is one of more than "
+              + MulticastLimits.CHAINED_ROUTERS
+              + " connected routers with options:mcast_relay, the limit, so multicast passes"
+              + " only one of them; remove the option from some");
+    }
     var flooding = sides.stream().filter(Side::floods).toList();
     if (flooding.isEmpty()) {
       return;
@@ -161,6 +172,9 @@ public final class MulticastRelay implements Feature {
     var actions = new ArrayList<Action>();
     actions.add(ctClear());
     actions.add(load(Field.ETH_SRC, side.mac()));
+    if (outport == ReservedPorts.MEMBERS) {
+      RelayChains.after(side, network).forEach(next -> actions.add(Relays.copy(next, List.of())));
+    }
     actions.add(load(Field.DATAPATH, side.switchDatapath()));
     actions.add(load(Field.INPORT, side.switchPort()));
     actions.add(load(Field.OUTPORT, outport));

@@ -194,7 +194,7 @@ final class Relays {
     return network.related(OF_SWITCH, logicalSwitch).stream()
         .map(Side::router)
         .distinct()
-        .mapToInt(router -> network.related(OF_ROUTER, router).size())
+        .mapToInt(router -> network.ask(new RelayChains.Width(router)))
         .max()
         .orElse(1);
   }
