@@ -1,6 +1,5 @@
 package io.heddle.feature;
 
-import io.heddle.feature.multicast.NetworkMembers;
 import io.heddle.feature.acl.AccessRules;
 import io.heddle.feature.acl.AddressSetMembers;
 import io.heddle.feature.acl.FilteredSwitches;
@@ -69,6 +68,7 @@ import io.heddle.feature.mirror.Mirrors;
 import io.heddle.feature.multicast.MulticastGroups;
 import io.heddle.feature.multicast.MulticastRelay;
 import io.heddle.feature.multicast.MulticastSnooping;
+import io.heddle.feature.multicast.NetworkMembers;
 import io.heddle.feature.multicast.RemoteGroups;
 import io.heddle.feature.nat.AddressTranslation;
 import io.heddle.feature.neighbour.ArpProxy;
@@ -89,6 +89,7 @@ import io.heddle.feature.remote.KeptTunnels;
 import io.heddle.feature.remote.RemoteSwitches;
 import io.heddle.feature.remote.RemoteTunnels;
 import io.heddle.feature.remote.ToRemoteGateways;
+import io.heddle.feature.remote.TransitRouters;
 import io.heddle.feature.security.PortSecurity;
 import io.heddle.feature.sender.Senders;
 import io.heddle.feature.virtual.VirtualAddresses;
@@ -144,7 +145,7 @@ public final class Features {
           new SwitchLinks(),
           new MulticastSnooping(),
           new MulticastGroups(),
- new NetworkMembers(),
+          new NetworkMembers(),
           new MulticastRelay(),
           new ProviderNetworks(),
           new RoutingHosts(),
@@ -168,6 +169,7 @@ public final class Features {
           new RemoteTunnels(),
           new KeptTunnels(),
           new RemoteSwitches(),
+          new TransitRouters(),
           new ToRemoteGateways(),
           new FromRemoteHosts(),
           new RemoteGroups(),

@@ -165,6 +165,8 @@ public sealed interface ArrivalTables permits Table {
               ETH_DST,
               ETH_TYPE,
               ARP_OP,
+              Field.ARP_TPA,
+              Field.ND_TARGET,
               IP_PROTO,
               IP_TTL,
               IPV4_DST,
@@ -248,6 +250,9 @@ public sealed interface ArrivalTables permits Table {
 
     /** Frames for a router's port on this chassis; above the flows that would only deliver them. */
     Band FOR_ROUTERS = Band.at(160);
+
+    /** Packets that another zone has routed in a transit router; below those for a gateway here. */
+    Band TRANSIT = Band.at(158);
 
     /**
      * Copies of frames whose own port is here too; above learning, which would only deliver them.

@@ -245,6 +245,9 @@ public sealed interface LookupTables permits Table {
     /** Frames that return through a network function; above all addresses. */
     Band TO_FUNCTIONS = Band.at(200);
 
+    /** Frames that leave a transit router by a remote port; above floods, for its ARP requests. */
+    Band TRANSIT = Band.at(150);
+
     /**
      * Multicast in switches that snoop, and neighbour advertisements that lack headers; above the
      * flood to all group addresses.

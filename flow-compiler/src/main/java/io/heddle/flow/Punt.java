@@ -155,7 +155,13 @@ public enum Punt {
   /** A DHCPv6 server answers a router that requests prefixes (RFC 8415). */
   PREFIX_DELEGATION(38, Meter.DHCP, Set.of(Field.DATAPATH, Field.INPORT)),
   /** A DNS server of a domain set answers a client. {@link Field#INPORT} is the client's port. */
-  DNS_ANSWER(39, Meter.DNS, Set.of(Field.DATAPATH, Field.INPORT));
+  DNS_ANSWER(39, Meter.DNS, Set.of(Field.DATAPATH, Field.INPORT)),
+  /**
+   * The remote chassis {@link Field#CHASSIS} asks for a next hop behind the port {@link
+   * Field#OUTPORT} of a transit router. The destination MAC address of the request is the answer.
+   */
+  TRANSIT_QUESTION(
+      40, Meter.NEIGHBOUR_ADVERTISEMENTS, Set.of(Field.DATAPATH, Field.OUTPORT, Field.CHASSIS));
 
   private final int number;
   private final Meter meter;

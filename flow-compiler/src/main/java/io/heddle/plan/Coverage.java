@@ -42,6 +42,8 @@ public sealed interface Coverage {
     /** A switch port that may get any packet. */
     RECEIVER,
     /** A switch with a way to the outside that is no port. */
-    EXIT
+    EXIT,
+    /** A router with such a way. */
+    ROUTER_EXIT
   }
 }

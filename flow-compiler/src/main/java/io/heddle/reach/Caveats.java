@@ -18,6 +18,7 @@ import io.heddle.reach.network.SwitchRules;
 import io.heddle.reach.network.Walk;
 import io.heddle.reach.sets.HeaderField;
 import io.heddle.topology.Nodes;
+import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
@@ -120,9 +121,11 @@ record Caveats(Claim claim) implements Query<Optional<Cause>> {
         .map(
             doubt -> {
               var row =
-                  doubt.bypass() == Coverage.Bypass.EXIT
-                      ? Cause.row(LogicalSwitch.class, doubt.row())
-                      : Cause.row(LogicalSwitchPort.class, doubt.row());
+                  switch (doubt.bypass()) {
+                    case SENDER, RECEIVER -> Cause.row(LogicalSwitchPort.class, doubt.row());
+                    case EXIT -> Cause.row(LogicalSwitch.class, doubt.row());
+                    case ROUTER_EXIT -> Cause.row(LogicalRouter.class, doubt.row());
+                  };
               return Cause.of(Role.DOUBTS, row, doubt.verb(), network);
             });
   }
@@ -131,12 +134,14 @@ record Caveats(Claim claim) implements Query<Optional<Cause>> {
     return switch (doubt.bypass()) {
       case SENDER -> claim.from().has(doubt.row(), network);
       case RECEIVER -> claim.to().has(doubt.row(), network);
-      case EXIT -> {
-        var exit = new Nodes.SwitchNode(doubt.row());
-        yield (hasOutside(claim.from()) && Walk.isConnected(claim.to(), exit, network))
-            || (hasOutside(claim.to()) && Walk.isConnected(claim.from(), exit, network));
-      }
+      case EXIT -> leadsOutside(new Nodes.SwitchNode(doubt.row()), network);
+      case ROUTER_EXIT -> leadsOutside(new Nodes.RouterNode(doubt.row()), network);
     };
+  }
+
+  private boolean leadsOutside(Query<Nodes.Node> exit, Reads network) {
+    return (hasOutside(claim.from()) && Walk.isConnected(claim.to(), exit, network))
+        || (hasOutside(claim.to()) && Walk.isConnected(claim.from(), exit, network));
   }
 
   private record Declared() implements Query<List<Coverage.Doubt>> {

@@ -58,4 +58,18 @@ class GuardsWithBgpTest extends GuardedNetwork {
           guard("rule=never-reaches " + ends));
     }
   }
+
+  @Test
+  void theOtherZonesOfATransitRouterAreOutside() {
+    scene.perform("delete port ln");
+    scene.perform("delete Acl name=closed");
+    holds("rule=never-reaches from=outside to=group:db");
+    scene.perform(
+        "row LogicalRouterPort name=r-far logical_router=r mac=0e:77 networks=100.65.0.1/30"
+            + " options.requested-chassis=far");
+    expect(
+        Verdict.NOT_DECIDED,
+        "router r has ports in other zones",
+        guard("rule=never-reaches from=outside to=group:db"));
+  }
 }

@@ -70,6 +70,7 @@ class RemoteChassisIT extends LabTest {
       introduceHosts();
       sharedNetwork();
       zones();
+      transitRouter();
       assertEquals(List.of(), northbound.problems());
       letGo();
     }
@@ -228,6 +229,66 @@ class RemoteChassisIT extends LabTest {
     there.throughput(here, "10.0.5.5");
     multicast(here, "233.252.0.5", there);
     multicast(there, "233.252.0.6", here);
+  }
+
+  /** Each zone has a switch at the shared router, and another one behind a peer. */
+  private void transitRouter() {
+    heddleNorthbound(transitZone(7, 8, ovn));
+    ovnNorthbound(transitZone(8, 7, hv3));
+    var here = vm(7, hv3, 7);
+    var there = vm(8, ovn, 8);
+    vm(17, hv3, 17);
+    vm(18, ovn, 18);
+    northbound.awaitUp("p7", "p17");
+    for (var to : List.of("10.0.8.8", "fd00:8::8", "10.0.18.18", "fd00:18::18")) {
+      here.awaitReaches(to, PATIENCE);
+    }
+    for (var to : List.of("10.0.17.17", "fd00:17::17")) {
+      there.awaitReaches(to, PATIENCE);
+    }
+    routedOnce(here, "10.0.8.8", there);
+    routedOnce(there, "fd00:7::7", here);
+    // The same with gateways, as ovn-kubernetes has them.
+    heddleNorthbound(
+        "lrp-set-gateway-chassis tr-s7 %1$s\nset Logical_Router y7 options:chassis=%1$s"
+            .formatted(hv3.name()));
+    northbound.awaitInstalled();
+    there.assertReaches("10.0.7.7");
+    there.assertReaches("fd00:17::17");
+  }
+
+  private String transitZone(int own, int other, Host there) {
+    var shared =
+        """
+        lrp-add tr tr-s%1$d 0e:00:00:00:01:0%1$d 10.0.%1$d.254/24 fd00:%1$d::fe/64
+        set Logical_Router_Port tr-s%1$d options:requested-tnl-key=%1$d
+        lrp-add tr tr-y%1$d 0e:00:00:00:02:0%1$d 100.65.%1$d.1/30 fd65:%1$d::1/64
+        set Logical_Router_Port tr-y%1$d options:requested-tnl-key=1%1$d
+        lr-route-add tr 10.0.1%1$d.0/24 100.65.%1$d.2
+        lr-route-add tr fd00:1%1$d::/64 fd65:%1$d::2
+        """;
+    var local =
+        """
+        set Logical_Router_Port tr-s%2$d options:requested-chassis=%3$s
+        set Logical_Router_Port tr-y%2$d options:requested-chassis=%3$s
+        ls-add s%1$d
+        lsp-add s%1$d s%1$d-tr
+        set Logical_Switch_Port s%1$d-tr type=router addresses=router options:router-port=tr-s%1$d
+        lr-add y%1$d
+        lrp-add y%1$d y%1$d-tr 0e:00:00:00:03:0%1$d 100.65.%1$d.2/30 fd65:%1$d::2/64 peer=tr-y%1$d
+        set Logical_Router_Port tr-y%1$d peer=y%1$d-tr
+        lr-route-add y%1$d 0.0.0.0/0 100.65.%1$d.1
+        lr-route-add y%1$d ::/0 fd65:%1$d::1
+        ls-add s1%1$d
+        """;
+    var addresses = "10.0.%1$d.%1$d fd00:%1$d::%1$d";
+    return "lr-add tr\nset Logical_Router tr options:requested-tnl-key=16711684\n"
+        + shared.formatted(own)
+        + shared.formatted(other)
+        + local.formatted(own, other, there.name())
+        + link("y" + own, "s1" + own, "10.0.1%1$d.254/24 fd00:1%1$d::fe/64".formatted(own))
+        + port(own, "s" + own, addresses.formatted(own))
+        + port(10 + own, "s1" + own, addresses.formatted(10 + own));
   }
 
   private static void multicast(Vm from, String group, Vm to) {

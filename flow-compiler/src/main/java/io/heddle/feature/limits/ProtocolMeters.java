@@ -93,6 +93,7 @@ public final class ProtocolMeters implements Feature {
                     limit ->
                         Arrays.stream(Punt.values())
                             .filter(reason -> reason.meter() == meter)
+                            .filter(reason -> reason != Punt.TRANSIT_QUESTION)
                             .forEach(reason -> out.flow(layer, limited(here, reason, limit)))));
   }
 

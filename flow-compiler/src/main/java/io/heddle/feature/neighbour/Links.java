@@ -5,8 +5,10 @@ import inet.ipaddr.IPAddressNetwork.IPAddressGenerator;
 import inet.ipaddr.mac.MACAddress;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.flow.IpAddress;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
+import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
@@ -33,7 +35,8 @@ import java.util.stream.Stream;
  */
 public final class Links {
   /**
-   * One link between a router and a switch.
+   * One link between a router and a switch. For a transit router's remote port, the router itself
+   * stands for the switch.
    *
    * @param routerPort key of the router's port
    * @param switchPort key of the switch's port
@@ -48,6 +51,10 @@ public final class Links {
       UUID logicalSwitch,
       int switchDatapath,
       int switchPort) {
+
+    boolean isTransit() {
+      return router.equals(logicalSwitch);
+    }
 
     /** The port's address to use as source of packets to, or about, another address. */
     public Optional<IPAddress> source(IpAddress target) {
@@ -139,6 +146,31 @@ public final class Links {
         .findFirst();
   }
 
+  /** Like {@link #named}, but also finds the remote ports of transit routers. */
+  Optional<Link> withNeighbours(Snapshot snapshot, String routerPort) {
+    return named(snapshot, routerPort)
+        .or(() -> routerPort(snapshot, routerPort).flatMap(port -> transit(snapshot, port)));
+  }
+
+  private static Optional<Link> transit(Snapshot snapshot, LogicalRouterPort port) {
+    var router = UUID.fromString(port.getLogicalRouter());
+    return snapshot
+        .get(LogicalRouter.class, router)
+        .filter(row -> port.containsOptions(RemoteChassis.TRANSIT_KEY) && port.getPeer().isEmpty())
+        .map(
+            row ->
+                new Link(
+                    router,
+                    row.getTunnelKey(),
+                    port.getName(),
+                    port.getTunnelKey(),
+                    PortAddresses.macBits(port.getMac()),
+                    port.getNetworksList().stream().map(Prefix::of).toList(),
+                    router,
+                    row.getTunnelKey(),
+                    port.getTunnelKey()));
+  }
+
   public Optional<Link> ofRouterPort(Snapshot snapshot, long datapath, long port) {
     refresh(snapshot);
     return Optional.ofNullable(byRouterPort.get(new End((int) datapath, port)));
@@ -164,8 +196,15 @@ public final class Links {
     byMac.clear();
     bySwitch.clear();
     var names = new HashSet<String>();
-    rows(snapshot, switchPorts.values().stream().flatMap(Set::stream))
-        .flatMap(row -> link(snapshot, row.as(LogicalSwitchPort.class)).stream())
+    var switched =
+        rows(snapshot, switchPorts.values().stream().flatMap(Set::stream))
+            .flatMap(row -> link(snapshot, row.as(LogicalSwitchPort.class)).stream());
+    var remote =
+        snapshot.index(LogicalRouterPort.class, DerivedIndexes.TRANSIT, "").stream()
+            .sorted()
+            .flatMap(uuid -> snapshot.get(LogicalRouterPort.class, uuid).stream())
+            .flatMap(port -> transit(snapshot, port).stream());
+    Stream.concat(switched, remote)
         .filter(link -> names.add(link.name()))
         .forEach(
             link -> {

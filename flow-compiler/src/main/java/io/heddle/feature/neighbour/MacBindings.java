@@ -3,6 +3,7 @@ package io.heddle.feature.neighbour;
 import static io.heddle.flow.Action.clear;
 import static io.heddle.flow.Action.load;
 
+import com.google.protobuf.Message;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -18,6 +19,7 @@ import io.heddle.flow.Priority;
 import io.heddle.flow.Punt;
 import io.heddle.flow.RouterInTables.RouterLocalBands;
 import io.heddle.flow.RoutingTables.NeighbourBands;
+import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.Impact;
@@ -37,10 +39,13 @@ import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.MacBinding;
 import io.heddle.v1.StaticMacBinding;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Sends packets to next hops that no port of the switch is known to have, by the MAC addresses of
@@ -92,6 +97,39 @@ public final class MacBindings implements Feature {
             .alsoAsDeputy());
   }
 
+  /** The flows for the bindings of a transit router's remote port, which leads into no switch. */
+  public static List<Flow> ofTransit(RouterPort port, Reads network) {
+    var flows = new ArrayList<Flow>();
+    var fixed = new HashSet<Neighbour>();
+    for (var row : bindings(StaticMacBinding.class, port, network)) {
+      if (fixed.add(Neighbour.of(port.name(), row.getIp()))) {
+        flows.addAll(ofTransit(port, priority(row), row.getIp(), row.getMac()));
+      }
+    }
+    for (var row : bindings(MacBinding.class, port, network)) {
+      flows.addAll(ofTransit(port, NeighbourBands.LEARNED_BINDINGS, row.getIp(), row.getMac()));
+    }
+    return flows;
+  }
+
+  private static List<Flow> ofTransit(RouterPort port, Priority priority, String ip, String mac) {
+    var from = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
+    var resolve = load(Field.ETH_DST, PortAddresses.macBits(mac));
+    return Stream.of(Family.values())
+        .map(family -> MixedHops.to(Neighbour.of(port.name(), ip).ip(), family, from))
+        .map(match -> Flow.of(Table.NEIGHBOUR, priority, match, resolve).then(Stage.LOOKUP))
+        .toList();
+  }
+
+  private static <M extends Message> List<M> bindings(
+      Class<M> type, RouterPort port, Reads network) {
+    return network.index(type, "logical_port", port.name()).stream()
+        .flatMap(uuid -> network.row(type, uuid).stream())
+        .sorted(FIRST)
+        .map(row -> row.as(type))
+        .toList();
+  }
+
   private static void emitStatic(Neighbour neighbour, Reads network, Emission.Sink out) {
     var rows =
         network.related(NeighbourMacs.STATIC_BINDINGS, neighbour).stream()
@@ -99,11 +137,7 @@ public final class MacBindings implements Feature {
             .sorted(FIRST)
             .toList();
     var first = rows.get(0).as(StaticMacBinding.class);
-    var priority =
-        first.getOverrideDynamicMac()
-            ? NeighbourBands.OVERRIDING_BINDINGS
-            : NeighbourBands.FALLBACK_BINDINGS;
-    emit(neighbour, priority, first.getMac(), network, out);
+    emit(neighbour, priority(first), first.getMac(), network, out);
     rows.stream()
         .skip(1)
         .forEach(
@@ -116,6 +150,12 @@ public final class MacBindings implements Feature {
                         + neighbour.routerPort()
                         + " has an older static binding for the same address, which is used; delete"
                         + " one of them"));
+  }
+
+  private static Priority priority(StaticMacBinding row) {
+    return row.getOverrideDynamicMac()
+        ? NeighbourBands.OVERRIDING_BINDINGS
+        : NeighbourBands.FALLBACK_BINDINGS;
   }
 
   private static void emitLearned(UUID uuid, Reads network, Emission.Sink out) {

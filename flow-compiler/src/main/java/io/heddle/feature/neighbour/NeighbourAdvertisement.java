@@ -51,7 +51,7 @@ final class NeighbourAdvertisement implements Replies {
         .toList();
   }
 
-  private static Packet complete(Packet packet, Bits target, boolean router) {
+  static Packet complete(Packet packet, Bits target, boolean router) {
     var frame = packet.bytes();
     var to = packet.get(Field.IPV6_DST).orElseThrow().bytes(ADDRESS);
     boolean asked = to[0] != (byte) 0xff;

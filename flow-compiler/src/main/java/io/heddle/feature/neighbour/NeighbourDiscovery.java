@@ -1,6 +1,5 @@
 package io.heddle.feature.neighbour;
 
-import io.heddle.topology.Presence;
 import io.heddle.feature.neighbour.Links.Link;
 import io.heddle.feature.neighbour.NeighbourAction.Held;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
@@ -34,6 +33,7 @@ import io.heddle.punt.PuntedPacket;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.topology.LinkedSwitches;
+import io.heddle.topology.Presence;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -203,7 +203,8 @@ public final class NeighbourDiscovery implements PacketInHandler {
 
   /** A machine may have claimed an address before a router got it. */
   private void forgetContradicted() {
-    if (!routersChanged || snapshot.rows(LogicalRouterPort.class).size() <= Presence.KNOWN_ROUTERS) {
+    if (!routersChanged
+        || snapshot.rows(LogicalRouterPort.class).size() <= Presence.KNOWN_ROUTERS) {
       return;
     }
     routersChanged = false;
@@ -303,13 +304,17 @@ public final class NeighbourDiscovery implements PacketInHandler {
   }
 
   private Optional<Link> link(Neighbour neighbour) {
-    return links.named(snapshot, neighbour.routerPort());
+    return links.withNeighbours(snapshot, neighbour.routerPort());
   }
 
   /**
    * Sends a request; returns false if there is no connected chassis or no source address for it.
    */
   private boolean ask(Link link, NeighbourAction.Ask ask) {
+    if (link.isTransit() && ask.chassis().isEmpty()) {
+      // No host is known to have the router. The binding expires, and the next packet asks again.
+      return true;
+    }
     var target = ask.neighbour().ip();
     var question =
         link.source(target)

@@ -5,7 +5,6 @@ import static io.heddle.flow.Action.load;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
-import io.heddle.feature.l3.RouterEntrance;
 import io.heddle.feature.neighbour.NeighbourReply;
 import io.heddle.flow.Action;
 import io.heddle.flow.ArrivalTables.RemoteInBands;
@@ -102,38 +101,59 @@ public final class FromRemoteHosts implements Feature {
         .formatted(RemoteChassis.REDIRECT_KEY, RemoteChassis.LAST_KEY);
   }
 
-  private static void emitRedirected(GatewayPort to, Reads network, Emission.Sink out) {
-    var arrived =
-        Match.of(Field.DATAPATH, to.port().datapath()).and(Field.OUTPORT, to.redirect().getAsInt());
-    var leave =
-        List.of(
-            Action.ctClear(),
-            load(Field.DATAPATH, to.at().datapath()),
-            load(Field.INPORT, to.at().key()),
-            load(Field.OUTPORT, 0),
-            Action.clear(Flag.FROM_TUNNEL),
-            Action.mayReturn());
-    var routed = new ArrayList<>(leave);
-    var resolved = to.leaving();
-    for (var mark : RESOLVED) {
-      routed.addAll(mark.asNexthop());
-      resolved = resolved.and(mark.family().nexthop(), mark.bits());
+  /** Another zone sends to the gateway port of a transit router with the port's own key. */
+  static void emitTransit(GatewayPort to, Reads network, Emission.Sink out) {
+    if (to.redirect().isEmpty()) {
+      emitAt(to, resolved(to, network), out);
     }
-    // Requests for next hops.
-    var asking = arrived.and(Field.ETH_DST, GROUP, GROUP);
-    var flows =
-        List.of(
-            Flow.of(Table.TUNNEL_IN, TunnelInBands.FOR_GATEWAYS, asking, leave)
-                .then(Stage.SERVICES),
-            Flow.of(Table.TUNNEL_IN, TunnelInBands.FOR_ROUTERS, arrived, routed)
-                .then(Stage.NEXT_HOP),
-            Flow.of(Table.ACTIVE_GATEWAY, ActiveGatewayBands.REDIRECTED, resolved)
-                .then(Table.GATEWAY),
-            Flow.of(Table.NEIGHBOUR, NeighbourBands.REDIRECTED, resolved)
-                .then(SwitchNeeds.afterRouters(to.at().logicalSwitch(), network)));
+    if (to.redirect().orElse(0) != to.port().key()) {
+      emitAt(to, arrivals(to, to.port().key()), out);
+    }
+  }
+
+  private static void emitRedirected(GatewayPort to, Reads network, Emission.Sink out) {
+    emitAt(to, arrivals(to, to.redirect().getAsInt()), out);
+    emitAt(to, resolved(to, network), out);
+  }
+
+  private static void emitAt(GatewayPort to, List<Flow> flows, Emission.Sink out) {
     for (var gateway : to.gateways()) {
       flows.forEach(flow -> out.flow(new Layer.Host(gateway), flow));
     }
+  }
+
+  /** Actions that take a packet from a tunnel out of its router, into the switch of this port. */
+  static List<Action> into(Port at) {
+    return List.of(
+        Action.ctClear(),
+        load(Field.DATAPATH, at.datapath()),
+        load(Field.INPORT, at.key()),
+        load(Field.OUTPORT, 0),
+        Action.clear(Flag.FROM_TUNNEL),
+        Action.mayReturn());
+  }
+
+  private static List<Flow> arrivals(GatewayPort to, int key) {
+    var arrived = Match.of(Field.DATAPATH, to.port().datapath()).and(Field.OUTPORT, key);
+    var routed = new ArrayList<>(into(to.at()));
+    RESOLVED.forEach(mark -> routed.addAll(mark.asNexthop()));
+    // Requests for next hops.
+    var asking = arrived.and(Field.ETH_DST, GROUP, GROUP);
+    return List.of(
+        Flow.of(Table.TUNNEL_IN, TunnelInBands.FOR_GATEWAYS, asking, into(to.at()))
+            .then(Stage.SERVICES),
+        Flow.of(Table.TUNNEL_IN, TunnelInBands.FOR_ROUTERS, arrived, routed).then(Stage.NEXT_HOP));
+  }
+
+  private static List<Flow> resolved(GatewayPort to, Reads network) {
+    var resolved = to.leaving();
+    for (var mark : RESOLVED) {
+      resolved = resolved.and(mark.family().nexthop(), mark.bits());
+    }
+    return List.of(
+        Flow.of(Table.ACTIVE_GATEWAY, ActiveGatewayBands.REDIRECTED, resolved).then(Table.GATEWAY),
+        Flow.of(Table.NEIGHBOUR, NeighbourBands.REDIRECTED, resolved)
+            .then(SwitchNeeds.afterRouters(to.at().logicalSwitch(), network)));
   }
 
   /** Packets that leave a router for another one that is on this chassis. */
@@ -147,10 +167,13 @@ public final class FromRemoteHosts implements Feature {
         out.flow(
             new Layer.Host(gateway),
             Flow.of(
-                Table.TUNNEL_IN,
-                TunnelInBands.FOR_ROUTERS,
-                packets,
-                RouterEntrance.by(peer, network)));
+                    Table.TUNNEL_IN,
+                    TunnelInBands.FOR_ROUTERS,
+                    packets,
+                    load(Field.OUTPORT, port.key()),
+                    Action.clear(Flag.FROM_TUNNEL),
+                    Action.mayReturn())
+                .then(Stage.ROUTER_EGRESS));
       }
     }
   }

@@ -31,6 +31,9 @@ public final class RemoteChassis {
   /** The option of a port with the tunnel key of OVN's port "cr-NAME". */
   public static final String REDIRECT_KEY = "redirect-tnl-key";
 
+  /** The option of a transit router's port with the remote chassis at its other end. */
+  public static final String TRANSIT_KEY = "requested-chassis";
+
   /** The type of switch ports that are on their requested chassis without an interface. */
   public static final String PORT_TYPE = "remote";
 
@@ -102,6 +105,13 @@ public final class RemoteChassis {
         : OptionalInt.empty();
   }
 
+  /** Returns the remote chassis with this name, or else with this hostname. */
+  public static Optional<UUID> named(String name, RowSource rows) {
+    var named = rows.index(Chassis.class, "name", name);
+    var all = named.isEmpty() ? rows.index(Chassis.class, "hostname", name) : named;
+    return all.stream().sorted().filter(chassis -> is(chassis, rows)).findFirst();
+  }
+
   /**
    * Returns the claim that stands for a port of type {@link #PORT_TYPE}. No row is stored for it.
    *
@@ -110,14 +120,7 @@ public final class RemoteChassis {
   static Optional<Row> claim(String port, List<String> requested, RowSource rows) {
     return requested.stream()
         .limit(1)
-        .flatMap(
-            name -> {
-              var named = rows.index(Chassis.class, "name", name);
-              return (named.isEmpty() ? rows.index(Chassis.class, "hostname", name) : named)
-                  .stream();
-            })
-        .sorted()
-        .filter(chassis -> is(chassis, rows))
+        .flatMap(name -> named(name, rows).stream())
         .findFirst()
         .map(
             chassis ->

@@ -1,11 +1,10 @@
 package io.heddle.model.schema;
 
-import io.heddle.v1.LoadBalancer;
 import com.google.protobuf.Message;
-import inet.ipaddr.IPAddress;
 import io.heddle.model.net.AddressText;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
+import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -31,6 +30,11 @@ public final class DerivedIndexes {
   /** The index of routers by this option. */
   public static final String ROUTER_CHASSIS = "chassis";
 
+  /**
+   * The index of router ports that have {@code options:requested-chassis}, all with the value "".
+   */
+  public static final String TRANSIT = "transit";
+
   /** The switches whose option of this name is true, under the empty value. */
   public static final String OBSERVED = "observe";
 
@@ -47,8 +51,8 @@ public final class DerivedIndexes {
   public static final String CHECKSUMS = "csum";
 
   /**
-   * The index of router ports, NAT rows, load balancers and routers by their own addresses, external
-   * addresses, VIPs and forced source addresses, in canonical form.
+   * The index of router ports, NAT rows, load balancers and routers by their own addresses,
+   * external addresses, VIPs and forced source addresses, in canonical form.
    */
   public static final String ADDRESS = "address";
 
@@ -76,7 +80,11 @@ public final class DerivedIndexes {
     }
     if (kind.type() == LogicalRouterPort.class) {
       return List.of(
-          new Index(kind, ADDRESS, row -> addresses(((LogicalRouterPort) row).getNetworksList())));
+          new Index(kind, ADDRESS, row -> addresses(((LogicalRouterPort) row).getNetworksList())),
+          having(
+              kind,
+              TRANSIT,
+              row -> ((LogicalRouterPort) row).containsOptions("requested-chassis")));
     }
     if (kind.type() == Nat.class) {
       return List.of(
@@ -113,7 +121,9 @@ public final class DerivedIndexes {
   private static List<String> vips(LoadBalancer row) {
     return row.getVipsMap().keySet().stream()
         .map(AddressText::withoutPort)
-        .flatMap(vip -> vip.contains(VARIABLE) ? Stream.of(VARIABLE) : AddressText.canonical(vip).stream())
+        .flatMap(
+            vip ->
+                vip.contains(VARIABLE) ? Stream.of(VARIABLE) : AddressText.canonical(vip).stream())
         .distinct()
         .toList();
   }
