@@ -43,10 +43,11 @@ final class MatchText {
     }
     this.fields = fields;
     this.around = around;
-this.drops = drops;
+    this.drops = drops;
   }
 
-  static boolean holds(String text, Map<String, String> fields, Surroundings around, boolean drops) {
+  static boolean holds(
+      String text, Map<String, String> fields, Surroundings around, boolean drops) {
     var reader = new MatchText(text, fields, around, drops);
     var truth = reader.any();
     if (reader.next != reader.tokens.size()) {
@@ -123,7 +124,9 @@ this.drops = drops;
     }
     var constants = constants();
     // OVN replaces a comparison with an empty set by a constant.
-    return drops && constants.isEmpty() ? Truth.of(relation.equals("!=")) : equal(value, constants, relation);
+    return drops && constants.isEmpty()
+        ? Truth.of(relation.equals("!="))
+        : equal(value, constants, relation);
   }
 
   /** The constants of a set, with address sets in place of their names. */

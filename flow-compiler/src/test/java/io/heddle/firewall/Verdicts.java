@@ -144,7 +144,8 @@ final class Verdicts {
 
   private static boolean concerns(Rule rule, Passage passage, Frame frame) {
     return rule.leaving() == passage.leaving()
-        && MatchText.holds(rule.text(), frame.fields(), passage.around(), rule.action().matches("drop|reject"));
+        && MatchText.holds(
+            rule.text(), frame.fields(), passage.around(), rule.action().matches("drop|reject"));
   }
 
   private boolean tracked(List<Rule> rules, Passage passage, Frame frame) {
