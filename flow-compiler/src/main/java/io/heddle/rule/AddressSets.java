@@ -171,7 +171,8 @@ public final class AddressSets {
 
   /**
    * The packets of a rule that drops. As in OVN, {@code ip4.src != $set} is true for all packets
-   * while the set is empty, also for those without the field.
+   * while the set is empty, also for those without the field. That excludes domain sets, which OVN
+   * lacks and which become empty by themselves.
    */
   public static Expression dropped(Expression match, Reads network) {
     return Superset.always(
@@ -182,7 +183,10 @@ public final class AddressSets {
 
   private static boolean isEmpty(Value value, Reads network) {
     return value instanceof Value.AddressSet set
-        && named(set.name(), network).filter(source -> network.ask(new Empty(source))).isPresent();
+        && named(set.name(), network)
+            .filter(source -> !(source instanceof DomainSets.Resolved))
+            .filter(source -> network.ask(new Empty(source)))
+            .isPresent();
   }
 
   private record Incomplete(UUID set) implements Query<Boolean> {
