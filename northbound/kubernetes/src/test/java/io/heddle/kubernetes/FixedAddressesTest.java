@@ -6,11 +6,13 @@ import static io.heddle.kubernetes.Manifests.node;
 import static io.heddle.kubernetes.Manifests.pod;
 import static io.heddle.kubernetes.Manifests.twoNodes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.kubernetes.object.Namespace;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.v1.LogicalRouterPolicy;
+import io.heddle.v1.LogicalRouterPort;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,6 +74,26 @@ class FixedAddressesTest {
     cluster.delete(fixed("shop/z", "n1"));
     assertEquals(FIXED, cluster.addresses("shop/b"));
     assertEquals(List.of(), cluster.faults());
+  }
+
+  @Test
+  void noIpv6AddressGivesAPodTheMacOfAnotherPort() {
+    cluster.apply(node(3, "").replace("10.244.3.0/24, ", ""));
+    // With the formula for a node's addresses, this one has the MAC address of the gateway.
+    cluster.apply(annotated(pod("shop/b", "n3", ""), Pod.ADDRESSES, "fd00:250::253:1"));
+    var own = cluster.port("shop/b").orElseThrow().getAddresses(0);
+    for (var gateway : traced.store.snapshot().rows(LogicalRouterPort.class).values()) {
+      assertFalse(own.startsWith(gateway.as(LogicalRouterPort.class).getMac()), own);
+    }
+    traced.assertPasses("shop/a1 fd00:250::253:1 tcp 80", "shop/b");
+
+    // These two have the same hash.
+    cluster.apply(annotated(pod("shop/z", "n3", ""), Pod.ADDRESSES, "fd00:250::17:8774"));
+    cluster.apply(annotated(pod("shop/c", "n3", ""), Pod.ADDRESSES, "fd00:250::8:4609"));
+    cluster.restart();
+    assertRefused("shop/c", "pod shop/z has the address 0e:");
+    cluster.delete(pod("shop/z", "n3", ""));
+    assertEquals(List.of("fd00:250::8:4609"), cluster.addresses("shop/c"));
   }
 
   @Test

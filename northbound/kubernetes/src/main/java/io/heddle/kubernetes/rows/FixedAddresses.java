@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The addresses that pods have on any node. Such a pod is in its node's switch like all others, so
@@ -57,7 +58,7 @@ final class FixedAddresses {
    */
   void update(Set<ObjectId> pods, Snapshot snapshot) {
     for (var id : List.copyOf(pods)) {
-      for (var ip : requested(id)) {
+      for (var ip : claimed(id)) {
         claimants.remove(ip, id);
         holders.remove(ip, id);
         pods.addAll(claimants.get(ip));
@@ -67,13 +68,13 @@ final class FixedAddresses {
           .pod(id)
           .filter(pod -> pod.annotation(Pod.ADDRESSES).isPresent())
           .ifPresent(pod -> requests.put(id, request(id, pod)));
-      requested(id).forEach(ip -> claimants.put(ip, id));
+      claimed(id).forEach(ip -> claimants.put(ip, id));
     }
     var order =
         Comparator.<ObjectId>comparingInt(id -> rank(id, snapshot)).thenComparing(ObjectId::path);
     for (var id : pods.stream().filter(requests::containsKey).sorted(order).toList()) {
-      if (requested(id).stream().noneMatch(holders::containsKey)) {
-        requested(id).forEach(ip -> holders.put(ip, id));
+      if (claimed(id).stream().noneMatch(holders::containsKey)) {
+        claimed(id).forEach(ip -> holders.put(ip, id));
       }
     }
   }
@@ -83,7 +84,7 @@ final class FixedAddresses {
    */
   List<Address> of(ObjectId id, Part part) {
     requests.get(id).fault().ifPresent(part.faults()::add);
-    for (var ip : requested(id)) {
+    for (var ip : claimed(id)) {
       var holder = holders.getOrDefault(ip, id);
       if (!holder.equals(id)) {
         part.faults()
@@ -113,6 +114,12 @@ final class FixedAddresses {
 
   private List<Address> requested(ObjectId id) {
     return requests.containsKey(id) ? requests.get(id).addresses() : List.of();
+  }
+
+  /** Also returns the MAC address, which two IPv6 addresses can share. */
+  private List<Address> claimed(ObjectId id) {
+    var ips = requested(id);
+    return Stream.concat(ips.stream(), ips.stream().limit(1).map(Names::fixedMac)).toList();
   }
 
   private int rank(ObjectId id, Snapshot snapshot) {

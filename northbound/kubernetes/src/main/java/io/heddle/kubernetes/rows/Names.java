@@ -22,6 +22,7 @@ final class Names {
 
   private static final int LONGEST = Column.DEFAULT_MAX_LENGTH;
   private static final int HASH_DIGITS = 64;
+  private static final long IPV4_MACS = 0x0a58L;
 
   private Names() {}
 
@@ -68,14 +69,30 @@ final class Names {
 
   /** An address keeps its MAC address from one pod to the next, so no cached entry is wrong. */
   static String mac(Address ip) {
-    long prefix = ip.isIpv4() ? 0x0a58L : 0x0a59L;
+    long prefix = ip.isIpv4() ? IPV4_MACS : 0x0a59L;
     long suffix = (ip.low() ^ ((long) Long.hashCode(ip.high()) << Short.SIZE)) & 0xffff_ffffL;
     return Address.mac((prefix << Integer.SIZE) | suffix).toString();
   }
 
+  /**
+   * The MAC address for a fixed address. Users choose it, and with {@link #mac} an IPv6 address
+   * could get that of a gateway or of any pod.
+   */
+  static Address fixedMac(Address ip) {
+    if (ip.isIpv4()) {
+      return Address.mac((IPV4_MACS << Integer.SIZE) | ip.low());
+    }
+    var hash = Hashing.sha256().hashString(ip.toString(), StandardCharsets.UTF_8).asBytes();
+    return Address.mac(0x0e00_0000_0000L | (ByteBuffer.wrap(hash).getLong() >>> 24));
+  }
+
   /** Returns "MAC IP…", as ports have it. */
   static String addresses(List<Address> ips) {
-    var text = new StringBuilder(mac(ips.get(0)));
+    return addresses(mac(ips.get(0)), ips);
+  }
+
+  static String addresses(String mac, List<Address> ips) {
+    var text = new StringBuilder(mac);
     ips.forEach(ip -> text.append(' ').append(ip));
     return text.toString();
   }

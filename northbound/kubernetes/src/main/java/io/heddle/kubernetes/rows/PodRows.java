@@ -142,11 +142,13 @@ final class PodRows {
 
   private static List<Address> connect(
       LogicalSwitchPort.Builder port, List<Address> addresses, List<Cidr> networks) {
-    var text = Names.addresses(addresses);
+    var first = addresses.get(0);
+    var mac = networks.get(0).contains(first) ? Names.mac(first) : Names.fixedMac(first).toString();
+    var text = Names.addresses(mac, addresses);
     port.addAddresses(text).addPortSecurity(text);
     Notes.putPod(
         port,
-        Names.mac(addresses.get(0)),
+        mac,
         IntStream.range(0, networks.size())
             .mapToObj(i -> withLength(addresses.get(i), networks.get(i)))
             .toList(),
