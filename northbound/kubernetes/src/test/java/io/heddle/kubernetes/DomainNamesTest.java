@@ -13,8 +13,12 @@ import com.google.common.collect.Iterables;
 import io.heddle.kubernetes.object.Policy;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.DomainSet;
+import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.ResolvedAddress;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -100,13 +104,56 @@ class DomainNamesTest {
     var rival =
         service(
             "shop/rival",
-            "clusterIPs: [10.96.0.6], externalIPs: [10.96.0.10], ports: [{port: 53, protocol: UDP}]");
-    cluster.apply(DNS + accepting("a.test"));
+            "clusterIPs: [10.96.0.6], externalIPs: [192.0.2.53], ports: [{port: 53, protocol: UDP}]");
+    cluster.apply(annotated(accepting("a.test"), Policy.DNS_SERVERS, "192.0.2.53"));
     cluster.apply(rival);
     assertFault("Service shop/rival could answer");
     assertTrue(traced.store.snapshot().rows(DomainSet.class).isEmpty());
     cluster.delete(rival);
     assertEquals(List.of("a.test"), set().getDomainsList());
+  }
+
+  @Test
+  void noServiceGetsTheClusterIpOfAServer() {
+    cluster.apply(
+        service(
+            "shop/rival",
+            "clusterIPs: [10.96.0.6, 'fd00:96::6'], ports: [{port: 53, protocol: UDP}],"
+                + " externalIPs: [10.96.0.10, 'fd00:96::a', 192.0.2.53]"));
+    cluster.apply(DNS + accepting("a.test"));
+    var all = Set.of("10.96.0.6:53", "[fd00:96::6]:53", "192.0.2.53:53");
+    var own = Set.of("10.96.0.6:53", "[fd00:96::6]:53");
+    assertEquals(all, vipsOfRival());
+    assertFault("10.96.0.10 in externalIPs is ignored");
+    assertEquals(List.of("a.test"), set().getDomainsList());
+
+    for (var owner :
+        List.of(
+            service("other/dns", "clusterIPs: [192.0.2.53], ports: [{port: 53}]"),
+            Manifests.object("ServiceCIDR", "more", "", "spec: {cidrs: [192.0.2.0/24]}"))) {
+      cluster.apply(owner);
+      assertEquals(own, vipsOfRival());
+      cluster.restart();
+      assertEquals(own, vipsOfRival());
+      cluster.delete(owner);
+      assertEquals(all, vipsOfRival());
+    }
+  }
+
+  private Set<String> vipsOfRival() {
+    return traced.store.snapshot().rows(LoadBalancer.class).values().stream()
+        .map(row -> row.as(LoadBalancer.class))
+        .filter(balancer -> balancer.getName().equals("shop/rival"))
+        .flatMap(balancer -> balancer.getVipsMap().keySet().stream())
+        .collect(Collectors.toSet());
+  }
+
+  @Test
+  void aPolicyWithTooManyServersStillDenies() {
+    var servers =
+        IntStream.rangeClosed(1, 17).mapToObj(i -> "192.0.2." + i).collect(Collectors.joining(","));
+    cluster.apply(annotated(accepting("a.test"), Policy.DNS_SERVERS, servers));
+    traced.assertFails("shop/web shop/db tcp 8080", "ACL names");
   }
 
   private void assertFault(String text) {

@@ -71,6 +71,21 @@ public record Service(
             AddressRequest.read(object)));
   }
 
+  public Service withExternalAddresses(List<Address> addresses) {
+    return new Service(
+        uid,
+        clusterAddresses,
+        ports,
+        addresses,
+        balancerAddresses,
+        sourceRanges,
+        internalLocal,
+        externalLocal,
+        affinitySeconds,
+        healthCheckPort,
+        request);
+  }
+
   private static List<Port> ports(Fields spec) {
     return spec.at("ports").list().stream()
         .flatMap(port -> Protocol.read(port.at("protocol")).map(p -> port(port, p)).stream())

@@ -24,7 +24,7 @@ import java.util.UUID;
  *
  * @param servers the cluster IPs of {@link #SERVICE}
  * @param claims the externalIPs of services with the port of DNS, outside its namespace. Any author
- *     of a service can choose them
+ *     of a service can choose them, and so answer for a server whose address is no cluster IP
  * @param supported whether all members know these rows
  */
 record DomainRows(List<Address> servers, Map<ObjectId, List<Address>> claims, boolean supported) {

@@ -24,6 +24,7 @@ final class ServiceRows {
   private final SharedEntries notes;
   private final AnnouncedRows announced;
   private final PoolRows pools;
+  private final ExternalIpClaims claims;
   private final Map<ObjectId, Service> services = new HashMap<>();
   private final Map<ObjectId, ObjectId> serviceOfSlice = new HashMap<>();
 
@@ -41,7 +42,9 @@ final class ServiceRows {
       SharedEntries attachments,
       SharedEntries notes,
       AnnouncedRows announced,
-      PoolRows pools) {
+      PoolRows pools,
+      ExternalIpClaims claims) {
+    this.claims = claims;
     this.pools = pools;
     this.announced = announced;
     this.rows = rows;
@@ -105,6 +108,7 @@ final class ServiceRows {
     }
     var own = slices.getOrDefault(id, Collections.emptySortedMap()).values();
     var balancers = new ServiceBalancers(id, service, own, nodes);
+    balancers.part().faults().addAll(claims.faults(id));
     announced.addAddresses(id, service, own, pools::nextHops, balancers.part());
     var allNotes = new ArrayList<>(balancers.notes());
     allNotes.addAll(pools.attract(id, service, own, balancers.part()));

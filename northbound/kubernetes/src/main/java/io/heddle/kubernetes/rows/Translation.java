@@ -69,6 +69,7 @@ public final class Translation {
   private final PolicyRows policies;
   private final PodRows pods;
   private final ExternalAddresses external;
+  private final ExternalIpClaims claims = new ExternalIpClaims();
   private final ServiceRows services;
 
   public Translation(Settings settings, DesiredRows rows) {
@@ -92,7 +93,8 @@ public final class Translation {
             notes,
             settings.controllerPorts);
     this.external = new ExternalAddresses(rows, nodes, inventory, selections, announced, notes);
-    this.services = new ServiceRows(rows, nodes, attachments, notes, announced, external.pools());
+    this.services =
+        new ServiceRows(rows, nodes, attachments, notes, announced, external.pools(), claims);
     rows.replace(ClusterRows.rules(settings.controllerPorts));
   }
 
@@ -107,9 +109,11 @@ public final class Translation {
   /**
    * Updates the desired rows. The first call must have all objects.
    *
-   * @param objects the changed objects; empty for deleted ones
+   * @param changes the changed objects; empty for deleted ones
    */
-  public void update(Map<ObjectId, Optional<ClusterObject>> objects, Snapshot snapshot) {
+  public void update(Map<ObjectId, Optional<ClusterObject>> changes, Snapshot snapshot) {
+    each(changes, ServiceCidr.class, ObjectKind.SERVICE_CIDR, this::setServiceCidr);
+    var objects = claims.filter(changes, serviceNetworks());
     objects.forEach(external::set);
     var regrouped = new LinkedHashSet<ObjectId>();
     each(
@@ -144,7 +148,6 @@ public final class Translation {
         (id, definition) -> outdated.addAll(further.set(id, definition)));
     each(objects, Service.class, ObjectKind.SERVICE, services::setService);
     each(objects, EndpointSlice.class, ObjectKind.ENDPOINT_SLICE, services::setSlice);
-    each(objects, ServiceCidr.class, ObjectKind.SERVICE_CIDR, this::setServiceCidr);
     regrouped.forEach(selections::update);
     outdated.addAll(regrouped);
     settle(snapshot);
