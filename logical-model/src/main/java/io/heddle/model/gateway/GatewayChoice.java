@@ -1,7 +1,5 @@
 package io.heddle.model.gateway;
 
-import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Iterables;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.Row;
@@ -102,14 +100,23 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
   private static GatewayChoice among(List<Candidate> candidates, RowSource rows) {
     var names = new LinkedHashSet<String>();
     var drained = new ArrayList<String>();
-    for (var candidate : ImmutableList.sortedCopyOf(PREFERRED_FIRST, candidates)) {
-      var named = rows.index(Chassis.class, "name", candidate.chassis());
-      (Iterables.any(named, chassis -> Drain.is(chassis, rows)) ? drained : names)
-          .add(candidate.chassis());
+    var sorted = new ArrayList<>(candidates);
+    sorted.sort(PREFERRED_FIRST);
+    for (var candidate : sorted) {
+      (isDrained(candidate.chassis(), rows) ? drained : names).add(candidate.chassis());
     }
     // Drained chassis keep their order at the end.
     names.addAll(drained);
     return new GatewayChoice(Origin.PORT, List.copyOf(names));
+  }
+
+  private static boolean isDrained(String name, RowSource rows) {
+    for (var chassis : rows.index(Chassis.class, "name", name)) {
+      if (Drain.is(chassis, rows)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static GatewayChoice ofOtherPort(LogicalRouterPort port, RowSource rows) {
