@@ -26,13 +26,13 @@ public record LayerChanges(Set<Layer> gained, Set<Layer> lost) {
       if (changed.root() instanceof Placement own) {
         var before = layers(changed.before());
         var after = layers(changed.after());
-        Sets.difference(after, before).forEach(one -> at.apply(own.chassis()).gained.add(one));
-        Sets.difference(before, after).forEach(one -> at.apply(own.chassis()).lost.add(one));
+        without(after, before).forEach(one -> at.apply(own.chassis()).gained.add(one));
+        without(before, after).forEach(one -> at.apply(own.chassis()).lost.add(one));
       } else if (changed.root() instanceof Placement.OfLayer shared) {
         var before = chassis(changed.before());
         var after = chassis(changed.after());
-        Sets.difference(after, before).forEach(one -> at.apply(one).gained.add(shared.layer()));
-        Sets.difference(before, after).forEach(one -> at.apply(one).lost.add(shared.layer()));
+        without(after, before).forEach(one -> at.apply(one).gained.add(shared.layer()));
+        without(before, after).forEach(one -> at.apply(one).lost.add(shared.layer()));
       }
     }
     return all;
@@ -46,6 +46,10 @@ public record LayerChanges(Set<Layer> gained, Set<Layer> lost) {
   /** A view of the layers after the update. */
   Set<Layer> appliedTo(Set<Layer> before) {
     return equals(NONE) ? before : Sets.union(Sets.difference(before, lost), gained);
+  }
+
+  private static <T> Set<T> without(Set<T> all, Set<T> some) {
+    return all.isEmpty() || some.isEmpty() ? all : Sets.difference(all, some);
   }
 
   private static Set<Layer> layers(Optional<?> answer) {

@@ -197,10 +197,9 @@ public final class Network {
       var after = changed.after().map(Placement.Layers.class::cast);
       return report(changed.root(), after.map(Placement.Layers::problems).orElse(List.of()));
     } else if (changed.root() instanceof EmissionQuery<?> emitted) {
-      var before = changed.before().map(Emission.class::cast);
-      var after = changed.after().map(Emission.class::cast);
-      apply(emitted, before, after, stepUnits);
-      return report(changed.root(), after.map(Emission::problems).orElse(List.of()));
+      var after = emission(changed.after());
+      apply(emitted, emission(changed.before()), after, stepUnits);
+      return report(changed.root(), after.problems());
     } else if (changed.root() instanceof PacketOrigins.Root) {
       origins.replace(changed.before(), changed.after());
     }
@@ -214,6 +213,10 @@ public final class Network {
       routes.replace(before, after);
       announcements.compute(changed.root(), (root, old) -> after.isEmpty() ? null : after);
     }
+  }
+
+  private static Emission emission(Optional<?> answer) {
+    return answer.isPresent() ? (Emission) answer.get() : Emission.NOTHING;
   }
 
   private static List<Announcement> announced(Optional<?> answer) {
@@ -241,14 +244,14 @@ public final class Network {
 
   private void apply(
       EmissionQuery<?> emitted,
-      Optional<Emission> before,
-      Optional<Emission> after,
+      Emission before,
+      Emission after,
       Map<Layer, UnitChanges> stepUnits) {
-    var flowsBefore = before.map(Emission::flows).orElse(Map.of());
-    var flowsAfter = after.map(Emission::flows).orElse(Map.of());
-    var decisions = after.map(Emission::decisions).orElse(Map.of());
+    var flowsBefore = before.flows();
+    var flowsAfter = after.flows();
+    var decisions = after.decisions();
     // Counters and traces need the new decisions; the switches need no change for them.
-    boolean decided = !decisions.equals(before.map(Emission::decisions).orElse(Map.of()));
+    boolean decided = !decisions.equals(before.decisions());
     if (flowsBefore.isEmpty() && flowsAfter.isEmpty()) {
       return;
     }

@@ -1,5 +1,6 @@
 package io.heddle.compiler;
 
+import com.google.common.collect.ImmutableSet;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
@@ -14,8 +15,8 @@ import io.heddle.topology.Topology.ChassisName;
 import io.heddle.topology.Underlay;
 import io.heddle.topology.Underlay.Encapsulations;
 import io.heddle.v1.Chassis;
+import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -36,7 +37,7 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
   record OfLayer(Layer layer) implements Query<Holders> {
     @Override
     public Holders answer(Reads network) {
-      return new Holders(Set.copyOf(network.related(Presence.CHASSIS, layer)));
+      return new Holders(ImmutableSet.copyOf(network.related(Presence.CHASSIS, layer)));
     }
   }
 
@@ -44,21 +45,10 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
 
   @Override
   public Layers answer(Reads network) {
-    var layers = new HashSet<Layer>();
+    var layers = new ArrayList<Layer>();
     layers.add(new Layer.Pipeline());
     layers.add(new Layer.Host(chassis));
-    var tunnels = new HashSet<Layer>();
-    network.ask(new Encapsulations(chassis)).forEach(type -> tunnels.add(new Layer.Tunnels(type)));
-    tunnels.addAll(Underlay.ownLayers(chassis, network));
-    network.ask(new Underlay.WaysTo(chassis)).forEach(way -> tunnels.add(way.layer()));
-    if (network.ask(new Underlay.ClearText(chassis)).isPresent()) {
-      tunnels.clear();
-    }
-    layers.addAll(tunnels);
-    tunnels.addAll(network.related(Presence.VTEPS, chassis));
-    network.ask(new Underlay.Addresses(chassis)).stream()
-        .findFirst()
-        .ifPresent(own -> tunnels.forEach(by -> layers.add(new Layer.Addressed(by, own.family()))));
+    addTunnels(chassis, network, layers);
     var abilities = network.ask(new AbilitiesOf(chassis));
     for (var capability : DatapathCapability.values()) {
       boolean capable = abilities.capabilities().contains(capability);
@@ -71,7 +61,27 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
       layers.add(new Layer.Userspace());
     }
     abilities.missing().forEach(missing -> layers.add(new Layer.Lacking(missing)));
-    return new Layers(Set.copyOf(layers), network.ask(new Unreachable(chassis)));
+    return new Layers(ImmutableSet.copyOf(layers), network.ask(new Unreachable(chassis)));
+  }
+
+  /**
+   * Adds the layers of tunnels. No query may ask a root for them, or the engine would miss its
+   * change.
+   */
+  static void addTunnels(UUID chassis, Reads network, List<Layer> layers) {
+    var tunnels = new ArrayList<Layer>();
+    network.ask(new Encapsulations(chassis)).forEach(type -> tunnels.add(new Layer.Tunnels(type)));
+    tunnels.addAll(Underlay.ownLayers(chassis, network));
+    network.ask(new Underlay.WaysTo(chassis)).forEach(way -> tunnels.add(way.layer()));
+    if (network.ask(new Underlay.ClearText(chassis)).isPresent()) {
+      tunnels.clear();
+    }
+    layers.addAll(tunnels);
+    tunnels.addAll(network.related(Presence.VTEPS, chassis));
+    var own = network.ask(new Underlay.Addresses(chassis));
+    if (!own.isEmpty()) {
+      tunnels.forEach(by -> layers.add(new Layer.Addressed(by, own.get(0).family())));
+    }
   }
 
   /** Reports chassis without a common encapsulation. */
@@ -82,7 +92,11 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
       if (own.isEmpty()) {
         return List.of();
       }
-      return network.related(Underlay.COMBINATIONS, new Domain.Once()).stream()
+      var combinations = network.related(Underlay.COMBINATIONS, new Domain.Once());
+      if (combinations.size() == 1 && combinations.contains(own)) {
+        return List.of();
+      }
+      return combinations.stream()
           .filter(others -> Collections.disjoint(own, others))
           .flatMap(others -> network.related(Underlay.CHASSIS_WITH, others).stream())
           .map(other -> unreachable(network, other))

@@ -13,6 +13,7 @@ import io.heddle.plan.Layer;
 import io.heddle.plan.NeededLayers;
 import io.heddle.topology.Presence;
 import io.heddle.v1.Chassis;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -38,7 +39,7 @@ final class Share implements NeededLayers {
           Layer.Services.class,
           Layer.RouterServices.class);
 
-  /** The host layers of the chassis that are not foreign. */
+  /** The host and tunnel layers of the chassis that are not foreign. */
   private final Relation<Layer, Boolean> hosts =
       new Relation<>(
           "NEEDED_HOSTS",
@@ -86,7 +87,12 @@ final class Share implements NeededLayers {
       implements Query<Collection<Pair<Layer, Boolean>>> {
     @Override
     public Collection<Pair<Layer, Boolean>> answer(Reads network) {
-      return marked(new Layer.Host(chassis), !share.isForeign(chassis));
+      if (share.isForeign(chassis) || network.ask(share.undivided)) {
+        return marked(new Layer.Host(chassis), !share.isForeign(chassis));
+      }
+      var layers = new ArrayList<Layer>(List.of(new Layer.Host(chassis)));
+      Placement.addTunnels(chassis, network, layers);
+      return layers.stream().map(layer -> new Pair<>(layer, true)).toList();
     }
   }
 
@@ -99,10 +105,15 @@ final class Share implements NeededLayers {
   public boolean includes(Layer layer, Reads network) {
     if (!divided) {
       return network.ask(undivided);
-    } else if (layer instanceof Layer.Host) {
+    } else if (layer instanceof Layer.Host || isOfTunnels(layer)) {
       return !network.related(hosts, layer).isEmpty();
     }
     return !OF_NETWORKS.contains(layer.getClass()) || !network.related(networks, layer).isEmpty();
+  }
+
+  /** Each of these layers has flows for all chassis, and only {@link Placement} assigns it. */
+  private static boolean isOfTunnels(Layer layer) {
+    return layer instanceof Layer.Addressed || layer instanceof Layer.OwnTunnels;
   }
 
   /** Notes that there are other members, just before an update. A foreign chassis implies that. */

@@ -36,6 +36,11 @@ final class Agenda<S> {
     byDomain.computeIfAbsent(domain, first -> new BitSet()).set(position);
   }
 
+  /** Whether any step is about a domain. */
+  boolean watches(Domain<?> domain) {
+    return byDomain.containsKey(domain);
+  }
+
   void schedule(int position) {
     due.set(position);
   }

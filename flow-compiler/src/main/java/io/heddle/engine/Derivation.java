@@ -36,6 +36,14 @@ public final class Derivation<K, V> {
                     }));
   }
 
+  /** The pairs of the source. */
+  @SuppressWarnings("unchecked") // A state has the pairs of its relation.
+  public static <K, V> Derivation<K, V> all(Relation<K, V> source) {
+    return new Derivation<>(
+        (states, target) ->
+            states.get(source).listen((pair, step) -> target.accept((Pair<K, V>) pair, step)));
+  }
+
   /** The pairs of the source, with keys and values exchanged. */
   public static <K, V> Derivation<K, V> inverse(Relation<V, K> source) {
     return each(source, (key, value) -> List.of(new Pair<>(value, key)));

@@ -74,6 +74,13 @@ public final class Engine {
       graph.add(partition, parted);
     }
     families.forEach(family -> this.families.add(family.domain(), family));
+    this.relations.forEach(
+        (relation, values) -> {
+          var keys = Domain.keys(relation);
+          if (!feeds.watches(keys) && !this.families.watches(keys)) {
+            values.ignoreKeyChanges();
+          }
+        });
   }
 
   /** Number of queries run since the engine was created. */

@@ -1,8 +1,10 @@
 package io.heddle.engine;
 
+import com.google.protobuf.Message;
 import io.heddle.model.schema.IndexKey;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
+import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -220,6 +222,12 @@ final class Graph implements Reads {
   public Optional<Row> row(Kind kind, UUID uuid) {
     read(rows(kind).of(uuid));
     return snapshot.row(kind, uuid);
+  }
+
+  @Override
+  public <T extends Message> Optional<T> get(Class<T> type, UUID uuid) {
+    read(rows(Schema.rows().kind(type)).of(uuid));
+    return snapshot.get(type, uuid);
   }
 
   @Override

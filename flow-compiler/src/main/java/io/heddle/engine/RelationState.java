@@ -45,6 +45,8 @@ final class RelationState {
   /** Keys that were added or removed in this update, possibly several times. */
   private List<OfKey> movedKeys = new ArrayList<>();
 
+  private boolean isDomain = true;
+
   private List<Moved> moved = new ArrayList<>();
 
   private Optional<RelationState> union = Optional.empty();
@@ -98,6 +100,11 @@ final class RelationState {
   /** Passes on each added pair with 1, and each removed one with -1. */
   void listen(ObjIntConsumer<Pair<?, ?>> listener) {
     listeners.add(listener);
+  }
+
+  /** Notes that {@link #forEachKeyChange} is never called. */
+  void ignoreKeyChanges() {
+    isDomain = false;
   }
 
   /** Counts each pair in a union as well. */
@@ -157,11 +164,16 @@ final class RelationState {
     movedKeys.forEach(cell -> each.accept(cell.key(), !cell.values.isEmpty()));
   }
 
+  /** Applies the first answer about a subject. */
+  void add(Object answer) {
+    count(answer, 1);
+  }
+
   /** Applies the change of one subject's answer, which may be absent before or after. */
   void move(Optional<Object> before, Optional<Object> after) {
     // Most subjects are added or removed as a whole, and in a new network all are added.
     if (before.isEmpty()) {
-      count(after.orElseThrow(), 1);
+      add(after.orElseThrow());
       return;
     } else if (after.isEmpty()) {
       count(before.get(), -1);
@@ -220,7 +232,7 @@ final class RelationState {
     var firstBefore = ordered ? cell.values.first() : Optional.empty();
     boolean wasEmpty = cell.values.isEmpty();
     cell.values = cell.values.with(value, count, order);
-    if (wasEmpty != cell.values.isEmpty()) {
+    if (isDomain && wasEmpty != cell.values.isEmpty()) {
       movedKeys.add(cell);
     }
     if (cell.values.isEmpty()) {

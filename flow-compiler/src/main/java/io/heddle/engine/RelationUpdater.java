@@ -22,9 +22,7 @@ final class RelationUpdater {
     this.graph = graph;
     this.agenda = agenda;
     this.position = position;
-    this.outdatedRoots =
-        new OutdatedRoots(
-            (before, after) -> move(before, Optional.of(after)), () -> agenda.schedule(position));
+    this.outdatedRoots = new OutdatedRoots(this::answered, () -> agenda.schedule(position));
   }
 
   int position() {
@@ -64,6 +62,16 @@ final class RelationUpdater {
         move(memo.answer(), Optional.empty());
       }
       graph.release(memo);
+    }
+  }
+
+  private void answered(Optional<Object> before, Object after) {
+    if (before.isPresent()) {
+      move(before, Optional.of(after));
+      return;
+    }
+    for (int i = 0; i < relations.size(); i++) {
+      relations.get(i).add(after);
     }
   }
 

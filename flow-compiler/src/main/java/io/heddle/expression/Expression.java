@@ -1,6 +1,5 @@
 package io.heddle.expression;
 
-import com.google.common.collect.Iterables;
 import io.heddle.flow.Match;
 import java.util.List;
 import java.util.Optional;
@@ -89,8 +88,20 @@ public sealed interface Expression {
 
   /** The same for the values that it compares with. */
   default boolean hasValue(Predicate<Value> test) {
-    return has(
-        part -> part instanceof Compare compare && Iterables.any(compare.values(), test::test));
+    if (this instanceof Compare compare) {
+      for (int i = 0; i < compare.values().size(); i++) {
+        if (test.test(compare.values().get(i))) {
+          return true;
+        }
+      }
+    }
+    var parts = Residents.parts(this);
+    for (int i = 0; i < parts.size(); i++) {
+      if (parts.get(i).hasValue(test)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The ports that the expression asks for with {@code is_chassis_resident}. */

@@ -48,7 +48,7 @@ final class ExpressionReader {
    */
   private static Expression expression(ExpressionContext tree, boolean negated)
       throws BadExpression {
-    if (!tree.AND().isEmpty() && !tree.OR().isEmpty()) {
+    if (tree.AND(0) != null && tree.OR(0) != null) {
       throw bad(tree, "use parentheses to combine && and ||");
     }
     var parts = new ArrayList<Expression>();
@@ -89,7 +89,7 @@ final class ExpressionReader {
       var slice = slice(first.field());
       return first.relation() == null
           ? bare(first.field(), slice, negated)
-          : compare(slice, Relation.of(first.relation().getText()), first.values());
+          : compare(slice, Relation.of(first.relation().getStart().getText()), first.values());
     }
     return valuesFirst((ValuesFirstContext) tree);
   }
@@ -178,7 +178,7 @@ final class ExpressionReader {
 
   private static Expression compare(Slice slice, Relation relation, ValuesContext tree)
       throws BadExpression {
-    var values = new ArrayList<Value>();
+    var values = new ArrayList<Value>(1);
     for (var constant : tree.constant()) {
       values.add(value(slice, constant));
     }
@@ -219,10 +219,10 @@ final class ExpressionReader {
       return text(tree, tree.getText());
     }
     if (tree.AddressSet() != null) {
-      return new Value.AddressSet(tree.getText().substring(1));
+      return new Value.AddressSet(tree.AddressSet().getText().substring(1));
     }
     if (tree.PortGroup() != null) {
-      return new Value.PortGroup(tree.getText().substring(1));
+      return new Value.PortGroup(tree.PortGroup().getText().substring(1));
     }
     try {
       var mask = Optional.ofNullable(tree.number(1)).map(ParserRuleContext::getText);

@@ -111,6 +111,9 @@ final class Normalizer {
   }
 
   private static List<Clause> clauses(Field field, List<Integer> sets) {
+    if (sets.size() == 1) {
+      return Clause.of(field, sets.get(0)).map(List::of).orElse(List.of());
+    }
     return sets.stream().flatMap(set -> Clause.of(field, set).stream()).toList();
   }
 

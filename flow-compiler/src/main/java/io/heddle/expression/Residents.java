@@ -15,6 +15,9 @@ final class Residents {
   private Residents() {}
 
   static Set<String> in(Expression expression) {
+    if (!expression.has(part -> part instanceof Resident)) {
+      return Set.of();
+    }
     var names = new TreeSet<String>();
     collect(expression, names);
     return names;

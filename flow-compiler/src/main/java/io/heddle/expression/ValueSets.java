@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Sets of the values of one field, as binary decision diagrams (Bryant 1986) from the highest bit
@@ -22,7 +23,25 @@ final class ValueSets {
   static final int NONE = 0;
   static final int ALL = 1;
 
-  private record Node(int bit, int zero, int one) {}
+  /** The numbers with one bit, by its position. */
+  private static final List<Bits> SINGLE =
+      IntStream.range(0, 128).mapToObj(Bits.of(1)::shiftLeft).toList();
+
+  private record Node(int bit, int zero, int one) {
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Node node && bit == node.bit && zero == node.zero && one == node.one;
+    }
+
+    /**
+     * With the usual factor 31, the nodes of one value collide, because bit and child grow
+     * together.
+     */
+    @Override
+    public int hashCode() {
+      return ((bit * 0x9e37_79b9 + zero) * 0x9e37_79b9 + one) * 0x9e37_79b9;
+    }
+  }
 
   /** Looks up the members of an address set. */
   interface Members {
@@ -217,7 +236,7 @@ final class ValueSets {
       taker.accept(bits, mask);
     } else if (set != NONE) {
       var node = nodes.get(set);
-      var one = Bits.of(1).shiftLeft(node.bit());
+      var one = SINGLE.get(node.bit());
       var longer = mask.or(one);
       eachMask(node.zero(), bits, longer, taker);
       if (node.one() != NONE) {
@@ -240,7 +259,7 @@ final class ValueSets {
       return;
     }
     eachValue(below(set, bit, false), bit - 1, bits, taker);
-    eachValue(below(set, bit, true), bit - 1, bits.or(Bits.of(1).shiftLeft(bit)), taker);
+    eachValue(below(set, bit, true), bit - 1, bits.or(SINGLE.get(bit)), taker);
   }
 
   private int below(int set, int bit, boolean one) {

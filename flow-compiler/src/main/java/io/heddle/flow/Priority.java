@@ -17,9 +17,8 @@ public sealed interface Priority permits Band, Priority.InBand, Priority.Bare {
 
   /** A higher or lower priority in the same band. */
   default Priority plus(int steps) {
-    return band()
-        .<Priority>map(band -> new InBand(band, value() + steps))
-        .orElseGet(() -> of(value() + steps));
+    var band = band();
+    return band.isPresent() ? new InBand(band.get(), value() + steps) : of(value() + steps);
   }
 
   /** A priority above the lowest one of its band. */

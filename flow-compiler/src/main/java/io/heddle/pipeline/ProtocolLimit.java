@@ -80,6 +80,10 @@ public record ProtocolLimit(UUID datapath, Protocol protocol) {
 
   /** The limit; empty if the built-in one applies. */
   public Optional<Limit> limit(Reads network) {
+    if (network.related(OF_SWITCHES, datapath).isEmpty()
+        && network.related(OF_ROUTERS, datapath).isEmpty()) {
+      return Optional.empty();
+    }
     return Stream.of(OF_SWITCHES, OF_ROUTERS)
         .flatMap(rows -> network.related(rows, datapath).stream())
         .flatMap(copp -> network.get(Copp.class, copp).stream())

@@ -30,7 +30,7 @@ public record Emission(
 
   private static final Layer PIPELINE = new Layer.Pipeline();
 
-  private static final Emission NOTHING = new Emission(Map.of(), Map.of(), List.of(), List.of());
+  public static final Emission NOTHING = new Emission(Map.of(), Map.of(), List.of(), List.of());
 
   /** Collects the output of a feature. */
   public static final class Sink {
@@ -46,9 +46,11 @@ public record Emission(
     private List<Announcement> announcements = List.of();
     private List<Problem> problems = List.of();
 
-    // Both are null in a sink that belongs to no query.
-    private final EmissionQuery<?> query;
-    private final Reads network;
+    private final NeededLayers needed;
+
+    // Both are null outside a query.
+    private Object key;
+    private Reads network;
 
     /** The layer of the last question, because most flows are in the layer of the flow before. */
     private Layer asked = PIPELINE;
@@ -57,12 +59,31 @@ public record Emission(
 
     /** Creates a sink that wants all layers. */
     public Sink() {
-      this(null, null);
+      this((layer, reads) -> true);
     }
 
-    Sink(EmissionQuery<?> query, Reads network) {
-      this.query = query;
-      this.network = network;
+    Sink(NeededLayers needed) {
+      this.needed = needed;
+    }
+
+    /** Returns the output for one key. The sink is as new afterwards, also after an exception. */
+    <K> Emission collect(Feature.Emitter<K> emitter, K of, Reads reads) {
+      key = of;
+      network = reads;
+      try {
+        emitter.emit(of, reads, this);
+        return emission();
+      } finally {
+        key = null;
+        network = null;
+        flows = List.of();
+        layers = List.of();
+        decisions = Map.of();
+        announcements = List.of();
+        problems = List.of();
+        asked = PIPELINE;
+        wanted = true;
+      }
     }
 
     /**
@@ -71,9 +92,9 @@ public record Emission(
      * not depend on the answer.
      */
     public boolean wants(Layer layer) {
-      if (query != null && !layer.equals(asked)) {
+      if (!layer.equals(asked)) {
         asked = layer;
-        wanted = query.needed().includes(layer, network);
+        wanted = needed.includes(layer, network);
       }
       return wanted;
     }
@@ -166,10 +187,7 @@ public record Emission(
       if (problems.isEmpty()) {
         problems = new ArrayList<>(1);
       }
-      var row =
-          query != null && query.key() instanceof UUID uuid
-              ? Optional.of(uuid)
-              : Optional.<UUID>empty();
+      var row = key instanceof UUID uuid ? Optional.of(uuid) : Optional.<UUID>empty();
       problems.add(new Problem(kind, name, message, impact, row));
     }
 

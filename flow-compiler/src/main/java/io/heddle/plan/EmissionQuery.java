@@ -7,30 +7,45 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The output of one rule of a feature for one key, as a query. */
-public record EmissionQuery<K>(
-    String feature, int number, Feature.Rule<K> rule, NeededLayers needed, K key)
-    implements Query<Emission> {
+public record EmissionQuery<K>(Source<K> source, K key) implements Query<Emission> {
   private static final Logger LOG = LoggerFactory.getLogger(EmissionQuery.class);
+
+  /**
+   * The part that the queries of one rule in one engine share.
+   *
+   * @param sink serves all keys in turn, because most have no output. No rule runs inside another
+   *     one
+   */
+  public record Source<K>(
+      String feature, int number, Feature.Emitter<K> emitter, Emission.Sink sink) {}
 
   public static <K> Roots<K, Emission> roots(
       String feature, int number, Feature.Rule<K> rule, NeededLayers needed) {
-    return new Roots<>(
-        rule.domain(), key -> new EmissionQuery<>(feature, number, rule, needed, key));
+    var source = new Source<>(feature, number, rule.emitter(), new Emission.Sink(needed));
+    return new Roots<>(rule.domain(), key -> new EmissionQuery<>(source, key));
   }
 
-  // Excludes the rule and the layers, which follow from the other fields in one engine.
+  public String feature() {
+    return source.feature();
+  }
+
+  public int number() {
+    return source.number();
+  }
+
+  // Excludes the emitter and the sink, which follow from the other fields in one engine.
 
   @Override
   public boolean equals(Object other) {
     return other instanceof EmissionQuery<?> emitted
-        && emitted.number == number
-        && emitted.feature.equals(feature)
+        && emitted.number() == number()
+        && emitted.feature().equals(feature())
         && emitted.key.equals(key);
   }
 
   @Override
   public int hashCode() {
-    return 31 * (31 * feature.hashCode() + number) + key.hashCode();
+    return 31 * (31 * feature().hashCode() + number()) + key.hashCode();
   }
 
   @Override
@@ -47,14 +62,12 @@ public record EmissionQuery<K>(
   @Override
   public Emission answer(Reads network) {
     try {
-      var sink = new Emission.Sink(this, network);
-      rule.emitter().emit(key, network, sink);
-      return sink.emission();
+      return source.sink().collect(source.emitter(), key, network);
     } catch (RuntimeException fault) {
-      LOG.error("{} failed for {}", feature, key, fault);
+      LOG.error("{} failed for {}", feature(), key, fault);
       var sink = new Emission.Sink();
       sink.problem(
-          feature,
+          feature(),
           String.valueOf(key),
           "internal fault: " + fault + "; report it with Heddle's log");
       return sink.emission();

@@ -1,6 +1,7 @@
 package io.heddle.rule;
 
 import com.google.common.collect.Collections2;
+import com.google.common.collect.Ordering;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Facts;
 import io.heddle.engine.Query;
@@ -25,7 +26,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /** The address sets that match expressions refer to, with their members in buckets. */
 public final class AddressSets {
@@ -115,7 +115,9 @@ public final class AddressSets {
     public List<Member> members(int bucket, Reads network) {
       var ips =
           network.related(GroupAddresses.ADDRESSES_IN, new GroupAddresses.Bucket(ports, bucket));
-      return List.copyOf(Collections2.transform(ips, Member::of));
+      return ips.size() == 1
+          ? List.of(Member.of(ips.iterator().next()))
+          : List.copyOf(Collections2.transform(ips, Member::of));
     }
   }
 
@@ -205,10 +207,12 @@ public final class AddressSets {
 
   private static Optional<AddressSource> ofPorts(
       String name, String end, IpAddress.Family family, Reads network) {
-    return Stream.of(name)
-        .filter(n -> n.endsWith(end))
-        .map(n -> n.substring(0, n.length() - end.length()))
-        .flatMap(group -> network.index(PortGroup.class, "name", group).stream())
+    if (!name.endsWith(end)) {
+      return Optional.empty();
+    }
+    return network
+        .index(PortGroup.class, "name", name.substring(0, name.length() - end.length()))
+        .stream()
         .findFirst()
         .map(group -> new OfPorts(new Family(group, family)));
   }
@@ -217,11 +221,13 @@ public final class AddressSets {
   public static Optional<List<Member>> members(String name, Reads network) {
     return named(name, network)
         .map(
-            set ->
-                set.buckets(network).stream()
-                    .sorted()
-                    .flatMap(bucket -> set.members(bucket, network).stream())
-                    .toList());
+            set -> {
+              var members = new ArrayList<Member>();
+              for (int bucket : Ordering.natural().sortedCopy(set.buckets(network))) {
+                members.addAll(set.members(bucket, network));
+              }
+              return List.copyOf(members);
+            });
   }
 
   /** Descriptions of what is wrong with the members of an AddressSet row. */

@@ -43,8 +43,11 @@ final class GroupAddresses {
           PortAddresses.isPlain(row)
               ? network.ask(new Addressing.AddressesOf(port)).held().get(0).ips()
               : Lists.transform(PortAddresses.listed(row), Addressing::ip);
-      for (var ip : ips) {
-        groups.forEach(group -> pairs.add(new Pair<>(new Family(group, ip.family()), ip)));
+      for (int i = 0; i < ips.size(); i++) {
+        var ip = ips.get(i);
+        for (int g = 0; g < groups.size(); g++) {
+          pairs.add(new Pair<>(new Family(groups.get(g), ip.family()), ip));
+        }
       }
       return List.copyOf(pairs);
     }

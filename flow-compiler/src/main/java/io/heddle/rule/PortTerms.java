@@ -1,6 +1,6 @@
 package io.heddle.rule;
 
-import com.google.common.collect.Lists;
+import com.google.common.collect.Iterables;
 import io.heddle.engine.Reads;
 import io.heddle.expression.BadExpression;
 import io.heddle.expression.Expression;
@@ -54,7 +54,7 @@ public record PortTerms(RuleSet set, Scope scope, Reads network) {
       return groupsOnly(not.operand(), set);
     }
     if (expression instanceof All all) {
-      return all.parts().stream().allMatch(part -> groupsOnly(part, set));
+      return Iterables.all(all.parts(), part -> groupsOnly(part, set));
     }
     if (expression instanceof Any any) {
       return any.parts().stream().allMatch(part -> groupsOnly(part, set));
@@ -62,12 +62,12 @@ public record PortTerms(RuleSet set, Scope scope, Reads network) {
     return !(expression instanceof Compare compare)
         || !(compare.symbol() instanceof Symbol.Port port)
         || (port.field() == own(set)
-            && compare.values().stream().allMatch(Value.PortGroup.class::isInstance));
+            && Iterables.all(compare.values(), Value.PortGroup.class::isInstance));
   }
 
   private static boolean requires(Expression expression, RuleSet set, String group) {
     if (expression instanceof All all) {
-      return all.parts().stream().anyMatch(part -> requires(part, set, group));
+      return Iterables.any(all.parts(), part -> requires(part, set, group));
     }
     if (expression instanceof Any any) {
       return !any.parts().isEmpty()
@@ -107,7 +107,7 @@ public record PortTerms(RuleSet set, Scope scope, Reads network) {
       return negated(of(not.operand()));
     }
     if (expression instanceof All all) {
-      return all(Lists.transform(all.parts(), this::of));
+      return all(all.parts());
     }
     if (expression instanceof Any any) {
       return any(any.parts().stream().map(this::of).toList());
@@ -123,9 +123,14 @@ public record PortTerms(RuleSet set, Scope scope, Reads network) {
     return of instanceof Constant constant ? new Constant(!constant.value()) : new Not(of);
   }
 
-  private static Expression all(List<Expression> parts) {
-    var needed = new ArrayList<>(parts);
-    needed.removeIf(ALWAYS::equals);
+  private Expression all(List<Expression> parts) {
+    var needed = new ArrayList<Expression>(parts.size());
+    for (int i = 0; i < parts.size(); i++) {
+      var part = of(parts.get(i));
+      if (!part.equals(ALWAYS)) {
+        needed.add(part);
+      }
+    }
     if (needed.contains(NEVER)) {
       return NEVER;
     }
@@ -141,7 +146,7 @@ public record PortTerms(RuleSet set, Scope scope, Reads network) {
   }
 
   private Expression equal(Compare compare, Symbol.Port port) {
-    var groups = new ArrayList<UUID>();
+    var groups = new ArrayList<UUID>(1);
     var names = new ArrayList<Value>();
     for (var value : compare.values()) {
       if (value instanceof Value.PortGroup group) {

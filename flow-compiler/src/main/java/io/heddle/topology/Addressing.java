@@ -155,6 +155,9 @@ public final class Addressing {
       ofAddresses(
           "PORTS_WITH_IP",
           (owner, held) -> {
+            if (held.ips().size() == 1) {
+              return List.of(new Address(owner, held.ips().get(0)));
+            }
             var addresses = new ArrayList<Address>(held.ips().size());
             for (var ip : held.ips()) {
               addresses.add(new Address(owner, ip));
@@ -190,7 +193,8 @@ public final class Addressing {
 
   /** Returns the owner of an address: the first of its ports, normally the oldest. */
   public static <K> Optional<Port> owner(Reads network, Relation<K, Claim> relation, K key) {
-    return network.first(relation, key).flatMap(claim -> network.ask(new PortOf(claim.port())));
+    var first = network.first(relation, key);
+    return first.isEmpty() ? Optional.empty() : network.ask(new PortOf(first.get().port()));
   }
 
   /**

@@ -200,6 +200,9 @@ public final class BoundPorts {
   private static <K, V> Relation<K, V> ofPlacedPorts(
       String name, Function<Placed, Collection<Pair<K, V>>> pairs) {
     return new Relation<>(
-        name, WHEREABOUTS, (Whereabouts port) -> port.placed().map(pairs).orElse(List.of()));
+        name,
+        WHEREABOUTS,
+        (Whereabouts port) ->
+            port.placed().isEmpty() ? List.of() : pairs.apply(port.placed().get()));
   }
 }

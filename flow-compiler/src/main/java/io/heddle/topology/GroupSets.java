@@ -1,12 +1,13 @@
 package io.heddle.topology;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.hash.Hashing;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortGroup;
+import java.util.Arrays;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.UUID;
 
 /**
@@ -31,11 +32,14 @@ final class GroupSets {
     } else if (row.getPortGroupsCount() == 1) {
       return List.of(UUID.fromString(row.getPortGroups(0)));
     }
-    var groups = new TreeSet<UUID>();
-    for (int i = 0; i < row.getPortGroupsCount(); i++) {
-      groups.add(UUID.fromString(row.getPortGroups(i)));
+    var groups = new UUID[row.getPortGroupsCount()];
+    for (int i = 0; i < groups.length; i++) {
+      groups[i] = UUID.fromString(row.getPortGroups(i));
     }
-    return List.copyOf(groups);
+    Arrays.sort(groups);
+    return groups.length == 2 && !groups[0].equals(groups[1])
+        ? List.of(groups)
+        : ImmutableSet.copyOf(groups).asList();
   }
 
   /**

@@ -1,9 +1,9 @@
 package io.heddle.topology;
 
+import com.google.common.collect.Lists;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.topology.Topology.Port;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -92,11 +92,12 @@ public final class PortGroups {
             return List.of();
           }
           var port = found.get();
-          var all = new ArrayList<Pair<K, V>>(port.groups().size());
-          for (int i = 0; i < port.groups().size(); i++) {
-            all.add(pair.apply(port, port.groups().get(i)));
-          }
-          return all;
+          var groups = port.groups();
+          return switch (groups.size()) {
+            case 1 -> List.of(pair.apply(port, groups.get(0)));
+            case 2 -> List.of(pair.apply(port, groups.get(0)), pair.apply(port, groups.get(1)));
+            default -> Lists.transform(groups, group -> pair.apply(port, group));
+          };
         };
     return new Relation<>(name, Topology.PORTS, pairs);
   }

@@ -162,8 +162,8 @@ public final class Presence {
       Relation.derived(
           "CHASSIS_WITH_LAYERS",
           List.of(
-              Derivation.each(DIRECT, (layer, chassis) -> List.of(new Pair<>(layer, chassis))),
-              Derivation.each(WITH_ROUTERS, (part, chassis) -> List.of(new Pair<>(part, chassis))),
+              Derivation.all(DIRECT),
+              Derivation.all(WITH_ROUTERS),
               Derivation.join(BY_DOMAIN, DIRECT, Pair::new),
               Derivation.join(DOMAIN_LAYERS, DIRECT, Pair::new),
               Derivation.each(
@@ -209,23 +209,31 @@ public final class Presence {
    * need the flow.
    */
   public static List<Layer> about(Port port, Layer whole, Reads network) {
-    var part = new Layer.Routers(whole, port.logicalSwitch());
-    if (!port.router()
-        || !network.ask(new IsDivided(part))
-        || !network.ask(new Nodes.AtGateway(port.uuid()))) {
+    if (!port.router()) {
       return List.of(whole);
     }
-    var behind = network.ask(new Routing.RouterPortBehind(port.uuid())).orElseThrow();
-    var hosts = new ArrayList<UUID>();
-    for (var chassis : network.related(CHASSIS, new Layer.GatewayPort(behind.uuid()))) {
-      if (!network.related(ASKING, new Holder(part, chassis)).isEmpty()) {
-        hosts.add(chassis);
+    var part = new Layer.Routers(whole, port.logicalSwitch());
+    return network.ask(new IsDivided(part)) && network.ask(new Nodes.AtGateway(port.uuid()))
+        ? network.ask(new AboutRouter(port.uuid(), part))
+        : List.of(whole);
+  }
+
+  /** The answer of {@link #about} in a divided layer, which several rules need for each port. */
+  private record AboutRouter(UUID port, Layer.Routers part) implements Query<List<Layer>> {
+    @Override
+    public List<Layer> answer(Reads network) {
+      var behind = network.ask(new Routing.RouterPortBehind(port)).orElseThrow();
+      var hosts = new ArrayList<UUID>();
+      for (var chassis : network.related(CHASSIS, new Layer.GatewayPort(behind.uuid()))) {
+        if (!network.related(ASKING, new Holder(part, chassis)).isEmpty()) {
+          hosts.add(chassis);
+        }
       }
+      return hosts.isEmpty()
+          ? List.of(part)
+          : Stream.<Layer>concat(Stream.of(part), hosts.stream().sorted().map(Layer.Host::new))
+              .toList();
     }
-    return hosts.isEmpty()
-        ? List.of(part)
-        : Stream.<Layer>concat(Stream.of(part), hosts.stream().sorted().map(Layer.Host::new))
-            .toList();
   }
 
   /** The same for an IP address of the port. Gateways answer only for those of their routers. */

@@ -17,6 +17,7 @@ import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -76,15 +77,8 @@ public final class Routing {
       List<Prefix> linkLocals,
       String peer,
       String routeTable,
-      OptionalInt mtu) {
-
-    public PortAddresses.Known addresses() {
-      var ips = ImmutableSet.<Address>builder();
-      networks.forEach(network -> ips.add(Address.of(network.address())));
-      linkLocals.forEach(network -> ips.add(Address.of(network.address())));
-      return new PortAddresses.Known(mac, ips.build().asList());
-    }
-  }
+      OptionalInt mtu,
+      PortAddresses.Known addresses) {}
 
   /** A router's port, if both the port and its router are enabled. */
   public record RouterPortOf(UUID uuid) implements Query<Optional<RouterPort>> {
@@ -103,7 +97,16 @@ public final class Routing {
     private static RouterPort port(UUID uuid, LogicalRouterPort row, Router router) {
       long mac = PortAddresses.macBits(row.getMac());
       var ofMac = new Prefix(new MACAddress(mac).toLinkLocalIPv6(), LINK_LOCAL_PREFIX);
-      var all = row.getNetworksList().stream().map(Prefix::of).toList();
+      var networks = new ArrayList<Prefix>(1);
+      var linkLocals = new ArrayList<Prefix>(1);
+      for (var text : row.getNetworksList()) {
+        var network = Prefix.of(text);
+        (isLinkLocal(network) ? linkLocals : networks).add(network);
+      }
+      linkLocals.add(ofMac);
+      var ips = ImmutableSet.<Address>builder();
+      networks.forEach(network -> ips.add(Address.of(network.address())));
+      linkLocals.forEach(network -> ips.add(Address.of(network.address())));
       return new RouterPort(
           uuid,
           row.getName(),
@@ -111,11 +114,12 @@ public final class Routing {
           router.datapath(),
           row.getTunnelKey(),
           mac,
-          all.stream().filter(network -> !isLinkLocal(network)).toList(),
-          Stream.concat(all.stream().filter(RouterPortOf::isLinkLocal), Stream.of(ofMac)).toList(),
+          List.copyOf(networks),
+          List.copyOf(linkLocals),
           row.getPeer(),
           row.getOptionsOrDefault("route_table", ""),
-          Mtu.within(row.getOptionsOrDefault("gateway_mtu", ""), Mtu.LEAST_IPV4));
+          Mtu.within(row.getOptionsOrDefault("gateway_mtu", ""), Mtu.LEAST_IPV4),
+          new PortAddresses.Known(mac, ips.build().asList()));
     }
 
     /**
@@ -374,12 +378,16 @@ public final class Routing {
   public record PortTowards(UUID router, IpAddress ip) implements Query<Optional<UUID>> {
     @Override
     public Optional<UUID> answer(Reads network) {
-      return network.related(PREFIX_LENGTHS, new Lengths(router, ip.family())).stream()
-          .sorted(Comparator.reverseOrder())
-          .map(length -> new RouterNetwork(router, ip.network(length), length))
-          .filter(key -> !network.related(ROUTER_NETWORKS, key).isEmpty())
-          .map(key -> owner(network, ROUTER_NETWORKS, key, Conflicts.IGNORED).uuid())
-          .findFirst();
+      var lengths =
+          new ArrayList<>(network.related(PREFIX_LENGTHS, new Lengths(router, ip.family())));
+      lengths.sort(Comparator.reverseOrder());
+      for (int length : lengths) {
+        var key = new RouterNetwork(router, ip.network(length), length);
+        if (!network.related(ROUTER_NETWORKS, key).isEmpty()) {
+          return Optional.of(owner(network, ROUTER_NETWORKS, key, Conflicts.IGNORED).uuid());
+        }
+      }
+      return Optional.empty();
     }
   }
 

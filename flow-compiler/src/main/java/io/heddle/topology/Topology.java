@@ -1,5 +1,6 @@
 package io.heddle.topology;
 
+import com.google.common.collect.Sets;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Facts;
 import io.heddle.engine.Query;
@@ -17,15 +18,14 @@ import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
-import java.util.Arrays;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -171,7 +171,9 @@ public final class Topology {
                     row.getPortSecurityCount() > 0,
                     PortClaims.carrier(row),
                     row.getParentName().isEmpty() ? 0 : row.getTag(),
-                    PortClaims.requested(row),
+                    options.isEmpty() && row.getType().isEmpty()
+                        ? PortClaims.Requested.ANYWHERE
+                        : PortClaims.requested(row),
                     groups,
                     GroupSets.number(groups, behind.ofVms() ? 0 : datapath, network),
                     vlans,
@@ -309,9 +311,9 @@ public final class Topology {
     }
 
     private static Set<DatapathCapability> select(Predicate<DatapathCapability> are) {
-      return Arrays.stream(DatapathCapability.values())
-          .filter(are)
-          .collect(Collectors.toUnmodifiableSet());
+      var selected = EnumSet.allOf(DatapathCapability.class);
+      selected.removeIf(are.negate());
+      return Sets.immutableEnumSet(selected);
     }
   }
 

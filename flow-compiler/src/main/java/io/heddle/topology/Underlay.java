@@ -24,11 +24,12 @@ import io.heddle.v1.Encap;
 import io.heddle.v1.SharedTunnel;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Queries about the tunnels between chassis. */
@@ -76,12 +77,14 @@ public final class Underlay {
   public record Encapsulations(UUID chassis) implements Query<Set<String>> {
     @Override
     public Set<String> answer(Reads network) {
-      var separate =
-          encaps(chassis, network)
-              .map(Encap::getType)
-              .filter(type -> TunnelType.SEPARATE.contains(TunnelType.required(type)));
-      return Stream.concat(separate, shared(chassis, network).map(SharedTunnel::getEncapsulation))
-          .collect(Collectors.toUnmodifiableSet());
+      var types = new HashSet<String>();
+      for (var encap : encaps(chassis, network)) {
+        if (TunnelType.SEPARATE.contains(TunnelType.required(encap.getType()))) {
+          types.add(encap.getType());
+        }
+      }
+      shared(chassis, network).forEach(tunnel -> types.add(tunnel.getEncapsulation()));
+      return Set.copyOf(types);
     }
   }
 
@@ -89,20 +92,24 @@ public final class Underlay {
   public record Addresses(UUID chassis) implements Query<List<IpAddress>> {
     @Override
     public List<IpAddress> answer(Reads network) {
-      return encaps(chassis, network)
-          .map(Encap::getIp)
-          .distinct()
-          .sorted()
-          .flatMap(ip -> AddressText.ip(ip).stream())
-          .map(ip -> IpAddress.of(ip.getBytes()))
-          .toList();
+      var addresses = new TreeMap<String, IpAddress>();
+      for (var encap : encaps(chassis, network)) {
+        AddressText.ip(encap.getIp())
+            .ifPresent(ip -> addresses.put(encap.getIp(), IpAddress.of(ip.getBytes())));
+      }
+      return List.copyOf(addresses.values());
     }
   }
 
-  private static Stream<Encap> encaps(UUID chassis, Reads network) {
-    return network.index(Encap.class, "chassis", chassis.toString()).stream()
-        .flatMap(uuid -> network.get(Encap.class, uuid).stream())
-        .filter(encap -> isAllowed(encap, network));
+  private static List<Encap> encaps(UUID chassis, Reads network) {
+    var encaps = new ArrayList<Encap>(1);
+    for (var uuid : network.index(Encap.class, "chassis", chassis.toString())) {
+      network
+          .get(Encap.class, uuid)
+          .filter(encap -> isAllowed(encap, network))
+          .ifPresent(encaps::add);
+    }
+    return encaps;
   }
 
   /** See {@link RemoteChassis#allows}. */
@@ -116,7 +123,11 @@ public final class Underlay {
 
   /** The working ports of a chassis that lead to all others. */
   private static Stream<SharedTunnel> shared(UUID chassis, Reads network) {
-    return network.index(SharedTunnel.class, "chassis", chassis.toString()).stream()
+    var rows = network.index(SharedTunnel.class, "chassis", chassis.toString());
+    if (rows.isEmpty()) {
+      return Stream.empty();
+    }
+    return rows.stream()
         .flatMap(uuid -> network.get(SharedTunnel.class, uuid).stream())
         .filter(tunnel -> TunnelUse.of(tunnel.getUse()) != TunnelUse.FAILED)
         .filter(tunnel -> !Remotes.isRemote(chassis, network))
@@ -142,6 +153,9 @@ public final class Underlay {
   public record WaysTo(UUID chassis) implements Query<List<Way>> {
     @Override
     public List<Way> answer(Reads network) {
+      if (network.index(SharedTunnel.class, "chassis", chassis.toString()).isEmpty()) {
+        return List.of();
+      }
       var wanted = network.ask(new Wanted());
       return shared(chassis, network)
           .filter(tunnel -> TunnelUse.of(tunnel.getUse()).receives())
@@ -217,7 +231,9 @@ public final class Underlay {
   /** The types of a chassis' own settings, except GRE. */
   public static List<TunnelType> ownTypes(UUID chassis, Reads network) {
     var all = network.ask(new Encapsulations(chassis));
-    return TunnelType.SEPARATE.stream().filter(type -> all.contains(type.toString())).toList();
+    var types = new ArrayList<>(TunnelType.SEPARATE);
+    types.removeIf(type -> !all.contains(type.toString()));
+    return types;
   }
 
   /** Chassis with exactly these encapsulations. */
@@ -269,7 +285,7 @@ public final class Underlay {
     @Override
     public Integer answer(Reads network) {
       var headers = headers(network);
-      return encaps(chassis, network)
+      return encaps(chassis, network).stream()
           .mapToInt(
               encap ->
                   !isRemote(encap, network) || Mtu.limits(encap, network)

@@ -137,7 +137,8 @@ public final class AccessRules implements Feature {
 
   /** Returns the flows that decide as this one does, and log and sample packets for the rule. */
   private static List<Flow> observed(Flow flow, Applied applied, Meaning meaning, Reads network) {
-    var log = network.ask(new Logging(applied.acl(), meaning.leaving())).stream().toList();
+    var log =
+        network.ask(new Logging(applied.acl(), meaning.leaving())).map(List::of).orElse(List.of());
     return Samples.sampling(Tables.copying(flow, log), applied.acl(), applied.scope(), network);
   }
 

@@ -1,6 +1,7 @@
 package io.heddle.feature.acl;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Ordering;
 import com.google.common.hash.Hashing;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
@@ -147,15 +148,15 @@ public final class Acls {
   public record Applied(UUID acl, Scope scope, Optional<UUID> chassis) {}
 
   /** A rule in one scope; empty if it only accepts and its match is not valid. */
-  private static Stream<Applied> applied(UUID acl, Scope scope, Reads network) {
+  private static List<Applied> applied(UUID acl, Scope scope, Reads network) {
     var meaning = network.ask(new MeaningOf(acl));
     if (meaning.key() == 0) {
-      return Stream.of();
+      return List.of();
     }
-    return WrittenMatch.places(
-            match(acl, network), meaning.restricts(), layer(scope, network), network)
-        .stream()
-        .map(chassis -> new Applied(acl, scope, chassis));
+    var places =
+        WrittenMatch.places(
+            match(acl, network), meaning.restricts(), layer(scope, network), network);
+    return Lists.transform(places, chassis -> new Applied(acl, scope, chassis));
   }
 
   private static String match(UUID acl, Reads network) {
@@ -168,9 +169,9 @@ public final class Acls {
           "APPLIED_ACLS",
           Domain.keys(RuleScopes.ALL),
           (rule, network) ->
-              applied(rule.acl(), rule.scope(), network)
-                  .map(applied -> new Pair<>(applied, rule.acl()))
-                  .toList());
+              Lists.transform(
+                  applied(rule.acl(), rule.scope(), network),
+                  applied -> new Pair<>(applied, rule.acl())));
 
   /**
    * The packets that a rule matches in one scope.
@@ -362,7 +363,7 @@ public final class Acls {
   public static boolean isFaultless(UUID acl, Reads network) {
     return WrittenMatch.faults(match(acl, network), false, List.of(), network).isEmpty()
         && RuleScopes.of(acl, network).stream()
-            .flatMap(scope -> applied(acl, scope, network))
+            .flatMap(scope -> applied(acl, scope, network).stream())
             .allMatch(applied -> network.ask(new PacketsOf(applied)).faults().isEmpty());
   }
 
@@ -376,7 +377,7 @@ public final class Acls {
             : List.<Layer>of();
     boolean restricts = network.ask(new MeaningOf(acl)).restricts();
     var faults = new LinkedHashSet<String>(WrittenMatch.faults(match, restricts, layers, network));
-    network.related(FAULTS, acl).stream().sorted().forEach(faults::add);
+    faults.addAll(Ordering.natural().sortedCopy(network.related(FAULTS, acl)));
     return List.copyOf(faults);
   }
 }

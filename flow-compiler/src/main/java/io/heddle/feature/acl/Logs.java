@@ -81,7 +81,7 @@ final class Logs {
         .flatMap(row -> network.ask(new Logging(row.uuid(), leaving)));
   }
 
-  private static boolean relates(Acl row) {
+  static boolean relates(Acl row) {
     return row.getLog() && row.getLabel() != 0 && wantsRelated(row);
   }
 

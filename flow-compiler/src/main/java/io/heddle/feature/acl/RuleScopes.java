@@ -1,5 +1,6 @@
 package io.heddle.feature.acl;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.heddle.engine.Derivation;
 import io.heddle.engine.Domain;
@@ -52,9 +53,13 @@ final class RuleScopes {
       boolean confined =
           switches.isEmpty()
               && expression.isPresent()
-              && groups.stream()
-                  .map(group -> network.get(PortGroup.class, group).orElseThrow().getName())
-                  .allMatch(name -> PortTerms.confined(expression.get(), meaning.set(), name));
+              && Iterables.all(
+                  groups,
+                  group ->
+                      PortTerms.confined(
+                          expression.get(),
+                          meaning.set(),
+                          network.get(PortGroup.class, group).orElseThrow().getName()));
       return new Owners(
           acl, switches, confined ? groups : List.of(), confined ? List.of() : groups);
     }

@@ -1,5 +1,6 @@
 package io.heddle.feature.acl;
 
+import com.google.common.collect.Iterables;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.acl.Acls.Meaning;
@@ -96,13 +97,15 @@ final class Samples {
 
   /** Why the packets of a rule are not sampled, although a Sample row names the rule. */
   static List<String> faults(UUID acl, Reads network) {
-    return Stream.of(Kind.values())
-        .filter(kind -> sample(acl, kind, network).isPresent())
-        .filter(kind -> network.ask(new Application(kind.application)).isEmpty())
-        .map(
-            kind ->
-                "not sampled: there is no SamplingApp of type " + kind.application + "; create it")
-        .toList();
+    var faults = new ArrayList<String>();
+    for (var kind : Kind.values()) {
+      if (sample(acl, kind, network).isPresent()
+          && network.ask(new Application(kind.application)).isEmpty()) {
+        faults.add(
+            "not sampled: there is no SamplingApp of type " + kind.application + "; create it");
+      }
+    }
+    return faults;
   }
 
   /** Established connections are sampled only for rules that accept replies, as in OVN. */
@@ -136,6 +139,11 @@ final class Samples {
 
   private static boolean tracked(Meaning meaning, UUID logicalSwitch, Reads network) {
     return meaning.verdict() == Verdict.ALLOW && Need.TRACKING.in(logicalSwitch, network);
+  }
+
+  private static boolean isUnobserved(UUID acl, Reads network) {
+    return network.get(Acl.class, acl).filter(Logs::relates).isEmpty()
+        && established(acl, network).isEmpty();
   }
 
   private static List<Action> sample(List<Action.Sample> samples, int datapath) {
@@ -198,6 +206,9 @@ final class Samples {
    * are none.
    */
   static List<Observation> related(Stored rule, Match here, Collection<UUID> rows, Reads network) {
+    if (Iterables.all(rows, acl -> isUnobserved(acl, network))) {
+      return List.of();
+    }
     var logs = Logs.related(rows, !rule.leaving(), network).stream().toList();
     var sampled =
         rows.stream()

@@ -59,11 +59,16 @@ final class Sessions {
   private Sessions() {}
 
   private static Match state(Match match, Set<ConnectionState> are, Set<ConnectionState> areNot) {
-    return match.and(Field.CT_STATE, bits(are), bits(are).or(bits(areNot)));
+    int set = bits(are);
+    return match.and(Field.CT_STATE, Bits.of(set), Bits.of(set | bits(areNot)));
   }
 
-  private static Bits bits(Set<ConnectionState> states) {
-    return Bits.of(states.stream().mapToInt(ConnectionState::bit).sum());
+  private static int bits(Set<ConnectionState> states) {
+    int bits = 0;
+    for (var state : states) {
+      bits |= state.bit();
+    }
+    return bits;
   }
 
   /**

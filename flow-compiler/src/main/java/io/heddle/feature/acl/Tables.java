@@ -11,8 +11,8 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.RejectedPackets;
 import io.heddle.rule.RuleSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The tables that evaluate rules, and the ways between them. */
 final class Tables {
@@ -111,7 +111,8 @@ final class Tables {
     if (copies.isEmpty()) {
       return flow;
     }
-    var actions = Stream.concat(copies.stream(), flow.actions().stream()).toList();
+    var actions = new ArrayList<>(copies);
+    actions.addAll(flow.actions());
     return flow.with(flow.match(), actions);
   }
 

@@ -84,6 +84,9 @@ public final class ServiceScopes {
 
   /** Maps each row of a list of references to the same value. */
   private static <V> List<Pair<UUID, V>> pairs(List<String> references, V value) {
+    if (references.isEmpty()) {
+      return List.of();
+    }
     return references.stream()
         .distinct()
         .map(reference -> new Pair<>(UUID.fromString(reference), value))

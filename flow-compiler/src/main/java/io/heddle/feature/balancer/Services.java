@@ -333,6 +333,9 @@ public final class Services {
 
   /** The sources with services, of a switch or router with these groups. */
   static List<Source> filled(Source own, List<String> groups, Reads network) {
+    if (groups.isEmpty()) {
+      return network.related(FILLED, own).isEmpty() ? List.of() : List.of(own);
+    }
     var sources = new LinkedHashSet<Source>(List.of(own));
     groups.forEach(group -> sources.add(new Source.Group(UUID.fromString(group))));
     return sources.stream()

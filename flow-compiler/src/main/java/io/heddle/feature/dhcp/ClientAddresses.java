@@ -50,7 +50,7 @@ final class ClientAddresses {
     return PortAddresses.of(port).stream().filter(Known.class::isInstance).map(Known.class::cast);
   }
 
-  private static boolean contains(Prefix network, Address ip) {
+  static boolean contains(Prefix network, Address ip) {
     var other = Address.of(network.address());
     if (other.isIpv4() && ip.isIpv4()) {
       return (other.low() ^ ip.low()) >>> (ip.bits() - network.length()) == 0;

@@ -12,6 +12,8 @@ import io.heddle.flow.LookupTables.QuestionBands;
 import io.heddle.flow.Match;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Table;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.PortShare;
@@ -23,6 +25,7 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
+import io.heddle.topology.Addressing.AddressesOf;
 import io.heddle.topology.BoundPorts;
 import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.v1.DhcpOptions;
@@ -118,8 +121,23 @@ public final class Dhcp implements Feature {
           ClientAddresses.macs(row).forEach(mac -> emit(vm.with(mac), row, network, out));
         }
       }
-      reportAddresses(row, network, out);
+      if (!isPlainClient(uuid, row, network)) {
+        reportAddresses(row, network, out);
+      }
     }
+  }
+
+  /** Recognises the usual port without a problem, and does not parse its address again. */
+  private static boolean isPlainClient(UUID uuid, LogicalSwitchPort row, Reads network) {
+    if (row.hasDhcpv6Options() || !PortAddresses.isPlain(row)) {
+      return false;
+    }
+    var ips = network.ask(new AddressesOf(uuid)).held().get(0).ips();
+    return !ips.isEmpty()
+        && ips.get(0).family() == Family.IPV4
+        && ClientAddresses.contains(
+            network.ask(new NetworkOf(row.getDhcpv4Options())),
+            Address.ipv4(ips.get(0).bits().low()));
   }
 
   /** Whether clients get their addresses from a row for IPv6, and not only other settings. */

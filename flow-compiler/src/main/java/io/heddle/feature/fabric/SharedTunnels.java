@@ -68,8 +68,12 @@ public final class SharedTunnels implements Feature {
     var used = new LinkedHashSet<>(protocols);
     Underlay.ownTypes(chassis, network).forEach(type -> used.add(TunnelProtocol.of(type)));
     for (var protocol : used) {
-      addresses.forEach(
-          address -> out.flow(layer(protocol, address), received(protocol, address, key)));
+      for (var address : addresses) {
+        var layer = layer(protocol, address);
+        if (out.wants(layer)) {
+          out.flow(layer, received(protocol, address, key));
+        }
+      }
     }
     var ways = network.ask(new Underlay.WaysTo(chassis));
     for (int i = 0; i < ways.size(); i++) {

@@ -17,6 +17,7 @@ import io.heddle.v1.NetworkFunction;
 import io.heddle.v1.NetworkFunctionGroup;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -53,7 +54,11 @@ public final class Uses {
 
   private static Collection<Pair<Use, UUID>> rule(UUID uuid, Reads network) {
     var row = network.get(Acl.class, uuid).orElseThrow();
-    return FunctionGroups.of(row).stream()
+    var groups = FunctionGroups.of(row);
+    if (groups.isEmpty()) {
+      return List.of();
+    }
+    return groups.stream()
         .filter(group -> network.get(NetworkFunctionGroup.class, group).isPresent())
         .flatMap(group -> switches(row, network).map(in -> new Pair<>(new Use(in, group), uuid)))
         .toList();

@@ -1,5 +1,6 @@
 package io.heddle.feature.gateway;
 
+import com.google.common.collect.Lists;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
@@ -201,14 +202,11 @@ public final class GatewayPeers {
 
   private static Collection<Pair<Site, UUID>> shared(UUID port, Reads network) {
     var gateways = connected(port, network);
-    return gateways.size() < 2
-        ? List.of()
-        : gateways.stream()
-            .map(
-                c ->
-                    new Pair<>(
-                        new Site(attached(port, network).orElseThrow().logicalSwitch(), c), port))
-            .toList();
+    if (gateways.size() < 2) {
+      return List.of();
+    }
+    var logicalSwitch = attached(port, network).orElseThrow().logicalSwitch();
+    return Lists.transform(gateways, c -> new Pair<>(new Site(logicalSwitch, c), port));
   }
 
   /** The gateways that share ports with a gateway. */
@@ -241,11 +239,15 @@ public final class GatewayPeers {
   private static Collection<Pair<Link, Way>> links(UUID port, Reads network) {
     var gateways = connected(port, network);
     var pairs = new ArrayList<Pair<Link, Way>>();
+    if (gateways.isEmpty()) {
+      return pairs;
+    }
+    var at = attached(port, network).orElseThrow();
+    var way = new Way(at.datapath(), at.logicalSwitch());
     for (var from : gateways) {
-      var at = attached(port, network).orElseThrow();
       for (var to : gateways) {
         if (!from.equals(to)) {
-          pairs.add(new Pair<>(new Link(from, to), new Way(at.datapath(), at.logicalSwitch())));
+          pairs.add(new Pair<>(new Link(from, to), way));
         }
       }
     }

@@ -1,5 +1,6 @@
 package io.heddle.feature.gateway;
 
+import com.google.common.collect.Lists;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
@@ -23,6 +24,7 @@ import io.heddle.topology.Uplinks;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -166,14 +168,13 @@ public final class LocalRouting {
           new Relation<>("SWITCHES_BY_ROUTING", LogicalRouterPort.class, LocalRouting::switches));
 
   private static Collection<Pair<UUID, UUID>> switches(UUID port, Reads network) {
-    return attached(port, network).stream()
-        .flatMap(
-            to ->
-                Stream.concat(
-                        network.ask(new RoutersAt(port)).stream(),
-                        network.ask(new RedirectingAt(port)).stream())
-                    .map(chassis -> new Pair<>(chassis, to)))
-        .toList();
+    var to = attached(port, network);
+    if (to.isEmpty()) {
+      return List.of();
+    }
+    var all = new ArrayList<>(network.ask(new RoutersAt(port)));
+    all.addAll(network.ask(new RedirectingAt(port)));
+    return Lists.transform(all, chassis -> new Pair<>(chassis, to.get()));
   }
 
   /** The ports by which chassis route into each switch; those of gateways are not among them. */
@@ -182,13 +183,16 @@ public final class LocalRouting {
           "ROUTING_PORTS",
           Domain.keys(Topology.ROUTER_ENDS),
           (end, network) ->
-              network.ask(new RouterPortBehind(end)).stream()
+              network
+                  .ask(new RouterPortBehind(end))
                   .filter(port -> network.ask(new PlaceOf(port.uuid())).routesIntoNetwork())
                   .map(
                       port ->
-                          new Pair<>(
-                              network.ask(new PortOf(end)).orElseThrow().logicalSwitch(), port))
-                  .toList());
+                          List.of(
+                              new Pair<>(
+                                  network.ask(new PortOf(end)).orElseThrow().logicalSwitch(),
+                                  port)))
+                  .orElse(List.of()));
 
   /**
    * The ports by which chassis route into a switch, by number. Each number has a MAC address of its
@@ -242,6 +246,9 @@ public final class LocalRouting {
           (uuid, network) -> {
             var macs = network.ask(new MacsOf(uuid));
             var used = network.related(BLOCKS, new Domain.Once());
+            if (used.isEmpty() && macs.given().isEmpty()) {
+              return List.of();
+            }
             return Stream.concat(
                     macs.given().values().stream().map(mac -> new Block(mac, 1)),
                     macs.blocks().stream().filter(block -> used.contains(block.size())))

@@ -108,7 +108,9 @@ public final class Flooding implements Feature {
         group == ReservedPorts.FLOOD
             ? Copies.toLocalPorts(logicalSwitch, network)
             : List.<Action>of();
-    out.flow(layer, Copies.everywhere(logicalSwitch, match, near, network));
+    if (out.wants(layer)) {
+      out.flow(layer, Copies.everywhere(logicalSwitch, match, near, network));
+    }
     var chassis =
         network.related(members, logicalSwitch).stream().map(c -> network.ask(new ChassisKey(c)));
     var copies = Copies.each(chassis, share.chassis(), Field.CHASSIS, Stage.TUNNELS);

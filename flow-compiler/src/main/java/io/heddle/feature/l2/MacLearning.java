@@ -42,6 +42,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /**
  * Learns the MAC addresses behind ports that have the address "unknown". Each chassis learns by
@@ -58,6 +59,8 @@ import java.util.UUID;
  * a physical network are learned only with localnet_learn_fdb=true.
  */
 public final class MacLearning implements Feature {
+  private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
+
   /** Ports of network functions, each mapped to itself. */
   private static final Relation<UUID, UUID> FUNCTION_ENDS =
       Topology.ends("FUNCTION_ENDS", Port::ofFunction);
@@ -106,7 +109,7 @@ public final class MacLearning implements Feature {
   /** Empty if the option is invalid. */
   private static Optional<Integer> age(LogicalSwitch row) {
     return Optional.of(row.getOtherConfigOrDefault(AGE, String.valueOf(AGEING_SECONDS)).strip())
-        .filter(text -> text.matches("\\d{1,18}"))
+        .filter(text -> NUMBER.matcher(text).matches())
         .map(text -> (int) Math.min(LONGEST_SECONDS, Long.parseLong(text)));
   }
 

@@ -5,6 +5,8 @@ import static io.heddle.flow.Action.ctClear;
 import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.move;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.ActiveGateway;
@@ -50,6 +52,7 @@ import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.UUID;
 
@@ -101,6 +104,9 @@ public final class RouterPorts implements Feature {
     private static final Action NOT_FROM_TUNNEL = clear(Flag.FROM_TUNNEL);
 
     void emit(Layer layer, Reads network, Emission.Sink out) {
+      if (!out.wants(layer)) {
+        return;
+      }
       if (filtered(network)) {
         var flow =
             Flow.of(Table.LOCATE, LocateBands.CROSSING, match, NOT_FROM_TUNNEL).then(Stage.EGRESS);
@@ -213,20 +219,19 @@ public final class RouterPorts implements Feature {
    */
   private static void emitLinkLocal(RouterPort port, Reads network, Emission.Sink out) {
     var layer = network.ask(new EntryLayer(port.uuid()));
+    if (!out.wants(layer)) {
+      return;
+    }
     var here = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
-    port.linkLocals().stream()
-        .map(own -> IpAddress.of(own.address().getBytes()))
-        .distinct()
-        .forEach(own -> emitAddress(layer, own.in(Field.IPV6_DST, here), out));
-    port.linkLocals().stream()
-        .map(
-            own ->
-                new RouterNetwork(
-                    port.router(),
-                    IpAddress.of(own.address().getBytes()).network(own.length()),
-                    own.length()))
-        .distinct()
-        .forEach(link -> emitNetwork(layer, port, link.ip(), link.length(), here, out));
+    var addresses = new LinkedHashSet<IpAddress>(2);
+    var links = new LinkedHashSet<RouterNetwork>(2);
+    for (var own : port.linkLocals()) {
+      var ip = IpAddress.of(own.address().getBytes());
+      addresses.add(ip);
+      links.add(new RouterNetwork(port.router(), ip.network(own.length()), own.length()));
+    }
+    addresses.forEach(own -> emitAddress(layer, own.in(Field.IPV6_DST, here), out));
+    links.forEach(link -> emitNetwork(layer, port, link.ip(), link.length(), here, out));
   }
 
   /**
@@ -235,11 +240,10 @@ public final class RouterPorts implements Feature {
    */
   private static void emitErrors(RouterPort port, Layer layer, Emission.Sink out) {
     var here = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
-    var ips = port.addresses().ips().stream().map(Addressing::ip).toList();
+    var ips = Lists.transform(port.addresses().ips(), Addressing::ip);
     for (var family : IpAddress.Family.values()) {
-      ips.stream()
-          .filter(ip -> ip.family() == family)
-          .findFirst()
+      Iterables.tryFind(ips, ip -> ip.family() == family)
+          .toJavaUtil()
           .ifPresent(
               ip ->
                   out.flow(

@@ -17,7 +17,7 @@ public final class RouterZones {
   /** The zone in {@code options:snat-ct-zone}, in which the host itself may track connections. */
   public static OptionalInt requested(LogicalRouter row) {
     var text = row.getOptionsOrDefault(OPTION, "").strip();
-    return text.matches("\\d{1,5}") && Integer.parseInt(text) <= 0xffff
+    return !text.isEmpty() && text.matches("\\d{1,5}") && Integer.parseInt(text) <= 0xffff
         ? OptionalInt.of(Integer.parseInt(text))
         : OptionalInt.empty();
   }

@@ -1,5 +1,7 @@
 package io.heddle.feature.nat;
 
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Lists;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
@@ -48,18 +50,20 @@ public final class NatKeys {
   static final Relation<Case, UUID> CASES =
       ofPlaces(
           "NAT_CASES",
-          (uuid, places, rule, network) ->
-              Stream.concat(
-                  cases(uuid, places.leaving(), true, network),
-                  cases(uuid, places.entering(), false, network)));
+          (uuid, places, rule, network) -> {
+            var cases = new ArrayList<Case>();
+            addCases(uuid, places.leaving(), true, network, cases);
+            addCases(uuid, places.entering(), false, network, cases);
+            return cases;
+          });
 
-  private static Stream<Case> cases(UUID nat, List<At> all, boolean leaving, Reads network) {
-    return all.stream()
-        .mapMulti(
-            (at, out) ->
-                Selection.at(at, nat, leaving, network)
-                    .selections()
-                    .forEach(packets -> out.accept(new Case(at, leaving, packets))));
+  private static void addCases(
+      UUID nat, List<At> all, boolean leaving, Reads network, List<Case> cases) {
+    for (var at : all) {
+      for (var packets : Selection.at(at, nat, leaving, network).selections()) {
+        cases.add(new Case(at, leaving, packets));
+      }
+    }
   }
 
   /** An external address, for packets that enter by a gateway port. */
@@ -69,7 +73,7 @@ public final class NatKeys {
       ofPlaces(
           "NAT_ENTRANCES",
           (uuid, places, rule, network) ->
-              places.entering().stream().map(at -> new Entrance(at, rule.external())));
+              Lists.transform(places.entering(), at -> new Entrance(at, rule.external())));
 
   /** An external address that neighbours reach at a gateway port. */
   public record External(UUID port, IpAddress ip) {}
@@ -78,8 +82,9 @@ public final class NatKeys {
       ofPlaces(
           "NAT_EXTERNALS",
           (uuid, places, rule, network) ->
-              holders(uuid, places, rule, network).stream()
-                  .map(at -> new External(at.port(), rule.external())));
+              Lists.transform(
+                  holders(uuid, places, rule, network),
+                  at -> new External(at.port(), rule.external())));
 
   /**
    * A router on one chassis translates destinations at all its ports. So all of them have an
@@ -100,12 +105,13 @@ public final class NatKeys {
           "NAT_OUTLYING",
           Domain.keys(EXTERNALS),
           (external, network) ->
-              network.ask(new RouterPortOf(external.port())).stream()
+              network
+                  .ask(new RouterPortOf(external.port()))
                   .filter(port -> network.ask(new Gate.OnOneChassis(port.router())).isEmpty())
                   .map(port -> new RouterAddress(port.router(), external.ip()))
                   .filter(to -> network.ask(new PortTowards(to.router(), to.ip())).isEmpty())
-                  .map(to -> new Pair<>(to, external.port()))
-                  .toList());
+                  .map(to -> List.of(new Pair<>(to, external.port())))
+                  .orElse(List.of()));
 
   /** The router ports that have an external address in a switch, normally one. */
   static final Relation<Address, UUID> HOLDERS =
@@ -172,30 +178,32 @@ public final class NatKeys {
       ofPlaces(
           "NAT_INSIDES",
           (uuid, places, rule, network) ->
-              places.all().stream()
-                  .filter(at -> places.ofRouter().isEmpty())
-                  .filter(at -> rule.ofSources() && !rule.stateless())
-                  .map(at -> new Inside(at, rule.logical(), rule.length())));
+              places.ofRouter().isEmpty() && rule.ofSources() && !rule.stateless()
+                  ? insides(places.all(), rule)
+                  : List.of());
 
   /** Logical addresses for which the router's ICMP errors may need another source. */
   static final Relation<Inside, UUID> ANSWERED =
       ofPlaces(
           "NAT_ANSWERED",
           (uuid, places, rule, network) ->
-              places.entering().stream()
-                  .filter(
-                      at ->
-                          rule.stateless()
-                              ? QuotedPackets.translatesErrors(uuid, network)
-                              : rule.logical().family() == IpAddress.Family.IPV6)
-                  .map(at -> new Inside(at, rule.logical(), rule.length())));
+              !places.entering().isEmpty()
+                      && (rule.stateless()
+                          ? QuotedPackets.translatesErrors(uuid, network)
+                          : rule.logical().family() == IpAddress.Family.IPV6)
+                  ? insides(places.entering(), rule)
+                  : List.of());
+
+  private static List<Inside> insides(List<At> all, Rule rule) {
+    return Lists.transform(all, at -> new Inside(at, rule.logical(), rule.length()));
+  }
 
   /** All ports of routers that are on one chassis and translate sources. */
   static final Relation<At, UUID> STORING =
       ofPlaces(
           "NAT_STORING",
           (uuid, places, rule, network) ->
-              rule.ofSources() && !rule.stateless() ? places.ofRouter().stream() : Stream.empty());
+              rule.ofSources() && !rule.stateless() ? places.ofRouter() : List.of());
 
   /**
    * An address of a router itself or the external address of a row, if a gateway would translate it
@@ -207,30 +215,35 @@ public final class NatKeys {
       ofPlaces(
           "NAT_OWN",
           (uuid, places, rule, network) ->
-              central(places, places.leaving())
-                  .filter(at -> rule.ofSources())
-                  .<Own>mapMulti(
-                      (at, out) -> {
-                        network
-                            .ask(new OwnAddresses(at.port()))
-                            .forEach(ip -> out.accept(new Own(at, ip)));
-                        if (!rule.external().equals(rule.logical())) {
-                          out.accept(new Own(at, rule.external()));
-                        }
-                      })
-                  .filter(own -> rule.translates(own.ip())));
+              rule.ofSources() ? own(central(places, places.leaving()), rule, network) : List.of());
+
+  private static List<Own> own(List<At> all, Rule rule, Reads network) {
+    var own = new ArrayList<Own>();
+    for (var at : all) {
+      for (var ip : network.ask(new OwnAddresses(at.port()))) {
+        if (rule.translates(ip)) {
+          own.add(new Own(at, ip));
+        }
+      }
+      if (!rule.external().equals(rule.logical()) && rule.translates(rule.external())) {
+        own.add(new Own(at, rule.external()));
+      }
+    }
+    return own;
+  }
 
   /** All addresses of the router that a port belongs to. */
   private record OwnAddresses(UUID port) implements Query<List<IpAddress>> {
     @Override
     public List<IpAddress> answer(Reads network) {
       var router = network.get(LogicalRouterPort.class, port).orElseThrow().getLogicalRouter();
-      return network.index(LogicalRouterPort.class, "logical_router", router).stream()
-          .flatMap(other -> network.ask(new RouterPortOf(other)).stream())
-          .flatMap(other -> other.addresses().ips().stream())
-          .map(Addressing::ip)
-          .distinct()
-          .toList();
+      var ips = ImmutableSet.<IpAddress>builder();
+      for (var uuid : network.index(LogicalRouterPort.class, "logical_router", router)) {
+        network
+            .ask(new RouterPortOf(uuid))
+            .ifPresent(other -> other.addresses().ips().forEach(ip -> ips.add(Addressing.ip(ip))));
+      }
+      return ips.build().asList();
     }
   }
 
@@ -242,8 +255,10 @@ public final class NatKeys {
       ofPlaces(
           "NAT_GATEWAYS",
           (uuid, places, rule, network) ->
-              rule.ofDestinations()
-                  ? Stream.concat(central(places, places.all()), places.ofRouter().stream())
+              rule.ofDestinations() && !places.ofRouter().isEmpty()
+                  ? Stream.concat(
+                          central(places, places.all()).stream(), places.ofRouter().stream())
+                      .toList()
                   : central(places, places.all()));
 
   /** Chassis that translate the addresses of their VMs. */
@@ -255,27 +270,32 @@ public final class NatKeys {
       ofPlaces(
           "NAT_DETOURS",
           (uuid, places, rule, network) ->
-              floating(places)
-                  .flatMap(
-                      own ->
-                          network.ask(new PlaceOf(own.port())).chassis().stream()
-                              .filter(gateway -> !gateway.equals(own.chassis()))
-                              .map(gateway -> new At(own.port(), gateway)))
-                  .flatMap(
-                      at ->
-                          Stream.of(rule.external(), rule.logical())
-                              .limit(rule.stateless() ? 1 : 2)
-                              .map(ip -> new Entrance(at, ip))));
+              floating(places).isEmpty()
+                  ? List.of()
+                  : places.all().stream()
+                      .flatMap(
+                          own ->
+                              network.ask(new PlaceOf(own.port())).chassis().stream()
+                                  .filter(gateway -> !gateway.equals(own.chassis()))
+                                  .map(gateway -> new At(own.port(), gateway)))
+                      .flatMap(
+                          at ->
+                              Stream.of(rule.external(), rule.logical())
+                                  .limit(rule.stateless() ? 1 : 2)
+                                  .map(ip -> new Entrance(at, ip)))
+                      .toList());
 
   /** The logical addresses among them that also have {@link GatewayConnections}. */
   static final Relation<RouterAddress, UUID> RETURNING =
       ofPlaces(
           "NAT_RETURNING",
           (uuid, places, rule, network) ->
-              floating(places)
-                  .filter(at -> !network.related(GatewayConnections.ROWS, uuid).isEmpty())
-                  .flatMap(at -> network.ask(new RouterPortOf(at.port())).stream())
-                  .map(port -> new RouterAddress(port.router(), rule.logical())));
+              floating(places).isEmpty() || network.related(GatewayConnections.ROWS, uuid).isEmpty()
+                  ? List.of()
+                  : places.all().stream()
+                      .flatMap(at -> network.ask(new RouterPortOf(at.port())).stream())
+                      .map(port -> new RouterAddress(port.router(), rule.logical()))
+                      .toList());
 
   /** Rows whose external address has a MAC address of its own in a switch. */
   static final Relation<Mac, UUID> MACS =
@@ -288,7 +308,8 @@ public final class NatKeys {
                       .flatMap(port -> Gate.attached(port, network))
                       .map(to -> new Mac(to.logicalSwitch(), own.mac()))
                       .stream()
-                  : Stream.empty());
+                      .toList()
+                  : List.of());
 
   /** An address that VMs share, as the source of packets that leave by a gateway port. */
   public record SharedSource(UUID port, IpAddress logical) {}
@@ -302,8 +323,8 @@ public final class NatKeys {
           "NAT_SHARED_SOURCES",
           (uuid, places, rule, network) ->
               places.scope() instanceof Scope.Gateways || !isShared(uuid, network)
-                  ? Stream.empty()
-                  : Stream.of(new SharedSource(places.port().orElseThrow(), rule.logical())));
+                  ? List.of()
+                  : List.of(new SharedSource(places.port().orElseThrow(), rule.logical())));
 
   private static boolean isShared(UUID nat, Reads network) {
     var port = network.get(Nat.class, nat).orElseThrow().getLogicalPort();
@@ -332,16 +353,16 @@ public final class NatKeys {
           MACS,
           SHARED_SOURCES);
 
-  private static Stream<At> central(Places places, List<At> all) {
-    return places.scope() instanceof Scope.Gateways ? all.stream() : Stream.empty();
+  private static List<At> central(Places places, List<At> all) {
+    return places.scope() instanceof Scope.Gateways ? all : List.of();
   }
 
-  private static Stream<At> floating(Places places) {
-    return places.scope() instanceof Scope.OfPort ? places.all().stream() : Stream.empty();
+  private static List<At> floating(Places places) {
+    return places.scope() instanceof Scope.OfPort ? places.all() : List.of();
   }
 
   private interface Keys<K> {
-    Stream<K> of(UUID nat, Places places, Rule rule, Reads network);
+    List<K> of(UUID nat, Places places, Rule rule, Reads network);
   }
 
   private static <K> Relation<K, UUID> ofPlaces(String name, Keys<K> keys) {
@@ -351,14 +372,29 @@ public final class NatKeys {
         (uuid, network) -> {
           var rule = network.ask(new RuleOf(uuid)).rule();
           var pairs = new ArrayList<Pair<K, UUID>>();
-          for (var router : rule.isEmpty() ? List.<UUID>of() : Nats.routers(uuid, network)) {
-            var places = network.ask(new PlacesOf(uuid, router));
-            if (places.port().isPresent()) {
-              keys.of(uuid, places, rule.get(), network)
-                  .forEach(key -> pairs.add(new Pair<>(key, uuid)));
+          var all = rule.isEmpty() ? List.<Places>of() : network.ask(new AllPlaces(uuid));
+          for (int i = 0; i < all.size(); i++) {
+            var found = keys.of(uuid, all.get(i), rule.get(), network);
+            for (int k = 0; k < found.size(); k++) {
+              pairs.add(new Pair<>(found.get(k), uuid));
             }
           }
           return pairs;
         });
+  }
+
+  /** The places of a rule in each router where it has a port. */
+  private record AllPlaces(UUID nat) implements Query<List<Places>> {
+    @Override
+    public List<Places> answer(Reads network) {
+      var all = new ArrayList<Places>(1);
+      for (var router : Nats.routers(nat, network)) {
+        var places = network.ask(new PlacesOf(nat, router));
+        if (places.port().isPresent()) {
+          all.add(places);
+        }
+      }
+      return List.copyOf(all);
+    }
   }
 }

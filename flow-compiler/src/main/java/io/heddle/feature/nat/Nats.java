@@ -161,13 +161,15 @@ public final class Nats {
 
     /** Like OVN, this accepts a mask instead of a length: "10.0.0.0/255.255.0.0". */
     private static Optional<Prefix> prefix(String text) {
+      var usual = Prefix.parse(text);
+      if (usual.isPresent()) {
+        return usual;
+      }
       int slash = text.indexOf('/');
       var mask =
           slash < 0 ? Optional.<IPAddress>empty() : AddressText.ip(text.substring(slash + 1));
-      return mask.isEmpty()
-          ? Prefix.parse(text)
-          : mask.map(m -> m.getBlockMaskPrefixLength(true))
-              .flatMap(length -> Prefix.parse(text.substring(0, slash + 1) + length));
+      return mask.map(m -> m.getBlockMaskPrefixLength(true))
+          .flatMap(length -> Prefix.parse(text.substring(0, slash + 1) + length));
     }
 
     private static Optional<Translation.Range<Integer>> ports(String text, List<String> faults) {

@@ -63,6 +63,14 @@ public final class MacBindings implements Feature {
   private static final Comparator<Row> FIRST =
       Comparator.comparingLong(Row::created).thenComparing(Row::uuid);
 
+  private static final Match ARP = Match.arp();
+  private static final Match ADVERTISEMENTS =
+      Family.IPV6
+          .packets()
+          .and(Field.IP_PROTO, ICMPV6)
+          .and(Field.ICMPV6_TYPE, NEIGHBOUR_ADVERTISEMENT)
+          .and(Field.ICMPV6_CODE, 0);
+
   @Override
   public List<Relation<?, ?>> relations() {
     return NeighbourMacs.RELATIONS;
@@ -201,6 +209,9 @@ public final class MacBindings implements Feature {
         .ifPresent(
             port -> {
               var layer = network.ask(new EntryLayer(uuid));
+              if (!out.wants(layer)) {
+                return;
+              }
               for (var family : Family.values()) {
                 out.flow(layer, heard(port, family, network));
               }
@@ -209,14 +220,7 @@ public final class MacBindings implements Feature {
 
   private static Flow heard(RouterPort port, Family family, Reads network) {
     var ipv4 = family == Family.IPV4;
-    var packets =
-        ipv4
-            ? Match.arp()
-            : Family.IPV6
-                .packets()
-                .and(Field.IP_PROTO, ICMPV6)
-                .and(Field.ICMPV6_TYPE, NEIGHBOUR_ADVERTISEMENT)
-                .and(Field.ICMPV6_CODE, 0);
+    var packets = ipv4 ? ARP : ADVERTISEMENTS;
 
     var here = packets.and(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
     return Flow.of(

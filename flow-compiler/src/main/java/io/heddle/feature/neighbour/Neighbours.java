@@ -6,6 +6,7 @@ import static io.heddle.flow.Action.load;
 import com.google.common.collect.Lists;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
@@ -24,7 +25,6 @@ import io.heddle.plan.Feature;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Address;
 import io.heddle.topology.Addressing.Claim;
-import io.heddle.topology.BoundPorts.Placed;
 import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.topology.ConnectedDatapaths;
@@ -52,6 +52,7 @@ import java.util.UUID;
  * of routers, including those of routers in linked switches.
  */
 public final class Neighbours implements Feature {
+  private static final Action NOT_FROM_TUNNEL = clear(Flag.FROM_TUNNEL);
 
   @Override
   public Coverage coverage() {
@@ -81,8 +82,12 @@ public final class Neighbours implements Feature {
     var layer = ConnectedDatapaths.layer(network, owner);
     if (out.wants(layer)) {
       var layers = Presence.about(owner, address.ip(), layer, network);
-      known(NeighbourBands.PORTS, address.logicalSwitch(), address.ip(), owner, network)
-          .forEach(flow -> layers.forEach(where -> out.flow(where, flow)));
+      for (var flow :
+          known(NeighbourBands.PORTS, address.logicalSwitch(), address.ip(), owner, network)) {
+        for (int i = 0; i < layers.size(); i++) {
+          out.flow(layers.get(i), flow);
+        }
+      }
     }
   }
 
@@ -97,7 +102,7 @@ public final class Neighbours implements Feature {
                     match,
                     load(Field.ETH_DST, Addressing.mac(network, owner, ip)),
                     // The packet may have come by a tunnel, but not yet within this switch.
-                    clear(Flag.FROM_TUNNEL))
+                    NOT_FROM_TUNNEL)
                 .then(SwitchNeeds.afterRouters(logicalSwitch, network)));
   }
 
@@ -154,23 +159,23 @@ public final class Neighbours implements Feature {
   private static void emitElsewhere(
       Address address, Topology.Port owner, Reads network, Emission.Sink out) {
     var logicalSwitch = address.logicalSwitch();
-    network
-        .ask(new WhereaboutsOf(owner.uuid()))
-        .placed()
-        .map(Placed::binding)
-        .filter(at -> !network.ask(new AtHome(new Site(logicalSwitch, at.chassis()))))
-        .ifPresent(
-            at ->
-                nexthop(logicalSwitch, address.ip(), network)
-                    .forEach(
-                        match ->
-                            out.flow(
-                                network.ask(new DomainOf(logicalSwitch)),
-                                Flow.of(
-                                        Table.LOCATE_NETWORK,
-                                        LocateNetworkBands.PORTS_ELSEWHERE,
-                                        match,
-                                        load(Field.CHASSIS, at.chassisKey()))
-                                    .then(Stage.TRANSMISSION))));
+    var placed = network.ask(new WhereaboutsOf(owner.uuid())).placed();
+    if (placed.isEmpty()) {
+      return;
+    }
+    var at = placed.get().binding();
+    if (network.ask(new AtHome(new Site(logicalSwitch, at.chassis())))) {
+      return;
+    }
+    for (var match : nexthop(logicalSwitch, address.ip(), network)) {
+      out.flow(
+          network.ask(new DomainOf(logicalSwitch)),
+          Flow.of(
+                  Table.LOCATE_NETWORK,
+                  LocateNetworkBands.PORTS_ELSEWHERE,
+                  match,
+                  load(Field.CHASSIS, at.chassisKey()))
+              .then(Stage.TRANSMISSION));
+    }
   }
 }

@@ -3,6 +3,7 @@ package io.heddle.feature.provider;
 import static io.heddle.flow.Action.load;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
@@ -55,7 +56,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * Lets hosts route into physical networks by themselves ({@link LocalRouting}). Packets that a host
@@ -280,8 +280,14 @@ public final class RoutingHosts implements Feature {
     var macs = network.ask(new MacsOf(uuid));
     macs.faults().forEach(fault -> out.problem(Impact.DEGRADED, "Chassis", name, fault));
     for (long mac : Iterables.concat(macs.given().values(), List.of(macs.derived(0)))) {
-      Stream.of(new Block(mac, 1), new Block(mac, ChassisMacs.FEW))
-          .flatMap(block -> network.related(LocalRouting.SENDERS, block).stream())
+      var senders =
+          Sets.union(
+              network.related(LocalRouting.SENDERS, new Block(mac, 1)),
+              network.related(LocalRouting.SENDERS, new Block(mac, ChassisMacs.FEW)));
+      if (senders.isEmpty()) {
+        continue;
+      }
+      senders.stream()
           .filter(other -> !other.equals(uuid))
           .map(other -> network.ask(new ChassisName(other)))
           .min(Comparator.naturalOrder())

@@ -85,6 +85,9 @@ final class AdvertisementReader {
 
   Optional<RouterAdvertisement> read() {
     var config = port.getIpv6RaConfigsMap();
+    if (config.isEmpty()) {
+      return Optional.empty();
+    }
     config.keySet().stream()
         .filter(key -> !KEYS.contains(key))
         .sorted()

@@ -81,8 +81,8 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
     if (port.hasHaChassisGroup()) {
       return ofGroup(port.getHaChassisGroup(), rows);
     }
-    var own = among(ofPort(uuid, rows), rows);
-    return own.candidates().isEmpty() ? NONE : own;
+    var candidates = ofPort(uuid, rows);
+    return candidates.isEmpty() ? NONE : among(candidates, rows);
   }
 
   /** Whether the origin of a port's choice is the port or its router. Reads no candidate. */

@@ -5,6 +5,7 @@ import io.heddle.model.net.TunnelType;
 import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.RowSource;
 import io.heddle.v1.Encap;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -42,15 +43,16 @@ public enum TunnelPorts {
    * choice has no effect with {@link Encryption}, or if the host speaks OVN's dialect.
    */
   public static List<TunnelProtocol> shared(UUID chassis, RowSource rows) {
-    return rows.index(Encap.class, "chassis", chassis.toString()).stream()
-        .flatMap(uuid -> rows.row(Encap.class, uuid).stream())
-        .map(row -> row.as(Encap.class))
-        .filter(encap -> of(encap) == SHARED)
-        .map(encap -> TunnelType.required(encap.getType()))
-        .filter(TunnelType.SEPARATE::contains)
-        .sorted()
-        .map(TunnelProtocol::of)
-        .toList();
+    var types = new ArrayList<TunnelType>(1);
+    for (var uuid : rows.index(Encap.class, "chassis", chassis.toString())) {
+      rows.row(Encap.class, uuid)
+          .map(row -> row.as(Encap.class))
+          .filter(encap -> of(encap) == SHARED)
+          .map(encap -> TunnelType.required(encap.getType()))
+          .filter(TunnelType.SEPARATE::contains)
+          .ifPresent(types::add);
+    }
+    return types.isEmpty() ? List.of() : types.stream().sorted().map(TunnelProtocol::of).toList();
   }
 
   @Override

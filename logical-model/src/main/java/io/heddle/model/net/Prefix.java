@@ -2,7 +2,9 @@ package io.heddle.model.net;
 
 import inet.ipaddr.IPAddress;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * An IP address with the prefix length of its network: "192.0.2.1/24" (RFC 4632), "2001:db8::1/64".
@@ -11,7 +13,10 @@ import java.util.regex.Pattern;
  * @param length the prefix length in bits
  */
 public record Prefix(IPAddress address, int length) {
-  private static final Pattern LENGTH = Pattern.compile("0|[1-9][0-9]{0,2}");
+  private static final Set<String> LENGTHS =
+      IntStream.rangeClosed(0, 128)
+          .mapToObj(Integer::toString)
+          .collect(Collectors.toUnmodifiableSet());
 
   /** Parses a valid text; an address without a length gets that of a single host. */
   public static Prefix of(String text) {
@@ -26,7 +31,7 @@ public record Prefix(IPAddress address, int length) {
     }
     var bits = text.substring(slash + 1);
     return AddressText.ip(text.substring(0, slash))
-        .filter(address -> LENGTH.matcher(bits).matches())
+        .filter(address -> LENGTHS.contains(bits))
         .map(address -> new Prefix(address, Integer.parseInt(bits)))
         .filter(prefix -> prefix.length <= prefix.address.getBitCount());
   }

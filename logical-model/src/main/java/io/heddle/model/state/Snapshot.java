@@ -209,6 +209,12 @@ public final class Snapshot implements AllRows {
   }
 
   public <T extends Message> Optional<T> get(Class<T> type, UUID uuid) {
+    if (!onlyValid) {
+      // Most reads of the compiler take this way, which needs only one Optional.
+      var ofKind = rows.get(Schema.rows().kind(type));
+      var found = ofKind == null ? null : ofKind.get(uuid);
+      return found == null ? Optional.empty() : Optional.of(found.as(type));
+    }
     return row(Schema.rows().kind(type), uuid).map(r -> r.as(type));
   }
 
