@@ -8,6 +8,7 @@ import io.heddle.feature.Features;
 import io.heddle.model.Seeds;
 import io.heddle.model.Work;
 import io.heddle.model.apply.StateMachine;
+import io.heddle.model.cluster.GatewayDiscounts;
 import io.heddle.model.cluster.LargeGateways;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.state.Snapshot;
@@ -83,7 +84,7 @@ class ShareTest {
     var single = single(snapshot);
     for (var member : members(snapshot, single).values()) {
       assertAtMost(0.5, member.flows, single.flows, "flows");
-      assertAtMost(0.6, member.work, single.work, "bytes");
+      assertAtMost(0.57, member.work, single.work, "bytes");
       assertAtMost(0.5, member.untilSent, single.untilSent, "bytes with cookies");
     }
   }
@@ -109,18 +110,18 @@ class ShareTest {
 
   /** Nearly every tenant has a VM at each member, and a gateway has the routers of all. */
   @Test
-  void withSpreadGatewaysEachMemberHasHalfOfTheFlowsAndThoseWithoutOneHalfOfTheWork() {
+  void withSpreadGatewaysEachMemberHasAtMostHalfOfTheFlowsAndOfTheWork() {
     var snapshot = Clouds.tenants(100, 50, 10);
     var single = single(snapshot);
     var even = Division.newBuilder();
     MEMBERS.forEach(name -> even.putShares(name, 1));
-    var division = new LargeGateways(snapshot).spread(even.build(), (member, chassis) -> true);
+    var spread = new LargeGateways(snapshot).spread(even.build(), (member, chassis) -> true);
+    var division = GatewayDiscounts.applied(spread, snapshot);
     assertEquals(Tenants.GATEWAYS, Set.copyOf(division.getGatewaysMap().values()).size());
     for (var name : MEMBERS) {
       var member = new Member(snapshot, Ownership.divided(name, 1, division)::owns);
-      double part = division.getGatewaysMap().containsValue(name) ? 0.62 : 0.5;
-      assertAtMost(0.5, member.flows, single.flows, "flows");
-      assertAtMost(part, member.untilSent, single.untilSent, "bytes with cookies");
+      assertAtMost(0.45, member.flows, single.flows, "flows");
+      assertAtMost(0.5, member.untilSent, single.untilSent, "bytes with cookies");
     }
   }
 
@@ -240,7 +241,6 @@ class ShareTest {
   }
 
   private static void assertAtMost(double part, long own, long whole, String what) {
-
     assertTrue(own <= part * whole, own + " of " + whole + " " + what);
   }
 }

@@ -39,10 +39,7 @@ public final class LargeGateways {
     var found = new TreeSet<String>();
     for (var chassis : network.rows(Chassis.class).values()) {
       var name = chassis.name();
-      int rows =
-          network.index(GatewayChassis.class, "chassis_name", name).size()
-              + network.index(HaChassis.class, "chassis_name", name).size();
-      if (rows >= (known.containsKey(name) ? 1 : ROWS)) {
+      if (rows(name, network) >= (known.containsKey(name) ? 1 : ROWS)) {
         found.add(name);
       }
     }
@@ -63,7 +60,7 @@ public final class LargeGateways {
     if (members.isEmpty()) {
       return division;
     }
-    var hashed = Ownership.divided("", 0, division.getSharesMap());
+    var hashed = Ownership.divided("", 0, division.toBuilder().clearGateways().build());
     var owners = new TreeMap<>(division.getGatewaysMap());
     owners.values().retainAll(members);
     owners
@@ -81,6 +78,12 @@ public final class LargeGateways {
           .ifPresent(member -> owners.put(name, member));
     }
     return division.toBuilder().clearGateways().putAllGateways(owners).build();
+  }
+
+  /** Counts the rows that name a chassis as a gateway. */
+  static int rows(String chassis, Snapshot network) {
+    return network.index(GatewayChassis.class, "chassis_name", chassis).size()
+        + network.index(HaChassis.class, "chassis_name", chassis).size();
   }
 
   private static int load(Map<String, String> owners, String member) {

@@ -31,7 +31,7 @@ import java.util.function.Function;
  * chassis' name, and the member with the highest score owns the chassis. When a member leaves, only
  * its chassis move, evenly to the other members. When a member joins, it takes its share from all
  * others, and no other chassis moves. Hashing is uneven for a few chassis, so the {@link Division}
- * names the owners of large gateways.
+ * names the owners of large gateways, and their {@link GatewayDiscounts}.
  *
  * @see <a href="https://doi.org/10.1109/90.663936">Thaler, Ravishankar: Using Name-Based Mappings
  *     to Increase Hit Rates</a>
@@ -52,13 +52,16 @@ public final class Ownership {
   private final long epoch;
   private final SortedMap<String, Integer> shares;
   private final Map<String, String> gateways;
+  private final Map<String, Integer> discounts;
 
   private Ownership(
       String self,
       long division,
       long epoch,
       Map<String, Integer> shares,
-      Map<String, String> gateways) {
+      Map<String, String> gateways,
+      Map<String, Integer> discounts) {
+    this.discounts = discounts;
     this.gateways = gateways;
     this.self = self;
     this.division = division;
@@ -68,19 +71,20 @@ public final class Ownership {
 
   /** Returns the assignment for a single member, which owns all chassis. */
   public static Ownership sole(String self, long epoch) {
-    return new Ownership(self, 0, epoch, Map.of(self, 1), Map.of());
+    return new Ownership(self, 0, epoch, Map.of(self, 1), Map.of(), Map.of());
   }
 
   /**
    * Returns the assignment for these members and weights; without members, no chassis has an owner.
    */
   public static Ownership divided(String self, long epoch, Map<String, Integer> shares) {
-    return new Ownership(self, epoch, epoch, shares, Map.of());
+    return new Ownership(self, epoch, epoch, shares, Map.of(), Map.of());
   }
 
   /** Returns the assignment of a row. */
   public static Ownership divided(String self, long epoch, Division row) {
-    return new Ownership(self, epoch, epoch, row.getSharesMap(), row.getGatewaysMap());
+    return new Ownership(
+        self, epoch, epoch, row.getSharesMap(), row.getGatewaysMap(), row.getDiscountsMap());
   }
 
   /**
@@ -95,7 +99,8 @@ public final class Ownership {
     long agreed = division.map(Row::version).orElse(0L);
     if (alone) {
       long started = start(snapshot, self).map(Row::version).orElse(0L);
-      return new Ownership(self, agreed, Math.max(agreed, started), Map.of(self, 1), Map.of());
+      return new Ownership(
+          self, agreed, Math.max(agreed, started), Map.of(self, 1), Map.of(), Map.of());
     }
     return divided(
         self,
@@ -179,10 +184,12 @@ public final class Ownership {
     if (named != null && shares.containsKey(named)) {
       return Optional.of(named);
     }
+    var bytes = name.getBytes(StandardCharsets.UTF_8);
     Optional<String> best = Optional.empty();
     double highest = 0;
     for (var share : shares.entrySet()) {
-      double score = share.getValue() / -StrictMath.log(hash(share.getKey(), name));
+      double weight = share.getValue() * (1 - discounts.getOrDefault(share.getKey(), 0) / 100.0);
+      double score = weight / -StrictMath.log(hash(share.getKey(), bytes));
       if (score > highest) {
         highest = score;
         best = Optional.of(share.getKey());
@@ -192,11 +199,11 @@ public final class Ownership {
   }
 
   /** Returns a number between 0 and 1, both exclusive. */
-  private static double hash(String member, String name) {
+  private static double hash(String member, byte[] name) {
     var digest = DIGEST.get();
     digest.update(member.getBytes(StandardCharsets.UTF_8));
     digest.update((byte) 0);
-    long bits = ByteBuffer.wrap(digest.digest(name.getBytes(StandardCharsets.UTF_8))).getLong();
+    long bits = ByteBuffer.wrap(digest.digest(name)).getLong();
     return ((bits >>> 11) + 0.5) * UNIT;
   }
 

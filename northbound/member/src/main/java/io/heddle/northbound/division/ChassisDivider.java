@@ -1,5 +1,6 @@
 package io.heddle.northbound.division;
 
+import io.heddle.model.cluster.GatewayDiscounts;
 import io.heddle.model.cluster.LargeGateways;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Membership;
@@ -122,16 +123,20 @@ public final class ChassisDivider implements AutoCloseable {
     if (able.live().isEmpty()) {
       return false;
     }
-    var next = withoutEarlyGains(before, shares.next(before, able, scheduler.nanos()), snapshot);
-    var division = withGateways(row.toBuilder().clearShares().putAllShares(next).build(), snapshot);
+    var next = withoutEarlyGains(row, shares.next(before, able, scheduler.nanos()), snapshot);
+    var division = withGateways(withShares(row, next), snapshot);
+    if (division.equals(row)) {
+      division = withDiscounts(row, view, snapshot);
+    }
     if (division.equals(row)) {
       return false;
     }
     LOG.info(
-        "New division of the chassis among the members: {} (was {}); large gateways: {}",
+        "New division of the chassis among the members: {} (was {}); large gateways: {}; discounts: {}",
         next,
         before,
-        division.getGatewaysMap());
+        division.getGatewaysMap(),
+        division.getDiscountsMap());
     var uuid = current.map(Row::uuid).orElse(Ownership.ROW);
     edits.add(Edit.put(uuid, division));
     return true;
@@ -150,9 +155,31 @@ public final class ChassisDivider implements AutoCloseable {
                 && serving.canServe(member, chassis, snapshot));
   }
 
+  /**
+   * Discounts change only while all members have their whole shares, so the loss of a member moves
+   * no host between the others.
+   */
+  private Division withDiscounts(Division row, Membership.View view, Snapshot snapshot) {
+    if (!view.members().stream()
+        .allMatch(member -> row.getSharesOrDefault(member, 0) == ChassisShares.WHOLE)) {
+      return row;
+    }
+    var next = GatewayDiscounts.applied(row, snapshot);
+    return next.equals(row)
+            || view.members().stream()
+                .anyMatch(member -> serving.obstacle(member, row, next, snapshot).isPresent())
+        ? row
+        : next;
+  }
+
+  private static Division withShares(Division row, Map<String, Integer> shares) {
+    return row.toBuilder().clearShares().putAllShares(shares).build();
+  }
+
   /** Takes back the gains of members that cannot serve all the hosts that they would get. */
   private Map<String, Integer> withoutEarlyGains(
-      Map<String, Integer> before, Map<String, Integer> wanted, Snapshot snapshot) {
+      Division row, Map<String, Integer> wanted, Snapshot snapshot) {
+    var before = row.getSharesMap();
     var kept = new TreeMap<>(before);
     kept.keySet().retainAll(wanted.keySet());
     if (before.isEmpty() || kept.equals(wanted)) {
@@ -172,7 +199,7 @@ public final class ChassisDivider implements AutoCloseable {
       gained.put(member, wanted.get(member));
       if (!gained.equals(next)) {
         serving
-            .obstacle(member, next, gained, snapshot)
+            .obstacle(member, withShares(row, next), withShares(row, gained), snapshot)
             .ifPresentOrElse(why -> found.put(member, why), () -> next.putAll(gained));
       }
     }

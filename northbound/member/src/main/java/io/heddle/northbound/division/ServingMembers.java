@@ -9,6 +9,7 @@ import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.Division;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
@@ -132,10 +133,9 @@ final class ServingMembers implements AutoCloseable {
   }
 
   /**
-   * Why a member must not get the hosts that a larger share would move to it, if there is a reason.
+   * Why a member must not get the hosts that a new division would move to it, if there is a reason.
    */
-  Optional<String> obstacle(
-      String member, Map<String, Integer> shares, Map<String, Integer> larger, Snapshot network) {
+  Optional<String> obstacle(String member, Division current, Division next, Snapshot network) {
     var report = reports.get(member);
     if (mayHaveRestarted(member)) {
       return Optional.of("it has not reported that it listens for hosts");
@@ -143,8 +143,8 @@ final class ServingMembers implements AutoCloseable {
     if (report != null && report.compiled() < required) {
       return Optional.of("it has not compiled the latest changes");
     }
-    var before = Ownership.divided(member, 0, shares);
-    var after = Ownership.divided(member, 0, larger);
+    var before = Ownership.divided(member, 0, current);
+    var after = Ownership.divided(member, 0, next);
     return missing(member).stream()
         .flatMap(chassis -> network.row(Chassis.class, chassis).stream())
         .filter(row -> after.owns(row.name()))
