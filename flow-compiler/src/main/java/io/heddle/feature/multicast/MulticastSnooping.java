@@ -102,7 +102,7 @@ public final class MulticastSnooping implements Feature {
         .map(match -> Flow.of(Table.SWITCH_IN_QUESTIONS, QuestionBands.MULTICAST, match, copied))
         .forEach(flow -> out.flow(layer, flow.then(Table.SWITCH_IN_ASK)));
     var next = relayed ? Stage.MULTICAST : Stage.AFTER_LOOKUP;
-    emitLookup(here, settings, next, layer, out);
+    emitLookup(here, settings, next, layer, network, out);
     for (int outport : List.of(ReservedPorts.MEMBERS, ReservedPorts.REPORTS)) {
       var packets = here.and(Field.OUTPORT, outport);
       var local = LocalMembers.copies(new Audience(uuid, outport, Optional.empty()), network);
@@ -131,8 +131,9 @@ public final class MulticastSnooping implements Feature {
   }
 
   private static void emitLookup(
-      Match here, Snooping settings, Stage next, Layer layer, Emission.Sink out) {
-    var flooded = Groups.FLOODED.stream().map(range -> range.to(here));
+      Match here, Snooping settings, Stage next, Layer layer, Reads network, Emission.Sink out) {
+    var ranges = network.ask(new LearnsAllGroups()) ? Groups.FLOODED : Groups.UNROUTED;
+    var flooded = ranges.stream().map(range -> range.to(here));
     int others = settings.floodsUnregistered() ? ReservedPorts.FLOOD : ReservedPorts.MEMBERS;
     Messages.queries(here).forEach(match -> out.flow(layer, flood(QUERIES, match)));
     Messages.reports(here)

@@ -40,6 +40,7 @@ public final class NetworkMembers implements Feature {
       var ports = network.related(Uplinks.NETWORK_PORTS, logicalSwitch);
       return !ports.isEmpty()
           && network.ask(new Audiences.Snoops(logicalSwitch))
+          && network.ask(new LearnsAllGroups())
           && ports.stream()
               .map(port -> network.get(LogicalSwitchPort.class, port).orElseThrow())
               .noneMatch(port -> Snooping.isTrue(port.getOptionsMap(), "mcast_flood"))

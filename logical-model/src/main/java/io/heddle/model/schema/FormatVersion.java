@@ -162,6 +162,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, the division names the owners of large gateways. */
   public static final int SPREAD_GATEWAYS = 8;
 
+  /** Members also learn the link-local groups of IPv6, and the groups in all physical networks. */
+  public static final int ALL_MEMBERSHIPS = 8;
+
   /** From this version on, hosts can have one port for all tunnels of their own settings. */
   public static final int SHARED_PORTS = 8;
 
