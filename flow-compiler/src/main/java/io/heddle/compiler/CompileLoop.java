@@ -190,7 +190,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
         Optional.of(ownership.apply(snapshot))
             .filter(any -> FormatVersion.of(snapshot) >= FormatVersion.SHARED_COMPILING);
     if (!now.map(Ownership::shares).equals(divided.map(Ownership::shares))
-        || !now.map(Ownership::gateways).equals(divided.map(Ownership::gateways))) {
+        || !now.map(Ownership::epoch).equals(divided.map(Ownership::epoch))) {
       divided = now;
       network.share(owned());
     }

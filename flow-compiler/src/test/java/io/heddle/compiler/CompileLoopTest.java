@@ -27,6 +27,7 @@ import io.heddle.plan.UnitKey;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.Division;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import io.heddle.v1.Transaction;
@@ -44,6 +45,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -271,6 +274,35 @@ class CompileLoopTest {
     loop.close();
     following.close();
     commit(Edit.transaction(TestNetwork.logicalSwitch("s1")));
+  }
+
+  @Test
+  void aMemberCompilesItsOwnChassisAfterEachChangeOfTheDivision() throws Exception {
+    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION);
+    commit(Edit.observation(Edit.put(version.build())));
+    IntStream.range(0, 12).forEach(n -> chassis("hv" + n, n));
+    var even = Division.newBuilder().putShares("m1", 100).putShares("m2", 100).build();
+    try (var member =
+        new CompileLoop(
+            store,
+            Features.ALL,
+            new Progress(),
+            new Problems(),
+            new Announcements(),
+            snapshot -> Ownership.of(snapshot, "m1", false),
+            Scheduler.system())) {
+      for (var row : List.of(even, even.toBuilder().putDiscounts("m2", 90).build())) {
+        commit(Edit.observation(Edit.put(Ownership.ROW, row)));
+        var own =
+            IntStream.range(0, 12)
+                .mapToObj(n -> "hv" + n)
+                .filter(Ownership.divided("m1", 0, row)::owns)
+                .map(this::uuid)
+                .collect(Collectors.toSet());
+        var plans = member.read(store.snapshot().revision(), Network::hashes);
+        assertEquals(own, plans.get(120, TimeUnit.SECONDS).chassis().keySet());
+      }
+    }
   }
 
   @Test
