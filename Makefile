@@ -101,7 +101,7 @@ neutron: build ## OpenStack's Neutron with ML2/OVN on Heddle: networks, VMs, age
 
 bench: build ## the figures of docs/benchmarks.md, beside OVN's; ONLY=FlowPushBench runs one, ARGS are for Maven
 	@it/setup bench
-	@it/test -pl it -am -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='$(or $(ONLY),*Bench)' -Dit.processes=1 $(ARGS)
+	@it/test -pl it -am -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='$(or $(ONLY),*Bench)' -Dit.processes=1 -Dheddle.bench.heap=5g $(ARGS)
 	$(if $(ONLY),,-@$(MAKE) --no-print-directory kubernetes ALL=1 CHECKS=timing)
 
 soak: setup ## long random runs, most of them against real switches; ONLY and ARGS as for bench
