@@ -1,0 +1,65 @@
+# The manual as a site. Each page of docs/ needs a line in "nav".
+site_name: Heddle
+
+nav:
+  - Overview: index.md
+  - Start:
+      - getting-started.md
+      - concepts.md
+      - packet-walks.md
+      - installation.md
+      - migration.md
+  - Build networks:
+      - switches.md
+      - routing.md
+      - firewall.md
+      - domain-names.md
+      - guards.md
+      - gateways.md
+      - bgp.md
+      - load-balancers.md
+      - dhcp-dns.md
+      - vlans.md
+      - qos.md
+      - multicast.md
+      - zones.md
+      - evpn.md
+      - mirrors.md
+      - network-functions.md
+  - Kubernetes:
+      - kubernetes.md
+      - kubernetes-installation.md
+      - kubernetes-load-balancers.md
+      - kubernetes-egress.md
+      - pod-addresses.md
+      - kubernetes-nodes.md
+  - Other platforms:
+      - openstack.md
+      - incus.md
+      - ovn-kubernetes.md
+  - Operate:
+      - hosts.md
+      - sizing.md
+      - changes.md
+      - cluster.md
+      - upgrading.md
+      - security.md
+      - encryption.md
+      - web.md
+      - connections.md
+      - metrics.md
+      - troubleshooting.md
+  - Look up:
+      - api.md
+      - ovsdb.md
+      - southbound.md
+      - ovn.md
+      - configuration.md
+      - limits.md
+      - benchmarks.md
+      - CHANGELOG.md
+  - Develop:
+      - CONTRIBUTING.md
+      - ARCHITECTURE.md
+      - decisions.md
+      - tables.md
