@@ -22,11 +22,11 @@ public final class CommandFailure extends IllegalArgumentException {
     return lines;
   }
 
-  static CommandFailure refused(String why) {
+  public static CommandFailure refused(String why) {
     return new CommandFailure(true, List.of(why));
   }
 
-  static CommandFailure invalid(String fault) {
+  public static CommandFailure invalid(String fault) {
     return invalid(List.of(fault));
   }
 

@@ -1,5 +1,6 @@
 package io.heddle.northbound.client;
 
+import io.heddle.northbound.client.argument.CommitOptions;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -2,11 +2,13 @@ package io.heddle.northbound.client;
 
 import io.grpc.StatusRuntimeException;
 import io.heddle.northbound.client.argument.ArgumentOrder;
+import io.heddle.northbound.client.argument.Connector;
 import io.heddle.northbound.client.argument.InvalidCommandLine;
 import io.heddle.northbound.client.argument.TlsOptions;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.RowText;
+import io.heddle.northbound.command.ChangeCommands;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.rowfile.FileText;
 import io.heddle.northbound.rowfile.RowFile.MalformedException;
@@ -49,7 +51,7 @@ import picocli.CommandLine.ScopeType;
       "6:the controller is not ready",
       "7:the plan would change rows"
     })
-public final class Heddlectl {
+public final class Heddlectl implements Connector {
   private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
 
   /**
@@ -129,15 +131,22 @@ public final class Heddlectl {
     }
   }
 
-  String server() {
+  @Override
+  public String server() {
     return server;
   }
 
-  HeddleClient connect(CommandLine command) {
+  @Override
+  public ChangeCommands changes(HeddleClient client, CommandLine command, boolean json) {
+    return new ApiController(this, client).commands(command, json);
+  }
+
+  @Override
+  public HeddleClient connect(CommandLine command, String servers) {
     try {
-      return tls.connect(server, token(command), command);
+      return tls.connect(servers, token(command), command);
     } catch (IllegalArgumentException e) {
-      var option = server.isBlank() ? "--server" : "--server " + server;
+      var option = servers.isBlank() ? "--server" : "--server " + servers;
       throw new ParameterException(command, option + ": " + e.getMessage(), e);
     }
   }

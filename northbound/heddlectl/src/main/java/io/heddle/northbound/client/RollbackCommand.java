@@ -1,5 +1,6 @@
 package io.heddle.northbound.client;
 
+import io.heddle.northbound.client.argument.CommitOptions;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;

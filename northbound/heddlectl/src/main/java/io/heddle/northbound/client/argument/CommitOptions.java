@@ -1,8 +1,6 @@
-package io.heddle.northbound.client;
+package io.heddle.northbound.client.argument;
 
 import io.heddle.model.change.ConfirmationTime;
-import io.heddle.northbound.client.argument.SecondsParameter;
-import io.heddle.northbound.client.argument.StageParameter;
 import io.heddle.northbound.client.text.Warnings;
 import io.heddle.northbound.command.ChangeCommands;
 import io.heddle.v1.Receipt;
@@ -14,8 +12,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** The options of {@code apply} and {@code rollback}, and the commit that follows them. */
-final class CommitOptions {
+/** The options of commands that change rows, and the commit that follows them. */
+public final class CommitOptions {
   @Option(
       names = "--wait",
       converter = StageParameter.class,
@@ -42,12 +40,12 @@ final class CommitOptions {
   @Option(names = "--json", description = "print the receipt as JSON")
   private boolean json;
 
-  boolean json() {
+  public boolean json() {
     return json;
   }
 
   /** A command that commits, with the seconds of --confirm-within. */
-  interface Change {
+  public interface Change {
     Receipt commit(ChangeCommands commands, Optional<Integer> within) throws Exception;
   }
 
@@ -56,7 +54,7 @@ final class CommitOptions {
    *
    * @param labels the names of the rows in messages
    */
-  void commit(Heddlectl heddlectl, CommandLine command, List<String> labels, Change change)
+  public void commit(Connector connector, CommandLine command, List<String> labels, Change change)
       throws Exception {
     Optional<Integer> seconds;
     try {
@@ -64,10 +62,9 @@ final class CommitOptions {
     } catch (IllegalArgumentException e) {
       throw new ParameterException(command, "--confirm-within: " + e.getMessage(), e);
     }
-    try (var client = heddlectl.connect(command)) {
+    try (var client = connector.connect(command)) {
       long begun = System.nanoTime();
-      var receipt =
-          change.commit(new ApiController(heddlectl, client).commands(command, json), seconds);
+      var receipt = change.commit(connector.changes(client, command, json), seconds);
       var took = Duration.ofNanos(System.nanoTime() - begun);
       try {
         stage.ifPresent(s -> client.waitFor(receipt.getRevision(), s, timeout));
