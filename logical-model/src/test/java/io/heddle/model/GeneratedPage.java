@@ -41,6 +41,20 @@ public final class GeneratedPage {
     text.append(line.replaceAll("(.{1,120})(?: |$)", "$1\n"));
   }
 
+  public void emptyLine() {
+    text.append('\n');
+  }
+
+  /** Adds lines that are shown as they are. */
+  public void code(String lines) {
+    text.append("\n```text\n").append(lines.strip()).append("\n```\n");
+  }
+
+  /** Returns plain text as Markdown. */
+  public static String escaped(String plain) {
+    return plain.replaceAll("[\\\\*<`$]", "\\\\$0");
+  }
+
   /** Begins a table. */
   public void columns(String... names) {
     text.append('\n');
