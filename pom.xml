@@ -46,6 +46,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <antlr.version>4.13.2</antlr.version>
+    <!-- With it, update the texts in distribution/src/main/assembly/licenses; they are those of AWS-LC 1.47.0. -->
     <corretto.crypto.version>2.5.0</corretto.crypto.version>
     <dnsjava.version>3.6.3</dnsjava.version>
     <jdd.version>108</jdd.version>
