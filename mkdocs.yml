@@ -1,5 +1,17 @@
-# The manual as a site. Each page of docs/ needs a line in "nav".
+# The manual as a site; `make site` builds it. Each page of docs/ needs a line in "nav".
 site_name: Heddle
+use_directory_urls: false
+hooks:
+  - distribution/site/hooks.py
+theme:
+  name: material
+  custom_dir: distribution/site/theme
+  # The theme would load its fonts from the Internet.
+  font: false
+  logo: icon.svg
+  favicon: icon.svg
+  palette:
+    primary: white
 
 nav:
   - Overview: index.md
@@ -7,6 +19,7 @@ nav:
       - getting-started.md
       - concepts.md
       - packet-walks.md
+      - status.md
       - installation.md
       - migration.md
   - Build networks:
@@ -51,6 +64,8 @@ nav:
       - troubleshooting.md
   - Look up:
       - api.md
+      - commands.md
+      - rows.md
       - ovsdb.md
       - southbound.md
       - ovn.md
@@ -58,6 +73,7 @@ nav:
       - limits.md
       - benchmarks.md
       - CHANGELOG.md
+      - security-policy.md
   - Develop:
       - CONTRIBUTING.md
       - ARCHITECTURE.md
