@@ -58,6 +58,10 @@ function Menu({ route, problems }: { route: Route; problems: number }) {
             </a>
           ),
       )}
+      <a href="manual/" title="Manual" target="_blank" rel="noreferrer">
+        <Icon name="row" />
+        <span>Manual</span>
+      </a>
     </nav>
   );
 }

@@ -10,20 +10,22 @@ import io.heddle.northbound.http.HttpReply;
 import io.heddle.tls.Tls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the web page to all clients, and its data to those with the role "read". No request
- * changes anything.
+ * Serves the web page and the manual to all clients, and its data to those with the role "read". No
+ * request changes anything.
  */
 public final class WebServer implements AutoCloseable {
   public static final int DEFAULT_PORT = 9654;
 
   private static final Logger LOG = LoggerFactory.getLogger(WebServer.class);
   private static final String DATA = "/data/";
+  private static final String MANUAL = "/manual/";
   private static final String JSON = "application/json; charset=utf-8";
 
   /** The files of the page with their types. The build puts them next to this class. */
@@ -52,6 +54,8 @@ public final class WebServer implements AutoCloseable {
           "Cache-Control",
           "no-store");
 
+  private final ManualFiles manual =
+      new ManualFiles(Path.of(System.getProperty("karaf.home", ""), "manual"));
   private final WebData data;
   private final Endpoint endpoint;
   private final Origins origins;
@@ -74,11 +78,16 @@ public final class WebServer implements AutoCloseable {
     this.origins = Origins.of(names);
     this.server =
         new HttpListener(
-            "heddle-web", listen, tls, WebLimits.REQUESTS, call -> answer(call).with(PROTECTION));
+            "heddle-web", listen, tls, WebLimits.REQUESTS, call -> protect(answer(call)));
   }
 
   public InetSocketAddress address() {
     return server.address();
+  }
+
+  /** The manual brings its own content security policy. */
+  private static HttpReply protect(HttpReply reply) {
+    return reply.with(PROTECTION).with(reply.headers());
   }
 
   private HttpReply answer(HttpCall call) {
@@ -99,6 +108,9 @@ public final class WebServer implements AutoCloseable {
     origins.check(call, path.startsWith(DATA));
     if (!call.method().equals("GET")) {
       return HttpReply.text(405, "Only GET is supported.").with(Map.of("Allow", "GET"));
+    }
+    if (path.startsWith(MANUAL)) {
+      return manual.get(path.substring(MANUAL.length()));
     }
     return path.startsWith(DATA)
         ? data(call, path.substring(DATA.length()))
