@@ -8,7 +8,7 @@ SHELL := /bin/bash
 list_played = cd flow-compiler/src/test/resources/packets && sha256sum -- *.packets >'$(CURDIR)/it/src/test/resources/$(1).sha256'
 
 help: ## this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-15s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 demo: build ## two Open vSwitch hosts, a tenant network and a ping across; ONCE=1 ends with the verdict, TLS=1 with TLS everywhere
 	@TLS='$(TLS)' it/demo/demo $(if $(filter-out 0,$(ONCE)),--once)
@@ -57,6 +57,27 @@ image: build ## a container image from Debian's packages, in distribution/target
 	@it/setup image
 	@it/image
 
+.PHONY: site release-check release release-baseline
+site: ## the manual with search and pictures, in .run/site; the web page of make run and make demo gets a copy
+	@it/setup site
+	@it/site .run/site
+	@distribution/site/check-links .run/site
+	@[ ! -d .run/heddle ] || { rm -rf .run/heddle/manual && cp -r .run/site .run/heddle/manual; }
+	@echo 'file://$(CURDIR)/.run/site/index.html'
+
+release-check: ## all that CI only samples; takes hours, and continues where it stopped; ONLY=REGEX selects steps, LIST=1 shows results
+	@$(if $(LIST),it/release-check --list,it/setup test && it/build && it/release-check)
+
+release: setup ## Debian package, RPM, archive, image, chart, bill of materials and checksums, in distribution/target/release
+	@it/setup release
+	@it/setup image
+	@it/kubernetes/tools
+	@it/build --anew
+	@it/release
+
+release-baseline: setup ## record the protos, commands, settings and metrics that later changes must keep
+	@it/test --check -Dtest=CompatibilityTest -Dsurefire.failIfNoSpecifiedTests=false -Drelease.record=true
+
 check: setup ## all tests but those with hosts or the distribution, the formatter and the linter; needs no root; ARGS are for Maven
 	@it/test --check $(ARGS)
 
@@ -74,9 +95,9 @@ kernel: setup ## all packet files and real traffic on the kernel datapaths of De
 	@for release in $(or $(DEBIAN),12 13); do \
 	  LAB_DEBIAN=$$release it/lab/emulated/prepare && LAB_DEBIAN=$$release it/lab/emulated/prepare-disk && \
 	  LAB_DEBIAN=$$release it/test -pl it -am -Dtest=None \
-	    -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='Kernel*IT' -Dkernel.all=true $(ARGS) || exit; \
+	    -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='$(or $(ONLY),Kernel*IT)' -Dkernel.all=true $(ARGS) || exit; \
 	done
-	$(if $(DEBIAN)$(ARGS),,@$(call list_played,played/kernel))
+	$(if $(DEBIAN)$(ONLY)$(ARGS),,@$(call list_played,played/kernel))
 
 oracle: setup ## all packet files on OVN; `make test-hosts` then repeats only changed ones and a sample
 	@it/setup test

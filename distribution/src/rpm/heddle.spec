@@ -1,0 +1,43 @@
+# it/rpm defines heddle_version, and heddle_files: a folder with the files in "root" and their names in "list".
+Name: heddle
+Version: %{heddle_version}
+Release: 1
+Summary: SDN controller for Open vSwitch
+License: Apache-2.0
+BuildArch: noarch
+AutoReqProv: no
+Requires: (java-17-headless or java-21-headless or java-25-headless)
+Requires: openssh-clients
+Requires(post): systemd
+Suggests: openvswitch
+
+# The jars must keep the hashes that the bill of materials lists. They are compressed already.
+%global __os_install_post %{nil}
+%global _binary_payload w1.gzdio
+
+%description
+Heddle does the job of OVN: it connects virtual machines and containers on
+many hosts by logical switches and routers. This package contains the
+controller, the command line heddlectl, and the console. NOTICE lists its
+libraries and their licences.
+
+%install
+cp -a '%{heddle_files}/root/.' '%{buildroot}'
+
+%post
+systemd-sysusers heddle.conf
+/usr/share/heddle/lib/heddlectl/archive >/dev/null 2>&1 || :
+systemctl daemon-reload >/dev/null 2>&1 || :
+
+%preun
+if [ "$1" = 0 ]; then
+  systemctl disable --now heddle.service >/dev/null 2>&1 || :
+  rm -f /var/cache/heddle/heddlectl.jsa /var/cache/heddle/release
+fi
+
+%postun
+if [ "$1" != 0 ]; then
+  systemctl try-restart heddle.service >/dev/null 2>&1 || :
+fi
+
+%files -f %{heddle_files}/list
