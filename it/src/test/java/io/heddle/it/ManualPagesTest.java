@@ -1,0 +1,42 @@
+package io.heddle.it;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** Rules for the pages of the manual. {@link LinksTest} checks their links. */
+class ManualPagesTest {
+  private static final Path DOCS = Path.of("../docs");
+  private static final Pattern NOTE_OF_A_RUN =
+      Pattern.compile(
+          "(?i)busy machine|machine was busy|was stopped|\\bgoals?\\b|other processes|other work|test suite");
+
+  @Test
+  void theNavigationHasEveryPage() throws IOException {
+    var navigation = Files.readString(Path.of("../mkdocs.yml"));
+    try (var files = Files.list(DOCS)) {
+      assertEquals(
+          List.of(),
+          files
+              .map(file -> file.getFileName().toString())
+              .filter(name -> name.endsWith(".md") && !navigation.contains(" " + name + "\n"))
+              .toList(),
+          "pages that mkdocs.yml lacks");
+    }
+  }
+
+  @Test
+  void benchmarksHaveNoNotesOfRunsAndNoGoals() throws IOException {
+    var text = Files.readString(DOCS.resolve("benchmarks.md")).replace('\n', ' ');
+    assertEquals(
+        List.of(),
+        NOTE_OF_A_RUN.matcher(text).results().map(MatchResult::group).toList(),
+        "measure on a quiet machine, or delete the figure");
+  }
+}
