@@ -95,9 +95,9 @@ kernel: setup ## all packet files and real traffic on the kernel datapaths of De
 	@for release in $(or $(DEBIAN),12 13); do \
 	  LAB_DEBIAN=$$release it/lab/emulated/prepare && LAB_DEBIAN=$$release it/lab/emulated/prepare-disk && \
 	  LAB_DEBIAN=$$release it/test -pl it -am -Dtest=None \
-	    -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='$(or $(ONLY),Kernel*IT)' -Dkernel.all=true $(ARGS) || exit; \
+	    -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='Kernel*IT' -Dkernel.all=true $(ARGS) || exit; \
 	done
-	$(if $(DEBIAN)$(ONLY)$(ARGS),,@$(call list_played,played/kernel))
+	$(if $(DEBIAN)$(ARGS),,@$(call list_played,played/kernel))
 
 oracle: setup ## all packet files on OVN; `make test-hosts` then repeats only changed ones and a sample
 	@it/setup test

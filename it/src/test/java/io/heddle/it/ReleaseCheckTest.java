@@ -58,7 +58,7 @@ class ReleaseCheckTest {
   void theStepsHaveEachLongTestOnce() throws Exception {
     var steps = run(0, List.of(), "release-check --steps");
     var classes =
-        Pattern.compile("-Dit.test=(\\w+)")
+        Pattern.compile(" -Dit.test=(\\w+)")
             .matcher(steps)
             .results()
             .map(found -> found.group(1))
@@ -67,8 +67,7 @@ class ReleaseCheckTest {
     assertTrue(
         classes.containsAll(List.of("JavaVersionsIT", "CrowdIT", "PacketsSoak", "OraclePacketsIT")),
         steps);
-    assertTrue(
-        steps.contains("DEBIAN=13 ONLY=KernelPacketsIT") && steps.contains("FuzzTest#"), steps);
+    assertTrue(steps.contains("kernel-13-KernelPacketsIT") && steps.contains("FuzzTest#"), steps);
   }
 
   private String ran() throws IOException {
