@@ -34,6 +34,13 @@ final class Operator {
     await("forget " + situation.report(), situation, output -> !situation.isIn(output));
   }
 
+  /** Waits until this check of doctor reports it too. */
+  void awaitFinding(String symptom, String check) {
+    var report = "\"check\":\"" + check + "\"…" + Situation.at(symptom).report();
+    var situation = new Situation(symptom, "heddlectl doctor --json", report, "");
+    await("report " + report, situation, output -> situation.isIn(output.replace("},", "\n")));
+  }
+
   private void await(String what, Situation situation, Predicate<String> expected) {
     var last = new String[] {""};
     try {

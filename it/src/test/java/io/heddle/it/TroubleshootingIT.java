@@ -65,6 +65,7 @@ class TroubleshootingIT extends LabTest {
     hv3.vsctl("set", "Open_vSwitch", ".", "external_ids:ovn-encap-ip=192.0.2.99");
     operator.awaitReport("One host's VMs are unreachable since its address changed");
     operator.awaitReport("Only short packets arrive");
+    operator.awaitFinding("Only short packets arrive", "mtu");
     hv3.join();
     hv2.run("ip", "link", "set", "phys0", "mtu", "9000");
     operator.awaitEnd("One host's VMs are unreachable since its address changed");
@@ -73,6 +74,7 @@ class TroubleshootingIT extends LabTest {
     var geneve = "udp,tp_dst=6081";
     hv2.ofctl("add-flow", "br-phys", "priority=9," + geneve + ",actions=drop");
     operator.awaitReport("VMs reach only VMs on their own host");
+    operator.awaitFinding("VMs reach only VMs on their own host", "tunnels");
     hv2.ofctl("del-flows", "br-phys", geneve);
     operator.awaitEnd("VMs reach only VMs on their own host");
   }

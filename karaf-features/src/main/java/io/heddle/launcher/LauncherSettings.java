@@ -2,6 +2,7 @@ package io.heddle.launcher;
 
 import io.heddle.metrics.MetricsServer;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
+import io.heddle.northbound.upkeep.BackupSchedule;
 import io.heddle.ovsdb.OvsdbSettings;
 import io.heddle.web.WebServer;
 import java.io.ByteArrayOutputStream;
@@ -61,6 +62,9 @@ final class LauncherSettings {
           Map.entry("web.tls", "false"),
           Map.entry("web.names", ""),
           Map.entry("ipfix.port", "" + OvsdbSettings.IPFIX_PORT),
+          Map.entry("backup.interval", ""),
+          Map.entry("backup.folder", BackupSchedule.DEFAULT_FOLDER),
+          Map.entry("backup.keep", BackupSchedule.DEFAULT_KEEP),
           Map.entry("kubernetes.enabled", "false"),
           Map.entry("kubernetes.server", ""),
           Map.entry("kubernetes.config", ""),

@@ -24,6 +24,7 @@ final class UnknownSettings {
           web.address web.port web.tls web.names ipfix.port
           cluster.member cluster.members cluster.address cluster.port cluster.tls
           ssh.address ssh.port
+          backup.interval backup.folder backup.keep
           kubernetes.enabled kubernetes.server kubernetes.config kubernetes.service.networks
           """);
 

@@ -2,21 +2,18 @@ package io.heddle.web;
 
 import static io.heddle.model.schema.Secrets.HIDDEN;
 import static io.heddle.model.schema.Secrets.isSecret;
+import static io.heddle.model.schema.Secrets.suggestsSecret;
 
 import io.heddle.model.schema.Column;
 import io.heddle.v1.FieldDifference;
 import io.heddle.v1.RowDifference;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * Keeps passwords and keys from the page, whatever the client's role, because screens are shared. A
  * value is secret if the schema marks it, or if its field or map key has the name of a secret.
  */
 final class Secrets {
-  private static final Pattern SECRET =
-      Pattern.compile("(?i)passw|passphrase|secret|psk|token|private[-_]key");
-
   private Secrets() {}
 
   /**
@@ -26,9 +23,7 @@ final class Secrets {
    */
   static String shown(Column column, String value) {
     var key = column.isMap() ? value.substring(0, value.indexOf('=') + 1) : "";
-    return isSecret(column) || SECRET.matcher(column.name() + " " + key).find()
-        ? key + HIDDEN
-        : value;
+    return isSecret(column) || suggestsSecret(column.name() + " " + key) ? key + HIDDEN : value;
   }
 
   /** Returns a row's difference without secrets. It still shows that one has changed. */

@@ -5,13 +5,22 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.heddle.v1.Transaction;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /** Hides the fields that have the option {@code secret}. */
 public final class Secrets {
   /** Replaces a secret that is set. It is no valid value, so a copied row cannot overwrite one. */
   public static final String HIDDEN = "(hidden)";
 
+  private static final Pattern NAMES =
+      Pattern.compile("(?i)passw|passphrase|secret|psk|token|private[-_]key");
+
   private Secrets() {}
+
+  /** Whether the name of a field or a map's key is a usual one for secrets. */
+  public static boolean suggestsSecret(String name) {
+    return NAMES.matcher(name).find();
+  }
 
   public static boolean isSecret(Column column) {
     return column.options().getSecret();

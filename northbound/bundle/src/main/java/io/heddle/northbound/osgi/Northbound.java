@@ -20,13 +20,18 @@ import io.heddle.northbound.raft.settings.MemberList;
 import io.heddle.northbound.raft.settings.StoreOpenException;
 import io.heddle.northbound.raft.settings.StoreOpenException.Reason;
 import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.northbound.upkeep.BackupSchedule;
+import io.heddle.northbound.upkeep.Upkeep;
 import io.heddle.northbound.wiring.NorthboundParts;
 import io.heddle.runtime.Assembly;
 import io.heddle.runtime.Scheduler;
 import io.heddle.tls.ListenerTls;
 import io.heddle.tls.TlsException;
+import io.heddle.v1.Installation.Listener;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -85,6 +90,32 @@ public final class Northbound {
     boolean cluster_tls() default false;
 
     int start_timeout() default 120;
+
+    String backup_interval() default "";
+
+    String backup_folder() default BackupSchedule.DEFAULT_FOLDER;
+
+    String backup_keep() default BackupSchedule.DEFAULT_KEEP;
+
+    // The endpoints of other bundles, which this one only reports.
+
+    String ovsdb_address() default "0.0.0.0";
+
+    String openflow_address() default "0.0.0.0";
+
+    boolean openflow_tls() default false;
+
+    String metrics_address() default "127.0.0.1";
+
+    int metrics_port() default 9653;
+
+    boolean metrics_tls() default false;
+
+    String web_address() default "127.0.0.1";
+
+    int web_port() default 9654;
+
+    boolean web_tls() default false;
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(Northbound.class);
@@ -122,14 +153,16 @@ public final class Northbound {
             .withProbe(config.northbound_probe())
             .withTls(listenerTls.door("southbound.tls", config.southbound_tls()))
             .withAccess(access);
+    var storeSettings = store(config, listenerTls);
     var settings =
         new NorthboundParts.Settings(
-            store(config, listenerTls),
+            storeSettings,
             grpc,
             northbound,
             southbound,
             listenerTls.tls(),
-            ChassisDivider.Pace.DEFAULT);
+            ChassisDivider.Pace.DEFAULT,
+            new Upkeep.Setup(listeners(config, storeSettings), backups(config)));
     this.parts =
         new NorthboundParts(boards, settings, boards.readiness()::lacking, Scheduler.system());
     var store = parts.store();
@@ -147,6 +180,42 @@ public final class Northbound {
 
   private <T> void offer(BundleContext context, Class<T> type, T service) {
     services.onClose(context.registerService(type, service, null)::unregister);
+  }
+
+  private static List<Listener> listeners(Config config, StoreSettings store) {
+    var all = new ArrayList<Listener>();
+    all.add(listener("openflow", config.openflow_address(), config.openflow_tls()));
+    all.add(listener("ovsdb", config.ovsdb_address(), config.ovsdb_tls()));
+    all.add(listener("grpc", config.grpc_address(), config.grpc_tls()));
+    all.add(listener("northbound", config.northbound_address(), config.northbound_tls()));
+    all.add(listener("southbound", config.southbound_address(), config.southbound_tls()));
+    if (config.metrics_port() != 0) {
+      all.add(listener("metrics", config.metrics_address(), config.metrics_tls()));
+    }
+    if (config.web_port() != 0) {
+      all.add(listener("web", config.web_address(), config.web_tls()));
+    }
+    store
+        .listen()
+        .or(store::address)
+        .ifPresent(own -> all.add(listener("cluster", own.getHostString(), config.cluster_tls())));
+    return all;
+  }
+
+  private static Listener listener(String name, String address, boolean tls) {
+    return Listener.newBuilder().setName(name).setAddress(address).setTls(tls).build();
+  }
+
+  private static Optional<BackupSchedule> backups(Config config) {
+    try {
+      return BackupSchedule.parse(
+          config.backup_interval(),
+          config.backup_folder(),
+          config.backup_keep(),
+          Path.of(config.data()));
+    } catch (IllegalArgumentException e) {
+      throw new StoreOpenException(Reason.CONFIGURATION, e.getMessage(), e);
+    }
   }
 
   private static AccessControl access(Config config) throws AccessException {

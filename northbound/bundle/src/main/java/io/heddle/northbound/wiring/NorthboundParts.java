@@ -18,6 +18,7 @@ import io.heddle.northbound.ovsdb.OvsdbServer;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.northbound.upkeep.Upkeep;
 import io.heddle.runtime.Assembly;
 import io.heddle.runtime.Scheduler;
 import io.heddle.tls.Tls;
@@ -44,7 +45,19 @@ public final class NorthboundParts implements AutoCloseable {
       OvsdbServerSettings northbound,
       OvsdbServerSettings southbound,
       Optional<Tls> certificate,
-      ChassisDivider.Pace pace) {}
+      ChassisDivider.Pace pace,
+      Upkeep.Setup upkeep) {
+    /** Settings without backups. */
+    public Settings(
+        StoreSettings store,
+        GrpcSettings grpc,
+        OvsdbServerSettings northbound,
+        OvsdbServerSettings southbound,
+        Optional<Tls> certificate,
+        ChassisDivider.Pace pace) {
+      this(store, grpc, northbound, southbound, certificate, pace, Upkeep.Setup.NONE);
+    }
+  }
 
   private static final Logger LOG = LoggerFactory.getLogger(NorthboundParts.class);
 
@@ -68,13 +81,25 @@ public final class NorthboundParts implements AutoCloseable {
       var log =
           new Replication(
               store, store.membership(), store.messenger(), store.cluster(), store::fault);
+      var version = settings.grpc().program().version();
+      var upkeep =
+          parts.add(
+              new Upkeep(
+                  settings.upkeep(),
+                  version,
+                  settings.store().data(),
+                  log,
+                  boards.problems(),
+                  scheduler));
+      Supplier<MemberActivity> own =
+          () -> boards.activity().read().toBuilder().setInstallation(upkeep.describe()).build();
       member =
           parts.add(
               new MemberParts(
                   boards,
                   log,
                   settings.pace(),
-                  () -> withCertificate(boards.activity().read(), settings.certificate()),
+                  () -> withCertificate(own.get(), settings.certificate()),
                   PeerSockets::tcp,
                   scheduler));
       serve(boards, settings, lacking);

@@ -19,6 +19,9 @@ import java.util.Set;
  * passes on neither its mode nor its open readers.
  */
 public final class PrivateFile {
+  /** Matches the names of files that are not complete yet. */
+  public static final String UNFINISHED = ".heddle*.new";
+
   /** Names in these folders are streams, such as /dev/stdout, and must not be replaced. */
   private static final Set<Path> STREAMS =
       Set.of(Path.of("/dev"), Path.of("/dev/fd"), Path.of("/proc/self/fd"));

@@ -6,6 +6,8 @@ import io.heddle.northbound.client.argument.Connector;
 import io.heddle.northbound.client.argument.InvalidCommandLine;
 import io.heddle.northbound.client.argument.TlsOptions;
 import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.doctor.DoctorCommand;
+import io.heddle.northbound.client.doctor.ReportCommand;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.command.ChangeCommands;
@@ -49,7 +51,8 @@ import picocli.CommandLine.ScopeType;
       "4:there is no such row",
       "5:the time limit was exceeded",
       "6:the controller is not ready",
-      "7:the plan would change rows"
+      "7:the plan would change rows",
+      "8:doctor has findings"
     })
 public final class Heddlectl implements Connector {
   private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
@@ -74,6 +77,8 @@ public final class Heddlectl implements Connector {
     COMMANDS.put("watch", WatchCommand.class);
     COMMANDS.put("wait", WaitCommand.class);
     COMMANDS.put("problems", ProblemsCommand.class);
+    COMMANDS.put("doctor", DoctorCommand.class);
+    COMMANDS.put("report", ReportCommand.class);
     COMMANDS.put("chassis", ChassisCommand.class);
     COMMANDS.put("drain", DrainCommand.class);
     COMMANDS.put("undrain", DrainCommand.Undo.class);

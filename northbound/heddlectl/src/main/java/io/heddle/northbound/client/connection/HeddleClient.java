@@ -251,8 +251,16 @@ public final class HeddleClient implements AutoCloseable {
 
   /** All matching rows of the kind, at a single revision and sorted by name. */
   public List<RowMessage> list(String kind, List<Filter> filters) {
+    return allPages(ListRequest.newBuilder().setKind(kind).addAllFilters(filters));
+  }
+
+  /** All rows of the kind as the contacted member knows them, which needs no majority. */
+  public List<RowMessage> listStale(String kind) {
+    return allPages(ListRequest.newBuilder().setKind(kind).setStaleOk(true));
+  }
+
+  private List<RowMessage> allPages(ListRequest.Builder request) {
     var rows = new ArrayList<RowMessage>();
-    var request = ListRequest.newBuilder().setKind(kind).addAllFilters(filters);
     do {
       var page = ask(CALL_TIME, api -> api.list(request.build()));
       rows.addAll(page.getRowsList());

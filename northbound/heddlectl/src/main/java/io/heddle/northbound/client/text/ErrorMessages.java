@@ -26,6 +26,7 @@ public final class ErrorMessages {
   public static final int TIMED_OUT = 5;
   public static final int NOT_READY = 6;
   public static final int CHANGES = 7;
+  public static final int FINDINGS = 8;
 
   private static final Pattern OPERATION =
       Pattern.compile("operations\\[(\\d+)](?:\\.put\\.row|\\.put|\\.delete)?\\.?(.*)");

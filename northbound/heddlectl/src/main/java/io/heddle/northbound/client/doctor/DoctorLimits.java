@@ -1,0 +1,16 @@
+package io.heddle.northbound.client.doctor;
+
+import java.time.Duration;
+
+/** The values beyond which {@code heddlectl doctor} has a finding. */
+final class DoctorLimits {
+  static final Duration CLOCK_DIFFERENCE = Duration.ofSeconds(2);
+
+  /** A long history has taken 585 MB until its log was shortened. */
+  static final long FREE_DISK_BYTES = 1L << 30;
+
+  static final int LIVE_HEAP_PERCENT = 70;
+  static final Duration BACKUP_DELAY = Duration.ofMinutes(10);
+
+  private DoctorLimits() {}
+}

@@ -1,0 +1,137 @@
+package io.heddle.northbound.client.doctor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.heddle.v1.Installation;
+import io.heddle.v1.api.Activity;
+import io.heddle.v1.api.GetMembersResponse;
+import io.heddle.v1.api.ProblemMessage;
+import io.heddle.v1.api.SystemStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Each fault of a healthy cluster is one finding, about the right machine. */
+class DiagnosisTest {
+  private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
+
+  private final SystemStatus.Builder status = SystemStatus.newBuilder();
+  private final GetMembersResponse.Builder cluster = GetMembersResponse.newBuilder().setSelf("m1");
+  private final Activity.Builder activity = Activity.newBuilder();
+  private final List<ProblemMessage> problems = new ArrayList<>();
+  private Duration took = Duration.ofMillis(20);
+
+  @BeforeEach
+  void healthy() {
+    for (int i = 1; i <= 3; i++) {
+      cluster.addMembersBuilder().setName("m" + i).setVotes(true).setLive(true).setLeads(i == 1);
+      status.addChassisBuilder().setName("hv" + i).setConnected(true);
+      activity
+          .addMembersBuilder()
+          .setMember("m" + i)
+          .addHostsBuilder()
+          .setName("hv" + i)
+          .setMtu(1442)
+          .setOpenVswitch("3.10.0");
+      member(i)
+          .setVersion("0.9.0.dev")
+          .setClockMilliseconds(NOW.toEpochMilli())
+          .setUptimeSeconds(100_000);
+      member(i).setHeapBytes(1 << 30).setLiveHeapBytes(1 << 29).setFreeDiskBytes(1L << 31);
+      member(i).addListenersBuilder().setName("ovsdb").setAddress("0.0.0.0").setTls(true);
+      member(i).addListenersBuilder().setName("web").setAddress(i == 1 ? "::1" : "127.0.0.1");
+      member(i).getBackupsBuilder().setIntervalSeconds(3600).setNewest(NOW.getEpochSecond() - 3600);
+    }
+    assertFindings();
+  }
+
+  private Installation.Builder member(int number) {
+    return activity.getMembersBuilder(number - 1).getInstallationBuilder();
+  }
+
+  private void assertFindings(String... expected) {
+    var evidence =
+        new Evidence(
+            status.build(), cluster.build(), activity.build(), problems, NOW, took, "0.9.0-dev");
+    var diagnosis = Diagnosis.of(evidence, List.of());
+    var found = new ArrayList<String>();
+    diagnosis
+        .results()
+        .forEach(
+            (check, result) ->
+                result.findings().forEach(one -> found.add(check + " " + one.subject())));
+    assertEquals(List.of(expected), found, diagnosis::text);
+  }
+
+  @Test
+  void machines() {
+    member(1).getListenersBuilder(1).setAddress("::");
+    member(2).setFreeDiskBytes(500 << 20);
+    member(3).setLiveHeapBytes(800 << 20);
+    assertFindings("tls m1", "disk m2", "heap m3");
+  }
+
+  @Test
+  void clocks() {
+    member(1).setClockMilliseconds(NOW.toEpochMilli() + 5000);
+    assertFindings("clocks m1");
+    member(2).setClockMilliseconds(NOW.toEpochMilli() + 5000);
+    member(3).setClockMilliseconds(NOW.toEpochMilli() + 5000);
+    assertFindings("clocks this machine");
+    took = Duration.ofSeconds(5);
+    assertFindings();
+  }
+
+  @Test
+  void backups() {
+    member(1).clearBackups();
+    member(2).clearBackups();
+    assertFindings();
+    member(3).getBackupsBuilder().setNewest(NOW.getEpochSecond() - 7200);
+    assertFindings("backups m3");
+    member(3).setUptimeSeconds(3);
+    assertFindings();
+    member(3).clearBackups();
+    assertFindings("backups cluster");
+  }
+
+  @Test
+  void versions() {
+    member(1).setVersion("0.10.0");
+    activity.getMembersBuilder(2).clearInstallation().getHostsBuilder(0).setOpenVswitch("2.17.9");
+    assertFindings("versions m2", "versions m3", "versions heddlectl", "versions hv3");
+  }
+
+  @Test
+  void hosts() {
+    status.addChassisBuilder().setName("hv4");
+    status.addChassisBuilder().setName("far").setRemote(true);
+    activity.getMembersBuilder(1).getHostsBuilder(0).setMtu(1342);
+    assertFindings("hosts hv4", "mtu hv2");
+  }
+
+  @Test
+  void members() {
+    status.addLacking("the compiler has not started");
+    assertFindings("majority m1");
+    status.clearLacking();
+    activity.addSilentMembers("m3").removeMembers(2);
+    assertFindings("majority m3");
+    cluster.removeMembers(2);
+    assertFindings("majority cluster");
+  }
+
+  @Test
+  void problemsCountUnlessTheyAreNotices() {
+    var problem =
+        ProblemMessage.newBuilder().setKind("Acl").setName("x").setMessage("is odd; correct it");
+    problems.add(problem.setImpact(ProblemMessage.Impact.NOTICE).build());
+    assertFindings();
+    problems.add(problem.setImpact(ProblemMessage.Impact.DEGRADED).build());
+    problems.add(problem.setKind("TLS").build());
+    assertFindings("tls TLS x", "problems Acl x");
+  }
+}

@@ -1,0 +1,105 @@
+package io.heddle.northbound.upkeep;
+
+import io.heddle.model.state.Snapshot;
+import io.heddle.model.state.SnapshotFile;
+import io.heddle.northbound.rowfile.PrivateFile;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/** The scheduled backups of one member. Other members may use the same folder. */
+final class BackupFolder {
+  /** Limit: the space that a backup must leave free, because the log may be on the same disk. */
+  private static final long RESERVE_BYTES = 256L << 20;
+
+  /** An unfinished file of this age was left by a crash. */
+  private static final Duration ABANDONED = Duration.ofHours(1);
+
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  private final Path folder;
+  private final String member;
+  private final Pattern names;
+
+  BackupFolder(Path folder, String member) {
+    this.folder = folder;
+    this.member = member;
+    this.names = Pattern.compile(Pattern.quote(member) + "-(\\d{8}T\\d{6}Z)-r\\d+\\.backup");
+  }
+
+  /** Returns the backups by the times in their names, which copying does not change. */
+  NavigableMap<Instant, Path> backups() throws IOException {
+    var backups = new TreeMap<Instant, Path>();
+    if (Files.isDirectory(folder)) {
+      try (var files = Files.newDirectoryStream(folder)) {
+        files.forEach(file -> time(file).ifPresent(time -> backups.put(time, file)));
+      }
+    }
+    return backups;
+  }
+
+  /** Writes a backup, which appears only when it is complete and is durable on return. */
+  Path write(Snapshot snapshot, Instant now) throws IOException {
+    if (!Files.isDirectory(folder)) {
+      Files.createDirectories(
+          folder,
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+    deleteAbandoned(now);
+    var earlier = backups();
+    long needed =
+        RESERVE_BYTES + (earlier.isEmpty() ? 0 : Files.size(earlier.lastEntry().getValue()));
+    if (Files.getFileStore(folder).getUsableSpace() < needed) {
+      throw new IOException("less than " + (needed >> 20) + " MiB are free");
+    }
+    var file =
+        folder.resolve(member + "-" + TIME.format(now) + "-r" + snapshot.revision() + ".backup");
+    PrivateFile.write(file, out -> SnapshotFile.write(snapshot, out));
+    try (var entries = FileChannel.open(folder)) {
+      entries.force(true);
+    }
+    return file;
+  }
+
+  /** Deletes the oldest backups. The one just written stays, even if the clock has gone back. */
+  void prune(Path written, int keep) throws IOException {
+    var others = backups().descendingMap().values().stream().filter(file -> !file.equals(written));
+    for (var file : others.skip(keep - 1L).toList()) {
+      Files.deleteIfExists(file);
+    }
+  }
+
+  private void deleteAbandoned(Instant now) throws IOException {
+    try (var files = Files.newDirectoryStream(folder, PrivateFile.UNFINISHED)) {
+      for (var file : files) {
+        if (file.toFile().lastModified() < now.minus(ABANDONED).toEpochMilli()) {
+          Files.deleteIfExists(file);
+        }
+      }
+    }
+  }
+
+  private Optional<Instant> time(Path file) {
+    var name = names.matcher(file.getFileName().toString());
+    try {
+      return name.matches()
+          ? Optional.of(Instant.from(TIME.parse(name.group(1))))
+          : Optional.empty();
+    } catch (DateTimeException foreignFile) {
+      return Optional.empty();
+    }
+  }
+}

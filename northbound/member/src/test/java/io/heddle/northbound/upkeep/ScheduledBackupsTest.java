@@ -1,0 +1,122 @@
+package io.heddle.northbound.upkeep;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.heddle.model.MemoryStore;
+import io.heddle.model.problem.Problems;
+import io.heddle.model.schema.Row;
+import io.heddle.model.state.SnapshotFile;
+import io.heddle.model.store.Edit;
+import io.heddle.runtime.VirtualScheduler;
+import io.heddle.runtime.VirtualTime;
+import io.heddle.v1.LogicalSwitch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backups on a real disk, in virtual time. */
+class ScheduledBackupsTest {
+  @TempDir Path data;
+  private final VirtualTime time = new VirtualTime(1);
+  private final VirtualScheduler scheduler = time.process();
+  private final MemoryStore store = new MemoryStore();
+  private final Problems problems = new Problems();
+
+  private ScheduledBackups start(String keep) {
+    var schedule = BackupSchedule.parse("1h", "", keep, data).orElseThrow();
+    var backups = new ScheduledBackups(schedule, "m1", store, problems, scheduler);
+    time.runFor(Duration.ofSeconds(1));
+    return backups;
+  }
+
+  /** The names up to the hour. */
+  private List<String> files() {
+    return Stream.of(data.resolve("backups").toFile().list())
+        .map(name -> name.replaceFirst("\\d{4}Z.*", ""))
+        .sorted()
+        .toList();
+  }
+
+  @Test
+  void firstBackupIsPrivateAndHasTheRows() throws IOException {
+    store
+        .commit(Edit.transaction(Edit.put(LogicalSwitch.newBuilder().setName("blue").build())))
+        .join();
+    assertEquals(VirtualScheduler.START.getEpochSecond(), start("7").state().getNewest());
+    var file =
+        data.resolve("backups/m1-20260101T000000Z-r" + store.snapshot().revision() + ".backup");
+    assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+    try (var in = Files.newInputStream(file)) {
+      assertEquals(
+          List.of("blue"),
+          SnapshotFile.read(in).rows(LogicalSwitch.class).values().stream()
+              .map(Row::name)
+              .toList());
+    }
+  }
+
+  @Test
+  void onlyOwnOldAndAbandonedFilesAreDeleted() throws IOException {
+    var folder = Files.createDirectory(data.resolve("backups"));
+    for (var name : List.of("m2-20250101T000000Z-r1.backup", "m1-by-hand.backup", ".heddle1.new")) {
+      Files.setLastModifiedTime(Files.createFile(folder.resolve(name)), FileTime.fromMillis(1));
+    }
+    start("2");
+    time.runFor(Duration.ofMinutes(210));
+    assertEquals(
+        List.of("m1-20260101T02", "m1-20260101T03", "m1-by-hand.backup", "m2-20250101T00"),
+        files());
+  }
+
+  @Test
+  void restartsNeitherAddNorDelayBackups() {
+    for (int i = 0; i < 4; i++) {
+      try (var backups = start("7")) {
+        time.runFor(Duration.ofMinutes(25));
+      }
+    }
+    assertEquals(List.of("m1-20260101T00", "m1-20260101T01"), files());
+  }
+
+  @Test
+  void backupsContinueWhenTheClockGoesBack() {
+    start("1");
+    scheduler.skew(Duration.ofDays(-1));
+    time.runFor(Duration.ofMinutes(1));
+    assertEquals(List.of("m1-20251231T00"), files());
+  }
+
+  @Test
+  void failureIsAProblemUntilItsCauseIsGone() throws IOException {
+    var obstacle = Files.createFile(data.resolve("backups"));
+    assertTrue(start("7").state().getFailing());
+    assertTrue(problems.list().get(0).message().contains(obstacle + " is no folder; "));
+    Files.delete(obstacle);
+    time.runFor(Duration.ofMinutes(1));
+    assertEquals(List.of(), problems.list());
+    assertEquals(List.of("m1-20260101T00"), files());
+  }
+
+  @Test
+  void settings() {
+    assertEquals(Optional.empty(), BackupSchedule.parse("", "backups", "7", data));
+    assertEquals(
+        Optional.of(new BackupSchedule(Duration.ofHours(48), Path.of("/srv/b"), 3)),
+        BackupSchedule.parse("2d", "/srv/b", "3", data));
+    for (var interval : List.of("24", "0h", "daily", "-1h")) {
+      assertThrows(
+          IllegalArgumentException.class, () -> BackupSchedule.parse(interval, "", "7", data));
+    }
+    assertThrows(IllegalArgumentException.class, () -> BackupSchedule.parse("1h", "", "0", data));
+  }
+}
