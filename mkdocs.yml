@@ -17,6 +17,8 @@ nav:
   - Overview: index.md
   - Start:
       - getting-started.md
+      - everyday.md
+      - libvirt.md
       - concepts.md
       - packet-walks.md
       - status.md
@@ -61,6 +63,7 @@ nav:
       - web.md
       - connections.md
       - metrics.md
+      - doctor.md
       - troubleshooting.md
   - Look up:
       - api.md

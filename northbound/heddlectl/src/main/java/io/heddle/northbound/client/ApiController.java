@@ -75,7 +75,10 @@ record ApiController(Heddlectl heddlectl, HeddleClient client) implements Contro
   }
 
   private Heddlectl.FailedException failed(StatusRuntimeException e, RowFile rows) {
-    return new Heddlectl.FailedException(
-        ErrorMessages.exitCode(e), ErrorMessages.lines(e, rows.labels(), heddlectl.server()));
+    var failure =
+        new Heddlectl.FailedException(
+            ErrorMessages.exitCode(e), ErrorMessages.lines(e, rows.labels(), heddlectl.server()));
+    failure.initCause(e);
+    return failure;
   }
 }

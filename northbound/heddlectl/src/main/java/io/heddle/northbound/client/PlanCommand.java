@@ -1,7 +1,6 @@
 package io.heddle.northbound.client;
 
 import io.heddle.northbound.client.text.ErrorMessages;
-import io.heddle.northbound.view.PlanView;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -37,15 +36,8 @@ final class PlanCommand implements Callable<Integer> {
   public Integer call() {
     var rows = file.rows();
     try (var client = heddlectl.connect(spec.commandLine())) {
-      return exitCode(
+      return ErrorMessages.exitCode(
           new ApiController(heddlectl, client).commands(spec.commandLine(), json).plan(rows, out));
     }
-  }
-
-  static int exitCode(PlanView view) {
-    if (view.isRefused()) {
-      return ErrorMessages.REFUSED;
-    }
-    return view.changesRows() ? ErrorMessages.CHANGES : 0;
   }
 }

@@ -1,6 +1,7 @@
 package io.heddle.northbound.client;
 
 import io.heddle.northbound.client.argument.CommitOptions;
+import io.heddle.northbound.client.text.ErrorMessages;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
@@ -37,7 +38,7 @@ final class RollbackCommand implements Callable<Integer> {
       try (var client = heddlectl.connect(spec.commandLine())) {
         var commands =
             new ApiController(heddlectl, client).commands(spec.commandLine(), options.json());
-        return PlanCommand.exitCode(commands.planRollback(revision));
+        return ErrorMessages.exitCode(commands.planRollback(revision));
       }
     }
     options.commit(

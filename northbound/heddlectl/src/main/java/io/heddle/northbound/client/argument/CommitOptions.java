@@ -1,6 +1,7 @@
 package io.heddle.northbound.client.argument;
 
 import io.heddle.model.change.ConfirmationTime;
+import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.Warnings;
 import io.heddle.northbound.command.ChangeCommands;
 import io.heddle.v1.Receipt;
@@ -56,21 +57,27 @@ public final class CommitOptions {
    */
   public void commit(Connector connector, CommandLine command, List<String> labels, Change change)
       throws Exception {
+    try (var client = connector.connect(command)) {
+      commit(client, command, labels, change);
+    }
+  }
+
+  /** The same, for a command that has a client already. */
+  public void commit(HeddleClient client, CommandLine command, List<String> labels, Change change)
+      throws Exception {
     Optional<Integer> seconds;
     try {
       seconds = within.map(ConfirmationTime::seconds);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(command, "--confirm-within: " + e.getMessage(), e);
     }
-    try (var client = connector.connect(command)) {
-      long begun = System.nanoTime();
-      var receipt = change.commit(connector.changes(client, command, json), seconds);
-      var took = Duration.ofNanos(System.nanoTime() - begun);
-      try {
-        stage.ifPresent(s -> client.waitFor(receipt.getRevision(), s, timeout));
-      } finally {
-        Warnings.print(client, receipt, labels, took, command.getErr());
-      }
+    long begun = System.nanoTime();
+    var receipt = change.commit(Connector.of(command).changes(client, command, json), seconds);
+    var took = Duration.ofNanos(System.nanoTime() - begun);
+    try {
+      stage.ifPresent(s -> client.waitFor(receipt.getRevision(), s, timeout));
+    } finally {
+      Warnings.print(client, receipt, labels, took, command.getErr());
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.heddle.northbound.client.doctor;
 
 import com.google.protobuf.Message;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Schema;
@@ -101,7 +102,7 @@ final class ReportArchive {
     try {
       return client.listStale(kind.name());
     } catch (StatusRuntimeException e) {
-      if (e.getStatus().getCode() != io.grpc.Status.Code.INVALID_ARGUMENT) {
+      if (e.getStatus().getCode() != Status.Code.INVALID_ARGUMENT) {
         throw e;
       }
       // An older member does not know the kind.

@@ -8,6 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.heddle.northbound.client.connection.UnusableServer;
 import io.heddle.northbound.view.AccessView;
+import io.heddle.northbound.view.PlanView;
 import io.heddle.tls.TlsFailure;
 import io.heddle.v1.AccessReport;
 import java.util.ArrayList;
@@ -35,6 +36,13 @@ public final class ErrorMessages {
       ": check that Heddle runs there and that this is the port of its API (grpc.port)";
 
   private ErrorMessages() {}
+
+  public static int exitCode(PlanView view) {
+    if (view.isRefused()) {
+      return REFUSED;
+    }
+    return view.changesRows() ? CHANGES : 0;
+  }
 
   public static int exitCode(StatusRuntimeException failure) {
     return switch (failure.getStatus().getCode()) {

@@ -1,0 +1,76 @@
+package io.heddle.northbound.client.everyday;
+
+import io.heddle.model.net.Address;
+import io.heddle.model.net.Subnet;
+import io.heddle.northbound.command.CommandFailure;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A router's address in a subnet, such as 10.0.1.1/24. */
+record Gateway(Address address, Subnet subnet) {
+  private static final List<Subnet> RESERVED =
+      Stream.of(
+              "0.0.0.0/8",
+              "127.0.0.0/8",
+              "169.254.0.0/16",
+              "224.0.0.0/3",
+              "::/8",
+              "fe80::/10",
+              "ff00::/8")
+          .map(text -> Subnet.parse(text).orElseThrow())
+          .toList();
+
+  /** Parses at most one subnet of each IP version, and returns IPv4 first. */
+  static List<Gateway> parse(List<String> texts) {
+    var all =
+        texts.stream().map(Gateway::parse).sorted(Comparator.comparing(Gateway::subnet)).toList();
+    if (all.stream().map(Gateway::isIpv6).distinct().count() < all.size()) {
+      throw CommandFailure.invalid(
+          String.join(" and ", texts)
+              + " have the same IP version; give one subnet of each version at most");
+    }
+    return all;
+  }
+
+  /** A subnet without host bits stands for its first address. */
+  private static Gateway parse(String text) {
+    var subnet =
+        Subnet.parse(text)
+            .filter(parsed -> text.contains("/"))
+            .orElseThrow(
+                () ->
+                    CommandFailure.invalid(
+                        "\"" + text + "\" is no subnet such as 10.0.1.0/24 or fd00:1::/64"));
+    if (subnet.network().bits() - subnet.length() < 2) {
+      throw CommandFailure.invalid(
+          text + " has no room for a router and a port; shorten the prefix");
+    }
+    var hosts = Range.hosts(subnet);
+    var given = Addresses.parse(text.substring(0, text.indexOf('/')));
+    var gateway = new Gateway(given.equals(subnet.network()) ? hosts.first() : given, subnet);
+    for (var reserved : RESERVED) {
+      if (gateway.overlaps(reserved)) {
+        throw CommandFailure.invalid(text + " overlaps the reserved addresses " + reserved);
+      }
+    }
+    if (!hosts.contains(gateway.address)) {
+      throw CommandFailure.invalid(
+          given + " is the last address of " + subnet + ", which no router can have");
+    }
+    return gateway;
+  }
+
+  boolean isIpv6() {
+    return address.isIpv6();
+  }
+
+  boolean overlaps(Subnet other) {
+    return subnet.contains(other) || other.contains(subnet);
+  }
+
+  @Override
+  public String toString() {
+    return address + "/" + subnet.length();
+  }
+}

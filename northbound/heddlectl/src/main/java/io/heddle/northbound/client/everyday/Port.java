@@ -1,0 +1,59 @@
+package io.heddle.northbound.client.everyday;
+
+import io.heddle.model.net.Address;
+import io.heddle.model.net.AddressText;
+import io.heddle.northbound.command.CommandFailure;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The port of a VM. */
+record Port(Stored<LogicalSwitchPort> stored) {
+  static Port read(Rows rows, String name) {
+    return new Port(rows.named(LogicalSwitchPort.class, Mark.PORT, name));
+  }
+
+  /** Returns the user's name, which differs from the row's for libvirt. */
+  String name() {
+    return stored.row().getExternalIdsOrDefault(Mark.PORT.key(), ifaceId());
+  }
+
+  String ifaceId() {
+    return stored.row().getName();
+  }
+
+  String network() {
+    return stored.row().getExternalIdsOrDefault(Mark.NETWORK.key(), "");
+  }
+
+  Optional<Address> mac() {
+    return values().stream()
+        .flatMap(value -> AddressText.mac(value.split(" ", 2)[0]).stream())
+        .findFirst();
+  }
+
+  List<Address> addresses() {
+    return Addresses.in(values());
+  }
+
+  /** Returns an address that the caller needs. */
+  Address address(boolean ipv6) {
+    return Addresses.ofVersion(addresses(), ipv6)
+        .orElseThrow(
+            () ->
+                CommandFailure.refused(
+                    "port " + name() + " has no " + Addresses.version(ipv6) + " address"));
+  }
+
+  boolean lacksIpv4() {
+    return Addresses.ofVersion(addresses(), false).isEmpty();
+  }
+
+  private List<String> values() {
+    var values = new ArrayList<>(stored.row().getAddressesList());
+    values.add(stored.row().getDynamicAddresses());
+    values.add(stored.row().getOptionsOrDefault("virtual-ip", ""));
+    return values;
+  }
+}

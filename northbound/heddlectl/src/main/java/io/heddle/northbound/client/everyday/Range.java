@@ -1,0 +1,51 @@
+package io.heddle.northbound.client.everyday;
+
+import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
+import io.heddle.model.net.Subnet;
+import io.heddle.northbound.command.CommandFailure;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Consecutive IP addresses, including both ends. */
+record Range(Address first, Address last) {
+  /** Parses "FIRST-LAST" or one address. */
+  static Range parse(String text) {
+    var ends = text.split("-", 2);
+    var range = new Range(Addresses.parse(ends[0]), Addresses.parse(ends[ends.length - 1]));
+    if (range.first.bits() != range.last.bits() || !range.contains(range.first)) {
+      throw CommandFailure.invalid(
+          text + " is no range; write the lower address first, and both in one IP version");
+    }
+    return range;
+  }
+
+  /** Returns the addresses of a subnet without its first and its last one. */
+  static Range hosts(Subnet subnet) {
+    var network = Prefix.of(subnet.toString()).address().toPrefixBlock(subnet.length());
+    return new Range(
+        Address.of(network.increment(1)), Address.of(network.getUpper().increment(-1)));
+  }
+
+  boolean contains(Address address) {
+    var own = Subnet.of(address);
+    return Subnet.of(first).compareTo(own) <= 0 && own.compareTo(Subnet.of(last)) <= 0;
+  }
+
+  Optional<Address> firstFree(Set<Address> used) {
+    return Stream.iterate(first, this::contains, Range::next)
+        .filter(address -> !used.contains(address))
+        .findFirst();
+  }
+
+  private static Address next(Address address) {
+    return new Address(
+        address.bits(), address.high() + (address.low() == -1 ? 1 : 0), address.low() + 1);
+  }
+
+  @Override
+  public String toString() {
+    return first + "-" + last;
+  }
+}

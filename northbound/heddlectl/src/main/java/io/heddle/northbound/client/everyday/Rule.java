@@ -1,0 +1,134 @@
+package io.heddle.northbound.client.everyday;
+
+import io.heddle.model.net.Subnet;
+import io.heddle.northbound.command.CommandFailure;
+import io.heddle.v1.Acl;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Translates a rule into ACLs. Users give no priorities: the more specific rule wins.
+ *
+ * @param ports destination ports, such as "80,8000-8099"
+ * @param outgoing whether it is about connections that VMs open
+ */
+record Rule(Verdict verdict, Protocol protocol, Optional<String> ports, boolean outgoing) {
+  /** The key of external_ids for the other end, as the user wrote it. */
+  static final String PEER = "heddle-peer";
+
+  private static final int LOWEST_PRIORITY = 1000;
+  private static final int DHCP_PRIORITY = 4000;
+
+  /** Of otherwise equal rules, the one with the highest rank wins. */
+  enum Verdict {
+    ALLOW("allow-related", 0),
+    REJECT("reject", 1),
+    DENY("drop", 2);
+
+    private final String action;
+    private final int rank;
+
+    Verdict(String action, int rank) {
+      this.action = action;
+      this.rank = rank;
+    }
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  enum Protocol {
+    ALL,
+    TCP,
+    UDP,
+    SCTP,
+    ICMP;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /**
+   * Returns the ACL that keeps DHCP working under any rule. It also makes the switch track
+   * connections, so that a rule that denies does not drop replies.
+   */
+  static Acl.Builder forDhcp(String network, List<Gateway> gateways) {
+    var requests =
+        gateways.stream()
+            .map(
+                gateway ->
+                    gateway.isIpv6()
+                        ? "(ip6.dst == ff02::1:2 && udp.dst == 547)"
+                        : "(ip4.dst == {255.255.255.255, "
+                            + gateway.address()
+                            + "} && udp.dst == 67)");
+    return direction(true)
+        .setName("dhcp")
+        .setPriority(DHCP_PRIORITY)
+        .setAction(Verdict.ALLOW.action)
+        .setMatch(requests.collect(Collectors.joining(" || ")))
+        .putExternalIds(Mark.NETWORK.key(), network);
+  }
+
+  /**
+   * @param target a quoted port, or a group with "@"
+   * @param peer empty for any address
+   */
+  Acl.Builder acl(String target, Optional<Subnet> peer) {
+    var match = new ArrayList<String>();
+    match.add((outgoing ? "inport" : "outport") + " == " + target);
+    peer.ifPresent(
+        subnet ->
+            match.add(
+                (subnet.network().isIpv6() ? "ip6" : "ip4")
+                    + (outgoing ? ".dst == " : ".src == ")
+                    + subnet));
+    match.add(
+        ports
+            .map(this::destinations)
+            .orElse(protocol == Protocol.ALL ? "ip" : protocol.toString()));
+    // The digits of a number, the most significant first.
+    int rank = peer.map(Subnet::length).orElse(0);
+    rank = 3 * rank + (ports.isPresent() ? 2 : protocol == Protocol.ALL ? 0 : 1);
+    rank = 2 * rank + (target.startsWith("@") ? 0 : 1);
+    rank = 3 * rank + verdict.rank;
+    return direction(outgoing)
+        .setPriority(LOWEST_PRIORITY + rank)
+        .setMatch(String.join(" && ", match))
+        .setAction(verdict.action);
+  }
+
+  /** Outgoing rules see the back end, so that a service's address does not bypass them. */
+  private static Acl.Builder direction(boolean outgoing) {
+    return outgoing
+        ? Acl.newBuilder().setDirection("from-lport").putOptions("apply-after-lb", "true")
+        : Acl.newBuilder().setDirection("to-lport");
+  }
+
+  private String destinations(String list) {
+    if (protocol == Protocol.ALL || protocol == Protocol.ICMP) {
+      throw CommandFailure.invalid("only tcp, udp and sctp have port numbers");
+    }
+    var terms = new ArrayList<String>();
+    for (var range : list.split(",", -1)) {
+      var ends = range.split("-", 2);
+      int first = Addresses.portNumber(ends[0]);
+      int last = Addresses.portNumber(ends[ends.length - 1]);
+      if (first > last) {
+        throw CommandFailure.invalid(range + " is no range; write the lower number first");
+      }
+      terms.add(
+          first == last
+              ? protocol + ".dst == " + first
+              : first + " <= " + protocol + ".dst <= " + last);
+    }
+    return terms.size() == 1 ? terms.get(0) : "(" + String.join(" || ", terms) + ")";
+  }
+}
