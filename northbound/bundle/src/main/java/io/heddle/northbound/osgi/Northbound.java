@@ -208,11 +208,9 @@ public final class Northbound {
 
   private static Optional<BackupSchedule> backups(Config config) {
     try {
+      var interval = Optional.ofNullable(config.backup_interval()).orElse("");
       return BackupSchedule.parse(
-          config.backup_interval(),
-          config.backup_folder(),
-          config.backup_keep(),
-          Path.of(config.data()));
+          interval, config.backup_folder(), config.backup_keep(), Path.of(config.data()));
     } catch (IllegalArgumentException e) {
       throw new StoreOpenException(Reason.CONFIGURATION, e.getMessage(), e);
     }
