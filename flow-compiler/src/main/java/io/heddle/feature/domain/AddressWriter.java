@@ -47,8 +47,9 @@ final class AddressWriter implements AutoCloseable {
    *
    * @param exact whether this member has written the row since its start; otherwise the version may
    *     be much older
+   * @param since when this member first saw the row
    */
-  private record Expiry(long version, long at, boolean exact) {}
+  private record Expiry(long version, long at, boolean exact, long since) {}
 
   private record Key(UUID set, UUID row) {}
 
@@ -119,6 +120,13 @@ final class AddressWriter implements AutoCloseable {
   /** Whether a row may be missing until a queued change is committed. */
   boolean awaits(UUID row) {
     return unwritten.contains(row) && left(row).compareTo(MARGIN) < 0;
+  }
+
+  /** Whether a row has existed for {@link DomainLimits#TAKEOVER}. */
+  boolean isOld(UUID row) {
+    var expiry = expiries.get(row);
+    return expiry != null
+        && services.scheduler().nanos() - expiry.since() > DomainLimits.TAKEOVER.toNanos();
   }
 
   /** Commits queued rows. A row that fails is queued again by the next answer. */
@@ -211,7 +219,7 @@ final class AddressWriter implements AutoCloseable {
     if (committed) {
       follow(key.row());
       expiries.computeIfPresent(
-          key.row(), (uuid, seen) -> new Expiry(seen.version(), seen.at(), true));
+          key.row(), (uuid, seen) -> new Expiry(seen.version(), seen.at(), true, seen.since()));
     }
   }
 
@@ -223,8 +231,9 @@ final class AddressWriter implements AutoCloseable {
     } else if (known == null || known.version() != row.get().version()) {
       long life = TimeUnit.SECONDS.toNanos(row.get().as(ResolvedAddress.class).getSeconds());
       boolean exact = known != null && known.exact();
+      long since = known == null ? services.scheduler().nanos() : known.since();
       expiries.put(
-          uuid, new Expiry(row.get().version(), services.scheduler().nanos() + life, exact));
+          uuid, new Expiry(row.get().version(), services.scheduler().nanos() + life, exact, since));
     }
   }
 

@@ -22,11 +22,13 @@ import io.heddle.v1.PortBinding;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -83,12 +85,17 @@ final class AnswerReader implements PacketInHandler {
     }
     var port = client.get().uuid();
     var resolutions = datagram.map(Resolution::in).orElseGet(() -> inStream(port, packet));
+    var byName =
+        resolutions.stream()
+            .collect(
+                Collectors.groupingBy(Resolution::domain, LinkedHashMap::new, Collectors.toList()));
     var found =
         sets(client.get(), packet, snapshot)
             .flatMap(
                 set ->
-                    resolutions.stream()
-                        .filter(one -> DomainPattern.covers(set.as(DomainSet.class), one.domain()))
+                    byName.keySet().stream()
+                        .filter(name -> DomainPattern.covers(set.as(DomainSet.class), name))
+                        .flatMap(name -> byName.get(name).stream())
                         .map(one -> new Found(set, one)))
             .toList();
     if (found.isEmpty()) {

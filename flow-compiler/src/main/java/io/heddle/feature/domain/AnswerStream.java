@@ -17,6 +17,9 @@ final class AnswerStream {
   /** Messages that are kept, so that repeated segments wait for the same flows. */
   private static final int RECENT = 16;
 
+  /** Their addresses. One message can have 4,000, and the client chooses what it asks for. */
+  private static final int RECENT_ADDRESSES = 256;
+
   private final int first;
 
   /** By their offset in the stream. */
@@ -54,7 +57,8 @@ final class AnswerStream {
               bytes, Math.min(bytes.length, received - next.getKey()), bytes.length));
     }
     var known = recent.tailMap(offset, false).values().stream().flatMap(List::stream).toList();
-    while (recent.size() > RECENT) {
+    while (recent.size() > RECENT
+        || recent.values().stream().mapToInt(List::size).sum() > RECENT_ADDRESSES) {
       recent.pollFirstEntry();
     }
     return known;

@@ -13,6 +13,9 @@ final class DomainLimits {
   /** Time that an answer waits for its flows. */
   static final Duration WAIT = Duration.ofSeconds(5);
 
+  /** Age of an address up to which a deputy waits for the report of the owner. */
+  static final Duration TAKEOVER = Duration.ofSeconds(30);
+
   /** Answers for one port that wait. */
   static final int WAITING = 256;
 

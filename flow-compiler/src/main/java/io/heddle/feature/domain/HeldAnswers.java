@@ -5,6 +5,7 @@ import com.google.common.collect.Multiset;
 import io.heddle.model.state.Snapshot;
 import io.heddle.punt.PacketInServices;
 import io.heddle.runtime.Loop;
+import io.heddle.v1.Chassis;
 import io.heddle.v1.DomainSet;
 import io.heddle.v1.ResolvedAddress;
 import java.time.Duration;
@@ -81,12 +82,31 @@ final class HeldAnswers {
     return waited.compareTo(DomainLimits.WAIT) > 0;
   }
 
-  /** A deputy cannot change flows, so it delivers answers as a switch without a controller does. */
   private boolean isInstalled(Held answer) {
     var installed = services.progress().installed(answer.chassis());
     var snapshot = services.store().snapshot();
     return installed.isEmpty()
-        || answer.rows().stream().allMatch(row -> revision(row, snapshot) <= installed.getAsLong());
+        ? isInstalledByOwner(answer, snapshot)
+        : answer.rows().stream().allMatch(row -> revision(row, snapshot) <= installed.getAsLong());
+  }
+
+  /**
+   * A deputy cannot change flows, and waits for the owner's report. The owner may be dead, so
+   * answers with addresses that have long been known do not wait.
+   */
+  private boolean isInstalledByOwner(Held answer, Snapshot snapshot) {
+    var ownership = services.ownership().apply(snapshot);
+    if (ownership.others().isEmpty()) {
+      return true;
+    }
+    long reported =
+        snapshot
+            .row(Chassis.class, answer.chassis())
+            .flatMap(chassis -> ownership.owner(chassis.name()))
+            .map(services.progress()::installedBy)
+            .orElse(-1L);
+    return answer.rows().stream()
+        .allMatch(row -> writer.isOld(row) || revision(row, snapshot) <= reported);
   }
 
   /** The revision from which a row has its effect; the highest number if it does not exist. */

@@ -38,7 +38,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -69,6 +72,7 @@ class DomainAnswersTest {
   private LearnedState learned = LearnedState.NOTHING;
   private TracedNetwork flows;
   private PacketInDispatcher controller;
+  private Ownership ownership = Ownership.sole("", 1);
   private UUID chassis;
   private UUID reporter;
   private int clientPort = 1_000;
@@ -201,6 +205,75 @@ class DomainAnswersTest {
   }
 
   @Test
+  void aDeputyWaitsUntilTheOwnerReportsNewAddresses() throws IOException {
+    ownership = Ownership.divided("deputy", 1, Map.of("owner", 1));
+    progress.divided(1, Set.of("owner"), Set.of(), Set.of());
+    progress.reported("owner", new Progress.Report(1, store.snapshot().revision()));
+    ask(TRUSTED, answer("exact.test", WEB));
+    time.runFor(Duration.ofSeconds(1));
+    assertEquals(0, received.size());
+    progress.reported("owner", new Progress.Report(1, store.snapshot().revision()));
+    time.runFor(MOMENT);
+    assertEquals(1, received.size());
+
+    progress.reported("owner", new Progress.Report(1, 0));
+    time.runFor(DomainLimits.TAKEOVER);
+    ask(TRUSTED, answer("exact.test", WEB));
+    assertEquals(2, received.size());
+  }
+
+  @Test
+  void unusualAddressesNeitherOpenNorBlockOthers() throws IOException {
+    ask(
+        TRUSTED,
+        answer(
+            "exact.test", "::ffff:10.0.0.81", "::", "0.0.0.0", "255.255.255.255", "ff02::1", WEB));
+    install();
+    assertEquals(1, received.size());
+    assertTrue(reaches(WEB));
+    assertFalse(reaches("10.0.0.81"));
+  }
+
+  @Test
+  void aDamagedMessageDoesNotDisturbTheNextOne() throws IOException {
+    var random = new Random(1);
+    var valid = framed(answer("exact.test", WEB));
+    var question = answer("other.test").toWire();
+    for (int i = 0; i < 20_000; i++) {
+      var data = new byte[random.nextInt(4) * random.nextInt(12)];
+      for (int at = 0; at < data.length; at++) {
+        data[at] = (byte) random.nextInt(random.nextInt(4) == 0 ? 256 : 3);
+      }
+      // One record of any type, in any section, with any opcode.
+      var message = ByteBuffer.allocate(2 + question.length + 11 + data.length);
+      message
+          .putChar((char) (message.capacity() - 2))
+          .put(question)
+          .put((byte) 0)
+          .putChar((char) (i % 260))
+          .putChar((char) DClass.IN)
+          .putInt(30)
+          .putChar((char) data.length)
+          .put(data);
+      message
+          .put(4, (byte) (0x80 | random.nextInt(6) << 3))
+          .put(9 + 2 * random.nextInt(3), (byte) 1);
+      var stream = new AnswerStream(0);
+      assertEquals(List.of(), stream.add(0, message.array()));
+      assertEquals(1, stream.add(message.capacity(), valid).size());
+    }
+  }
+
+  @Test
+  void aStreamDoesNotKeepLargeAnswers() throws IOException {
+    var many = IntStream.range(0, 300).mapToObj(i -> "fd00:1::" + i).toArray(String[]::new);
+    var bytes = framed(answer("exact.test", many));
+    var stream = new AnswerStream(0);
+    assertEquals(many.length, stream.add(0, bytes).size());
+    assertEquals(0, stream.add(0, bytes).size());
+  }
+
+  @Test
   void aFullSetTakesNoFurtherAddress() throws IOException {
     var fifty = IntStream.range(0, 50).mapToObj(i -> "10.1.0." + i).toArray(String[]::new);
     for (int i = 0; i <= DomainLimits.ADDRESSES / fifty.length; i++) {
@@ -250,7 +323,7 @@ class DomainAnswersTest {
             problems,
             new LossyTunnels(),
             MemberMessenger.NONE,
-            snapshot -> Ownership.sole("", 1),
+            snapshot -> ownership,
             progress,
             time.process());
     controller.connected(chassis, this::inject);

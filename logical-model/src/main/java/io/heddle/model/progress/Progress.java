@@ -296,6 +296,11 @@ public final class Progress {
     return switches.of(chassis);
   }
 
+  /** Returns the newest revision whose flows another member reports for all its chassis, or -1. */
+  public synchronized long installedBy(String member) {
+    return configured(member);
+  }
+
   /** Like {@link #installed(UUID)}, but the host must also have its ports and queues. */
   public synchronized OptionalLong complete(UUID chassis) {
     return switches.of(chassis).isPresent()
