@@ -219,10 +219,34 @@ public interface StatefulActions {
    * @param protocol 0 for all protocols
    * @param servicePort the port that clients connect to; 0 for all ports
    * @param port the port of the back end; 0 for all ports
+   * @param rule present if it declares a NAT rule instead
    */
   record BackendUse(
-      int datapath, int protocol, IpAddress service, int servicePort, IpAddress backend, int port)
+      int datapath,
+      int protocol,
+      IpAddress service,
+      int servicePort,
+      IpAddress backend,
+      int port,
+      Optional<NatRule> rule)
       implements Action {
+    public BackendUse(
+        int datapath,
+        int protocol,
+        IpAddress service,
+        int servicePort,
+        IpAddress backend,
+        int port) {
+      this(datapath, protocol, service, servicePort, backend, port, Optional.empty());
+    }
+
+    /**
+     * Declares a NAT rule. When it comes or goes, connections with an outdated result are deleted.
+     */
+    public static BackendUse ofRule(NatRule rule) {
+      return new BackendUse(0, 0, rule.network(), 0, rule.network(), 0, Optional.of(rule));
+    }
+
     /**
      * Declares the service itself. When the switch gets its first flow with this declaration, the
      * connections that began without the service are deleted. The broadcast address, which no back
@@ -234,7 +258,7 @@ public interface StatefulActions {
     }
 
     public boolean declaresService() {
-      return equals(ofService(datapath, protocol, service, servicePort));
+      return rule.isEmpty() && equals(ofService(datapath, protocol, service, servicePort));
     }
 
     /** The connections to the service that have kept their destination. */
@@ -249,8 +273,50 @@ public interface StatefulActions {
 
     @Override
     public String toString() {
+      if (rule.isPresent()) {
+        return rule.get().toString();
+      }
       return "back_end(datapath=%d,protocol=%d,%s %d,%s %d)"
           .formatted(datapath, protocol, service.text(), servicePort, backend.text(), port);
+    }
+  }
+
+  /**
+   * The result that a router gives some new connections.
+   *
+   * @param owned whether the zone has a {@link ZoneOwner}
+   * @param leaving whether {@code network} contains their source; otherwise their destination
+   * @param remote the address of their other end, if the rule selects a single one
+   * @param rank of several rules, the one with the highest rank applies
+   * @param condition a hash of further conditions; 0 if there are none
+   * @param result the translated address; empty if it stays
+   * @param ports the range of translated ports, 16 bits for each end; 0 for any
+   */
+  record NatRule(
+      int zone,
+      boolean owned,
+      boolean leaving,
+      IpAddress network,
+      int length,
+      Optional<IpAddress> remote,
+      int rank,
+      int condition,
+      Optional<IpAddress> result,
+      int ports) {
+    @Override
+    public String toString() {
+      return "nat_rule(zone=%d%s,%s=%s/%d,remote=%s,rank=%d,condition=%x,result=%s,ports=%x)"
+          .formatted(
+              zone,
+              owned ? "" : ",kept",
+              leaving ? "src" : "dst",
+              network.text(),
+              length,
+              remote.map(IpAddress::text).orElse("any"),
+              rank,
+              condition,
+              result.map(IpAddress::text).orElse("same"),
+              ports);
     }
   }
 }

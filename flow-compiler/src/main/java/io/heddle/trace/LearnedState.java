@@ -6,8 +6,11 @@ import io.heddle.flow.ConnectionState;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
+import io.heddle.flow.StatefulActions.BackendUse;
+import io.heddle.flow.StatefulActions.NatRule;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.BackendZones;
+import io.heddle.pipeline.NatChanges;
 import io.heddle.plan.UnitKey;
 import io.vavr.collection.HashMap;
 import io.vavr.collection.LinkedHashMap;
@@ -19,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -154,7 +158,9 @@ public final class LearnedState {
     }
     var uses = fabric.rules(host).backends();
     var before = network.orElse(fabric).rules(host).backends();
-    var removed = before.stream().filter(use -> !use.declaresService() && !uses.contains(use));
+    var removed =
+        before.stream()
+            .filter(use -> use.rule().isEmpty() && !use.declaresService() && !uses.contains(use));
     var added = uses.stream().filter(use -> use.declaresService() && !before.contains(use));
     var ended = Stream.concat(removed, added.map(use -> use.untranslated())).toList();
     var zones = new BackendZones();
@@ -166,7 +172,20 @@ public final class LearnedState {
       var in = zones.of(use);
       kept = kept.without(use, zone -> in.isEmpty() || in.get().contains(zone));
     }
+    var rules = rulesByZone(uses);
+    for (var former : rulesByZone(before).entrySet()) {
+      for (var outdated :
+          NatChanges.outdated(former.getValue(), rules.getOrDefault(former.getKey(), Set.of()))) {
+        kept = kept.without(NatChanges.filter(outdated));
+      }
+    }
     return kept;
+  }
+
+  private static java.util.Map<Integer, Set<NatRule>> rulesByZone(Set<BackendUse> uses) {
+    return uses.stream()
+        .flatMap(use -> use.rule().stream())
+        .collect(Collectors.groupingBy(NatRule::zone, Collectors.toSet()));
   }
 
   /** Flows that one host has learned, oldest first. */

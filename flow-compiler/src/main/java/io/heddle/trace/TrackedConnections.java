@@ -4,6 +4,8 @@ import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Translation;
 import io.heddle.flow.Translation.Kind;
+import io.heddle.pipeline.MovingConnections;
+import io.heddle.pipeline.NatChanges;
 import io.heddle.trace.PacketEndpoints.Seen;
 import io.vavr.collection.List;
 import java.util.Optional;
@@ -88,6 +90,22 @@ public final class TrackedConnections {
   /** Returns the table without the connections to a back end in some zones. */
   TrackedConnections without(Action.BackendUse use, IntPredicate zones) {
     return new TrackedConnections(all.filter(c -> !zones.test(c.zone()) || !isWith(use, c)));
+  }
+
+  /** Returns the table without some UDP and SCTP connections. */
+  TrackedConnections without(NatChanges.Filter filter) {
+    return new TrackedConnections(all.filter(c -> !finds(filter, c)));
+  }
+
+  private static boolean finds(NatChanges.Filter filter, Connection connection) {
+    var original = connection.original();
+    var reply = connection.reply();
+    return connection.zone() == filter.zone()
+        && MovingConnections.PROTOCOLS.contains(original.protocol())
+        && filter.source().stream().allMatch(original.source()::equals)
+        && filter.destination().stream().allMatch(original.destination()::equals)
+        && filter.replySource().stream().allMatch(reply.source()::equals)
+        && filter.replyDestination().stream().allMatch(reply.destination()::equals);
   }
 
   private static boolean isWith(Action.BackendUse use, Connection connection) {

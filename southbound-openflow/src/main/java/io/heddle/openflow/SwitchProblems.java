@@ -17,8 +17,8 @@ final class SwitchProblems {
     ZONE_FLUSH(
         "connections of removed ports can affect new ports, because it does not delete them"),
     CONNECTION_FLUSH(
-        "clients keep sending to removed back ends of load balancers with ct_flush, and past new"
-            + " UDP services, because it does not delete their connections (Open vSwitch does since 3.1)"),
+        "UDP clients, and those of load balancers with ct_flush, keep former back ends and NAT rules,"
+            + " because it does not delete their connections (Open vSwitch does since 3.1)"),
     METERS(
         "the packets that it sends to Heddle and those of Qos rows are not limited, and its"
             + " connections are not observed"),

@@ -14,6 +14,7 @@ import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.StatefulActions.BackendUse;
+import io.heddle.flow.StatefulActions.NatRule;
 import io.heddle.flow.Table;
 import io.heddle.flow.Translation;
 import io.heddle.openflow.message.Protocol;
@@ -159,6 +160,23 @@ class EndedConnectionsTest {
     assertEquals(Set.of(OWN, OTHER), ZoneReuseTest.zones(host), "no service was new");
     restart(served);
     assertEquals(Set.of(OTHER), ZoneReuseTest.zones(host));
+  }
+
+  @Test
+  void aNatRuleThatIsAddedDuringARestartEndsTheConnectionsOfAnother() {
+    controller.install(chassis, plan(rule(1, BACKEND)));
+    ZoneReuseTest.track(host);
+    restart(plan(rule(1, BACKEND), rule(0, ip(4))));
+    assertEquals(Set.of(OWN, OTHER), ZoneReuseTest.zones(host), "the old rule still applies");
+    restart(plan(rule(1, BACKEND), rule(2, ip(4))));
+    assertEquals(Set.of(OTHER), ZoneReuseTest.zones(host));
+    ZoneReuseTest.track(host);
+    becomes(Set.of(OTHER), () -> ZoneReuseTest.zones(host));
+  }
+
+  private static BackendUse rule(int rank, IpAddress to) {
+    return BackendUse.ofRule(
+        new NatRule(OWN, true, false, SERVICE, 32, Optional.empty(), rank, 0, Optional.of(to), 0));
   }
 
   private void restart(List<Unit> next) {

@@ -13,6 +13,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Table;
 import io.heddle.flow.Translation;
+import io.heddle.pipeline.MovingConnections;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.topology.Endpoint;
@@ -23,6 +24,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** The services that packets may be for, and their back ends. */
 final class Backends {
@@ -38,8 +40,9 @@ final class Backends {
 
     var found = new ArrayList<Action>(service.declarations());
     var options = offers.options(frontend);
-    if (options.flushes()) {
-      // Connections with back ends that do not work end only when these are removed.
+    boolean moves = options.moves() && MovingConnections.PROTOCOLS.contains(frontend.protocol());
+    if (options.flushes() && !moves) {
+      // Other connections with back ends that do not work end only when these are removed.
       offers.backends().get(frontend).stream()
           .filter(backend -> !backends.contains(backend))
           .forEach(backend -> found.add(service.use(backend)));
@@ -91,7 +94,7 @@ final class Backends {
     // A back end that is the service itself needs no translation.
     var translation = Optional.of(to(backend)).filter(to -> !backend.of(own).equals(own));
     var translate = service.balancing().connect(translation, options);
-    return options.flushes() ? List.of(service.use(backend), translate) : List.of(translate);
+    return Stream.concat(service.uses(backend, options), Stream.of(translate)).toList();
   }
 
   private static Translation to(Endpoint backend) {

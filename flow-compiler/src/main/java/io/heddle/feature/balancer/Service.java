@@ -11,6 +11,7 @@ import io.heddle.flow.ConnectionState;
 import io.heddle.flow.Field;
 import io.heddle.flow.Match;
 import io.heddle.flow.StatefulActions.BackendUse;
+import io.heddle.pipeline.MovingConnections;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Endpoint;
 import io.heddle.topology.Routing.RouterOf;
@@ -39,9 +40,6 @@ record Service(
     int key,
     boolean overlaps) {
   private static final Bits KEY = Bits.ones(Action.Select.WIDTH).not().and(Field.SERVICE.all());
-
-  /** UDP and SCTP, whose clients may keep their port however long they get no reply. */
-  private static final List<Integer> ENDLESS = List.of(17, 132);
 
   /** Above the keys of all sources. */
   private static final long WITHOUT_PORT = 1L << 31;
@@ -105,17 +103,31 @@ record Service(
 
   /** Declares a back end whose connections end when it is removed. */
   Action use(Endpoint backend) {
+    return use(backend, frontend.protocol());
+  }
+
+  /** Declares a back end that gets new connections. */
+  Stream<Action> uses(Endpoint backend, ServiceOptions options) {
+    var moving = endless().filter(any -> options.moves());
+    var all = Stream.of(frontend.protocol()).filter(any -> options.flushes());
+    return Stream.concat(all, moving).distinct().map(protocol -> use(backend, protocol));
+  }
+
+  private Stream<Integer> endless() {
+    return MovingConnections.PROTOCOLS.stream()
+        .filter(protocol -> frontend.protocol() == 0 || frontend.protocol() == protocol);
+  }
+
+  private Action use(Endpoint backend, int protocol) {
     var service = frontend.endpoint();
     int port = backend.port() == 0 ? service.port() : backend.port();
-    return new BackendUse(
-        datapath(), frontend.protocol(), service.ip(), service.port(), backend.ip(), port);
+    return new BackendUse(datapath(), protocol, service.ip(), service.port(), backend.ip(), port);
   }
 
   /** Declares the service, so that clients that already send to its address get a back end. */
   List<BackendUse> declarations() {
     var own = frontend.endpoint();
-    return ENDLESS.stream()
-        .filter(protocol -> frontend.protocol() == 0 || frontend.protocol() == protocol)
+    return endless()
         .map(protocol -> BackendUse.ofService(datapath(), protocol, own.ip(), own.port()))
         .toList();
   }

@@ -3,6 +3,7 @@ package io.heddle.feature.balancer;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.balancer.Services.Frontend;
+import io.heddle.pipeline.MovingConnections;
 import io.heddle.rule.Templates;
 import io.heddle.topology.GlobalOptions;
 import io.heddle.v1.LoadBalancer;
@@ -17,6 +18,7 @@ import java.util.Set;
  * @param affinity for how many seconds after the beginning of a connection a client stays with its
  *     back end; 0 if it does not
  * @param flushes whether the connections with a back end end when it is removed
+ * @param moves whether UDP and SCTP connections leave a back end that gets no new ones
  * @param keepsSource whether routers keep the client's address although {@code lb_force_snat_ip}
  *     asks for another one
  * @param stateless whether routers with several gateway ports translate without connection tracking
@@ -26,6 +28,7 @@ public record ServiceOptions(
     boolean reports,
     int affinity,
     boolean flushes,
+    boolean moves,
     boolean keepsSource,
     boolean stateless,
     SelectionFields selection) {
@@ -36,7 +39,8 @@ public record ServiceOptions(
 
   /** The same options for a service that has back ends, but none that can be used. */
   ServiceOptions silent() {
-    return new ServiceOptions(false, false, affinity, flushes, keepsSource, stateless, selection);
+    return new ServiceOptions(
+        false, false, affinity, flushes, moves, keepsSource, stateless, selection);
   }
 
   /** Whether all load balancers report services without back ends, as in older versions of OVN. */
@@ -86,6 +90,8 @@ public record ServiceOptions(
         !rejects && (isTrue(row, "event") || network.ask(new AllReport())),
         affinity(row.getOptionsOrDefault(AFFINITY, "0"), faults),
         isTrue(row, "ct_flush"),
+        !row.getOptionsOrDefault("ct_flush", "").equalsIgnoreCase("false")
+            && network.ask(new MovingConnections()),
         isTrue(row, "skip_snat"),
         isTrue(row, "use_stateless_nat"),
         selection);

@@ -266,7 +266,8 @@ public final class AddressTranslation implements Feature {
                     rewritten
                         ? List.of(Flow.of(table, priority, match, way.actions()).then(next))
                         : IcmpErrors.including(table, priority, match, way.actions());
-                flows.forEach(flow -> out.flow(gate.layer(), flow, decision));
+                DeclaredRules.ofRow(flows, decided, nat, gate, network)
+                    .forEach(flow -> out.flow(gate.layer(), flow, decision));
               }
               if (leaving && rewritten && QuotedPackets.translatesErrors(nat, network)) {
                 QuotedPackets.leaving(gate, rule, priority, selected.packets(), network)

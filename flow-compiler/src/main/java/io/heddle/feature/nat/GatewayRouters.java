@@ -150,7 +150,10 @@ final class GatewayRouters {
               for (var family : Family.values()) {
                 var match = family.of(unstored(gate));
                 var actions = gate.store(Table.TRANSLATED);
-                IcmpErrors.including(Table.GATEWAY, GatewayBands.NEW_CONNECTIONS, match, actions)
+                var flows =
+                    IcmpErrors.including(
+                        Table.GATEWAY, GatewayBands.NEW_CONNECTIONS, match, actions);
+                DeclaredRules.ofOthers(flows, family, gate, network)
                     .forEach(flow -> out.flow(gate.layer(), flow));
               }
             });

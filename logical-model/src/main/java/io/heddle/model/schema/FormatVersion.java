@@ -168,6 +168,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, hosts can have one port for all tunnels of their own settings. */
   public static final int SHARED_PORTS = 8;
 
+  /** From this version on, UDP and SCTP connections follow changes of NAT rules and back ends. */
+  public static final int MOVING_CONNECTIONS = 8;
+
   /** The first version that has {@link io.heddle.v1.DomainSet} rows. */
   public static final int DOMAIN_SETS = 8;
 

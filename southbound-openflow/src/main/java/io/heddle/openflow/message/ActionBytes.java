@@ -272,6 +272,10 @@ final class ActionBytes implements Action.Visitor<MessageBuffer> {
   /** Stored like the owner of a zone. */
   @Override
   public MessageBuffer backendUse(Action.BackendUse use) {
+    if (use.rule().isPresent()) {
+      return NatNotes.write(
+          use.rule().get(), nicira(Protocol.NX_NOTE, NatNotes.LENGTH).u32(Notes.BACKEND));
+    }
     boolean v6 = use.service().family() == IpAddress.Family.IPV6;
     return nicira(Protocol.NX_NOTE, Notes.BACKEND_LENGTH)
         .u32(Notes.BACKEND)

@@ -8,17 +8,22 @@ import io.heddle.openflow.message.MessageBuffer;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.SwitchError;
 import io.heddle.pipeline.BackendZones;
+import io.heddle.pipeline.MovingConnections;
+import io.heddle.pipeline.NatChanges;
 import io.heddle.plan.Unit;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Connections with back ends that load balancers do not use any more, and those that began before
- * their service. The switch deletes them after it has the flows without these back ends; otherwise
- * the next packet of a client would begin such a connection again. For each request Open vSwitch
- * goes through all connections of the host, so a barrier follows every few requests.
+ * Connections with back ends that load balancers do not use any more, those that began before their
+ * service, and those with the result of a former NAT rule. The switch deletes them after it has the
+ * flows without these back ends; otherwise the next packet of a client would begin such a
+ * connection again. For each request Open vSwitch goes through all connections of the host, so a
+ * barrier follows every few requests.
  */
 public final class EndedConnections {
   public static final EndedConnections NONE = new EndedConnections(Set.of(), List.of());
@@ -33,7 +38,17 @@ public final class EndedConnections {
    *
    * @param zone empty for all zones
    */
-  private record Ended(BackendUse with, OptionalInt zone) {}
+  private record Ended(BackendUse with, OptionalInt zone, int protocol) {
+    Ended(BackendUse with, OptionalInt zone) {
+      this(with, zone, with.protocol());
+    }
+
+    boolean hitsValid(BackendUses used) {
+      return with.rule()
+          .map(rule -> NatChanges.hitsValid(rule, used.rulesIn(rule.zone())))
+          .orElseGet(() -> used.contains(with));
+    }
+  }
 
   private final Set<BackendUse> uses;
   private final List<Ended> all;
@@ -59,7 +74,16 @@ public final class EndedConnections {
     // A switch may have lost its load balancers together with these back ends.
     bundle.before().forEach(unit -> unit.flows().forEach(zones::add));
     var all = new ArrayList<Ended>();
+    var filters = new HashSet<NatChanges.Filter>();
     for (var use : uses) {
+      if (use.rule().isPresent()) {
+        var filter = NatChanges.filter(use.rule().get());
+        if (filters.add(filter)) {
+          MovingConnections.PROTOCOLS.forEach(
+              protocol -> all.add(new Ended(use, OptionalInt.of(filter.zone()), protocol)));
+        }
+        continue;
+      }
       // A zone with a new owner is empty already.
       var in = zones.of(use).map(some -> Sets.difference(some, bundle.zones()));
       boolean many = all.size() >= REQUESTS_BY_ZONE && use.equals(use.untranslated());
@@ -79,12 +103,12 @@ public final class EndedConnections {
     return remaining;
   }
 
-  /** Returns the same connections to delete once more, except those with back ends in use. */
+  /** Returns the same connections to delete once more, unless valid ones would end with them. */
   static EndedConnections again(List<EndedConnections> earlier, BackendUses used) {
     var unused =
         earlier.stream()
             .flatMap(some -> some.all.stream())
-            .filter(ended -> !used.contains(ended.with()))
+            .filter(ended -> !ended.hitsValid(used))
             .distinct()
             .toList();
     return new EndedConnections(Set.copyOf(unused.stream().map(Ended::with).toList()), unused);
@@ -118,10 +142,35 @@ public final class EndedConnections {
 
   /** Writes Open vSwitch's request to delete connections (NXT_CT_FLUSH, since 3.1). */
   private void write(Ended ended, MessageBuffer out) {
-    var with = ended.with();
     int start = out.size();
     out.u8(Protocol.VERSION).u8(Protocol.EXPERIMENTER).u16(0).u32(xid);
-    out.u32(Protocol.NICIRA).u32(Protocol.NX_CT_FLUSH).u8(with.protocol()).zeros(7);
+    out.u32(Protocol.NICIRA).u32(Protocol.NX_CT_FLUSH).u8(ended.protocol()).zeros(7);
+    ended
+        .with()
+        .rule()
+        .map(NatChanges::filter)
+        .ifPresentOrElse(filter -> ofRule(filter, out), () -> ofBackend(ended.with(), out));
+    ended.zone().ifPresent(zone -> number(Protocol.NX_CT_ZONE, zone, out));
+    out.setU16(start + 2, out.size() - start);
+  }
+
+  private static void ofRule(NatChanges.Filter filter, MessageBuffer out) {
+    addresses(Protocol.NX_CT_ORIGINAL, filter.source(), filter.destination(), out);
+    addresses(Protocol.NX_CT_REPLY, filter.replySource(), filter.replyDestination(), out);
+  }
+
+  private static void addresses(
+      int direction,
+      Optional<IpAddress> source,
+      Optional<IpAddress> destination,
+      MessageBuffer out) {
+    int start = begin(direction, out);
+    source.ifPresent(ip -> address(Protocol.NX_CT_TUPLE_SRC, ip, out));
+    destination.ifPresent(ip -> address(Protocol.NX_CT_TUPLE_DST, ip, out));
+    out.setU16(start + 2, out.size() - start);
+  }
+
+  private static void ofBackend(BackendUse with, MessageBuffer out) {
     int original = begin(Protocol.NX_CT_ORIGINAL, out);
     address(Protocol.NX_CT_TUPLE_DST, with.service(), out);
     port(Protocol.NX_CT_TUPLE_DST_PORT, with.servicePort(), out);
@@ -130,8 +179,6 @@ public final class EndedConnections {
     address(Protocol.NX_CT_TUPLE_SRC, with.backend(), out);
     port(Protocol.NX_CT_TUPLE_SRC_PORT, with.port(), out);
     out.setU16(reply + 2, out.size() - reply);
-    ended.zone().ifPresent(zone -> number(Protocol.NX_CT_ZONE, zone, out));
-    out.setU16(start + 2, out.size() - start);
   }
 
   /** Begins a property that contains others, and returns its offset. */

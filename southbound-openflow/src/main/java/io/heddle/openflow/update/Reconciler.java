@@ -57,6 +57,7 @@ public final class Reconciler {
 
   private boolean planned;
   private boolean synced;
+  private final ChangedRules rules = new ChangedRules();
   private long revision;
 
   public void plan(PlanChange change) {
@@ -169,7 +170,7 @@ public final class Reconciler {
     dirty = new LinkedHashMap<>();
     sent.compact();
     bundle.leadsTo(sent.sum());
-    return bundle;
+    return rules.endIn(bundle, zones);
   }
 
   private void send(Bundle bundle, Unit unit) {
@@ -200,17 +201,20 @@ public final class Reconciler {
     }
   }
 
-  /** Requires that the connections which bypass a new service are deleted. */
+  /** Requires that the connections which bypass a new service or NAT rule are deleted. */
   private void declare(Bundle bundle, BackendUse use, ZoneUses before) {
-    if (zones.backends().add(use) && use.declaresService() && !before.backends().contains(use)) {
-      bundle.end(use.untranslated());
+    if (zones.backends().add(use) && !before.backends().contains(use)) {
+      use.rule().ifPresent(rules::add);
+      if (use.declaresService()) {
+        bundle.end(use.untranslated());
+      }
     }
   }
 
   /** Requires that the connections with a back end are deleted if no flow declares it any more. */
   private void end(Bundle bundle, BackendUse use) {
     if (!use.declaresService() && !zones.backends().contains(use)) {
-      bundle.end(use);
+      use.rule().ifPresentOrElse(rules::remove, () -> bundle.end(use));
     }
   }
 
@@ -280,7 +284,7 @@ public final class Reconciler {
     startFrom(flows, uses);
     var bundle = first();
     last.backends().all().forEach(use -> end(bundle, use));
-    return Optional.of(bundle);
+    return Optional.of(rules.endIn(bundle, zones));
   }
 
   /** Returns the first bundle for a switch with known flows. */
@@ -350,7 +354,7 @@ public final class Reconciler {
     dump.learned().stream()
         .filter(flows -> !sent.contains(flows.cookie()))
         .forEach(flows -> bundle.delete(flows.table(), flows.cookie()));
-    return bundle;
+    return rules.endIn(bundle, zones);
   }
 
   /** Records that the switch refused a flow. */

@@ -3,13 +3,16 @@ package io.heddle.openflow.update;
 import io.heddle.flow.Action;
 import io.heddle.flow.Flow;
 import io.heddle.flow.StatefulActions.ZoneOwner;
+import io.heddle.openflow.message.NatNotes;
 import io.heddle.openflow.message.Notes;
 import io.heddle.openflow.message.Protocol;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The conntrack zones that the flows of one switch use, and their owners. They are read from the
@@ -38,6 +41,10 @@ public final class ZoneUses {
 
   boolean isEmpty() {
     return flows.isEmpty();
+  }
+
+  Set<Integer> owned() {
+    return flows.keySet().stream().map(ZoneOwner::zone).collect(Collectors.toSet());
   }
 
   boolean contains(ZoneOwner use) {
@@ -113,7 +120,7 @@ public final class ZoneUses {
         && flow.getInt(at + 10) == Notes.ZONE) {
       add(new ZoneOwner(flow.getShort(at + 14) & 0xffff, flow.getLong(at + 16)));
     } else if (subtype == Protocol.NX_NOTE
-        && length == Notes.BACKEND_LENGTH
+        && (length == Notes.BACKEND_LENGTH || length == NatNotes.LENGTH)
         && flow.getInt(at + 10) == Notes.BACKEND) {
       backends.add(BackendUses.read(flow, at));
     }
