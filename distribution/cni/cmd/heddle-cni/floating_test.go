@@ -92,6 +92,9 @@ func TestTheRoutersMACChoosesTheEgressAddress(t *testing.T) {
 		}
 		sendFrom("0a:5a:00:00:00:02")
 		c.expect(c.pods, both, pod, client+":80", "silent")
+		c.apply("floating:b", strings.Replace(fmt.Sprintf(note, "192.0.2.62"), ":01", ":02", 1))
+		await(t, c.of("192.0.2.62"), c.proxies)
+		equal(t, "the reply after a change between two addresses", exchange(early, nil, 5*time.Second), c.of("80 sees 192.0.2.62"))
 		sendFrom("0a:58:00:00:00:01")
 		c.expect(c.pods, both, pod, client+":80", "80 sees 192.0.2.11")
 	})

@@ -21,9 +21,9 @@ var defaultPorts = map[string]uint16{"geneve": 6081, "vxlan": 4789}
 
 // firewall keeps the nftables tables equal to the notes.
 type firewall struct {
-	script string            // as last applied
-	udp    map[udpEntry]bool // the entries that conntrack agrees with; nil after a start
-	egress []egress          // as last applied
+	script  string                // as last applied
+	entries map[entryVersion]bool // the entries that conntrack agrees with; nil after a start
+	egress  []egress              // as last applied
 }
 
 func (f *firewall) apply(n notes, tunnelPorts []uint16) error {
@@ -38,17 +38,17 @@ func (f *firewall) apply(n notes, tunnelPorts []uint16) error {
 	if err != nil || script == f.script {
 		return err
 	}
-	if f.udp == nil {
-		f.udp = installedUDPEntries()
+	entries := entryVersions(n)
+	if f.entries == nil {
+		f.entries = installedVersions(entries)
 	}
 	if _, err := nft(script, "-f", "-"); err != nil {
 		return err
 	}
-	udp := udpEntries(n)
-	if err := first(flushUDP(f.udp, udp), flushEgress(f.egress, n.egress)); err != nil {
+	if err := first(flushEntries(f.entries, entries), flushEgress(f.egress, n.egress)); err != nil {
 		return err
 	}
-	f.script, f.udp, f.egress = script, udp, n.egress
+	f.script, f.entries, f.egress = script, entries, n.egress
 	return nil
 }
 
@@ -80,7 +80,7 @@ func (f *firewall) inspect(n notes) []string {
 	}
 	for _, own := range n.networks {
 		if !present[family(own.Gateway)] {
-			f.script, f.udp = "", nil
+			f.script, f.entries = "", nil
 		}
 	}
 	return warnings

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"net"
 	"net/netip"
 	"slices"
@@ -23,6 +24,8 @@ const (
 	missesOption = "heddle-misses="
 	// The controller reads 4096 characters of these options.
 	mostMisses = 64
+	// The conntrack zones of egress addresses. Routers of Heddle get these last.
+	firstZone, zones = 64000, 1000
 )
 
 // egress is the source address for the packets that the router sends from one MAC address.
@@ -85,6 +88,19 @@ func withMisses(options string, status floating.Status) string {
 		nodes = append(nodes, node.String())
 	}
 	return withElement(options, missesOption, missesOption+strings.Join(nodes, ";"))
+}
+
+// egressZones gives each address a zone that does not depend on the others, unless two hashes collide.
+func egressZones(all []egress) map[string]uint32 {
+	byMAC, taken := map[string]uint32{}, map[uint32]bool{}
+	for _, one := range all {
+		zone := crc32.ChecksumIEEE([]byte(one.MAC)) % zones
+		for taken[zone] && len(taken) < zones {
+			zone = (zone + 1) % zones
+		}
+		byMAC[one.MAC], taken[zone] = firstZone+zone, true
+	}
+	return byMAC
 }
 
 // flushEgress deletes the connections that have a former egress address as their source.

@@ -44,6 +44,10 @@ type entry struct {
 	ToPort, InsidePort uint16
 	KeepClient         bool
 	Sources            *[]netip.Prefix // nil admits all clients
+	// Ports that replace ToPort, one for each client. They show the session affinity of a service which hidden clients differ.
+	AffinityPorts []uint16 `json:",omitzero"`
+	// A program on this node, which gets the connections of outside clients instead of To.
+	Program netip.AddrPort `json:",omitzero"`
 }
 
 type destination struct {
@@ -88,6 +92,8 @@ func parseNotes(ids map[string]string, tunnelPorts []uint16) (notes, error) {
 			n.services, err = appendNetworks(n.services, ids[key])
 		case "entry":
 			err = n.readEntries(ids[key], taken, reserved)
+		case "program":
+			err = n.readPrograms(ids[key], reserved)
 		case "floating":
 			err = n.readFloating(ids[key])
 		case "peer":
@@ -166,7 +172,7 @@ func (n *notes) readEntries(text string, taken map[destination]bool, tunnelPorts
 		case err != nil:
 		case protocolNumbers[e.Protocol] == 0:
 			err = fmt.Errorf("unknown protocol %q", e.Protocol)
-		case e.Port == 0 || e.ToPort == 0:
+		case e.Port == 0 || e.ToPort == 0 || slices.Contains(e.AffinityPorts, 0):
 			err = errors.New("a port is missing")
 		case !isPlain(e.To) || !isPlain(e.destination().address) || e.destination().address.Is4() != e.To.Is4():
 			err = errors.New("its addresses are not of one IP version")
@@ -183,7 +189,30 @@ func (n *notes) readEntries(text string, taken map[destination]bool, tunnelPorts
 	return fault
 }
 
+// readPrograms completes the entries, whose keys sort before this note's.
+func (n *notes) readPrograms(text string, tunnelPorts map[uint16]bool) error {
+	var programs []entry
+	if err := json.Unmarshal([]byte(text), &programs); err != nil {
+		return err
+	}
+	for _, one := range programs {
+		if address := one.Program.Addr(); !isPlain(address) || !address.IsGlobalUnicast() || address.Is4() != one.To.Is4() {
+			return fmt.Errorf("%q cannot serve %q", address, one.To)
+		}
+		if one.Protocol == "udp" && tunnelPorts[one.Program.Port()] {
+			return fmt.Errorf("tunnels use UDP port %d", one.Program.Port())
+		}
+		for i, e := range n.entries {
+			if e.To == one.To && e.Protocol == one.Protocol && e.ToPort == one.ToPort {
+				n.entries[i].Program = one.Program
+			}
+		}
+	}
+	return nil
+}
+
 func (e entry) normalised() entry {
+	e.Program = netip.AddrPort{}
 	if e.Address.IsUnspecified() {
 		e.Address = netip.Addr{}
 	}

@@ -4,6 +4,7 @@ import (
 	_ "embed" // for the template
 	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 	"text/template"
 
@@ -30,7 +31,9 @@ type table struct {
 	TunnelPorts               []uint16
 	Elements                  map[string][]string // by the name of their set or map
 	Sources                   [][]netip.Prefix    // one chain for each
+	Affinities                []entry             // one chain for each
 	Egress                    []egress
+	Zones                     map[string]uint32 // by the MAC address of an egress address
 	Client                    string
 }
 
@@ -68,6 +71,7 @@ func rules(n notes, tunnelPorts []uint16) (string, error) {
 				t.Egress = append(t.Egress, e)
 			}
 		}
+		t.Zones = egressZones(t.Egress)
 		if err := parsed.Execute(&script, t); err != nil {
 			return "", err
 		}
@@ -88,18 +92,28 @@ func (t *table) addEntry(e entry) {
 	if e.Address.IsValid() {
 		kind, key = "address", fmt.Sprintf("%v . %s", e.Address, key)
 	}
-	add(kind+"_outside", "%s : %v . %d", key, e.To, e.ToPort)
+	switch {
+	case e.Program.IsValid():
+		add(kind+"_outside", "%s : %v . %d", key, e.Program.Addr(), e.Program.Port())
+	case len(e.AffinityPorts) > 1:
+		add(kind+"_affinity", "%s : goto affinity_%d", key, len(t.Affinities))
+		t.Affinities = append(t.Affinities, e)
+	default:
+		add(kind+"_outside", "%s : %v . %d", key, e.To, e.ToPort)
+	}
 	add(kind+"_inside", "%s : %v . %d", key, e.To, e.InsidePort)
 	if !e.KeepClient {
-		add("hide_client", "%v . %d . %d", e.To, protocol, e.ToPort)
+		for _, port := range append([]uint16{e.ToPort}, e.AffinityPorts...) {
+			add("hide_client", "%v . %d . %d", e.To, protocol, port)
+		}
 	}
 	if e.Sources != nil {
 		add(kind+"_sources", "%s : jump sources_%d", key, len(t.Sources))
 		t.Sources = append(t.Sources, *e.Sources)
 	}
-	if e.Protocol == "udp" {
-		one := newUDPEntry(e)
-		add("udp_entries", "%v . %d . %d", one.address, one.port, one.digest)
+	if slices.Contains(endless, e.Protocol) {
+		one := versionOf(e)
+		add(e.Protocol+"_entries", "%v . %d . %d", one.address, one.port, one.digest)
 	}
 }
 

@@ -1,0 +1,143 @@
+package node
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"net/netip"
+	"slices"
+
+	"github.com/vishvananda/netlink/nl"
+	"golang.org/x/sys/unix"
+
+	"heddle.io/cni/internal/linux"
+)
+
+// endless lists the protocols whose connections never end while their clients send.
+var endless = []string{"udp", "sctp"}
+
+// entryVersion identifies a version of an entry with such a protocol. A connection keeps the translation of its first packet.
+// So conntrack must forget it when its entry is added, changed or removed.
+type entryVersion struct {
+	destination
+	digest uint32
+}
+
+func versionOf(e entry) entryVersion {
+	text, _ := json.Marshal(e)
+	return entryVersion{e.destination(), crc32.ChecksumIEEE(text)}
+}
+
+func entryVersions(n notes) map[entryVersion]bool {
+	all := map[entryVersion]bool{}
+	for _, e := range n.entries {
+		if _, served := n.network(e.To); served && slices.Contains(endless, e.Protocol) {
+			all[versionOf(e)] = true
+		}
+	}
+	return all
+}
+
+// installedVersions reads the entries of the previous run from its tables, if those exist.
+func installedVersions(wanted map[entryVersion]bool) map[entryVersion]bool {
+	all := map[entryVersion]bool{}
+	for _, table := range []string{"ip", "ip6"} {
+		if exists := readVersions(table, "udp", all); exists && !readVersions(table, "sctp", all) {
+			for one := range wanted { // Older releases lack this set, and an upgrade must end no connection.
+				if one.protocol == "sctp" && family(one.address) == table {
+					all[one] = true
+				}
+			}
+		}
+	}
+	return all
+}
+
+func readVersions(table, protocol string, all map[entryVersion]bool) (exists bool) {
+	var listing struct {
+		Nftables []struct {
+			Set struct {
+				Elem []struct{ Concat [3]json.RawMessage }
+			}
+		}
+	}
+	output, err := nft("", "-j", "list", "set", table, "heddle", protocol+"_entries")
+	_ = json.Unmarshal(output, &listing)
+	for _, object := range listing.Nftables {
+		for _, element := range object.Set.Elem {
+			one, fields := entryVersion{destination: destination{protocol: protocol}}, element.Concat
+			if first(json.Unmarshal(fields[0], &one.address), json.Unmarshal(fields[1], &one.port), json.Unmarshal(fields[2], &one.digest)) == nil {
+				all[one] = true
+			}
+		}
+	}
+	return err == nil
+}
+
+// flushEntries deletes the connections to the entries that differ.
+func flushEntries(before, after map[entryVersion]bool) error {
+	changed := map[destination]bool{}
+	for _, entries := range []map[entryVersion]bool{before, after} {
+		for one := range entries {
+			if before[one] != after[one] {
+				changed[one.destination] = true
+			}
+		}
+	}
+	if len(changed) == 0 {
+		return nil
+	}
+	local := map[netip.Addr]bool{}
+	addresses, err := linux.Addresses(nil)
+	for _, address := range addresses {
+		local[address.Addr()] = true
+	}
+	// netlink.ConntrackDeleteFilters does not read the ports of SCTP.
+	connections, failed := conntrack(nl.IPCTNL_MSG_CT_GET, unix.NLM_F_DUMP, make([]byte, nl.SizeofNfgenmsg))
+	err = first(err, failed)
+	for _, connection := range connections {
+		to := destinationOf(connection)
+		if changed[to] || local[to.address] && changed[destination{unspecified(to.address), to.protocol, to.port}] {
+			if _, failed := conntrack(nl.IPCTNL_MSG_CT_DELETE, unix.NLM_F_ACK, connection); !errors.Is(failed, unix.ENOENT) {
+				err = first(err, failed)
+			}
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("cannot flush UDP and SCTP connections from conntrack: %w", err)
+	}
+	return nil
+}
+
+func conntrack(operation, flags int, message []byte) ([][]byte, error) {
+	request := nl.NewNetlinkRequest(unix.NFNL_SUBSYS_CTNETLINK<<8|operation, flags)
+	request.AddRawData(message)
+	return request.Execute(unix.NETLINK_NETFILTER, 0)
+}
+
+// destinationOf returns the zero value unless the connection's protocol is endless.
+func destinationOf(connection []byte) destination {
+	tuple := attribute(connection[nl.SizeofNfgenmsg:], nl.CTA_TUPLE_ORIG)
+	ip, transport := attribute(tuple, nl.CTA_TUPLE_IP), attribute(tuple, nl.CTA_TUPLE_PROTO)
+	number, port := attribute(transport, nl.CTA_PROTO_NUM), attribute(transport, nl.CTA_PROTO_DST_PORT)
+	for _, protocol := range endless {
+		if slices.Equal(number, []byte{protocolNumbers[protocol]}) && len(port) == 2 {
+			address, _ := netip.AddrFromSlice(attribute(ip, nl.CTA_IP_V4_DST, nl.CTA_IP_V6_DST))
+			return destination{address, protocol, binary.BigEndian.Uint16(port)}
+		}
+	}
+	return destination{}
+}
+
+// attribute returns the value of the first netlink attribute with one of these types.
+func attribute(data []byte, types ...uint16) []byte {
+	all, _ := nl.ParseRouteAttr(data)
+	for _, one := range all {
+		if slices.Contains(types, one.Attr.Type&nl.NLA_TYPE_MASK) {
+			return one.Value
+		}
+	}
+	return nil
+}
