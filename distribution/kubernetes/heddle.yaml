@@ -49,6 +49,8 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   name: addresspools.k8s.heddle.io
+  annotations:
+    helm.sh/resource-policy: keep # Deleting a definition deletes its objects.
 spec:
   group: k8s.heddle.io
   scope: Cluster
@@ -137,6 +139,8 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   name: egressaddresses.k8s.heddle.io
+  annotations:
+    helm.sh/resource-policy: keep # Deleting a definition deletes its objects.
 spec:
   group: k8s.heddle.io
   scope: Cluster

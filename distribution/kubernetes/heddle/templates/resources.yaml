@@ -21,6 +21,8 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   name: {{ $plural }}.k8s.heddle.io
+  annotations:
+    helm.sh/resource-policy: keep # Deleting a definition deletes its objects.
 spec:
   group: k8s.heddle.io
   scope: Cluster
