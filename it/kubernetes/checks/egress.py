@@ -2,9 +2,9 @@
 
 import unittest
 
-from cluster import api, delete, heddlectl
+from cluster import PATIENCE, api, delete, heddlectl
 from pools import await_event, await_holder, failover, page, resource, start_bgp
-from traffic import DROPPED, FAMILIES, KINDS, N1, N2, OUT, Case, direct, expect, faults
+from traffic import DROPPED, FAMILIES, KINDS, N1, N2, OUT, Case, direct, endpoint, expect, faults
 from workloads import own_pod, pods, service
 
 FIXED = ["192.0.2.60", "2001:db8::60"]
@@ -56,6 +56,25 @@ class Egress(unittest.TestCase):
                 self, f"to-{pod.name}", servers=[pod], type="NodePort", externalTrafficPolicy="Local"
             ).node_ports
             expect(Case(OUT, p, N1.addresses[f], ports[p], {pod.name}, OUT.addresses[f]) for f, p in KINDS)
+
+    def test_udp_sockets_follow_their_address(self):
+        other = ["192.0.2.61", "2001:db8::61"]
+        everything = dict(addresses=other, namespaceSelector={})
+        (a2,) = pods("a2")
+
+        def follows(before, change, after):
+            expect(seen_as(a2, before))
+            order = dict(protocol="udp", action="insist", timeout=PATIENCE / 2)
+            wait = a2.order([dict(order, address=endpoint(OUT.addresses[f], 8080), seenAs=after[f]) for f in FAMILIES])
+            expect(seen_as(a2, before))
+            result = change()
+            self.assertEqual(after, [one["error"] or one["client"] for one in wait()])
+            return result
+
+        last = follows(N2.addresses, lambda: resource(self, "EgressAddress", "other", **everything), other)
+        first = follows(other, lambda: egress(self, FIXED), FIXED)
+        follows(FIXED, lambda: delete(first), other)
+        follows(other, lambda: delete(last), N2.addresses)
 
     def test_bgp(self):
         routed = ["198.18.0.60", "2001:db8:18::60"]

@@ -4,8 +4,8 @@ import itertools
 import time
 import unittest
 
-from cluster import PATIENCE, api, delete, get, until
-from traffic import KINDS, N1, N2, OUT, REFUSED, Case, endpoint, expect, spread
+from cluster import PATIENCE, api, delete, get, run, until
+from traffic import DROPPED, KINDS, N1, N2, OUT, REFUSED, Case, endpoint, expect, spread
 from workloads import own_pod, pods, service
 
 
@@ -31,6 +31,17 @@ class Endpoints(unittest.TestCase):
         api("PATCH", sticky.path, {"spec": {"sessionAffinity": "None", "sessionAffinityConfig": None}})
         expect(spread(case.client, case.protocol, case.address, case.port, {"a1", "a2"}) for case in cases)
 
+    def test_affinity_spreads_external_clients(self):
+        ports = service(self, "many", servers=pods("a1 a2"), sessionAffinity="ClientIP", type="NodePort").node_ports
+        expect(Case(OUT, p, N1.addresses[f], ports[p], {"a1", "a2"}, any_of=True) for f, p in KINDS)
+        for node, prefix in zip(N1.addresses, ("192.0.2.", "2001:db8::")):
+            servers = set()
+            for client in (f"{prefix}{number}" for number in range(130, 190)):
+                run("ip", "address", "replace", client, "dev", "eth0", "preferred_lft", "0", "nodad")
+                self.addCleanup(run, "ip", "address", "flush", "dev", "eth0", "to", client)
+                servers.add(tuple(OUT.ask(node, ports["tcp"], source=client)["server"] for _ in range(2)))
+            self.assertEqual({("a1", "a1"), ("a2", "a2")}, servers)
+
     def test_affinity_expires(self):
         config = {"clientIP": {"timeoutSeconds": 1}}
         brief = service(self, "brief", {"app": "a"}, sessionAffinity="ClientIP", sessionAffinityConfig=config)
@@ -48,10 +59,14 @@ class Endpoints(unittest.TestCase):
         orders = [
             dict(protocol="udp", address=endpoint(a, 80), action="insist", timeout=PATIENCE / 2) for a in addresses
         ]
-        waiting = [client.order(orders) for client in (*pods("b1 b2"), N1, N2)]
-        time.sleep(1)  # for datagrams without a service
-        service(self, "late", {"name": "a1"}, clusterIP=addresses[0], clusterIPs=addresses)
-        self.assertEqual(["a1"] * 8, [result["error"] or result["server"] for wait in waiting for result in wait()])
+        clients = (*pods("b1 b2"), N1, N2)
+        for server in ("a1", "a2"):  # The second service replaces a deleted one.
+            expect(Case(c, "udp", a, 80, {DROPPED, REFUSED}, any_of=True) for c in clients for a in addresses)
+            waiting = [client.order(orders) for client in clients]
+            time.sleep(1)  # for datagrams without a service
+            late = service(self, f"late-{server}", {"name": server}, clusterIP=addresses[0], clusterIPs=addresses)
+            self.assertEqual([server] * 8, [one["error"] or one["server"] for wait in waiting for one in wait()])
+            delete(late.path)
 
     def test_terminating_pods_serve_until_others_are_ready(self):
         linger = [{"name": "LINGER", "value": "1"}]

@@ -3,8 +3,9 @@
 import re
 import unittest
 
-from cluster import HERE, SYSTEM, api, await_rollout, get, heddlectl, install, kubectl, on, run, until
+from cluster import HERE, STATE, SYSTEM, api, await_rollout, get, heddlectl, install, kubectl, on, run, until
 from pods import all_paths
+from pools import LAN, resource
 from restarts import across_nodes
 from traffic import KINDS, Case, direct, expect, lossless
 from workloads import own_pod, pods, service
@@ -85,5 +86,10 @@ class Lifecycle(unittest.TestCase):
         for node in ("n1", "n2"):
             left = on(node, "ls /etc/cni/net.d /opt/cni/bin; nft list tables; ip link; ovs-vsctl show")
             self.assertNotRegex(left, "heddle|br-int|ssl:")
-        kubectl("delete", "-f", HERE.parent.parent / "distribution/kubernetes/heddle.yaml")
+        pool = resource(self, "AddressPool", "kept", addresses=LAN)
+        helm = STATE.parent / "kubernetes-tools/conda/bin/helm"
+        options = ("--kubeconfig", STATE / "admin.conf", "--namespace=heddle-system", "--ignore-not-found", "--wait")
+        run("env", "no_proxy=*", "NO_PROXY=*", helm, "uninstall", "heddle", *options)
+        self.assertIsNotNone(get(pool))
+        kubectl("delete", "--ignore-not-found", "-f", HERE.parent.parent / "distribution/kubernetes/heddle.yaml")
         self.assertIsNone(get(SYSTEM))

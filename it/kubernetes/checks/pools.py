@@ -114,7 +114,9 @@ class Pools(unittest.TestCase):
         resource(self, "AddressPool", "lan", addresses=LAN)
         addresses = balancer(self, "alone", "a2", "Cluster")
         await_holder("n1", addresses)
-        # n2 must have the service's flows before it loses the controller.
+        # n2 must know the service before it loses the controller. Its own connections would also work through n1.
+        for command in ("nft list ruleset", "ovs-ofctl -O OpenFlow13 dump-flows br-int"):
+            until(f"the service in {command}", lambda: all(address in on("n2", command) for address in addresses))
         expect(from_outside(addresses, "a2") + [Case(N2, p, addresses[f], 80, {"a2"}) for f, p in KINDS])
         failover(self, "n1", from_outside(addresses, "a2"))
         await_holder("n1", addresses)

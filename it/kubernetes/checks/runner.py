@@ -12,7 +12,12 @@ class TimedResult(unittest.TextTestResult):
 
     def stopTest(self, test):
         verdict = "ok" if self.faults == len(self.failures) + len(self.errors) else "FAIL"
+        if any(test is skipped for skipped, _ in self.skipped):
+            verdict = "skip"
         print(f"{verdict:4} {time.monotonic() - self.started:5.1f} s  {test.id()}", flush=True)
+        if not self.failfast:  # The summary may be far off.
+            for _, trace in (entry for entry in self.failures + self.errors if entry[0] is test):
+                print(trace, flush=True)
         super().stopTest(test)
 
 

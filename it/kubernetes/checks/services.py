@@ -5,7 +5,8 @@ import itertools
 import json
 import unittest
 
-from cluster import api, run, until
+from cluster import api, create, run, until
+from policies import namespaced
 from traffic import DROPPED, FAMILIES, KINDS, N1, N2, OUT, REFUSED, Case, expect, spread
 from workloads import pods, service
 
@@ -106,6 +107,33 @@ class Services(unittest.TestCase):
         for family, (node, expected) in itertools.product(FAMILIES, ((N1, (200, 1)), (N2, (503, 0)))):
             address, port = node.addresses[family], local.service.health_port
             until(f"health {expected} at {address}", lambda: health(address, port) == expected)
+
+    def test_policy_local_with_a_back_end_in_the_network_of_its_node(self):
+        paths = Exposed(self, "host-local", servers=[N2], externalTrafficPolicy="Local").paths()
+        expect(
+            Case(client, *target, {"n2"}, OUT.addresses[family] if client is OUT else "", note=kind)
+            for client, kind, node, family, *target in paths
+            if node != "n1"
+        )
+
+    def admit_to_a1(self, peers):
+        spec = {"podSelector": {"matchLabels": {"name": "a1"}}, "ingress": [{"from": peers}]}
+        create(self, namespaced("red"), {"metadata": {"name": "to-a1"}, "spec": spec})
+
+    def test_a_policy_admits_pods_at_the_port_of_their_node(self):
+        ports = service(self, "own", {"name": "a1"}, type="NodePort", externalTrafficPolicy="Local").node_ports
+        self.admit_to_a1([{"podSelector": {}}])
+        outcomes = zip(pods("b1 c1"), ("a1", DROPPED))
+        expect(Case(client, p, N1.addresses[f], ports[p], {outcome}) for client, outcome in outcomes for f, p in KINDS)
+
+    def test_an_ip_block_admits_a_node_but_not_the_clients_of_its_ports(self):
+        hook = service(self, "hook", {"name": "a1"}, type="NodePort")
+        self.admit_to_a1([{"ipBlock": {"cidr": f"{ip}/{length}"}} for ip, length in zip(N2.addresses, (32, 128))])
+        a1, b2 = pods("a1 b2")
+        expect(
+            [Case(N2, p, to.addresses[f], port, {"a1"}) for to, port in ((a1, 8080), (hook, 80)) for f, p in KINDS]
+            + [Case(c, p, N2.addresses[f], hook.node_ports[p], {DROPPED}) for c in (b2, OUT) for f, p in KINDS]
+        )
 
     def test_health_of_nodes(self):
         leaving = [{"key": "ToBeDeletedByClusterAutoscaler", "effect": "PreferNoSchedule"}]

@@ -42,7 +42,7 @@ def start_pod(name, node, namespace="red", labels=(), annotations=(), grace=1, w
     named = [{"name": n, "protocol": p.upper(), "containerPort": port} for n, (p, port) in pod.named_ports.items()]
     container.update(name="probe", image="probe:1", args=["serve", name, f"/probes/{name}.sock"])
     container.update(ports=named + list(ports), volumeMounts=[{"name": "probes", "mountPath": "/probes"}])
-    container.update(resources={"requests": {"cpu": "50m"}})  # Without it, a starting controller stalls the pod.
+    container.setdefault("resources", {"requests": {"cpu": "50m"}})  # Without it, a starting controller stalls the pod.
     spec = {
         "nodeName": node,
         "terminationGracePeriodSeconds": grace,

@@ -22,9 +22,11 @@ type order struct {
 	Resolver string  // the DNS server for a name in Address, with the port
 	Timeout  float64 // seconds
 	// "connect" only connects, "upload" and "download" move Size bytes, "stream" sends numbered requests until it is
-	// stopped, "insist" repeats its request until it is answered. The default is one request.
+	// stopped, "insist" repeats its request until it is answered, as a client with the address SeenAs if that is set.
+	// The default is one request.
 	Action string
 	Size   int64
+	SeenAs string
 }
 
 type result struct {
@@ -72,7 +74,7 @@ func (o order) talk(r *result, stop <-chan struct{}) error {
 	case "connect":
 		return nil
 	case "insist":
-		return insist(connection, input, r, dialer.Deadline)
+		return insist(connection, input, r, o.SeenAs, dialer.Deadline)
 	case "stream":
 		return stream(connection, input, r, stop, timeout)
 	}
@@ -92,12 +94,12 @@ func (o order) talk(r *result, stop <-chan struct{}) error {
 }
 
 // insist keeps its socket in spite of errors, as the clients of DNS, syslog and statsd do.
-func insist(connection net.Conn, input *bufio.Reader, r *result, deadline time.Time) error {
+func insist(connection net.Conn, input *bufio.Reader, r *result, seenAs string, deadline time.Time) error {
 	for ; ; time.Sleep(streamInterval) {
 		_ = connection.SetDeadline(time.Now().Add(4 * streamInterval))
 		fmt.Fprintln(connection, r.Sent)
 		r.Sent++
-		if err := readAnswer(input, r); err == nil || time.Now().After(deadline) {
+		if err := readAnswer(input, r); err == nil && (seenAs == "" || seenAs == r.Client) || time.Now().After(deadline) {
 			return err
 		}
 	}
