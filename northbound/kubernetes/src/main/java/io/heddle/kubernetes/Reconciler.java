@@ -7,6 +7,8 @@ import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Fault;
 import io.heddle.kubernetes.store.Grant;
 import io.heddle.kubernetes.store.RowWriter;
+import io.heddle.model.problem.Impact;
+import io.heddle.model.problem.Problem;
 import io.heddle.model.state.Change;
 import io.heddle.model.store.Store;
 import java.util.List;
@@ -16,6 +18,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 
 /** Keeps the rows of a store equal to what Kubernetes' objects need. Not safe for threads. */
 public final class Reconciler implements AutoCloseable {
@@ -69,7 +72,18 @@ public final class Reconciler implements AutoCloseable {
   }
 
   public List<Fault> faults() {
-    return writer.faults();
+    return Stream.concat(
+            writer.faults().stream(), translation.consequences(writer.refusals()).stream())
+        .toList();
+  }
+
+  /** Returns the faults of policies whose ACLs are written but do not work. */
+  List<Fault> faultsAmong(List<Problem> problems) {
+    return problems.stream()
+        .filter(one -> one.kind().equals("Acl") && one.impact().compareTo(Impact.FAILURE) <= 0)
+        .flatMap(
+            one -> one.row().map(row -> writer.fault(row, "its ACL: " + one.message())).stream())
+        .toList();
   }
 
   /** Returns the addresses that the status of services does not show yet. */

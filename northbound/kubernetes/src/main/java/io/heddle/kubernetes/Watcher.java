@@ -183,8 +183,8 @@ public final class Watcher implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
-  private void report(ApiServer server, List<Fault> faults) {
-    server.report(faults);
+  private void report(ApiServer server, List<Fault> faults, List<Fault> ofProblems) {
+    server.report(Stream.concat(faults.stream(), ofProblems.stream()).toList());
     var ofObjects =
         faults.stream()
             .map(one -> new Problem(Impact.FAILURE, "Kubernetes", one.owner(), one.message()));
@@ -220,7 +220,7 @@ public final class Watcher implements AutoCloseable {
         // The addresses of pods must be those that the former leader has committed last.
         return store.fresh().thenComposeAsync(newest -> begin(), thread);
       }
-      report(server, List.of());
+      report(server, List.of(), List.of());
       return CompletableFuture.completedFuture(null);
     }
 
@@ -250,7 +250,11 @@ public final class Watcher implements AutoCloseable {
       var written = rows.update(objects);
       var refused = server.write(rows.grants());
       return written.thenRun(
-          () -> report(server, Stream.concat(rows.faults().stream(), refused.stream()).toList()));
+          () ->
+              report(
+                  server,
+                  Stream.concat(rows.faults().stream(), refused.stream()).toList(),
+                  rows.faultsAmong(problems.byRow())));
     }
   }
 }

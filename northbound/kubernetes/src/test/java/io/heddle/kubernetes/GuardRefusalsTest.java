@@ -137,4 +137,29 @@ class GuardRefusalsTest {
     assertFalse(cluster.port("shop/a").isPresent());
     assertEquals(List.of(), cluster.faults());
   }
+
+  @Test
+  void anEgressAddressReportsThatAGuardLeavesItsPodsWithTheirNodesAddress() {
+    add(
+        Guard.newBuilder()
+            .setRule("always-reaches")
+            .setFrom("port:shop/a")
+            .setTo("outside")
+            .setMatch("ip4.dst == 203.0.113.9 && tcp.dst == 443"));
+    cluster.apply(
+        Manifests.object(
+            "EgressAddress", "e", "", "spec: {addresses: [192.0.2.60], namespaceSelector: {}}"));
+    assertTrue(
+        cluster
+            .faults()
+            .toString()
+            .contains(
+                "EgressAddress e: its pods may leave with their node's address, because guard g"),
+        cluster.faults()::toString);
+
+    store.commit(Edit.transaction(Edit.delete(Guard.class, "g"))).join();
+    cluster.reconciler().retry();
+    cluster.settle();
+    assertEquals(List.of(), cluster.faults());
+  }
 }

@@ -14,12 +14,14 @@ import io.heddle.kubernetes.object.Pod;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.cluster.Membership.View;
+import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.Row;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store.Subscription;
 import io.heddle.runtime.Scheduler;
+import io.heddle.v1.Acl;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import java.io.IOException;
@@ -195,6 +197,26 @@ class WatcherTest {
     try (var unused = start()) {
       eventually("they are missed", () -> reports("does not deliver its network-attachment"));
       assertTrue(pods().contains("a/net1"));
+    }
+  }
+
+  @Test
+  void aProblemOfAnAclIsAnEventOfItsPolicy() throws IOException {
+    server.apply(Manifests.policy("shop/large", "podSelector: {}"));
+    try (var unused = start()) {
+      becomes(List.of("a", "b", "c"), this::pods);
+      var acl =
+          store.snapshot().rows(Acl.class).values().stream()
+              .filter(row -> row.as(Acl.class).getName().equals("shop/large"))
+              .map(row -> row.uuid())
+              .findAny();
+      problems.replaceCommon(
+          "compiler",
+          List.of(new Problem("Acl", "shop/large", "too many flows", Impact.FAILURE, acl)));
+      eventually("the policy has an event", () -> !server.events.isEmpty());
+      var event = server.events.get(0);
+      assertTrue(event.contains("uid-shop/large") && event.contains("too many flows"), event);
+      assertEquals(1, problems.list().size());
     }
   }
 

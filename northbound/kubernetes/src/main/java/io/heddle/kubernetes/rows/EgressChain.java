@@ -21,6 +21,8 @@ import java.util.stream.Stream;
  * the node that their request came from.
  */
 final class EgressChain {
+  static final String OWNER = "egress addresses";
+
   private static final String CHAIN = "k8s_egress";
   private static final String INNER = "k8s_inner_networks";
 
@@ -64,7 +66,7 @@ final class EgressChain {
    * @param inner the networks of pods and services
    */
   void build(List<Selections.Group> selected, List<Cidr> inner) {
-    var part = Part.of("egress addresses");
+    var part = Part.of(OWNER);
     var names =
         selected.isEmpty()
             ? List.<String>of()

@@ -4,6 +4,7 @@ import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.EgressAddress;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.store.DesiredRows;
+import io.heddle.kubernetes.store.Fault;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.analysis.ExternalMarks;
 import io.heddle.model.net.Address;
@@ -75,6 +76,38 @@ final class EgressRows {
 
   Stream<Address> addresses() {
     return objects.values().stream().flatMap(egress -> egress.addresses().stream());
+  }
+
+  /**
+   * Returns a fault for each object that needs a refused row. Dropping its packets is no remedy,
+   * because the guard would refuse that too.
+   */
+  List<Fault> consequences(List<Fault> refusals) {
+    var faults = new ArrayList<Fault>();
+    objects.forEach(
+        (id, egress) ->
+            refusals.stream()
+                .filter(
+                    refusal -> group(egress).filter(pods -> needs(id, pods, refusal)).isPresent())
+                .map(Fault::message)
+                .min(Comparator.naturalOrder())
+                .map(why -> "its pods may leave with their node's address, because " + why)
+                .ifPresent(
+                    text ->
+                        faults.add(
+                            new Fault(
+                                id.toString(),
+                                Optional.of(new Part.Subject(id, egress.uid())),
+                                text))));
+    return faults;
+  }
+
+  private boolean needs(ObjectId id, Selections.Group pods, Fault refusal) {
+    return List.of(id.toString(), EgressChain.OWNER, pods.owner()).contains(refusal.owner())
+        || refusal
+            .subject()
+            .filter(pod -> selections.groupsOf(pod.id()).contains(pods.uuid().toString()))
+            .isPresent();
   }
 
   /** Returns the groups of all selected pods. */

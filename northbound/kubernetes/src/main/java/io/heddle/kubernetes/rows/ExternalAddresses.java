@@ -60,6 +60,10 @@ final class ExternalAddresses {
     part.add(uuid, AddressSet.newBuilder().setName(Names.identifier(uuid)));
   }
 
+  EgressRows egress() {
+    return egress;
+  }
+
   PoolRows pools() {
     return pools;
   }

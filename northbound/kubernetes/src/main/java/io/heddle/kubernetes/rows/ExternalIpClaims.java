@@ -19,14 +19,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Removes the externalIPs that are cluster IPs, or can become ones. Any author of a service can
- * choose them, and would get the connections of another service.
+ * Removes the externalIPs that are cluster IPs, can become ones, or are {@link ReservedAddresses}.
+ * Any author of a service can choose them, and would get the connections of others.
  */
 final class ExternalIpClaims {
   private final Map<ObjectId, Service> written = new HashMap<>();
   private final Multiset<Address> clusterIps = HashMultiset.create();
   private final SetMultimap<Address, ObjectId> claimants = HashMultimap.create();
   private List<Cidr> networks = List.of();
+  private final ReservedAddresses reserved;
+
+  ExternalIpClaims(Set<Integer> controllerPorts) {
+    this.reserved = new ReservedAddresses(controllerPorts);
+  }
 
   /**
    * Returns the changes without refused addresses, and with the other services that they affect.
@@ -41,7 +46,11 @@ final class ExternalIpClaims {
             object.ifPresent(service -> remember(id, (Service) service, affected));
           }
         });
-    if (!networks.equals(serviceNetworks)) {
+    boolean moved = !networks.equals(serviceNetworks);
+    for (var change : changes.entrySet()) {
+      moved |= reserved.set(change.getKey(), change.getValue());
+    }
+    if (moved) {
       networks = serviceNetworks;
       affected.addAll(claimants.values());
     }
@@ -56,12 +65,16 @@ final class ExternalIpClaims {
 
   /** Returns a fault for each refused address of an existing service. */
   List<String> faults(ObjectId id) {
-    return written.get(id).externalAddresses().stream()
-        .filter(this::isRefused)
-        .map(
+    var service = written.get(id);
+    return service.externalAddresses().stream()
+        .flatMap(
             ip ->
-                ip
-                    + " in externalIPs is ignored, because it is reserved for cluster IPs; remove it")
+                use(ip, service)
+                    .map(
+                        use ->
+                            "%s in externalIPs is ignored, because it is reserved for %s; remove it"
+                                .formatted(ip, use))
+                    .stream())
         .toList();
   }
 
@@ -90,10 +103,12 @@ final class ExternalIpClaims {
 
   private Service admitted(Service service) {
     return service.withExternalAddresses(
-        service.externalAddresses().stream().filter(ip -> !isRefused(ip)).toList());
+        service.externalAddresses().stream().filter(ip -> use(ip, service).isEmpty()).toList());
   }
 
-  private boolean isRefused(Address ip) {
-    return clusterIps.contains(ip) || networks.stream().anyMatch(network -> network.contains(ip));
+  private Optional<String> use(Address ip, Service claimant) {
+    return clusterIps.contains(ip) || networks.stream().anyMatch(network -> network.contains(ip))
+        ? Optional.of("cluster IPs")
+        : reserved.use(ip, claimant);
   }
 }

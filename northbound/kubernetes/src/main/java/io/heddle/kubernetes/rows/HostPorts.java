@@ -49,7 +49,8 @@ final class HostPorts {
                   port.number(),
                   port.number(),
                   true,
-                  Optional.empty()));
+                  Optional.empty(),
+                  List.of()));
         }
       }
     }

@@ -114,8 +114,11 @@ final class Leases {
   /** The new mirror of a running static pod gets its status only after its first lease. */
   private void followStatus(ObjectId id) {
     var lease = leases.get(id);
+    if (lease == null) {
+      return;
+    }
     var status = inventory.pod(id).map(Pod::addresses).orElse(List.of());
-    if (lease != null && !status.isEmpty() && !status.containsAll(lease.addresses)) {
+    if (!status.isEmpty() && !status.containsAll(lease.addresses)) {
       nodes.get(lease.node).release(lease.addresses);
       begin(id, (node, pod) -> node.claim(status).or(() -> node.claim(lease.addresses)));
     }

@@ -109,6 +109,9 @@ final class NodeAddresses {
 
   /** Takes one of these addresses in each network; empty if one is missing or in use. */
   Optional<List<Address>> claim(List<Address> wished) {
+    if (wished.isEmpty()) {
+      return Optional.empty();
+    }
     return take(pool -> pool.offset(wished).filter(offset -> !pool.used.get(offset)));
   }
 

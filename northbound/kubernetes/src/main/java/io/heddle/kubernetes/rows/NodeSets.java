@@ -4,68 +4,130 @@ import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.heddle.kubernetes.object.Node;
 import io.heddle.kubernetes.object.ObjectId;
-import io.heddle.kubernetes.object.Selector;
+import io.heddle.kubernetes.object.Policy;
+import io.heddle.kubernetes.object.Policy.Peer;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.net.Address;
 import io.heddle.v1.AddressSet;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/** The addresses of the nodes that policies select, as one address set for each selector. */
+/**
+ * The addresses of the nodes that policies select, as one address set for each selector or ipBlock.
+ */
 final class NodeSets {
   private final DesiredRows rows;
   private final NodeRows nodes;
-  private final SetMultimap<Selector, ObjectId> policies = HashMultimap.create();
-  private final Set<Selector> outdated = new HashSet<>();
+  private final SetMultimap<Peer, ObjectId> policies = HashMultimap.create();
+  private final Set<Peer> outdated = new HashSet<>();
 
-  NodeSets(DesiredRows rows, NodeRows nodes) {
+  private final Map<Peer, Boolean> needed = new HashMap<>();
+  private final Consumer<ObjectId> outdatedPolicies;
+
+  NodeSets(DesiredRows rows, NodeRows nodes, Consumer<ObjectId> outdatedPolicies) {
+    this.outdatedPolicies = outdatedPolicies;
     this.rows = rows;
     this.nodes = nodes;
   }
 
-  static String name(Selector selector) {
-    return Names.identifier(Names.uuid(owner(selector)));
+  private static String name(Peer peer) {
+    return Names.identifier(Names.uuid(owner(peer)));
   }
 
-  private static String owner(Selector selector) {
-    return "nodes [" + selector + "]";
-  }
-
-  void use(Selector selector, ObjectId policy) {
-    if (policies.put(selector, policy)) {
-      outdated.add(selector);
+  private static String owner(Peer peer) {
+    if (peer instanceof Policy.Block block) {
+      return "nodes in "
+          + block.network()
+          + (block.except().isEmpty() ? "" : " except " + Names.uuid(block.except().toString()));
     }
+    return "nodes [" + ((Policy.Nodes) peer).selector() + "]";
   }
 
-  void release(Selector selector, ObjectId policy) {
-    policies.remove(selector, policy);
-    outdated.add(selector);
+  /** Returns the name of the set; empty for an ipBlock that needs none. */
+  Optional<String> use(Peer peer, ObjectId policy) {
+    if (policies.put(peer, policy)) {
+      outdated.add(peer);
+    }
+    return Optional.of(peer).filter(this::isNeeded).map(NodeSets::name);
+  }
+
+  private boolean isNeeded(Peer peer) {
+    return peer instanceof Policy.Nodes
+        || needed.computeIfAbsent(
+            peer,
+            block ->
+                nodes.all().stream()
+                    .anyMatch(node -> addresses(block, node).findAny().isPresent()));
+  }
+
+  void release(Peer peer, ObjectId policy) {
+    policies.remove(peer, policy);
+    outdated.add(peer);
   }
 
   /** Notes a node as it was before a change, or as it is afterwards. */
   void changed(Node node) {
-    policies.keySet().stream().filter(one -> one.matches(node.labels())).forEach(outdated::add);
+    for (var peer : policies.keySet()) {
+      if (addresses(peer, node).findAny().isPresent()) {
+        outdated.add(peer);
+        var before = needed.remove(peer);
+        if (before != null && before != isNeeded(peer)) {
+          policies.get(peer).forEach(outdatedPolicies);
+        }
+      }
+    }
   }
 
   void settle() {
-    for (var selector : outdated) {
-      var part = Part.of(owner(selector));
-      if (policies.containsKey(selector)) {
+    for (var peer : outdated) {
+      var part = Part.of(owner(peer));
+      if (!policies.containsKey(peer)) {
+        needed.remove(peer);
+      } else if (isNeeded(peer)) {
         var addresses =
             nodes.all().stream()
-                .filter(node -> selector.matches(node.labels()))
-                .flatMap(NodeRows::ownAddresses)
+                .flatMap(node -> addresses(peer, node))
                 .map(Address::toString)
                 .distinct()
                 .sorted()
                 .toList();
         part.add(
             Names.uuid(part.owner()),
-            AddressSet.newBuilder().setName(name(selector)).addAllAddresses(addresses));
+            AddressSet.newBuilder().setName(name(peer)).addAllAddresses(addresses));
       }
       rows.replace(part);
     }
     outdated.clear();
+  }
+
+  /** A node connects to pods from two addresses of its pod network, which stand for its own. */
+  private static Stream<Address> addresses(Peer peer, Node node) {
+    if (peer instanceof Policy.Nodes selected) {
+      return selected.selector().matches(node.labels())
+          ? NodeRows.ownAddresses(node)
+          : Stream.empty();
+    }
+    var block = (Policy.Block) peer;
+    boolean contained =
+        node.addresses().stream()
+            .anyMatch(
+                ip ->
+                    block.network().contains(ip)
+                        && block.except().stream().noneMatch(network -> network.contains(ip)));
+    return NodeRows.networks(node).stream()
+        .filter(network -> contained && network.isIpv6() == block.network().isIpv6())
+        .flatMap(
+            network ->
+                Stream.of(NodeAddresses.NODE, NodeAddresses.OWN_SOURCE).map(network::address))
+        .filter(
+            ip ->
+                !block.network().contains(ip)
+                    || block.except().stream().anyMatch(network -> network.contains(ip)));
   }
 }

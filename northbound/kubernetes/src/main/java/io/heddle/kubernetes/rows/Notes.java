@@ -28,6 +28,7 @@ final class Notes {
    * @param insidePort replaces {@code toPort} for pods and the node itself
    * @param keepClient whether external clients keep their source address
    * @param sources the only clients that are admitted; empty for all
+   * @param affinityPorts replace {@code toPort} by a hash of the client, unless there are none
    */
   record Entrance(
       Optional<Address> address,
@@ -37,7 +38,15 @@ final class Notes {
       int toPort,
       int insidePort,
       boolean keepClient,
-      Optional<List<Cidr>> sources) {}
+      Optional<List<Cidr>> sources,
+      List<Integer> affinityPorts) {}
+
+  /**
+   * A back end in a node's own network. It takes the external clients of the entrances to a port.
+   *
+   * @param program its address and port
+   */
+  record Program(Protocol protocol, Address to, int toPort, String program) {}
 
   static void putPod(
       LogicalSwitchPort.Builder port, String mac, List<String> addresses, List<?> gateways) {
@@ -94,10 +103,29 @@ final class Notes {
       one.addProperty("insidePort", entrance.insidePort);
       one.addProperty("keepClient", entrance.keepClient);
       entrance.sources.ifPresent(sources -> one.add("sources", texts(sources)));
+      if (!entrance.affinityPorts.isEmpty()) {
+        var ports = new JsonArray();
+        entrance.affinityPorts.forEach(ports::add);
+        one.add("affinityPorts", ports);
+      }
       all.add(one);
     }
     var key = HostNotes.PREFIX + "entry:" + object.kind().plural() + "/" + object.path();
     return new Entry(scope, key, all.toString());
+  }
+
+  static Entry programs(String node, ObjectId service, Collection<Program> programs) {
+    var all = new JsonArray();
+    for (var program : programs) {
+      var one = new JsonObject();
+      one.addProperty("protocol", program.protocol.word());
+      one.addProperty("to", program.to.toString());
+      one.addProperty("toPort", program.toPort);
+      one.addProperty("program", program.program);
+      all.add(one);
+    }
+    return new Entry(
+        Scope.node(node), HostNotes.PREFIX + "program:" + service.path(), all.toString());
   }
 
   static Entry peer(String node, Address address) {

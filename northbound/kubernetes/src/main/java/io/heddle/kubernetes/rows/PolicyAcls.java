@@ -7,13 +7,13 @@ import io.heddle.kubernetes.object.Policy.Direction;
 import io.heddle.kubernetes.object.Policy.Peer;
 import io.heddle.kubernetes.object.Policy.Pods;
 import io.heddle.kubernetes.object.Policy.Rule;
-import io.heddle.kubernetes.object.Selector;
 import io.heddle.kubernetes.rows.Selections.Group;
 import io.heddle.kubernetes.rows.Selections.Selection;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.v1.Acl;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -31,7 +31,7 @@ final class PolicyAcls {
   private final ObjectId id;
   private final Policy policy;
   private final Function<Selection, List<Group>> groups;
-  private final Function<Selector, String> nodes;
+  private final Function<Peer, Optional<String>> nodes;
   private final DomainRows domains;
   private final Part part;
 
@@ -43,7 +43,7 @@ final class PolicyAcls {
       ObjectId id,
       Policy policy,
       Function<Selection, List<Group>> groups,
-      Function<Selector, String> nodes,
+      Function<Peer, Optional<String>> nodes,
       DomainRows domains) {
     this.id = id;
     this.policy = policy;
@@ -156,7 +156,7 @@ final class PolicyAcls {
       return members(side, group(pods));
     }
     if (peer instanceof Policy.Nodes selected) {
-      var set = nodes.apply(selected.selector());
+      var set = nodes.apply(selected).orElseThrow();
       return Acls.in(side, set, set);
     }
     if (peer instanceof Policy.Domain domain) {
@@ -166,9 +166,12 @@ final class PolicyAcls {
     var block = (Policy.Block) peer;
     var field = Acls.field(side, block.network().first());
     var except = block.except().stream().map(Cidr::toString).collect(Collectors.joining(", "));
-    return except.isEmpty()
-        ? field + " == " + block.network()
-        : "(%s == %s && %s != {%s})".formatted(field, block.network(), field, except);
+    var addresses =
+        except.isEmpty()
+            ? field + " == " + block.network()
+            : "(%s == %s && %s != {%s})".formatted(field, block.network(), field, except);
+    var ofNodes = side.equals("src") ? nodes.apply(block) : Optional.<String>empty();
+    return addresses + ofNodes.map(set -> " || " + field + " == $" + set).orElse("");
   }
 
   private static String members(String side, Group group) {
@@ -212,7 +215,7 @@ final class PolicyAcls {
         direction == Direction.INGRESS
             ? Acls.ingress(id.path(), "outport == @" + subject.name() + " && " + match)
             : Acls.egress(id.path(), "inport == @" + subject.name() + " && " + match);
-    return acl.addPortGroups(subject.uuid().toString()).setTier(policy.tier().ordinal() + 1);
+    return acl.addPortGroups(subject.reference()).setTier(policy.tier().ordinal() + 1);
   }
 
   private void add(String key, Acl.Builder acl) {

@@ -5,7 +5,6 @@ import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Policy;
-import io.heddle.kubernetes.object.Selector;
 import io.heddle.kubernetes.rows.Selections.Selection;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.model.state.Snapshot;
@@ -19,7 +18,7 @@ import java.util.Set;
 /** Keeps the ACLs of policies up to date, and the groups and sets that they name. */
 final class PolicyRows {
   /** A policy with what its ACLs name. */
-  private record Known(Policy policy, Set<Selection> selections, Set<Selector> nodes) {}
+  private record Known(Policy policy, Set<Selection> selections, Set<Policy.Peer> nodes) {}
 
   private final DesiredRows rows;
   private final Selections selections;
@@ -62,8 +61,8 @@ final class PolicyRows {
   }
 
   private void build(ObjectId id, Optional<Known> old) {
-    var used = new HashSet<Selection>();
-    var nodes = new HashSet<Selector>();
+    var used = new HashMap<Selection, List<Selections.Group>>();
+    var nodes = new HashSet<Policy.Peer>();
     var known = policies.get(id);
     if (known == null) {
       rows.remove(id.toString());
@@ -72,22 +71,18 @@ final class PolicyRows {
           new PolicyAcls(
               id,
               known.policy,
-              selection -> {
-                used.add(selection);
-                selections.use(selection, id);
-                return selections.groups(selection);
-              },
-              selector -> {
-                nodes.add(selector);
-                nodeSets.use(selector, id);
-                return NodeSets.name(selector);
+              selection -> used.computeIfAbsent(selection, one -> selections.use(one, id)),
+              peer -> {
+                nodes.add(peer);
+                return nodeSets.use(peer, id);
               },
               domains);
       rows.replace(acls.part());
-      policies.put(id, new Known(known.policy, Set.copyOf(used), Set.copyOf(nodes)));
+      policies.put(id, new Known(known.policy, Set.copyOf(used.keySet()), Set.copyOf(nodes)));
     }
     if (old.isPresent()) {
-      Sets.difference(old.get().selections, used).forEach(one -> selections.release(one, id));
+      Sets.difference(old.get().selections, used.keySet())
+          .forEach(one -> selections.release(one, id));
       Sets.difference(old.get().nodes, nodes).forEach(one -> nodeSets.release(one, id));
     }
   }

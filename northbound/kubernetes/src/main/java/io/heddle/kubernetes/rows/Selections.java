@@ -31,7 +31,11 @@ final class Selections {
   record Selection(Pods pods, String portName) {
     @Override
     public String toString() {
-      return "pods [%s] in namespaces [%s]".formatted(pods.pods(), pods.namespaces())
+      return "pods ["
+          + pods.pods()
+          + "] in namespaces ["
+          + pods.namespaces()
+          + "]"
           + (portName.isEmpty() ? "" : " with port " + portName);
     }
   }
@@ -40,10 +44,12 @@ final class Selections {
    * A port group.
    *
    * @param port the port that the selection's name stands for in the group's pods
+   * @param reference the UUID as text, which all rows share
    */
-  record Group(String owner, UUID uuid, Optional<Policy.Range> port) {
-    String name() {
-      return Names.identifier(uuid);
+  record Group(
+      String owner, UUID uuid, Optional<Policy.Range> port, String name, String reference) {
+    Group(String owner, UUID uuid, Optional<Policy.Range> port) {
+      this(owner, uuid, port, Names.identifier(uuid), uuid.toString());
     }
   }
 
@@ -58,6 +64,10 @@ final class Selections {
 
     Selected(Selection selection) {
       this.selection = selection;
+    }
+
+    List<Group> list() {
+      return groups.values().stream().map(members -> members.group).toList();
     }
   }
 
@@ -90,7 +100,8 @@ final class Selections {
     this.outdated = outdated;
   }
 
-  void use(Selection selection, ObjectId policy) {
+  /** Returns the groups of the selection. */
+  List<Group> use(Selection selection, ObjectId policy) {
     var selected = all.get(selection);
     if (selected == null) {
       selected = new Selected(selection);
@@ -98,6 +109,7 @@ final class Selections {
       start(selected);
     }
     selected.policies.add(policy);
+    return selected.list();
   }
 
   private void start(Selected selected) {
@@ -148,11 +160,11 @@ final class Selections {
 
   /** Returns the UUIDs of a pod's groups. */
   List<String> groupsOf(ObjectId pod) {
-    return byPod.get(pod).stream().map(one -> one.group.uuid().toString()).sorted().toList();
+    return byPod.get(pod).stream().map(one -> one.group.reference()).sorted().toList();
   }
 
   List<Group> groups(Selection selection) {
-    return all.get(selection).groups.values().stream().map(members -> members.group).toList();
+    return all.get(selection).list();
   }
 
   /** Returns how often a pod was compared with a selector, a measure of work. */

@@ -1,6 +1,8 @@
 package io.heddle.kubernetes.rows;
 
+import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Sets;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.EndpointSlice;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -37,6 +40,15 @@ final class ServiceBalancers {
   /** The most back ends in the rows of all nodes for one node port. */
   private static final int NODE_PORT_BACKENDS = 10_000;
 
+  /**
+   * Nodes hide the addresses of external clients, so session affinity needs ports to tell them
+   * apart.
+   */
+  private static final int AFFINITY_PORTS = 16;
+
+  /** The most endpoints, times ports, of a service that gets those ports. */
+  private static final int AFFINITY_BACKENDS = 250;
+
   private static final int LONGEST_AFFINITY = 0xffff;
   private static final int PORTS = 0xffff;
 
@@ -46,25 +58,38 @@ final class ServiceBalancers {
   private final Service service;
   private final Collection<EndpointSlice> slices;
   private final NodeRows nodes;
+  private final Set<Integer> controllerPorts;
   private final Part part;
   private final Map<Key, LoadBalancer.Builder> balancers = new LinkedHashMap<>();
   private final List<Notes.Entrance> entrances = new ArrayList<>();
+  private final ListMultimap<String, Notes.Program> programs = ArrayListMultimap.create();
   private final Set<Integer> ports = new HashSet<>();
   private final List<Entry> attachments = new ArrayList<>();
   private final List<Entry> notes = new ArrayList<>();
   private final Set<String> faults = new LinkedHashSet<>();
 
-  ServiceBalancers(ObjectId id, Service service, Collection<EndpointSlice> slices, NodeRows nodes) {
+  ServiceBalancers(
+      ObjectId id,
+      Service service,
+      Collection<EndpointSlice> slices,
+      NodeRows nodes,
+      Set<Integer> controllerPorts) {
+    this.controllerPorts = controllerPorts;
     this.id = id;
     this.service = service;
     this.slices = slices;
     this.nodes = nodes;
     this.part = Part.of(id, service.uid());
     service.ports().forEach(port -> ports.add(port.number()));
-    for (var port : service.ports()) {
-      int spare = spare(port.number());
-      service.clusterAddresses().forEach(address -> serve(address, port, spare));
+    var spares = service.ports().stream().map(port -> spare(port.number())).toList();
+    for (int i = 0; i < spares.size(); i++) {
+      var port = service.ports().get(i);
+      var affinity = affinityPorts(port);
+      for (var address : service.clusterAddresses()) {
+        serve(address, port, spares.get(i), affinity);
+      }
     }
+    programs.asMap().forEach((node, all) -> notes.add(Notes.programs(node, id, all)));
     balancers.forEach(this::attach);
     if (!entrances.isEmpty()) {
       notes.add(Notes.entrances(Scope.CLUSTER, id, entrances));
@@ -96,7 +121,19 @@ final class ServiceBalancers {
     return spare;
   }
 
-  private void serve(Address clusterIp, Service.Port port, int spare) {
+  private List<Integer> affinityPorts(Service.Port port) {
+    boolean exposed =
+        port.nodePort() != 0
+            || !service.externalAddresses().isEmpty()
+            || !service.balancerAddresses().isEmpty();
+    long endpoints = slices.stream().mapToLong(slice -> slice.endpoints().size()).sum();
+    boolean fits = Math.max(1, endpoints) * service.ports().size() <= AFFINITY_BACKENDS;
+    return exposed && fits && service.affinitySeconds() > 0 && !service.externalLocal()
+        ? IntStream.range(0, AFFINITY_PORTS).mapToObj(any -> spare(port.number())).toList()
+        : List.of();
+  }
+
+  private void serve(Address clusterIp, Service.Port port, int spare, List<Integer> affinity) {
     var backends = new Backends(slices, port, clusterIp.isIpv6());
     var external = sameVersion(service.externalAddresses(), clusterIp);
     var balanced = sameVersion(service.balancerAddresses(), clusterIp);
@@ -110,6 +147,7 @@ final class ServiceBalancers {
       var vips = new LinkedHashSet<>(List.of(Backends.text(clusterIp, clusterPort)));
       Stream.concat(external.stream(), sources.isEmpty() ? balanced.stream() : Stream.empty())
           .forEach(address -> vips.add(Backends.text(address, port.number())));
+      affinity.forEach(number -> vips.add(Backends.text(clusterIp, number)));
       var scopes = backends.byScope(nodes.zones());
       scopes.forEach((scope, chosen) -> cluster(scope, port, vips, chosen));
       if (service.externalLocal() && port.nodePort() != 0) {
@@ -126,6 +164,9 @@ final class ServiceBalancers {
     // A back end in the node's own network would reply to the client directly.
     boolean keepClient = local && ofNodes.stream().allMatch(this::isPod);
     int toPort = local ? localPort : clusterPort;
+    if (local && !keepClient) {
+      addPrograms(clusterIp, port, toPort, ofNodes);
+    }
     if (port.nodePort() != 0) {
       entrances.add(
           new Notes.Entrance(
@@ -136,7 +177,8 @@ final class ServiceBalancers {
               toPort,
               clusterPort,
               keepClient,
-              Optional.empty()));
+              Optional.empty(),
+              affinity));
     }
     for (var address : Sets.union(balanced, external)) {
       entrances.add(
@@ -148,7 +190,26 @@ final class ServiceBalancers {
               toPort,
               clusterPort,
               keepClient,
-              sources.filter(all -> balanced.contains(address))));
+              sources.filter(all -> balanced.contains(address)),
+              affinity));
+    }
+  }
+
+  /**
+   * Linux itself passes external clients to a node's only back end if that has the node's address.
+   */
+  private void addPrograms(Address clusterIp, Service.Port port, int toPort, List<Backend> all) {
+    for (var own :
+        all.stream().collect(Collectors.groupingBy(one -> one.endpoint().node())).values()) {
+      var endpoint = own.get(0).endpoint();
+      int target = own.get(0).port();
+      if (own.size() == 1
+          && !controllerPorts.contains(target)
+          && nodes.get(endpoint.node()).orElseThrow().addresses().contains(endpoint.address())) {
+        var program = Backends.text(endpoint.address(), target);
+        programs.put(
+            endpoint.node(), new Notes.Program(port.protocol(), clusterIp, toPort, program));
+      }
     }
   }
 

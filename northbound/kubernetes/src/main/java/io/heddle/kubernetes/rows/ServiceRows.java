@@ -25,6 +25,7 @@ final class ServiceRows {
   private final AnnouncedRows announced;
   private final PoolRows pools;
   private final ExternalIpClaims claims;
+  private final Set<Integer> controllerPorts;
   private final Map<ObjectId, Service> services = new HashMap<>();
   private final Map<ObjectId, ObjectId> serviceOfSlice = new HashMap<>();
 
@@ -43,7 +44,9 @@ final class ServiceRows {
       SharedEntries notes,
       AnnouncedRows announced,
       PoolRows pools,
-      ExternalIpClaims claims) {
+      ExternalIpClaims claims,
+      Set<Integer> controllerPorts) {
+    this.controllerPorts = controllerPorts;
     this.claims = claims;
     this.pools = pools;
     this.announced = announced;
@@ -107,7 +110,7 @@ final class ServiceRows {
       return;
     }
     var own = slices.getOrDefault(id, Collections.emptySortedMap()).values();
-    var balancers = new ServiceBalancers(id, service, own, nodes);
+    var balancers = new ServiceBalancers(id, service, own, nodes, controllerPorts);
     balancers.part().faults().addAll(claims.faults(id));
     announced.addAddresses(id, service, own, pools::nextHops, balancers.part());
     var allNotes = new ArrayList<>(balancers.notes());

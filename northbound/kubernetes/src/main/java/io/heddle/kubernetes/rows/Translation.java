@@ -1,5 +1,7 @@
 package io.heddle.kubernetes.rows;
 
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
 import io.heddle.kubernetes.object.AttachmentDefinition;
 import io.heddle.kubernetes.object.Cidr;
@@ -14,6 +16,7 @@ import io.heddle.kubernetes.object.Policy;
 import io.heddle.kubernetes.object.Service;
 import io.heddle.kubernetes.object.ServiceCidr;
 import io.heddle.kubernetes.store.DesiredRows;
+import io.heddle.kubernetes.store.Fault;
 import io.heddle.kubernetes.store.Grant;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
@@ -69,14 +72,14 @@ public final class Translation {
   private final PolicyRows policies;
   private final PodRows pods;
   private final ExternalAddresses external;
-  private final ExternalIpClaims claims = new ExternalIpClaims();
+  private final ExternalIpClaims claims;
   private final ServiceRows services;
 
   public Translation(Settings settings, DesiredRows rows) {
     this.settings = settings;
     this.rows = rows;
     this.selections = new Selections(rows, inventory, outdated::add);
-    this.nodeSets = new NodeSets(rows, nodes);
+    this.nodeSets = new NodeSets(rows, nodes, outdated::add);
     this.leases = new Leases(rows, inventory);
     this.fixedNetworks = new FixedNetworks(rows, nodes, notes);
     this.fixed = new FixedAddresses(inventory, nodes, fixedNetworks);
@@ -93,8 +96,17 @@ public final class Translation {
             notes,
             settings.controllerPorts);
     this.external = new ExternalAddresses(rows, nodes, inventory, selections, announced, notes);
+    this.claims = new ExternalIpClaims(settings.controllerPorts);
     this.services =
-        new ServiceRows(rows, nodes, attachments, notes, announced, external.pools(), claims);
+        new ServiceRows(
+            rows,
+            nodes,
+            attachments,
+            notes,
+            announced,
+            external.pools(),
+            claims,
+            settings.controllerPorts);
     rows.replace(ClusterRows.rules(settings.controllerPorts));
   }
 
@@ -112,12 +124,18 @@ public final class Translation {
    * @param changes the changed objects; empty for deleted ones
    */
   public void update(Map<ObjectId, Optional<ClusterObject>> changes, Snapshot snapshot) {
-    each(changes, ServiceCidr.class, ObjectKind.SERVICE_CIDR, this::setServiceCidr);
+    changes.forEach(
+        (id, object) -> {
+          if (id.kind() == ObjectKind.SERVICE_CIDR) {
+            setServiceCidr(id, object.map(ServiceCidr.class::cast));
+          }
+        });
     var objects = claims.filter(changes, serviceNetworks());
     objects.forEach(external::set);
+    var byKind = Multimaps.index(objects.entrySet(), change -> change.getKey().kind());
     var regrouped = new LinkedHashSet<ObjectId>();
     each(
-        objects,
+        byKind,
         Namespace.class,
         ObjectKind.NAMESPACE,
         (id, namespace) -> {
@@ -126,14 +144,14 @@ public final class Translation {
             fixedNetworks.set(id, namespace);
           }
         });
-    each(objects, Node.class, ObjectKind.NODE, (id, node) -> setNode(id, node, snapshot));
+    each(byKind, Node.class, ObjectKind.NODE, (id, node) -> setNode(id, node, snapshot));
     policies.followDns(objects, snapshot);
     // Before the pods: a new selector is compared with each pod of its namespaces, but a new pod
     // finds its selectors in an index.
-    each(objects, Policy.class, ObjectKind.NETWORK_POLICY, policies::set);
-    each(objects, Policy.class, ObjectKind.CLUSTER_POLICY, policies::set);
+    each(byKind, Policy.class, ObjectKind.NETWORK_POLICY, policies::set);
+    each(byKind, Policy.class, ObjectKind.CLUSTER_POLICY, policies::set);
     each(
-        objects,
+        byKind,
         Pod.class,
         ObjectKind.POD,
         (id, pod) -> {
@@ -142,12 +160,12 @@ public final class Translation {
           }
         });
     each(
-        objects,
+        byKind,
         AttachmentDefinition.class,
         ObjectKind.ATTACHMENT_DEFINITION,
         (id, definition) -> outdated.addAll(further.set(id, definition)));
-    each(objects, Service.class, ObjectKind.SERVICE, services::setService);
-    each(objects, EndpointSlice.class, ObjectKind.ENDPOINT_SLICE, services::setSlice);
+    each(byKind, Service.class, ObjectKind.SERVICE, services::setService);
+    each(byKind, EndpointSlice.class, ObjectKind.ENDPOINT_SLICE, services::setSlice);
     regrouped.forEach(selections::update);
     outdated.addAll(regrouped);
     settle(snapshot);
@@ -158,22 +176,24 @@ public final class Translation {
     return external.pools().grants();
   }
 
+  /** Returns what follows for other objects from rows that the store has refused. */
+  public List<Fault> consequences(List<Fault> refusals) {
+    return external.egress().consequences(refusals);
+  }
+
   /** Returns a measure of all work so far. */
   public long work() {
     return rows.replaced() + selections.tests();
   }
 
   private static <T> void each(
-      Map<ObjectId, Optional<ClusterObject>> objects,
+      ListMultimap<ObjectKind, Map.Entry<ObjectId, Optional<ClusterObject>>> byKind,
       Class<T> type,
       ObjectKind kind,
       BiConsumer<ObjectId, Optional<T>> action) {
-    objects.forEach(
-        (id, object) -> {
-          if (id.kind() == kind) {
-            action.accept(id, object.map(type::cast));
-          }
-        });
+    byKind
+        .get(kind)
+        .forEach(change -> action.accept(change.getKey(), change.getValue().map(type::cast)));
   }
 
   private void setNode(ObjectId id, Optional<Node> node, Snapshot snapshot) {

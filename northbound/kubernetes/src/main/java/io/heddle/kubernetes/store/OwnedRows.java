@@ -1,5 +1,7 @@
 package io.heddle.kubernetes.store;
 
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
 import io.heddle.model.schema.Kind;
@@ -20,6 +22,9 @@ import io.heddle.v1.PortGroup;
 import io.heddle.v1.Qos;
 import io.heddle.v1.StaticRoute;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Distinguishes the watcher's rows from those of other clients. */
@@ -52,6 +57,12 @@ public final class OwnedRows {
 
   private static final String IDS = "external_ids";
 
+  private static final Map<Descriptor, FieldDescriptor> ID_FIELDS =
+      KINDS.stream()
+          .map(kind -> kind.prototype().getDescriptorForType().findFieldByName(IDS))
+          .filter(Objects::nonNull)
+          .collect(Collectors.toMap(FieldDescriptor::getContainingType, field -> field));
+
   private OwnedRows() {}
 
   public static boolean isOwned(Row row) {
@@ -64,11 +75,11 @@ public final class OwnedRows {
   }
 
   static Message marked(Message.Builder row, String owner) {
-    var ids = row.getDescriptorForType().findFieldByName(IDS);
+    var ids = ID_FIELDS.get(row.getDescriptorForType());
     if (ids != null) {
       var entry = row.newBuilderForField(ids);
-      entry.setField(ids.getMessageType().findFieldByName("key"), OWNER);
-      entry.setField(ids.getMessageType().findFieldByName("value"), owner);
+      entry.setField(ids.getMessageType().findFieldByNumber(1), OWNER);
+      entry.setField(ids.getMessageType().findFieldByNumber(2), owner);
       row.addRepeatedField(ids, entry.build());
     }
     return row.build();

@@ -227,14 +227,20 @@ public final class RowWriter {
     for (var part : desired.faulty()) {
       part.faults().forEach(why -> faults.add(new Fault(part.owner(), part.subject(), why)));
     }
-    for (var obstacles : List.of(refused, kept)) {
-      obstacles.forEach(
-          (uuid, obstacle) -> {
-            var part = desired.owner(uuid).orElseGet(() -> Part.of("rows"));
-            faults.add(new Fault(part.owner(), part.subject(), obstacle.why));
-          });
-    }
+    faults.addAll(refusals());
+    kept.forEach((uuid, obstacle) -> faults.add(fault(uuid, obstacle.why)));
     return faults;
+  }
+
+  /** Returns the faults of the rows that the store has refused. */
+  public List<Fault> refusals() {
+    return refused.entrySet().stream().map(one -> fault(one.getKey(), one.getValue().why)).toList();
+  }
+
+  /** Returns a fault of a row's owner. It has no subject if no object needs the row. */
+  public Fault fault(UUID row, String why) {
+    var part = desired.owner(row).orElseGet(() -> Part.of("rows"));
+    return new Fault(part.owner(), part.subject(), why);
   }
 
   /** Returns how many rows were compared so far, a measure of work. */
