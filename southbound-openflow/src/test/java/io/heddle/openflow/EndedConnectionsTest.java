@@ -174,6 +174,28 @@ class EndedConnectionsTest {
     becomes(Set.of(OTHER), () -> ZoneReuseTest.zones(host));
   }
 
+  @Test
+  void connectionsFromANetworkEndWhenItsRuleComesOrGoes() {
+    var others = ofSources(0, Optional.empty());
+    var translating = ofSources(24, Optional.of(ip(9)));
+    controller.install(chassis, plan(Optional.empty(), others));
+    assertEquals(Set.of(OWN, OTHER), ZoneReuseTest.track(host));
+    controller.install(chassis, plan(Optional.of(Translation.source(ip(9))), others, translating));
+    assertEquals(Set.of(OTHER), ZoneReuseTest.zones(host));
+    host.appctl("revalidator/purge");
+    ZoneReuseTest.track(host);
+    becomes(Set.of(OWN, OTHER), () -> ZoneReuseTest.zones(host));
+    controller.install(chassis, plan());
+    assertEquals(Set.of(OTHER), ZoneReuseTest.zones(host));
+    assertEquals(List.of(), controller.problems.list());
+  }
+
+  private static BackendUse ofSources(int length, Optional<IpAddress> to) {
+    var network = ip(0).network(length);
+    return BackendUse.ofRule(
+        new NatRule(OWN, true, true, network, length, Optional.empty(), length, 0, to, 0));
+  }
+
   private static BackendUse rule(int rank, IpAddress to) {
     return BackendUse.ofRule(
         new NatRule(OWN, true, false, SERVICE, 32, Optional.empty(), rank, 0, Optional.of(to), 0));
