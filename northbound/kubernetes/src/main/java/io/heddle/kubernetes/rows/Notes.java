@@ -132,6 +132,15 @@ final class Notes {
     return new Entry(Scope.CLUSTER, HostNotes.PREFIX + "peer:" + node, "\"" + address + "\"");
   }
 
+  static Entry wireguard(
+      String node, String key, Optional<String> endpoint, List<Address> addresses) {
+    var note = new JsonObject();
+    note.addProperty("key", key);
+    endpoint.ifPresent(address -> note.addProperty("endpoint", address));
+    note.add("addresses", texts(addresses));
+    return new Entry(Scope.CLUSTER, HostNotes.PREFIX + "wireguard:" + node, note.toString());
+  }
+
   static Entry floating(
       String node,
       ObjectId object,

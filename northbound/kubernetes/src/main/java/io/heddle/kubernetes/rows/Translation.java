@@ -65,6 +65,7 @@ public final class Translation {
   private final AnnouncedRows announced = new AnnouncedRows(nodes);
   private final Selections selections;
   private final NodeSets nodeSets;
+  private final NodeKeys keys;
   private final Leases leases;
   private final FixedNetworks fixedNetworks;
   private final FixedAddresses fixed;
@@ -80,6 +81,7 @@ public final class Translation {
     this.rows = rows;
     this.selections = new Selections(rows, inventory, outdated::add);
     this.nodeSets = new NodeSets(rows, nodes, outdated::add);
+    this.keys = new NodeKeys(rows, nodes, notes);
     this.leases = new Leases(rows, inventory);
     this.fixedNetworks = new FixedNetworks(rows, nodes, notes);
     this.fixed = new FixedAddresses(inventory, nodes, fixedNetworks);
@@ -116,6 +118,7 @@ public final class Translation {
     outdated.addAll(further.dependingOn(change));
     outdatedRouter |= RouterRows.dependsOn(change);
     external.changed(change);
+    keys.changed(change);
   }
 
   /**
@@ -219,6 +222,7 @@ public final class Translation {
     if (announced.dependOn(old, node)) {
       services.exposedChanged();
     }
+    keys.nodeChanged(name);
     outdatedAddresses = true;
     outdatedNotes.add(Scope.node(name));
     for (var one : Stream.concat(old.stream(), node.stream()).toList()) {
@@ -259,6 +263,7 @@ public final class Translation {
     external.settle(changedPods, serviceNetworks(), services, snapshot);
     services.settle();
     nodeSets.settle();
+    keys.settle(snapshot);
     settleScopes();
     if (outdatedAddresses) {
       rows.replace(ClusterRows.nodeAddresses(nodes.all()));
