@@ -22,6 +22,9 @@ serviceNetworks: []
 # geneve or vxlan
 encapsulation: geneve
 
+# Encrypts what pods send to other nodes, with WireGuard. Nodes create and exchange their keys themselves.
+encryption: false
+
 # A bridge of Open vSwitch that has the network card, on each node. Nodes in the same IP network then exchange the
 # packets of pods without tunnels.
 directBridge: ""
@@ -38,6 +41,7 @@ ports:
   ovsdb: 6640
   openflow: 6653
   cluster: 6646
+  wireguard: 6647
 
 controller:
   # 1, 3 or 5

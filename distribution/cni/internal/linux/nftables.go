@@ -3,10 +3,33 @@ package linux
 import (
 	"encoding/binary"
 	"slices"
+	"syscall"
 
 	"github.com/vishvananda/netlink/nl"
 	"golang.org/x/sys/unix"
 )
+
+// WatchTableDeletions calls a function at the start, and when a table is deleted. It returns when it may have missed an event.
+func WatchTableDeletions(notify func()) {
+	socket, err := nl.Subscribe(unix.NETLINK_NETFILTER, unix.NFNLGRP_NFTABLES)
+	notify()
+	if err != nil {
+		return
+	}
+	defer socket.Close()
+	isDeletion := func(m syscall.NetlinkMessage) bool {
+		return m.Header.Type == unix.NFNL_SUBSYS_NFTABLES<<8|unix.NFT_MSG_DELTABLE
+	}
+	for {
+		messages, _, err := socket.Receive()
+		if err != nil {
+			return
+		}
+		if slices.ContainsFunc(messages, isDeletion) {
+			notify()
+		}
+	}
+}
 
 // ChangeNftables sends a transaction with one message NFT_MSG_*, and returns the kernel's error number.
 func ChangeNftables(kind int, family uint8, attributes ...*nl.RtAttr) error {

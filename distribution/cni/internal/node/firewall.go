@@ -53,7 +53,7 @@ func (f *firewall) apply(n notes, tunnelPorts []uint16) error {
 }
 
 // inspect notices that another program has removed the tables, so that the next apply restores them. It returns warnings
-// about chains that drop forwarded packets, because no other table can overrule those.
+// about chains that drop forwarded packets.
 func (f *firewall) inspect(n notes) []string {
 	var listing struct {
 		Nftables []struct {
@@ -74,8 +74,7 @@ func (f *firewall) inspect(n notes) []string {
 		if chain.Table == "heddle" {
 			present[chain.Family] = true
 		} else if chain.Hook == "forward" && chain.Policy == "drop" && chain.Family != "bridge" {
-			warnings = append(warnings, fmt.Sprintf("the chain %s of table %s %s drops forwarded packets by default;"+
-				" it must accept those from and to heddle0 (see kubernetes-nodes.md in Heddle's manual)", chain.Name, chain.Family, chain.Table))
+			warnings = append(warnings, allowForwarding(chain.Family, chain.Table, chain.Name))
 		}
 	}
 	for _, own := range n.networks {

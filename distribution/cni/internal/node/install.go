@@ -26,10 +26,18 @@ func install(o options) error {
 	if err != nil {
 		return err
 	}
+	return writeConfiguration(o)
+}
+
+func writeConfiguration(o options) error {
+	own := map[string]any{"type": pluginName, "ovsdb": o.socket}
+	if o.encrypt {
+		own["encrypted"] = true
+	}
 	// Runtimes that do not know cniVersions do not know version 1.1.0 either.
 	text, _ := json.MarshalIndent(map[string]any{
 		"cniVersion": "1.0.0", "cniVersions": plugin.Versions, "name": "heddle",
-		"plugins": []any{map[string]any{"type": pluginName, "ovsdb": o.socket}},
+		"plugins": []any{own},
 	}, "", "  ")
 	return replaceFile(o.configuration(), append(text, '\n'), 0o644)
 }

@@ -28,14 +28,14 @@ const (
 )
 
 // join points Open vSwitch to the controllers. Parts whose input is missing stay as they are, and are reported as errors.
-func join(db *ovsdb.Client, o options, probes floating.Status) error {
+func join(db *ovsdb.Client, o options, probes floating.Status, e *encryption) error {
 	roots := db.Rows(rootTable)
 	if len(roots) == 0 {
 		return errors.New("the database of Open vSwitch is empty; run `ovs-vsctl init`")
 	}
 	present := roots[0].Map("external_ids")
-	wanted, settingsErr := settings(present, o)
-	wanted[cmsOptionsKey] = withMisses(wanted[cmsOptionsKey], probes)
+	wanted, settingsErr := settings(present, o, e)
+	wanted[cmsOptionsKey] = e.withKey(withMisses(wanted[cmsOptionsKey], probes), o)
 	operations := changeSettings(present, wanted)
 	targets, err := o.targets()
 	if err == nil {
@@ -53,7 +53,7 @@ func join(db *ovsdb.Client, o options, probes floating.Status) error {
 }
 
 // settings returns the wanted values of Open_vSwitch.external_ids. An empty value removes its key.
-func settings(present map[string]string, o options) (map[string]string, error) {
+func settings(present map[string]string, o options, e *encryption) (map[string]string, error) {
 	wanted := map[string]string{cmsOptionsKey: withElement(present[cmsOptionsKey], cmsOption, cmsOption)}
 	set := func(key, value string) {
 		if present[key] != value {
@@ -64,13 +64,16 @@ func settings(present map[string]string, o options) (map[string]string, error) {
 	set("hostname", o.node)
 	set("ovn-encap-type", o.encapsulation)
 	propose := func(key, value string) {
-		if present[key] == "" || present[key] == present[ownPrefix+key] {
+		if administrators(present, key) == "" {
 			set(key, value)
 		}
 	}
 	propose("ovn-encap-ip", o.tunnelAddress.String())
 	propose("ovn-bridge-datapath-type", o.datapathType)
 	mtu, mtuErr := underlayMTU(cmp.Or(wanted["ovn-encap-ip"], present["ovn-encap-ip"]))
+	if o.encrypt {
+		mtu = e.mtu
+	}
 	if mtu != 0 { // The last value stays while the address is absent.
 		propose("ovn-encap-mtu", strconv.Itoa(mtu))
 	}
@@ -79,6 +82,14 @@ func settings(present map[string]string, o options) (map[string]string, error) {
 		wanted[mappingsKey] = withElement(present[mappingsKey], mappingPrefix, mapping)
 	}
 	return wanted, first(err, mtuErr)
+}
+
+// administrators returns a setting, or "" if this program has set it.
+func administrators(present map[string]string, key string) string {
+	if present[key] == present[ownPrefix+key] {
+		return ""
+	}
+	return present[key]
 }
 
 // underlayMTU returns the smallest MTU of the interfaces with the addresses of ovn-encap-ip, or 0 if there is none. Loopback

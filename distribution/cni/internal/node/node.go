@@ -43,11 +43,12 @@ var watches = map[string]ovsdb.Watch{
 
 type daemon struct {
 	options
-	firewall  firewall
-	health    healthServers
-	floating  floating.Keeper
-	wake      chan struct{}
-	installed bool
+	firewall   firewall
+	encryption encryption
+	health     healthServers
+	floating   floating.Keeper
+	wake       chan struct{}
+	installed  bool
 
 	inspected time.Time
 	findings  []string        // of the last inspection
@@ -72,6 +73,9 @@ func Run(arguments []string) error {
 	d := &daemon{options: o, health: healthServers{}, wake: make(chan struct{}, 1)}
 	d.report(errors.New("starting"), nil)
 	go d.watchInterface()
+	if o.encrypt {
+		go d.encryption.watchTable(d.startRound)
+	}
 	go d.floating.Run(d.startRound)
 	for {
 		d.report(fmt.Errorf("%w; check that Open vSwitch runs", d.session()), nil)
@@ -104,9 +108,14 @@ func (d *daemon) session() error {
 	defer db.Close()
 	d.inspected = time.Time{}
 	for err = db.Monitor(watches); err == nil; {
-		joinErr := join(db, d.options, d.floating.Status())
-		warnings, applyErr := d.apply(db)
-		problem := first(joinErr, applyErr)
+		encryptionErr := d.encryption.apply(db, d.options)
+		isolated, applyErr := d.encryption.isolate(d.options)
+		joinErr := join(db, d.options, d.floating.Status(), &d.encryption)
+		var warnings []string
+		if !isolated && applyErr == nil {
+			warnings, applyErr = d.apply(db)
+		}
+		problem := first(encryptionErr, joinErr, applyErr)
 		if problem == nil && !(d.installed && isInstalled(d.options)) {
 			problem = install(d.options)
 			d.installed = problem == nil
@@ -124,14 +133,11 @@ func (d *daemon) session() error {
 // apply makes Linux agree with the notes. It also runs while the node cannot join, because the notes outlast a reboot.
 func (d *daemon) apply(db *ovsdb.Client) (warnings []string, err error) {
 	interfaces := db.Rows("Interface")
-	var ids map[string]string
-	for _, row := range interfaces {
-		if row.String("name") == podport.NodeInterface {
-			ids = row.Map("external_ids")
-		}
-	}
 	ports := tunnelPorts(interfaces, d.encapsulation)
-	n, err := parseNotes(ids, ports)
+	if d.encrypt {
+		ports = append(ports, uint16(d.wireguardPort))
+	}
+	n, err := parseNotes(nodeNotes(interfaces), ports)
 	if err != nil {
 		return nil, err
 	}
@@ -156,6 +162,15 @@ func (d *daemon) apply(db *ovsdb.Client) (warnings []string, err error) {
 	return slices.Concat(n.faults, d.findings, unanswered), err
 }
 
+func nodeNotes(interfaces []ovsdb.Row) map[string]string {
+	for _, row := range interfaces {
+		if row.String("name") == podport.NodeInterface {
+			return row.Map("external_ids")
+		}
+	}
+	return nil
+}
+
 func (d *daemon) startRound() {
 	select {
 	case d.wake <- struct{}{}:
@@ -163,13 +178,13 @@ func (d *daemon) startRound() {
 	}
 }
 
-// watchInterface starts a round when the node's interface changes, because a restart of Open vSwitch may recreate it.
+// watchInterface starts a round when one of Heddle's interfaces changes. A restart of Open vSwitch may recreate the node's.
 func (d *daemon) watchInterface() {
 	for ; ; time.Sleep(retryInterval) {
 		updates, done := make(chan netlink.LinkUpdate), make(chan struct{})
 		if netlink.LinkSubscribe(updates, done) == nil {
 			for update := range updates {
-				if update.Attrs().Name == podport.NodeInterface {
+				if name := update.Attrs().Name; name == podport.NodeInterface || name == podport.EncryptedInterface {
 					d.startRound()
 				}
 			}

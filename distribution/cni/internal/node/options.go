@@ -22,8 +22,9 @@ type options struct {
 	datapathType, directBridge   string
 	binFolder, confFolder        string
 	readyFile                    string
-	healthPort                   uint
-	remove                       bool
+	addresses                    []netip.Addr
+	healthPort, wireguardPort    uint
+	encrypt, remove              bool
 }
 
 func parseOptions(command string, arguments []string) (options, error) {
@@ -42,6 +43,9 @@ func parseOptions(command string, arguments []string) (options, error) {
 	flags.StringVar(&o.confFolder, "cni-conf", "/etc/cni/net.d", "the `folder` of CNI configurations")
 	flags.StringVar(&o.readyFile, "ready-file", "", "the `file` by which the command node reports its state to the command ready")
 	flags.UintVar(&o.healthPort, "health-port", 10256, "the `port` on which load balancers check the node, as with kube-proxy; 0 for none")
+	flags.BoolVar(&o.encrypt, "encrypt", false, "encrypt what pods send to other nodes, with WireGuard")
+	flags.UintVar(&o.wireguardPort, "wireguard-port", 6647, "the UDP `port` of WireGuard on all nodes")
+	flags.Func("addresses", "the Node's `addresses`, separated by commas; --encrypt covers the connections of pods to them", o.addAddresses)
 	flags.BoolVar(&o.remove, "remove", false, "undo the set-up, and exit")
 	if err := flags.Parse(arguments); err != nil {
 		return o, err
@@ -57,6 +61,17 @@ func parseOptions(command string, arguments []string) (options, error) {
 	return o, err
 }
 
+func (o *options) addAddresses(list string) error {
+	for text := range strings.SplitSeq(list, ",") {
+		address, _ := netip.ParseAddr(text)
+		if !isPlain(address) {
+			return fmt.Errorf("%q is not an IP address", text)
+		}
+		o.addresses = append(o.addresses, address)
+	}
+	return nil
+}
+
 func (o options) validate() error {
 	switch {
 	case o.node == "":
@@ -69,6 +84,10 @@ func (o options) validate() error {
 		return errors.New("--datapath-type must be system or netdev")
 	case o.healthPort > math.MaxUint16:
 		return errors.New("--health-port must be from 0 to 65535")
+	case o.wireguardPort == 0 || o.wireguardPort > math.MaxUint16:
+		return errors.New("--wireguard-port must be from 1 to 65535")
+	case o.encrypt && o.directBridge != "":
+		return errors.New("--direct-bridge would send clear text in spite of --encrypt")
 	case (o.controllers == "") == (o.controllersFile == ""):
 		return errors.New("use either --controllers or --controllers-file")
 	case o.controllers != "":

@@ -32,15 +32,19 @@ func remove(o options) error {
 		defer db.Close()
 		err = leave(db)
 	}
+	if err == nil { // Otherwise pods may still have tunnels.
+		err = removeEncryption()
+	}
 	// The interface may still exist, and only the tables protect the loopback addresses from it.
-	return first(result, err, linux.SetSysctl(loopbackRouting, "0"), deleteTable(unix.NFPROTO_IPV4), deleteTable(unix.NFPROTO_IPV6))
+	return first(result, err, linux.SetSysctl(loopbackRouting, "0"), deleteTable(unix.NFPROTO_IPV4, "heddle"),
+		deleteTable(unix.NFPROTO_IPV6, "heddle"), removeForwardRules())
 }
 
 // deleteTable does without nft, which would read the sets of other tables; see rules.
-func deleteTable(family uint8) error {
-	err := linux.ChangeNftables(unix.NFT_MSG_DELTABLE, family, nl.NewRtAttr(unix.NFTA_TABLE_NAME, nl.ZeroTerminated("heddle")))
+func deleteTable(family uint8, name string) error {
+	err := linux.ChangeNftables(unix.NFT_MSG_DELTABLE, family, nl.NewRtAttr(unix.NFTA_TABLE_NAME, nl.ZeroTerminated(name)))
 	if err != nil && !errors.Is(err, unix.ENOENT) {
-		return fmt.Errorf("cannot delete the nftables table heddle: %w", err)
+		return fmt.Errorf("cannot delete the nftables table %s: %w", name, err)
 	}
 	return nil
 }
@@ -75,7 +79,7 @@ func leave(db *ovsdb.Client) error {
 
 func withoutOwnSettings(present map[string]string) map[string]string {
 	wanted := map[string]string{
-		cmsOptionsKey: withElement(withElement(present[cmsOptionsKey], cmsOption, ""), missesOption, ""),
+		cmsOptionsKey: withElement(withElement(withElement(present[cmsOptionsKey], cmsOption, ""), missesOption, ""), keyOption, ""),
 		mappingsKey:   withElement(present[mappingsKey], mappingPrefix, ""),
 	}
 	for record, value := range present {

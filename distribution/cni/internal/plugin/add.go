@@ -1,10 +1,12 @@
 package plugin
 
 import (
+	"net"
 	"time"
 
 	"github.com/containernetworking/cni/pkg/types"
 
+	"heddle.io/cni/internal/linux"
 	"heddle.io/cni/internal/ovsdb"
 	"heddle.io/cni/internal/podport"
 )
@@ -22,6 +24,11 @@ func add(r *request) (any, error) {
 	pod, err := r.pod()
 	if err != nil {
 		return nil, err
+	}
+	if r.Encrypted { // After a reboot, Open vSwitch may have its tunnels earlier.
+		if link, _ := linux.Link(podport.EncryptedInterface); link == nil || link.Attrs().Flags&net.FlagUp == 0 {
+			return nil, failure(types.ErrTryAgainLater, "this node does not encrypt yet; read the log of `heddle-cni node`")
+		}
 	}
 	namespace, err := r.namespace()
 	if err != nil {

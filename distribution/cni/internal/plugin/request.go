@@ -23,6 +23,7 @@ type request struct {
 	Socket      string          `json:"ovsdb"`
 	Timeout     float64         `json:"timeout"` // seconds that ADD waits for the controller
 	Switch      string          `json:"switch"`  // set for a further interface; the controller reads it too
+	Encrypted   bool            `json:"encrypted"`
 	Previous    *result         `json:"prevResult"`
 	Attachments json.RawMessage `json:"cni.dev/valid-attachments"`
 

@@ -16,6 +16,8 @@ const (
 	Prefix = "hdl-"
 	// NodeInterface connects the node itself with its pods. The controller creates it.
 	NodeInterface = "heddle0"
+	// EncryptedInterface is the node's WireGuard interface. Clear text is blocked before it is created.
+	EncryptedInterface = "heddle-wg"
 )
 
 // Keys of Interface.external_ids.

@@ -1,5 +1,10 @@
 {{- /* The same path in the pods and on the node, because either may run Open vSwitch. */ -}}
 {{- $folder := printf "%s/node" .Values.dataFolder -}}
+{{- if and .Values.encryption .Values.directBridge -}}
+{{- fail "encryption excludes directBridge, which sends the packets of pods in clear text" -}}
+{{- else if and .Values.encryption (not .Values.tls.enabled) -}}
+{{- fail "encryption needs tls.enabled, which protects the exchange of keys" -}}
+{{- end -}}
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -51,11 +56,22 @@ spec:
             {{- with .Values.directBridge }}
             - --direct-bridge={{ . }}
             {{- end }}
+            {{- if .Values.encryption }}
+            - --encrypt
+            - --addresses=$(ADDRESSES)
+            {{- with .Values.ports.wireguard }}
+            - --wireguard-port={{ . }}
+            {{- end }}
+            {{- end }}
             - --health-port={{ .Values.node.healthPort }}
             - --cni-bin=/host/cni/bin
             - --cni-conf=/host/cni/conf
           env:
             {{- include "heddle.nodeVariables" . | nindent 12 }}
+            {{- if .Values.encryption }}
+            - name: ADDRESSES
+              valueFrom: {fieldRef: {fieldPath: status.hostIPs}}
+            {{- end }}
             - {name: REMOVE, value: {{ quote .Values.node.remove }}}
           readinessProbe:
             exec: {command: [/opt/heddle/bin/heddle-node, ready]}
