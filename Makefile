@@ -16,11 +16,13 @@ demo: build ## two Open vSwitch hosts, a tenant network and a ping across; ONCE=
 demo-down: ## take the demo down
 	@it/demo/demo --down
 
-kubernetes: setup ## a Kubernetes cluster in namespaces with Heddle as its network; ONCE=1 checks and removes it, ALL=1 checks more
+kubernetes: setup ## a Kubernetes cluster in namespaces with Heddle as its network; ONCE=1 checks and removes it, ALL=1 checks more, KERNEL=1 emulates nodes
 	@it/setup kubernetes
+	$(if $(filter-out 0,$(KERNEL)),@it/setup image && it/setup emulated)
 	@it/kubernetes/tools
 	@$(if $(DISTRIBUTION),,it/build)
 	@it/kubernetes/kubernetes $(if $(filter-out 0,$(ONCE) $(ALL)),--once $(CHECKS))
+	$(if $(filter-out 0,$(KERNEL))$(CHECKS),,$(if $(filter-out 0,$(ALL)),@$(MAKE) --no-print-directory kubernetes KERNEL=1 CHECKS=encryption))
 
 kubernetes-down: ## remove that cluster
 	@it/kubernetes/kubernetes --down
@@ -90,7 +92,7 @@ test-hosts: setup ## the tests with real hosts, OVN or the distribution; ALL=1 a
 	@it/setup test || echo 'Tests that need the missing packages fail. All others run.'
 	@it/test --hosts
 
-kernel: setup ## all packet files and real traffic on the kernel datapaths of Debian 12 and 13, in QEMU; DEBIAN=13 takes one
+kernel: setup ## all packet files, real traffic and the Helm chart on the kernel datapaths of Debian 12 and 13, in QEMU; DEBIAN=13 takes one
 	@it/setup test
 	@for release in $(or $(DEBIAN),12 13); do \
 	  LAB_DEBIAN=$$release it/lab/emulated/prepare && LAB_DEBIAN=$$release it/lab/emulated/prepare-disk && \
@@ -98,6 +100,7 @@ kernel: setup ## all packet files and real traffic on the kernel datapaths of De
 	    -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='Kernel*IT' -Dkernel.all=true $(ARGS) || exit; \
 	done
 	$(if $(DEBIAN)$(ARGS),,@$(call list_played,played/kernel))
+	$(if $(ARGS),,@LAB_DEBIAN=$(firstword $(DEBIAN) 12) $(MAKE) --no-print-directory kubernetes KERNEL=1 ONCE=1)
 
 oracle: setup ## all packet files on OVN; `make test-hosts` then repeats only changed ones and a sample
 	@it/setup test

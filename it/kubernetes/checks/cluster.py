@@ -12,6 +12,8 @@ HERE = Path(__file__).resolve().parent.parent
 STATE = Path(os.environ["STATE"])
 PATIENCE = int(os.environ.get("PATIENCE") or 420)  # seconds; a busy machine needs minutes to start a controller
 ALL = os.environ.get("ALL", "") not in ("", "0")
+EMULATED = ("n1", "n2") if (STATE / "emulated").exists() else ()  # The control plane is then on n3.
+API_ADDRESS = "192.0.2.13" if EMULATED else "192.0.2.11"
 SYSTEM = "/api/v1/namespaces/heddle-system"
 
 _TLS = ssl.create_default_context(cafile=STATE / "cert.pem")
@@ -25,7 +27,7 @@ class Refused(Exception):
 def api(method, path, body=None, token=_ADMIN, absent_ok=False):
     """Returns the reply, or None with absent_ok if there is no such object. PATCH takes a merge patch."""
     kind = "application/merge-patch+json" if method == "PATCH" else "application/json"
-    connection = http.client.HTTPSConnection("192.0.2.11", 6443, context=_TLS, timeout=60)
+    connection = http.client.HTTPSConnection(API_ADDRESS, 6443, context=_TLS, timeout=60)
     try:
         headers = {"Authorization": f"Bearer {token}", "Content-Type": kind}
         connection.request(method, path, None if body is None else json.dumps(body), headers)

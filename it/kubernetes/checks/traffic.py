@@ -9,7 +9,7 @@ from collections import defaultdict
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 
-from cluster import PATIENCE, STATE
+from cluster import EMULATED, PATIENCE, STATE
 
 FAMILIES = (0, 1)  # indexes of lists of addresses: IPv4, IPv6
 PROTOCOLS = ("tcp", "udp")
@@ -29,10 +29,16 @@ class Peer:
 
     def order(self, orders):
         """Starts connections, and returns a function that waits for their results."""
-        connection = socket.socket(socket.AF_UNIX)
+        connection = socket.socket(socket.AF_INET if self.node in EMULATED else socket.AF_UNIX)
         connection.settimeout(PATIENCE)
         try:
-            connection.connect(f"/proc/self/fd/{_SOCKETS}/{self.name}.sock")
+            if self.node in EMULATED:  # by the node's relay
+                connection.connect((f"198.18.0.1{self.node[1]}", 23))
+                connection.sendall(f"{self.name}.sock\n".encode())
+                if not connection.recv(1):
+                    raise ConnectionRefusedError(f"{self.name} takes no orders")
+            else:
+                connection.connect(f"/proc/self/fd/{_SOCKETS}/{self.name}.sock")
             connection.sendall(json.dumps(orders).encode())
         except OSError:
             connection.close()

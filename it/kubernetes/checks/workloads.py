@@ -3,7 +3,7 @@
 import functools
 from dataclasses import dataclass
 
-from cluster import api, create, delete, get, kill_container, until
+from cluster import EMULATED, api, create, delete, get, kill_container, until
 from traffic import PROTOCOLS, Peer
 
 
@@ -78,9 +78,9 @@ def shared():
         start_pod("a2", "n2", labels={"app": "a"}, web=8081),
         start_pod("b1", "n1", web=8082),
         start_pod("b2", "n2", "blue"),
-        start_pod("c1", "n1", "blue", web=8081),
-        start_pod("c2", "n2", "blue", readinessProbe=probe),
     ]
+    if not EMULATED:  # Each pod costs much time there.
+        pods += [start_pod("c1", "n1", "blue", web=8081), start_pod("c2", "n2", "blue", readinessProbe=probe)]
     return {pod.name: pod.await_running() for pod in pods}
 
 
@@ -96,10 +96,10 @@ class Service:
     health_port: int
 
 
-def service(test, name, selector=None, servers=(), port=8080, **spec):
+def service(test, name, selector=None, servers=(), port=8080, protocols=PROTOCOLS, **spec):
     """Creates a dual-stack service for TCP and UDP on port 80. Its back ends are selected pods, or other machines."""
     shared()
-    ports = [{"name": p, "protocol": p.upper(), "port": 80, "targetPort": port} for p in PROTOCOLS]
+    ports = [{"name": p, "protocol": p.upper(), "port": 80, "targetPort": port} for p in protocols]
     spec.update(selector=selector, ports=ports, ipFamilyPolicy="RequireDualStack")
     path, created = create(test, "/api/v1/namespaces/red/services", {"metadata": {"name": name}, "spec": spec})
     for family, kind in enumerate(("IPv4", "IPv6") if servers else ()):
@@ -107,7 +107,7 @@ def service(test, name, selector=None, servers=(), port=8080, **spec):
             "metadata": {"generateName": f"{name}-", "labels": {"kubernetes.io/service-name": name}},
             "addressType": kind,
             "endpoints": [{"addresses": [s.addresses[family]]} | node_name(s) for s in servers],
-            "ports": [{"name": p, "protocol": p.upper(), "port": port} for p in PROTOCOLS],
+            "ports": [{"name": p, "protocol": p.upper(), "port": port} for p in protocols],
         }
         create(test, "/apis/discovery.k8s.io/v1/namespaces/red/endpointslices", body)
     spec = created["spec"]

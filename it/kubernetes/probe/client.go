@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,10 +17,11 @@ const streamInterval = 50 * time.Millisecond
 
 // order describes one connection.
 type order struct {
-	Protocol string  // tcp or udp
+	Protocol string  // tcp, udp or sctp
 	Address  string  // with the port
 	Source   string  // the client's address; optional
-	Resolver string  // the DNS server for a name in Address, with the port
+	Port     uint16  // the client's port with SCTP; optional
+	Resolver string  // the DNS server for a name in Address, with the port; optional
 	Timeout  float64 // seconds
 	// "connect" only connects, "upload" and "download" move Size bytes, "stream" sends numbered requests until it is
 	// stopped, "insist" repeats its request until it is answered, as a client with the address SeenAs if that is set.
@@ -61,10 +63,10 @@ func (o order) talk(r *result, stop <-chan struct{}) error {
 	} else if source != nil {
 		dialer.LocalAddr = &net.UDPAddr{IP: source}
 	}
-	dialer.Resolver = &net.Resolver{PreferGo: true, Dial: func(ctx context.Context, protocol, _ string) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, protocol, o.Resolver)
+	dialer.Resolver = &net.Resolver{PreferGo: true, Dial: func(ctx context.Context, protocol, usual string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, protocol, cmp.Or(o.Resolver, usual))
 	}}
-	connection, err := dialer.Dial(o.Protocol, o.Address)
+	connection, err := o.dial(dialer)
 	if err != nil {
 		return err
 	}
@@ -91,6 +93,13 @@ func (o order) talk(r *result, stop <-chan struct{}) error {
 		return err
 	}
 	return readAnswer(input, r)
+}
+
+func (o order) dial(dialer net.Dialer) (net.Conn, error) {
+	if o.Protocol == "sctp" {
+		return dialSCTP(dialer, o.Address, o.Port)
+	}
+	return dialer.Dial(o.Protocol, o.Address)
 }
 
 // insist keeps its socket in spite of errors, as the clients of DNS, syslog and statsd do.

@@ -1,10 +1,11 @@
 // Command probe is the server and the client of the test cluster's checks.
 //
 //	probe                         does nothing; it is the pause container
-//	probe serve NAME [SOCKET]     serves TCP and UDP on the ports 8080 to 8082, and takes orders on a Unix socket
+//	probe serve NAME [SOCKET]     serves TCP, UDP and SCTP on the ports 8080 to 8082, and takes orders on a Unix socket
 //	probe tcp|udp ADDRESS:PORT    asks such a server for its name and the client's address
+//	probe relay ADDRESS:PORT      passes orders from another machine to the sockets in this folder
 //
-// With LINGER in its environment, it ignores SIGTERM.
+// With LINGER in its environment, it ignores SIGTERM. With a key and certificate in WEBHOOK, a server is an admission webhook too.
 package main
 
 import (
@@ -29,6 +30,11 @@ func main() {
 		if len(arguments) > 2 {
 			go takeOrders(arguments[2])
 		}
+		if identity := os.Getenv("WEBHOOK"); identity != "" {
+			go serveWebhook([]byte(identity))
+		}
+	case len(arguments) == 2 && arguments[0] == "relay":
+		relay(arguments[1])
 	case len(arguments) == 2:
 		result := order{Protocol: arguments[0], Address: arguments[1], Timeout: 5}.carryOut(nil)
 		if result.Error != "" {

@@ -16,8 +16,7 @@ func serve(name string, port int) {
 		host, _, _ := net.SplitHostPort(client.String())
 		return []byte(name + " " + host + " " + request + "\n")
 	}
-	listener := must(net.Listen("tcp", ":"+strconv.Itoa(port)))
-	go func() {
+	accept := func(listener net.Listener) {
 		for {
 			go func(connection net.Conn) {
 				defer connection.Close()
@@ -36,11 +35,15 @@ func serve(name string, port int) {
 				}
 			}(must(listener.Accept()))
 		}
-	}()
+	}
+	go accept(must(net.Listen("tcp", ":"+strconv.Itoa(port))))
 	// A socket for each address, so that answers come from the address that was asked.
 	for _, address := range must(net.InterfaceAddrs()) {
 		if ip := address.(*net.IPNet).IP; ip.IsGlobalUnicast() {
 			socket := must(net.ListenUDP("udp", &net.UDPAddr{IP: ip, Port: port}))
+			if listener, err := listenSCTP(socket.LocalAddr().(*net.UDPAddr).AddrPort()); err == nil { // A kernel may lack SCTP.
+				go accept(listener)
+			}
 			go func() {
 				for buffer := make([]byte, 2000); ; {
 					if size, client, err := socket.ReadFrom(buffer); err == nil {
