@@ -311,6 +311,10 @@ public final class PortStatus implements AutoCloseable {
       movedBy.remove(uuid);
       return Optional.empty();
     }
+    if (port.getType().equals("localport")) {
+      // As in OVN. Neutron would wait five seconds for a binding of each such port that is up.
+      return Optional.of(false);
+    }
     boolean compiled = progress.compiled() >= needed;
     if (progress.installed(chassis).orElse(0) < needed) {
       unconfirmed.computeIfAbsent(chassis, c -> new HashSet<>()).add(uuid);

@@ -136,6 +136,21 @@ class PortStatusTest {
     await("box", false);
   }
 
+  @Test
+  void aLocalPortStaysDownAsInOvn() {
+    commit(
+        Edit.put(named("metadata").setType("localport").build()),
+        Edit.put(named("vm").build()),
+        TestNetwork.bind("metadata", "hv1", 1),
+        TestNetwork.bind("vm", "hv1", 2));
+    for (var chassis : store.snapshot().rows(Chassis.class).keySet()) {
+      progress.connected(chassis);
+      progress.installed(chassis, store.snapshot().revision() + 100);
+    }
+    await("vm", true);
+    await("metadata", false);
+  }
+
   private void announced(String parent) {
     var row = LogicalSwitchPort.newBuilder().setVirtualParent(parent).build();
     commit(Edit.update(port("v"), row, "virtual_parent"));
