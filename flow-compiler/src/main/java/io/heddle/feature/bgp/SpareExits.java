@@ -2,6 +2,7 @@ package io.heddle.feature.bgp;
 
 import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.Gateways;
+import io.heddle.feature.l3.LearnedRoutes;
 import io.heddle.feature.nat.Translations;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Subnet;
@@ -40,7 +41,7 @@ public final class SpareExits {
             .noneMatch(route -> leavesBy(route, port))
         && network.index(LearnedNextHops.class, "logical_router", router.toString()).stream()
             .flatMap(hops -> network.get(LearnedNextHops.class, hops).stream())
-            .map(hops -> hops.getPortsMap().values())
+            .map(hops -> LearnedRoutes.ports(hops, network))
             .noneMatch(ports -> ports.contains(port.name()) && Collections.disjoint(ports, others));
   }
 

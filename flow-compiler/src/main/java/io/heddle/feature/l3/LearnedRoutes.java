@@ -18,6 +18,7 @@ import io.heddle.flow.Register;
 import io.heddle.flow.RoutingTables.RouteBands;
 import io.heddle.flow.Table;
 import io.heddle.model.gateway.ExitState;
+import io.heddle.model.gateway.WatchedExits;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Subnet;
@@ -36,9 +37,11 @@ import io.heddle.v1.LearnedRoute;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
@@ -46,7 +49,7 @@ import java.util.stream.Collectors;
  * Emits the flows of routes that a router has learned by BGP. They are in the main route table, and
  * a static route with the same prefix takes precedence. Several next hops share the packets, but a
  * host that is the gateway towards some of them uses only these, and all avoid failed and drained
- * ones ({@link ExitState}).
+ * ones ({@link ExitState}). A next hop counts once for each exit that watches it.
  *
  * <p>A route's flow names only its set of next hops, so a failure changes few flows however many
  * routes there are.
@@ -100,6 +103,18 @@ public final class LearnedRoutes implements Feature {
     return List.of(
         Rule.forEach(Domain.rows(LearnedRoute.class), LearnedRoutes::emitRoute),
         Rule.forEach(Domain.rows(LearnedNextHops.class), LearnedRoutes::emitHops));
+  }
+
+  /** The names of the ports by which the routes with these next hops can leave. */
+  public static List<String> ports(LearnedNextHops row, Reads network) {
+    return hops(row, network).stream().map(hop -> hop.port().name()).toList();
+  }
+
+  private record WatchingPorts(UUID router) implements Query<Map<Address, Set<String>>> {
+    @Override
+    public Map<Address, Set<String>> answer(Reads network) {
+      return WatchedExits.portsByNeighbour(router, network);
+    }
   }
 
   /** What the flows of all routes with the same next hops have in common. */
@@ -201,21 +216,22 @@ public final class LearnedRoutes implements Feature {
   private static List<Hop.Out> hops(LearnedNextHops row, Reads network) {
     var router = UUID.fromString(row.getLogicalRouter());
     var hops = new ArrayList<Hop.Out>();
-    new TreeMap<>(row.getPortsMap())
-        .forEach(
-            (address, port) ->
-                network
-                    .ask(new Routing.RouterPortNamed(port))
-                    .flatMap(
-                        uuid ->
-                            Hop.Out.by(
-                                uuid,
-                                router,
-                                row.getRouteKey(),
-                                AddressText.address(address).map(Addressing::ip),
-                                network))
-                    .filter(hop -> hop.nexthop().isPresent() && !hop.deadEnd())
-                    .ifPresent(hops::add));
+    var watching = network.ask(new WatchingPorts(router));
+    for (var entry : new TreeMap<>(row.getPortsMap()).entrySet()) {
+      var address = AddressText.address(entry.getKey());
+      var ports = new TreeSet<>(address.map(watching::get).orElse(Set.of()));
+      ports.add(entry.getValue());
+      for (var port : ports) {
+        network
+            .ask(new Routing.RouterPortNamed(port))
+            .flatMap(
+                uuid ->
+                    Hop.Out.by(
+                        uuid, router, row.getRouteKey(), address.map(Addressing::ip), network))
+            .filter(hop -> hop.nexthop().isPresent() && !hop.deadEnd())
+            .ifPresent(hops::add);
+      }
+    }
     return hops;
   }
 

@@ -10,7 +10,10 @@ import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.StaticRoute;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -53,6 +56,36 @@ public final class WatchedExits {
             .map(session -> session.as(Bfd.class).getStatus())
             .toList();
     return !states.contains("up") && states.stream().anyMatch(FAILED::contains);
+  }
+
+  /**
+   * The names of the ports that watch each neighbour of a router, sorted. A leaf sends one next hop
+   * for all its hosts, so learned routes can leave by each of these ports. Only ports that have a
+   * gateway and learn routes count. A port stays while its session is down, because its gateway
+   * needs the flows for the next hop before other hosts use it again.
+   */
+  public static Map<Address, Set<String>> portsByNeighbour(UUID router, RowSource rows) {
+    var options =
+        rows.row(LogicalRouter.class, router)
+            .flatMap(row -> RoutingOptions.of(row.as(LogicalRouter.class)));
+    var ports = new HashMap<Address, Set<String>>();
+    for (var uuid : rows.index(LogicalRouterPort.class, "logical_router", router.toString())) {
+      var port = rows.row(LogicalRouterPort.class, uuid).orElseThrow().as(LogicalRouterPort.class);
+      rows(Bfd.class, "logical_port", port.getName(), rows)
+          .filter(
+              session -> session.getStatus().equals("up") || FAILED.contains(session.getStatus()))
+          .filter(session -> options.isPresent() && isLearningExit(uuid, port, options.get(), rows))
+          .flatMap(session -> AddressText.address(session.getDstIp()).stream())
+          .forEach(to -> ports.computeIfAbsent(to, same -> new TreeSet<>()).add(port.getName()));
+    }
+    return ports;
+  }
+
+  private static boolean isLearningExit(
+      UUID uuid, LogicalRouterPort port, RoutingOptions options, RowSource rows) {
+    return (!port.hasEnabled() || port.getEnabled())
+        && options.at(port).learns()
+        && GatewayChoice.of(uuid, port, rows).isOfPort();
   }
 
   /** The next hop of only some networks or of a policy says nothing about the way out. */

@@ -5,6 +5,7 @@ import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.gateway.ExitState;
 import io.heddle.model.gateway.ExitState.Hindrance;
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.gateway.WatchedExits;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Prefix;
@@ -39,6 +40,7 @@ import java.util.stream.Stream;
  * @param own its addresses
  * @param ports the names of its ports that take the networks of EVPN, if they lead to any
  * @param hindered the states of the ports that routes should avoid, by their names
+ * @param watching the names of the ports that watch each neighbour
  */
 record LearningRouter(
     UUID uuid,
@@ -46,7 +48,19 @@ record LearningRouter(
     List<Link> links,
     Set<Address> own,
     Set<String> ports,
-    Map<String, ExitState> hindered) {
+    Map<String, ExitState> hindered,
+    Map<Address, Set<String>> watching) {
+  /** A router without watched neighbours. */
+  LearningRouter(
+      UUID uuid,
+      String vrf,
+      List<Link> links,
+      Set<Address> own,
+      Set<String> ports,
+      Map<String, ExitState> hindered) {
+    this(uuid, vrf, links, own, ports, hindered, Map.of());
+  }
+
   /** A network of a port. */
   record Link(Subnet network, String port) {}
 
@@ -96,7 +110,15 @@ record LearningRouter(
     hindered.values().removeIf(ExitState.WORKING::equals);
     return names.isEmpty()
         ? Optional.empty()
-        : Optional.of(new LearningRouter(uuid, options.get().vrf(), links, own, names, hindered));
+        : Optional.of(
+            new LearningRouter(
+                uuid,
+                options.get().vrf(),
+                links,
+                own,
+                names,
+                hindered,
+                WatchedExits.portsByNeighbour(uuid, snapshot)));
   }
 
   /**
@@ -141,9 +163,18 @@ record LearningRouter(
   private Hindrance hindrance(Offer offer) {
     var found =
         Optional.ofNullable(hindered.get(offer.port()))
-            .flatMap(state -> AddressText.address(offer.nextHop()).map(state::towards))
+            .flatMap(
+                state ->
+                    AddressText.address(offer.nextHop()).map(hop -> leastHindrance(hop, state)))
             .orElse(Hindrance.NONE);
     return found == Hindrance.NONE && offer.path().isLastResort() ? Hindrance.DRAINED : found;
+  }
+
+  /** The compiler also uses the other ports that watch the next hop. */
+  private Hindrance leastHindrance(Address hop, ExitState ofOffer) {
+    return watching.getOrDefault(hop, Set.of()).stream()
+        .map(port -> hindered.getOrDefault(port, ExitState.WORKING).towards(hop))
+        .reduce(ofOffer.towards(hop), BinaryOperator.minBy(Comparator.naturalOrder()));
   }
 
   private static ExitState state(Row port, Snapshot snapshot) {

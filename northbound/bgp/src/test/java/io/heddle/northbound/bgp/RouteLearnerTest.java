@@ -20,8 +20,10 @@ import io.heddle.model.net.Address;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.AnnouncedMac;
 import io.heddle.v1.Bfd;
+import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LearnedNextHops;
 import io.heddle.v1.LogicalRouter;
+import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.Operation;
 import java.io.IOException;
 import java.time.Duration;
@@ -107,6 +109,43 @@ class RouteLearnerTest extends SpeakerTestBase {
     var uuid = new UUID(7, 7);
     for (var status : List.of("up", "down", "up")) {
       store.commit(Edit.observation(Edit.put(uuid, session.setStatus(status).build()))).join();
+      becomes(
+          Set.of(Map.of(status.equals("up") ? "198.51.100.2" : "198.51.100.3", "r-pub")),
+          this::nextHops);
+    }
+  }
+
+  @Test
+  void theBestPathStaysWhileItsNextHopAnswersAtAnotherExit() throws IOException {
+    var exit =
+        LogicalRouterPort.newBuilder()
+            .setName("r-second")
+            .setLogicalRouter("r")
+            .setMac("0e:00:00:00:00:02")
+            .addNetworks("198.51.100.9/24");
+    var gateway =
+        GatewayChassis.newBuilder()
+            .setName("g")
+            .setChassisName("hv1")
+            .addRouterPorts("r-pub")
+            .addRouterPorts("r-second");
+    commit(Edit.put(exit.build()), Edit.put(gateway.build()));
+    var session = Bfd.newBuilder().setLogicalPort("r-pub").setDstIp("198.51.100.2");
+    store
+        .commit(Edit.observation(Edit.put(new UUID(7, 7), session.setStatus("down").build())))
+        .join();
+    start(peer.row("a"));
+    peer.accept(90, PLAIN + " 45 04 00010102");
+    var path = "40 01 01 00  40 02 06 02 01 0000fde9  40 03 04 ";
+    peer.send(
+        update("", path + "c6336402", "00000001" + FIRST)
+            + update("", path + "c6336403 80 04 04 00000005", "00000002" + FIRST)
+            + END_OF_RIB);
+    session.setLogicalPort("r-second");
+    for (var status : List.of("down", "up", "down")) {
+      store
+          .commit(Edit.observation(Edit.put(new UUID(7, 8), session.setStatus(status).build())))
+          .join();
       becomes(
           Set.of(Map.of(status.equals("up") ? "198.51.100.2" : "198.51.100.3", "r-pub")),
           this::nextHops);
