@@ -2,7 +2,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-down run build package image check test test-hosts kernel kubernetes kubernetes-down migration simulate storm upgrade oracle compare judge neutron bench soak fuzz setup
+.PHONY: help demo demo-down run build package image check test test-hosts kernel kubernetes kubernetes-down migration simulate storm upgrade fabric oracle compare judge neutron bench soak fuzz setup
 
 # Records that all packet files have passed; see PlayedFiles.
 list_played = cd flow-compiler/src/test/resources/packets && sha256sum -- *.packets >'$(CURDIR)/it/src/test/resources/$(1).sha256'
@@ -44,6 +44,11 @@ upgrade: setup ## the storm's cluster and traffic during a rolling upgrade; FROM
 	@it/setup storm
 	@$(if $(DISTRIBUTION),,it/build)
 	@old=$$(it/storm/released $(or $(FROM),a4ed3dad)) && it/storm/storm --upgrade-from "$$old"
+
+fabric: setup ## leaves and spines with BIRD and FRR, in which each part fails under traffic; DESIGNS=external or reflected, FAULTS=REGEX
+	@it/setup fabric
+	@$(if $(DISTRIBUTION),,it/build)
+	@it/fabric
 
 run: build ## the controller alone, in the foreground; HEDDLE_DATA names its data folder (default .run/data)
 	@HEDDLE_DATA="$${HEDDLE_DATA:-$(CURDIR)/.run/data}" exec .run/heddle/bin/heddle run

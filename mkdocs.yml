@@ -32,6 +32,7 @@ nav:
       - guards.md
       - gateways.md
       - bgp.md
+      - leaf-spine.md
       - load-balancers.md
       - dhcp-dns.md
       - vlans.md

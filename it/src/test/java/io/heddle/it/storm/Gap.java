@@ -9,9 +9,9 @@ import java.util.Locale;
  * @param lost the number of lost pings
  * @param flow the command that started the flow
  */
-record Gap(Kind kind, long begin, long end, int lost, String flow) {
+public record Gap(Kind kind, long begin, long end, int lost, String flow) {
   /** What did not work, and the length from which a gap fails the storm. */
-  enum Kind {
+  public enum Kind {
     DHCP("DHCP paused", 3),
     DNS("DNS paused", 3),
     ND("neighbour discovery paused", 3),

@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Locale;
 
 /** The program {@code it/storm/traffic}, which describes its commands. */
-final class Traffic implements AutoCloseable {
+public final class Traffic implements AutoCloseable {
   private final Process process;
   private final Writer commands;
   private final BufferedReader answers;
 
-  Traffic(Lab lab) throws IOException {
+  public Traffic(Lab lab) throws IOException {
     var builder = new ProcessBuilder(lab.program("../storm/traffic"));
     builder.environment().putAll(lab.environment());
     process = builder.redirectError(Redirect.INHERIT).start();
@@ -26,7 +26,7 @@ final class Traffic implements AutoCloseable {
   }
 
   /** Starts a flow, and waits for its first answer. */
-  void start(String command) {
+  public void start(String command) {
     var answer = ask(command);
     if (!answer.equals("ok")) {
       throw new IllegalStateException(command + ": " + answer);
@@ -34,7 +34,7 @@ final class Traffic implements AutoCloseable {
   }
 
   /** All gaps so far, also those that still last. */
-  List<Gap> gaps() {
+  public List<Gap> gaps() {
     var gaps = new ArrayList<Gap>();
     for (var line = ask("gaps"); !line.equals("ok"); line = read()) {
       var words = line.split(" ", 5);
