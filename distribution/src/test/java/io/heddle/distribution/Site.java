@@ -110,7 +110,8 @@ final class Site implements AutoCloseable {
     }
   }
 
-  private void awaitOutput(Step step) throws Exception {
+  /** Repeats commands until they print the excerpt. */
+  void awaitOutput(Step step) throws Exception {
     long deadline = System.nanoTime() + Instance.PATIENCE.toNanos();
     while (true) {
       var output = on(step.machine()).run(step.commands()).output();
