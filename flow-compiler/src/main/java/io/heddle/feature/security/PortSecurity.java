@@ -16,6 +16,7 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.pipeline.DropSamples;
+import io.heddle.pipeline.StrictFilters;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -91,7 +92,7 @@ public final class PortSecurity implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(new Domain.Once(), (once, network, out) -> emitShared(out)),
+        Rule.forEach(new Domain.Once(), (once, network, out) -> emitShared(network, out)),
         Rule.forEach(Domain.keys(SecuredPorts.SECURED_PORTS), PortSecurity::emit));
   }
 
@@ -122,14 +123,16 @@ public final class PortSecurity implements Feature {
             message -> flows.add(Flow.of(table, OTHERS + 1, sent.and(message), drops.in(table))));
   }
 
-  private static void emitShared(Emission.Sink out) {
+  private static void emitShared(Reads network, Emission.Sink out) {
     var flows = new ArrayList<Flow>();
     flows.add(Flow.of(Table.PORT_SECURITY, 0, Match.ALL));
     flows.add(Flow.of(Table.PORT_SECURITY, FIRST, Match.arp()).then(Table.PORT_SECURITY_ND));
 
     flows.add(Flow.of(Table.PORT_SECURITY_IP, 0, Match.ALL));
-    var rarp = Match.of(Field.ETH_TYPE, RARP);
-    flows.add(Flow.of(Table.PORT_SECURITY_IP, FIRST, rarp).then(Stage.SWITCH_ADMISSION));
+    if (!StrictFilters.in(network)) {
+      var rarp = Match.of(Field.ETH_TYPE, RARP);
+      flows.add(Flow.of(Table.PORT_SECURITY_IP, FIRST, rarp).then(Stage.SWITCH_ADMISSION));
+    }
     var dhcp =
         Family.IPV4
             .packets()
@@ -197,7 +200,8 @@ public final class PortSecurity implements Feature {
     var flows = new LinkedHashSet<Flow>();
     var here = Match.of(Field.DATAPATH, port.datapath());
     var sent = here.and(Field.INPORT, port.key());
-    rules.stations().forEach(station -> addSent(station, sent, flows));
+    boolean rarp = !StrictFilters.in(network);
+    rules.stations().forEach(station -> addSent(station, sent, rarp, flows));
     rules.announcements().forEach(announcement -> addAnnounced(announcement, sent, flows));
     var drops = DropSamples.of(port.datapath(), network);
     addSampled(sent, drops, flows);
@@ -205,13 +209,13 @@ public final class PortSecurity implements Feature {
     placed.get().hosts().forEach(layer -> flows.forEach(flow -> out.flow(layer, flow)));
   }
 
-  private static void addSent(Station station, Match sent, Set<Flow> flows) {
+  private static void addSent(Station station, Match sent, boolean rarp, Set<Flow> flows) {
     var from = station.macs().in(Field.ETH_SRC, sent);
     if (station.free()) {
       flows.add(Flow.of(Table.PORT_SECURITY, OWN + 1, from).then(Table.PORT_SECURITY_ND));
       return;
     }
-    for (var frames : used(station, from)) {
+    for (var frames : used(station, from, rarp)) {
       flows.add(Flow.of(Table.PORT_SECURITY, OWN, frames).then(Table.PORT_SECURITY_IP));
     }
     for (var network : reachable(station)) {
@@ -224,12 +228,14 @@ public final class PortSecurity implements Feature {
     }
   }
 
-  /** Frames of the protocols that a VM may use; RARP is always permitted. */
-  private static List<Match> used(Station station, Match from) {
+  /** Frames of the protocols that a VM may use. */
+  private static List<Match> used(Station station, Match from, boolean rarp) {
     boolean ipv4 = station.uses(Family.IPV4);
-    return ipv4 && station.uses(Family.IPV6)
-        ? List.of(from)
-        : List.of((ipv4 ? Family.IPV4 : Family.IPV6).of(from), from.and(Field.ETH_TYPE, RARP));
+    if (ipv4 && station.uses(Family.IPV6)) {
+      return List.of(from);
+    }
+    var packets = (ipv4 ? Family.IPV4 : Family.IPV6).of(from);
+    return rarp ? List.of(packets, from.and(Field.ETH_TYPE, RARP)) : List.of(packets);
   }
 
   /** The networks of a VM, and its link-local address if it uses IPv6. */

@@ -165,6 +165,9 @@ public record FormatVersion(int version, String schema) {
   /** Members also learn the link-local groups of IPv6, and the groups in all physical networks. */
   public static final int ALL_MEMBERSHIPS = 8;
 
+  /** From this version on, ACLs, port security, snooping and NAT drop more packets, as OVN does. */
+  public static final int STRICT_FILTERS = 8;
+
   /** From this version on, hosts can have one port for all tunnels of their own settings. */
   public static final int SHARED_PORTS = 8;
 
