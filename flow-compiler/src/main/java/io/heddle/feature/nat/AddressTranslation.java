@@ -269,9 +269,12 @@ public final class AddressTranslation implements Feature {
                 DeclaredRules.ofRow(flows, decided, nat, gate, network)
                     .forEach(flow -> out.flow(gate.layer(), flow, decision));
               }
-              if (leaving && rewritten && QuotedPackets.translatesErrors(nat, network)) {
-                QuotedPackets.leaving(gate, rule, priority, selected.packets(), network)
-                    .forEach(flow -> out.flow(gate.layer(), flow, decision));
+              if (rewritten && QuotedPackets.translatesErrors(nat, network)) {
+                var errors =
+                    leaving
+                        ? QuotedPackets.leaving(gate, rule, priority, selected.packets(), network)
+                        : QuotedPackets.entering(decided.at(), gate, rule, selected, network);
+                errors.forEach(flow -> out.flow(gate.layer(), flow, decision));
               }
             });
   }

@@ -2,6 +2,7 @@ package io.heddle.feature.nat;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.NatKeys.Entrance;
 import io.heddle.feature.nat.Nats.Rule;
 import io.heddle.feature.nat.Nats.RuleOf;
@@ -9,6 +10,7 @@ import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IcmpErrors;
+import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.Meter;
@@ -18,6 +20,7 @@ import io.heddle.flow.RouterInTables.RouterLocalBands;
 import io.heddle.flow.RouterInTables.RouterNatBands;
 import io.heddle.flow.RoutingTables.GatewayBands;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.StrictFilters;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -30,9 +33,8 @@ import java.util.UUID;
  * ICMP errors about packets that a row has translated without connection tracking. The controller
  * translates the packet that they quote as well ({@link StatelessErrors}).
  *
- * <p>Any host on the path can send such an error, and flows cannot match the quoted packet. So a
- * row gets these errors whatever packets it selects, except those about connections that other rows
- * have translated. Errors from a logical address pass the controller if the row selects them.
+ * <p>As in OVN, a row translates only the errors that it selects, by their own headers. If the rows
+ * of an address select all packets, errors about the connections of other rows are exempt.
  */
 final class QuotedPackets {
   static final int ICMP = 1;
@@ -59,14 +61,16 @@ final class QuotedPackets {
             gate -> {
               var entered = GatewayRouters.entered(gate, network);
               var to = entrance.external().in(family.destination(), entered);
-              var actions = new ArrayList<>(Action.loadWide(family.destination(), logical.bits()));
-              actions.add(Action.punt(Punt.QUOTED_ADDRESS, share(gate, network)));
+              var actions = toLogical(gate, logical, network);
               var returned = entrance.external().in(family.source(), gate.leaving());
               for (var error : IcmpErrors.among(returned)) {
                 var passes = gate.ofError(Table.TRANSLATED);
                 out.flow(
                     gate.layer(),
                     Flow.of(Table.GATEWAY, GatewayBands.RETURNED_ERRORS, error, passes));
+              }
+              if (isSelective(entrance, network)) {
+                return;
               }
               for (var error : IcmpErrors.among(to)) {
                 out.flow(
@@ -83,6 +87,32 @@ final class QuotedPackets {
                     Decision.of(nat, "quotes a translated packet"));
               }
             });
+  }
+
+  /** Whether a stateless row of an address selects only some packets, and so only some errors. */
+  private static boolean isSelective(Entrance entrance, Reads network) {
+    return StrictFilters.in(network)
+        && network.related(NatKeys.ENTRANCES, entrance).stream()
+            .filter(nat -> translatesErrors(nat, network))
+            .map(nat -> network.get(Nat.class, nat).orElseThrow())
+            .anyMatch(Selection::isConditional);
+  }
+
+  private static List<Action> toLogical(Gate gate, IpAddress logical, Reads network) {
+    var actions = new ArrayList<>(Action.loadWide(logical.family().destination(), logical.bits()));
+    actions.add(Action.punt(Punt.QUOTED_ADDRESS, share(gate, network)));
+    return actions;
+  }
+
+  /** Returns the flows for the errors among the packets whose destination a row rewrites. */
+  static List<Flow> entering(At at, Gate gate, Rule rule, Selection selected, Reads network) {
+    if (!isSelective(new Entrance(at, rule.external()), network)) {
+      return List.of();
+    }
+    var actions = toLogical(gate, rule.logical(), network);
+    return IcmpErrors.among(GatewayRouters.entered(gate, network).and(selected.packets())).stream()
+        .map(error -> Flow.of(Table.ROUTER_IN_NAT, selected.priority().plus(1), error, actions))
+        .toList();
   }
 
   /**

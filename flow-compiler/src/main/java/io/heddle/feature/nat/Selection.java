@@ -76,6 +76,11 @@ public record Selection(Priority priority, Match packets, Effect effect) {
     return network.ask(new Of(nat, gateway.port(), leaving, chassis));
   }
 
+  /** Whether a row selects only some of the packets with its addresses. */
+  static boolean isConditional(Nat row) {
+    return !row.getMatch().isBlank() || row.hasAllowedExtIps() || row.hasExemptedExtIps();
+  }
+
   /** What a row selects, in one direction. */
   record All(List<Selection> selections, List<String> faults) {
     private static final All NOTHING = new All(List.of(), List.of());
@@ -105,9 +110,7 @@ public record Selection(Priority priority, Match packets, Effect effect) {
       if (unusable.isPresent()) {
         return refused(rule.get(), unusable.get());
       }
-      boolean conditional =
-          !row.getMatch().isBlank() || row.hasAllowedExtIps() || row.hasExemptedExtIps();
-      if (!conditional) {
+      if (!isConditional(row)) {
         var plain = new Selection(plain(rule.get()), own(rule.get()), effect(rule.get()));
         return new All(List.of(plain), List.of());
       }
