@@ -39,6 +39,13 @@ public final class LinkedSwitches {
         .map(claim -> UUID.fromString(claim.as(PortBinding.class).getChassis()));
   }
 
+  /** Chassis with ports of a switch's segment. */
+  public static Stream<UUID> chassisOfSegment(Snapshot snapshot, UUID logicalSwitch) {
+    return with(snapshot, logicalSwitch).stream()
+        .flatMap(one -> chassisOf(snapshot, one))
+        .distinct();
+  }
+
   /** The ports of type "switch" of a switch, without reading the thousands that it may have. */
   private static Stream<LogicalSwitchPort> links(Snapshot snapshot, UUID logicalSwitch) {
     var own = snapshot.index(LogicalSwitchPort.class, "logical_switch", logicalSwitch.toString());

@@ -18,6 +18,7 @@ import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.topology.Segments.CarryingPorts;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.PortOf;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
@@ -41,10 +42,16 @@ public final class Copies {
   /** The same for some of these frames, with another priority. */
   public static Flow everywhere(
       UUID logicalSwitch, Priority priority, Match match, List<Action> first, Reads network) {
+    var links = network.ask(new CarryingPorts(logicalSwitch));
+    return everywhere(priority, match, first, links);
+  }
+
+  /** The same with copies for only some of the switch's links. */
+  public static Flow everywhere(
+      Priority priority, Match match, List<Action> first, List<Topology.Port> ports) {
     var here = Action.clone(resubmit(Stage.DELIVERY));
     var others = load(Field.CHASSIS, ReservedPorts.EVERYWHERE);
-    var ports = network.ask(new CarryingPorts(logicalSwitch)).stream().map(Topology.Port::key);
-    var links = each(ports, Quota.PLAIN, Field.OUTPORT, Stage.LINKS);
+    var links = toLinks(ports);
     if (links.isEmpty()) {
       var all = Stream.concat(first.stream(), Stream.of(here, others)).toList();
       return Flow.of(Table.LOCATE, priority, match, all).then(Stage.TRANSMISSION);
@@ -54,6 +61,22 @@ public final class Copies {
     var near = Stream.of(here, Action.clone(others, resubmit(Stage.TRANSMISSION)));
     var all = Stream.of(first.stream(), near, links.stream()).flatMap(copies -> copies).toList();
     return Flow.of(Table.LOCATE, priority, match, all);
+  }
+
+  /** The same without a copy for other chassis. */
+  public static Flow here(
+      Priority priority, Match match, List<Action> first, List<Topology.Port> links) {
+    if (links.isEmpty()) {
+      return Flow.of(Table.LOCATE, priority, match, first).then(Stage.DELIVERY);
+    }
+    var all = new ArrayList<>(first);
+    all.add(Action.clone(resubmit(Stage.DELIVERY)));
+    all.addAll(toLinks(links));
+    return Flow.of(Table.LOCATE, priority, match, all);
+  }
+
+  private static List<Action> toLinks(List<Topology.Port> links) {
+    return each(links.stream().map(Topology.Port::key), Quota.PLAIN, Field.OUTPORT, Stage.LINKS);
   }
 
   /**

@@ -34,6 +34,13 @@ record Audience(UUID logicalSwitch, int outport, Optional<IpAddress> group) {
     return new Audience(logicalSwitch, ReservedPorts.REPORTS, Optional.empty());
   }
 
+  /** The audience that the address of a membership's row names; empty if it is not valid. */
+  static Optional<Audience> ofMembership(String address, UUID logicalSwitch) {
+    return address.equals(Groups.QUERIERS)
+        ? Optional.of(ofReports(logicalSwitch))
+        : Groups.read(address).map(group -> ofGroup(logicalSwitch, group));
+  }
+
   /** The ports that belong to this audience by their options, whatever group it is for. */
   Audience always() {
     return new Audience(logicalSwitch, outport, Optional.empty());

@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
@@ -87,15 +86,9 @@ final class Audiences {
           .filter(placed -> network.ask(new Snoops(placed.port().logicalSwitch())))
           .flatMap(
               placed ->
-                  audience(row.getAddress(), placed.port().logicalSwitch())
+                  Audience.ofMembership(row.getAddress(), placed.port().logicalSwitch())
                       .map(audience -> Listener.of(audience, placed)))
           .orElse(List.of());
-    }
-
-    private static Optional<Audience> audience(String address, UUID logicalSwitch) {
-      return address.equals(Groups.QUERIERS)
-          ? Optional.of(Audience.ofReports(logicalSwitch))
-          : Groups.read(address).map(group -> Audience.ofGroup(logicalSwitch, group));
     }
   }
 
@@ -112,7 +105,7 @@ final class Audiences {
                 .filter(port -> network.ask(new Snoops(port.logicalSwitch())))
                 .flatMap(
                     port ->
-                        Reported.audience(row.getAddress(), port.logicalSwitch())
+                        Audience.ofMembership(row.getAddress(), port.logicalSwitch())
                             .map(audience -> new Pair<>(audience, port.key())))
                 .stream()
                 .toList();

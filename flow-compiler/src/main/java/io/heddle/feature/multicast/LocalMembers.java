@@ -6,7 +6,6 @@ import io.heddle.feature.l2.Floods;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Stage;
-import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.pipeline.PortShare;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
@@ -35,18 +34,7 @@ final class LocalMembers {
       // The flow for all packets of this kind contains these copies.
       return;
     }
-    var logicalSwitch = audience.logicalSwitch();
-    out.flow(
-        new Layer.Datapath(logicalSwitch),
-        Copies.everywhere(
-            logicalSwitch,
-            LocateBands.GROUPS.top(),
-            audience.packets(network),
-            copies(audience, network),
-            network));
-    if (network.related(Audiences.REPORTED_CHASSIS, audience).isEmpty()) {
-      MulticastSnooping.emitGroup(audience, network, out);
-    }
+    NetworkMembers.emitGroup(audience, network, out);
   }
 
   /** Sends the controller copies of the messages of these ports. */

@@ -24,6 +24,7 @@ import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
+import io.heddle.topology.LinkedSwitches;
 import io.heddle.v1.IgmpGroup;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
@@ -133,7 +134,7 @@ final class MembershipWatch implements PacketInHandler {
         .ifPresent(
             message -> {
               if (message instanceof Query query) {
-                asked(query, sender(chassis, packet).filter(this::isVm), packet, back);
+                asked(query, sender(chassis, packet), packet, back);
               } else if (message instanceof Report report) {
                 sender(chassis, packet).ifPresent(port -> reported(report, port));
               }
@@ -142,7 +143,7 @@ final class MembershipWatch implements PacketInHandler {
 
   /**
    * The port that sent a packet; empty if the chassis does not have the port, or is not the {@link
-   * RelayGateway} of a physical network.
+   * RelayGateway} of a physical network. Each chassis of a switch has its links.
    */
   private synchronized Optional<UUID> sender(UUID chassis, PuntedPacket packet) {
     int port = (int) packet.register(Field.INPORT).low();
@@ -157,11 +158,11 @@ final class MembershipWatch implements PacketInHandler {
                         row ->
                             isUplink(row)
                                 ? chassis(uuid).contains(chassis)
-                                : PortClaims.of(row, snapshot).includes(chassis))
+                                : isLink(row) || PortClaims.of(row, snapshot).includes(chassis))
                     .isPresent());
   }
 
-  private synchronized boolean isVm(UUID port) {
+  private synchronized boolean isInside(UUID port) {
     return snapshot.get(LogicalSwitchPort.class, port).filter(row -> !isUplink(row)).isPresent();
   }
 
@@ -169,25 +170,34 @@ final class MembershipWatch implements PacketInHandler {
     return port.getType().equals(ProviderPort.LOCALNET);
   }
 
+  private static boolean isLink(LogicalSwitchPort port) {
+    return port.getType().equals("switch");
+  }
+
+  private synchronized boolean learnsQueriers(UUID port) {
+    return isInside(port) || FormatVersion.of(snapshot) >= FormatVersion.STRICT_FILTERS;
+  }
+
   private void asked(Query query, Optional<UUID> port, PuntedPacket packet, Injector back) {
     // The switch took a query about one group for a report.
     if (query.protocol().equals("IGMP") && !query.to().equals(Groups.ALL_HOSTS)) {
-      back.inject(toAll(packet, port.isPresent()));
+      back.inject(toAll(packet, port.filter(this::isInside).isPresent()));
     }
     if (!query.from().bits().isZero()) {
-      port.ifPresent(from -> joined(new Membership(from, Groups.QUERIERS), query.protocol()));
+      port.filter(this::learnsQueriers)
+          .ifPresent(from -> joined(new Membership(from, Groups.QUERIERS), query.protocol()));
     }
   }
 
   /** Other chassis get the queries of a physical network from there. */
-  private static Injection toAll(PuntedPacket packet, boolean fromVm) {
+  private static Injection toAll(PuntedPacket packet, boolean inside) {
     var registers =
         Map.of(
             Field.DATAPATH, packet.register(Field.DATAPATH),
             Field.INPORT, packet.register(Field.INPORT),
             Field.OUTPORT, Bits.of(ReservedPorts.FLOOD),
             Field.IN_PORT_REGISTER, packet.register(Field.IN_PORT));
-    return new Injection(packet.packet(), registers, fromVm ? Stage.AFTER_LOOKUP : Stage.DELIVERY);
+    return new Injection(packet.packet(), registers, inside ? Stage.AFTER_LOOKUP : Stage.DELIVERY);
   }
 
   private synchronized void reported(Report report, UUID port) {
@@ -298,6 +308,10 @@ final class MembershipWatch implements PacketInHandler {
           .map(RelayGateway::chassis)
           .stream()
           .toList();
+    }
+    if (found.filter(MembershipWatch::isLink).isPresent()) {
+      var in = UUID.fromString(found.get().getLogicalSwitch());
+      return LinkedSwitches.chassisOfSegment(snapshot, in).toList();
     }
     return found.stream()
         .flatMap(

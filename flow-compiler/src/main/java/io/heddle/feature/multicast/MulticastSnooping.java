@@ -4,7 +4,6 @@ import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
-import io.heddle.feature.l2.Copies;
 import io.heddle.flow.Bits;
 import io.heddle.flow.EgressTables.DeliverBands;
 import io.heddle.flow.Field;
@@ -19,11 +18,11 @@ import io.heddle.flow.Punt;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
-import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.model.problem.Impact;
 import io.heddle.pipeline.PortShare;
 import io.heddle.pipeline.ProtocolLimit;
 import io.heddle.pipeline.ProtocolLimit.Protocol;
+import io.heddle.pipeline.StrictFilters;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -32,6 +31,7 @@ import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
 import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.BoundPorts.WhereaboutsOf;
+import io.heddle.topology.Segments.CarryingPorts;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Uplinks;
@@ -49,9 +49,9 @@ import java.util.UUID;
  *
  * <p>Reports of VMs go only to ports that need them, such as those of multicast routers. VMs do not
  * see each other's reports, because a VM that hears another one does not report its own membership
- * (RFC 2236 section 3). Queries go to all ports. Linked switches get all multicast packets, since
- * members may be there; for physical networks see {@link NetworkMembers}. The groups that {@link
- * Groups#FLOODED} lists have no members; their packets go to all ports.
+ * (RFC 2236 section 3). Queries go to all ports. For linked switches and physical networks see
+ * {@link NetworkMembers}. The groups that {@link Groups#FLOODED} lists have no members; their
+ * packets go to all ports.
  */
 public final class MulticastSnooping implements Feature {
   private static final Priority QUERIES = LookupBands.SPECIAL_GROUPS.plus(12);
@@ -101,18 +101,18 @@ public final class MulticastSnooping implements Feature {
     Messages.all(here)
         .map(match -> Flow.of(Table.SWITCH_IN_QUESTIONS, QuestionBands.MULTICAST, match, copied))
         .forEach(flow -> out.flow(layer, flow.then(Table.SWITCH_IN_ASK)));
+    if (StrictFilters.in(network)) {
+      for (var link : network.ask(new CarryingPorts(uuid))) {
+        out.flow(
+            layer, copy(link.datapath(), link.key(), PortShare.withoutZone(link), uuid, network));
+      }
+    }
     var next = relayed ? Stage.MULTICAST : Stage.AFTER_LOOKUP;
     emitLookup(here, settings, next, layer, network, out);
     for (int outport : List.of(ReservedPorts.MEMBERS, ReservedPorts.REPORTS)) {
       var packets = here.and(Field.OUTPORT, outport);
-      var local = LocalMembers.copies(new Audience(uuid, outport, Optional.empty()), network);
-      boolean stays =
-          outport == ReservedPorts.MEMBERS && network.ask(new NetworkMembers.Selective(uuid));
       out.flow(
-          layer,
-          stays
-              ? Flow.of(Table.LOCATE, LocateBands.GROUPS, packets).then(Stage.DELIVERY)
-              : Copies.everywhere(uuid, packets, local, network));
+          layer, NetworkMembers.copies(new Audience(uuid, outport, Optional.empty()), network));
       // For chassis without such ports.
       out.flow(Relays.layer(uuid, network), Flow.of(Table.DELIVER, DeliverBands.NO_PORTS, packets));
     }

@@ -6,12 +6,17 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.l2.Copies;
+import io.heddle.flow.Flow;
+import io.heddle.flow.Priority;
+import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.TransmissionTables.LocateBands;
+import io.heddle.pipeline.StrictFilters;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
+import io.heddle.topology.Remotes;
 import io.heddle.topology.Segments.CarryingPorts;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
@@ -22,36 +27,41 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Multicast for the physical network of a switch that snoops. As in OVN, it gets only the groups
- * that a VM or one of its machines has joined, unless its port has {@code mcast_flood}.
+ * Multicast for the physical network and the links of a switch that snoops, as in OVN. A link gets
+ * the groups that were joined behind it, and the reports if a querier is there. The physical
+ * network also leads to the other hosts, so the members and queriers at all ports count for it.
+ * With {@code mcast_flood} a port gets all groups, and with {@code mcast_flood_reports} the
+ * reports.
  */
 public final class NetworkMembers implements Feature {
-  /** The groups that have members in such switches, each with its switch. */
+  /** The ports that belong to an audience by their messages, in switches with such exits. */
   private static final Relation<Audience, UUID> JOINED =
       new Relation<>("GROUPS_OF_NETWORKS", IgmpGroup.class, NetworkMembers::joined);
 
-  /**
-   * Whether a switch keeps other groups out of its physical network. That network also carries them
-   * to linked switches and to ports with {@code mcast_flood} on other hosts.
-   */
-  record Selective(UUID logicalSwitch) implements Query<Boolean> {
+  /** The remote chassis with ports of a switch that snoops. */
+  private static final Relation<UUID, UUID> REMOTE =
+      new Relation<>(
+          "REMOTE_LISTENERS",
+          Domain.keys(Audiences.CONFIGURED_PORTS),
+          (part, network) ->
+              Remotes.isRemote(part.chassis(), network)
+                  ? List.of(new Pair<>(part.audience().logicalSwitch(), part.chassis()))
+                  : List.of());
+
+  /** Whether a switch has such exits, and keeps some multicast from them. */
+  private record Selective(UUID logicalSwitch) implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {
-      var ports = network.related(Uplinks.NETWORK_PORTS, logicalSwitch);
-      return !ports.isEmpty()
-          && network.ask(new Audiences.Snoops(logicalSwitch))
-          && network.ask(new LearnsAllGroups())
-          && ports.stream()
-              .map(port -> network.get(LogicalSwitchPort.class, port).orElseThrow())
-              .noneMatch(port -> Snooping.isTrue(port.getOptionsMap(), "mcast_flood"))
-          && network.ask(new CarryingPorts(logicalSwitch)).isEmpty()
-          && Audiences.chassisOf(Audience.ofAllGroups(logicalSwitch), network).isEmpty();
+      return network.ask(new Audiences.Snoops(logicalSwitch))
+          && StrictFilters.in(network)
+          && !(network.related(Uplinks.NETWORK_PORTS, logicalSwitch).isEmpty()
+              && network.ask(new CarryingPorts(logicalSwitch)).isEmpty());
     }
   }
 
   @Override
   public List<Relation<?, ?>> relations() {
-    return List.of(JOINED);
+    return List.of(JOINED, REMOTE);
   }
 
   @Override
@@ -64,28 +74,73 @@ public final class NetworkMembers implements Feature {
     return List.of(Rule.forEach(Domain.keys(JOINED), NetworkMembers::emit));
   }
 
+  /** Returns the flow that copies an audience's packets on the chassis of their sender. */
+  static Flow copies(Audience audience, Reads network) {
+    var in = audience.logicalSwitch();
+    Priority priority =
+        audience.group().isPresent() ? LocateBands.GROUPS.top() : LocateBands.GROUPS;
+    var packets = audience.packets(network);
+    var local = LocalMembers.copies(audience, network);
+    if (!network.ask(new Selective(in))) {
+      return Copies.everywhere(in, priority, packets, local, network);
+    }
+    var joined = network.related(JOINED, audience);
+    var links =
+        network.ask(new CarryingPorts(in)).stream()
+            .filter(link -> joined.contains(link.uuid()) || getsAll(link.uuid(), audience, network))
+            .toList();
+    return !joined.isEmpty() || alwaysLeaves(audience.always(), network)
+        ? Copies.everywhere(priority, packets, local, links)
+        : Copies.here(priority, packets, local, links);
+  }
+
+  /**
+   * Whether packets without members leave their host. Tunnels select their receivers themselves. A
+   * physical network must carry them to remote chassis, whose members are unknown, and reports to
+   * the gateway of a router that forwards them.
+   */
+  private static boolean alwaysLeaves(Audience audience, Reads network) {
+    var uplinks = network.related(Uplinks.NETWORK_PORTS, audience.logicalSwitch());
+    return uplinks.isEmpty()
+        || uplinks.stream().anyMatch(port -> getsAll(port, audience, network))
+        || !network.related(REMOTE, audience.logicalSwitch()).isEmpty()
+        || network.related(Relays.OF_SWITCH, audience.logicalSwitch()).stream()
+            .flatMap(side -> network.related(Relays.OF_ROUTER, side.router()).stream())
+            .anyMatch(side -> audience.outport() == ReservedPorts.REPORTS && side.floods());
+  }
+
+  private static boolean getsAll(UUID port, Audience audience, Reads network) {
+    return Snooping.isTrue(
+        network.get(LogicalSwitchPort.class, port).orElseThrow().getOptionsMap(),
+        audience.outport() == ReservedPorts.REPORTS ? "mcast_flood_reports" : "mcast_flood");
+  }
+
   private static List<Pair<Audience, UUID>> joined(UUID membership, Reads network) {
     var row = network.get(IgmpGroup.class, membership).orElseThrow();
+    var port = UUID.fromString(row.getPort());
     return network
-        .ask(new PortOf(UUID.fromString(row.getPort())))
+        .ask(new PortOf(port))
         .map(Port::logicalSwitch)
         .filter(in -> network.ask(new Selective(in)))
-        .flatMap(
-            in ->
-                Groups.read(row.getAddress())
-                    .map(group -> new Pair<>(Audience.ofGroup(in, group), in)))
+        .flatMap(in -> Audience.ofMembership(row.getAddress(), in))
+        .map(audience -> new Pair<>(audience, port))
         .stream()
         .toList();
   }
 
   private static void emit(Audience audience, Reads network, Emission.Sink out) {
-    // A group with members among the local ports has this flow already.
-    if (network.related(Audiences.LOCAL_PORTS, audience).isEmpty()) {
-      var in = audience.logicalSwitch();
-      out.flow(
-          new Layer.Datapath(in),
-          Copies.everywhere(
-              in, LocateBands.GROUPS.top(), audience.packets(network), List.of(), network));
+    // Reports, and groups with members among the local ports, have these flows already.
+    if (audience.group().isPresent()
+        && network.related(Audiences.LOCAL_PORTS, audience).isEmpty()) {
+      emitGroup(audience, network, out);
+    }
+  }
+
+  /** Emits the flows of a group that may have no member among the VMs. */
+  static void emitGroup(Audience audience, Reads network, Emission.Sink out) {
+    out.flow(new Layer.Datapath(audience.logicalSwitch()), copies(audience, network));
+    if (network.related(Audiences.REPORTED_CHASSIS, audience).isEmpty()) {
+      MulticastSnooping.emitGroup(audience, network, out);
     }
   }
 }

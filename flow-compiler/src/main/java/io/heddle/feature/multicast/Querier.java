@@ -5,9 +5,10 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
+import io.heddle.punt.ConnectedSwitches;
 import io.heddle.punt.Injection;
-import io.heddle.punt.PacketSender;
 import io.heddle.topology.LinkedSwitches;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
  * missed reports. For one thread at a time; times are nanoseconds of one clock.
  */
 final class Querier {
-  private final PacketSender sender;
+  private final ConnectedSwitches sender;
   private final RandomGenerator random;
 
   /** When each switch asks next. */
@@ -36,7 +37,7 @@ final class Querier {
 
   private final Set<UUID> connected = new HashSet<>();
 
-  Querier(PacketSender sender, RandomGenerator random) {
+  Querier(ConnectedSwitches sender, RandomGenerator random) {
     this.sender = sender;
     this.random = random;
   }
@@ -65,7 +66,21 @@ final class Querier {
                   .forEach(chassis -> ask(one, chassis));
               RelayGateway.of(one.uuid(), snapshot)
                   .ifPresent(at -> ask(one, at.chassis(), at.uplink(), Stage.EGRESS));
+              askLinks(one, snapshot);
             });
+  }
+
+  /**
+   * Asks the linked switches from one chassis of this member, because they flood the question to
+   * the others.
+   */
+  private void askLinks(Snooped one, Snapshot snapshot) {
+    if (!one.links().isEmpty() && FormatVersion.of(snapshot) >= FormatVersion.STRICT_FILTERS) {
+      LinkedSwitches.chassisOfSegment(snapshot, one.uuid())
+          .filter(sender::reaches)
+          .min(Comparator.naturalOrder())
+          .ifPresent(chassis -> one.links().forEach(link -> ask(one, chassis, link, Stage.LINKS)));
+    }
   }
 
   private long soon(long now) {

@@ -25,8 +25,9 @@ final class SnoopedSwitches {
    * A switch that snoops.
    *
    * @param datapath its key
-   * @param ports the ports of VMs, hosts and physical networks by their keys
+   * @param ports the ports of VMs, hosts, links and physical networks by their keys
    * @param local the keys of those that each host has for itself
+   * @param links the keys of those that lead to other switches
    */
   record Snooped(
       UUID uuid,
@@ -34,7 +35,8 @@ final class SnoopedSwitches {
       int datapath,
       Snooping settings,
       Map<Integer, UUID> ports,
-      Set<Integer> local) {}
+      Set<Integer> local,
+      Set<Integer> links) {}
 
   private final Map<UUID, Snooped> switches = new HashMap<>();
   private final Map<Integer, UUID> byKey = new HashMap<>();
@@ -67,8 +69,9 @@ final class SnoopedSwitches {
           var settings = Snooping.of(row, fault -> {});
           var ports = before.map(Snooped::ports).orElseGet(HashMap::new);
           var local = before.map(Snooped::local).orElseGet(HashSet::new);
+          var links = before.map(Snooped::links).orElseGet(HashSet::new);
           var snooped =
-              new Snooped(uuid, row.getName(), row.getTunnelKey(), settings, ports, local);
+              new Snooped(uuid, row.getName(), row.getTunnelKey(), settings, ports, local, links);
           switches.put(uuid, snooped);
           byKey.put(row.getTunnelKey(), uuid);
         });
@@ -82,13 +85,20 @@ final class SnoopedSwitches {
   private void add(Row row) {
     var type = row.as(LogicalSwitchPort.class).getType();
     boolean local = type.equals("localport");
-    if (type.isEmpty() || type.equals("virtual") || type.equals(ProviderPort.LOCALNET) || local) {
+    boolean link = type.equals("switch");
+    if (type.isEmpty()
+        || type.equals("virtual")
+        || type.equals(ProviderPort.LOCALNET)
+        || local
+        || link) {
       inSwitch(
           row,
           (in, key) -> {
             in.ports().put(key, row.uuid());
             if (local) {
               in.local().add(key);
+            } else if (link) {
+              in.links().add(key);
             }
           });
     }
@@ -97,6 +107,7 @@ final class SnoopedSwitches {
   private static void remove(Snooped in, int key, UUID port) {
     if (in.ports().remove(key, port)) {
       in.local().remove(key);
+      in.links().remove(key);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.heddle.feature.multicast;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.flow.Punt;
@@ -149,6 +150,69 @@ class ProviderMulticastTest {
       await(() -> !groups().isEmpty());
       assertTrue(scene.perform(send).get(0).startsWith("hv1 ln:"));
     }
+  }
+
+  @Test
+  void theNetworkGetsReportsOnceAMachineHasAskedForThem() {
+    List.of(
+            "row ClusterVersion version=8",
+            "host hv1 geneve 192.0.2.1",
+            "switch s mcast_snoop=true",
+            "port ln on s at hv1 addresses unknown",
+            "set LogicalSwitchPort ln type=localnet options.network_name=phys",
+            "port v on s at hv1 addresses " + mac(1))
+        .forEach(scene::perform);
+    assertFalse(arrives("send v " + join(1), "ln"));
+    try (var member = member()) {
+      fromNetwork(
+          "hv1",
+          "eth 0c:09 > 01:00:5e:00:00:01 ip 192.0.2.200 > 224.0.0.1 ttl 1 proto 2 data 1164000000000000",
+          member);
+      await(() -> groups().equals(List.of(Groups.QUERIERS)));
+      assertTrue(arrives("send v " + join(1), "ln"));
+    }
+  }
+
+  @Test
+  void aLinkGetsAGroupWhileAVmBehindItReports() {
+    List.of(
+            "row ClusterVersion version=8",
+            "host hv1 geneve 192.0.2.1",
+            "switch s mcast_snoop=true mcast_idle_timeout=15",
+            "switch t",
+            "port w on t at hv1 addresses " + mac(1),
+            "port v on s at hv1 addresses 0c:01",
+            "port s-t on s",
+            "port t-s on t",
+            "set LogicalSwitchPort s-t type=switch peer=t-s",
+            "set LogicalSwitchPort t-s type=switch peer=s-t")
+        .forEach(scene::perform);
+    var send = "send v eth 0c:01 > " + GROUP.formatted("192.0.2.200") + "udp 5000 > 5000";
+    assertFalse(arrives(send, "w"));
+    try (var member = member()) {
+      await(() -> queries.stream().anyMatch(query -> query.stage() == Stage.LINKS));
+      var query =
+          queries.stream().filter(one -> one.stage() == Stage.LINKS).findFirst().orElseThrow();
+      var asked =
+          Tracer.trace(
+              scene.fabric(),
+              LearnedState.NOTHING,
+              chassis(),
+              query.table(),
+              query.registers(),
+              query.packet());
+      assertEquals(List.of("w"), receivers(asked));
+      // The VM has the first OpenFlow port, as the network has in the other tests.
+      fromNetwork("hv1", join(1), member);
+      await(() -> !groups().isEmpty());
+      assertTrue(arrives(send, "w"));
+      await(() -> groups().isEmpty());
+      assertFalse(arrives(send, "w"));
+    }
+  }
+
+  private boolean arrives(String send, String port) {
+    return scene.perform(send).stream().anyMatch(line -> line.startsWith("hv1 " + port + ":"));
   }
 
   @Test
