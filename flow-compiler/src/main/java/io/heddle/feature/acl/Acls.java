@@ -195,7 +195,8 @@ public final class Acls {
           RulePackets.of(
               written.dropping(drops, network),
               meaning.restricts(),
-              some -> names.products(terms.checked(some)),
+              some ->
+                  names.products(ValidPackets.of(terms.checked(some), meaning.verdict(), network)),
               network);
       var all = written.superset().orElseThrow();
       boolean grouped = !(applied.scope() instanceof Scope.Switch);

@@ -1,0 +1,33 @@
+package io.heddle.feature.acl;
+
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.expression.BadExpression;
+import io.heddle.expression.Expression;
+import io.heddle.pipeline.StrictFilters;
+import java.util.List;
+
+/**
+ * Keeps stateful rules from accepting packets that are invalid for connection tracking. Such
+ * packets reach the rules with {@code use_ct_inv_match=false}.
+ */
+final class ValidPackets {
+  /** Avoids ct.inv, because the option is for network cards that cannot match it. */
+  private static final String VALID = "!ct.trk || ct.new || ct.est";
+
+  private ValidPackets() {}
+
+  private record Required() implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      return !network.ask(new Filters.DropsInvalid()) && StrictFilters.in(network);
+    }
+  }
+
+  /** Returns the packets of a match that a rule with this verdict decides. */
+  static Expression of(Expression match, Acls.Verdict verdict, Reads network) throws BadExpression {
+    return verdict == Acls.Verdict.ALLOW && network.ask(new Required())
+        ? new Expression.All(List.of(match, Expression.parse(VALID)))
+        : match;
+  }
+}
