@@ -110,7 +110,8 @@ public enum Punt {
   /**
    * A copy of a packet that an access rule rejects. {@link Field#INPORT} is the switch port that it
    * came by, 0 if a tunnel did not carry it. {@link Field#OUTPORT} is the port that it would leave
-   * by, 0 if that is not known yet.
+   * by, 0 if that is not known yet. {@link Flag#EXEMPT} is set if the switch has rules for frames
+   * that leave.
    */
   REJECTED(27, Meter.REJECTIONS, Set.of(Field.DATAPATH, Field.INPORT, Field.OUTPORT)),
   /**
@@ -223,7 +224,7 @@ public enum Punt {
   /** The flags that it reads. */
   public Set<Flag> flags() {
     return switch (this) {
-      case ICMPV4_TUNNEL_TOO_NARROW, ICMPV6_TUNNEL_TOO_NARROW -> Set.of(Flag.EXEMPT);
+      case ICMPV4_TUNNEL_TOO_NARROW, ICMPV6_TUNNEL_TOO_NARROW, REJECTED -> Set.of(Flag.EXEMPT);
       case LOGGED_ENTERING, LOGGED_LEAVING -> Set.of(Flag.REVERSED);
       default -> Set.of();
     };

@@ -131,6 +131,12 @@ public sealed interface TransmissionTables permits Table {
     Band RELAYED = Band.of(125, 126);
 
     /**
+     * Frames from a gateway to an earlier one, which lose their mark as replies; above other frames
+     * for routers.
+     */
+    Band FROM_STANDBYS = Band.at(122);
+
+    /**
      * Frames for routers and next hops on another chassis; above the physical network, which they
      * may have come from.
      */

@@ -56,6 +56,7 @@ class FlowUpgradeIT {
       - {kind: Nat, routers: [r], type: snat, external_ip: 10.0.2.1, logical_ip: 10.0.1.0/24}
       - {kind: Acl, switches: [s1, s2], direction: to-lport, priority: 1, action: drop, match: ip}
       - {kind: Acl, switches: [s1, s2], direction: to-lport, priority: 2, action: allow-related, match: "(icmp4.type == 8 || tcp.dst == 8080) && ip4.src == {10.0.1.11, 10.0.2.1}"}
+      - {kind: Acl, switches: [s2], direction: to-lport, priority: 3, action: allow, match: 'outport == "s2-r" && (icmp4.type == 0 || tcp.src == 8080)'}
       """;
 
   private static final String SERVER =

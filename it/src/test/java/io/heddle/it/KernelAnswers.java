@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Replies that cross a tunnel to a router on another host, although the rules for frames to the
- * router refuse all but requests. Tunnels mark such replies. The networks are those of {@link
- * RoutedPair}, with a VM of s2 on another host.
+ * Replies that cross a tunnel to a router on another host. A rule accepts them at its port, and
+ * their connection at that of the client. The networks are those of {@link RoutedPair}, with a VM
+ * of s2 on another host.
  */
 record KernelAnswers(LabTest test, Host kernel, Vm near, Vm far) {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -17,6 +17,7 @@ record KernelAnswers(LabTest test, Host kernel, Vm near, Vm far) {
       """
       - {kind: Acl, switches: [s1, s2], direction: to-lport, priority: 10, action: drop, match: ip}
       - {kind: Acl, switches: [s1, s2], direction: to-lport, priority: 11, action: allow-related, match: 'icmp4.type == 8 || icmp6.type == 128'}
+      - {kind: Acl, switches: [s1, s2], direction: to-lport, priority: 12, action: allow, match: '!ct.trk && (icmp4.type == 0 || icmp6.type == 129)'}
       """;
 
   private static final String ROUTER =

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RejectionIT extends LabTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-  /** The rule applies to the answers as well, if nothing exempts them. */
+  /** The rule applies to the answers as well. */
   private static final String NETWORK =
       """
       - {kind: LogicalSwitch, name: s}
@@ -26,6 +26,10 @@ class RejectionIT extends LabTest {
       - {kind: LogicalSwitchPort, name: p3, logical_switch: s, port_groups: [g], addresses: ["02:00:00:00:00:03 10.0.0.3 fd00::3"]}
       - {kind: Acl, port_groups: [g], direction: to-lport, priority: 1000, action: reject, match: "outport == @g && ip && !icmp"}
       """;
+
+  /** Without connection tracking, resets need a rule. */
+  private static final String RESETS =
+      "- {kind: Acl, switches: [s], direction: to-lport, priority: 1002, action: allow, match: '!ct.trk && tcp.src == 9'}";
 
   /** Makes the switch track connections. */
   private static final String STATEFUL =
@@ -50,7 +54,7 @@ class RejectionIT extends LabTest {
   @ValueSource(strings = {"geneve", "vxlan"})
   void aSenderGetsOneAnswer(String encapsulation) {
     encapsulation(encapsulation);
-    northbound.commit(NETWORK);
+    northbound.commit(NETWORK + RESETS);
     var vm1 = vm(1, hv1, "10.0.0.1/24,fd00::1/64");
     var vm2 = vm(2, hv1, "10.0.0.2/24,fd00::2/64");
     vm(3, hv2, "10.0.0.3/24,fd00::3/64");

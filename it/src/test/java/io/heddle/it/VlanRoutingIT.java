@@ -29,11 +29,15 @@ class VlanRoutingIT extends LabTest {
       - {kind: LogicalSwitchPort, name: other-r, logical_switch: other, type: router, addresses: [router], options: {router-port: r-other}}
       """;
 
-  /** VMs may be asked, and everything else is dropped unless it is an answer. */
+  /**
+   * VMs may be asked, and everything else is dropped unless it is an answer. The localnet port does
+   * not know the connections of routed answers.
+   */
   private static final String RULES =
       """
       - {kind: Acl, name: most, switches: [tenant], direction: to-lport, priority: 1000, action: drop, match: ip}
       - {kind: Acl, name: questions, switches: [tenant], direction: to-lport, priority: 1001, action: allow-related, match: icmp4.type == 8 || icmp6.type == 128 || nd}
+      - {kind: Acl, name: routed, switches: [tenant], direction: to-lport, priority: 1002, action: allow, match: 'outport == "vlan" && (ip4.src == 10.0.2.3 || ip6.src == fd00:2::3)'}
       """;
 
   private static void assertLossless(Vm from, String... addresses) {

@@ -1,6 +1,10 @@
 package io.heddle.feature.acl;
 
+import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
+import io.heddle.feature.acl.Filters.Filter;
+import io.heddle.feature.gateway.Gateways.Place;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
@@ -10,16 +14,26 @@ import io.heddle.flow.Register;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.UplinkBands;
+import io.heddle.pipeline.StrictFilters;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
+import io.heddle.rule.RuleSet;
+import io.heddle.topology.BoundPorts;
+import io.heddle.topology.BoundPorts.Site;
+import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Segments.Linked;
+import io.heddle.topology.Topology.ChassisKey;
+import io.heddle.topology.Topology.Port;
+import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
  * Accepts replies and ICMP errors that leave a switch by a port without a zone, such as that of a
  * router. The port of the VM that sent them knows their connection, and its rules have accepted
- * them. Tunnels carry this ({@link Flag#ANSWER}) if the port is on another chassis.
+ * them. As in OVN, this ({@link Flag#ANSWER}) does not hold for a gateway on another chassis.
+ * Tunnels carry it only to ports that OVN passes on the sender's chassis.
  */
 final class Answers {
   /** Priority above those of all rules and of flows for connections. */
@@ -40,13 +54,65 @@ final class Answers {
         Flow.of(Table.UPLINK, UplinkBands.OTHERS, Match.ALL, Action.clear(Flag.ANSWER)).proceed());
   }
 
+  /** Whether replies to a router keep their flag on the way to another chassis. */
+  static boolean followsTunnels(Port toRouter, Reads network) {
+    var place = place(toRouter, network);
+    return StrictFilters.in(network)
+        ? place.filter(Place::routesIntoNetwork).isPresent()
+        : place.filter(Place::everywhere).isEmpty();
+  }
+
+  /** Clears the flag where a gateway passes the replies of its own VMs to an earlier gateway. */
+  static void emitStandbys(Port toRouter, Reads network, Emission.Sink out) {
+    var gateways = place(toRouter, network).map(Place::chassis).orElse(List.of());
+    if (gateways.size() < 2 || !StrictFilters.in(network)) {
+      return;
+    }
+    var frames = Match.of(Field.DATAPATH, toRouter.datapath()).and(Field.OUTPORT, toRouter.key());
+    for (int own = 1; own < gateways.size(); own++) {
+      if (network.ask(new HasPorts(new Site(toRouter.logicalSwitch(), gateways.get(own))))) {
+        for (var earlier : gateways.subList(0, own)) {
+          var there = frames.and(Field.CHASSIS, network.ask(new ChassisKey(earlier)));
+          out.flow(
+              new Layer.Host(gateways.get(own)),
+              Flow.of(Table.UPLINK, UplinkBands.FROM_STANDBYS, there, Action.clear(Flag.ANSWER))
+                  .proceed());
+        }
+      }
+    }
+  }
+
+  private record HasPorts(Site site) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      return !network.related(BoundPorts.PORTS_AT, site).isEmpty();
+    }
+  }
+
+  private static Optional<Place> place(Port toRouter, Reads network) {
+    return network
+        .ask(new RouterPortBehind(toRouter.uuid()))
+        .map(port -> network.ask(new PlaceOf(port.uuid())));
+  }
+
+  /** As in OVN, load balancers alone exempt no reply from the rules. */
+  static boolean areAccepted(Filter filter, Reads network) {
+    return filter.usual()
+        || filter.traits().contains(Filters.Trait.STATEFUL)
+        || (filter.tiers(RuleSet.LEAVING) == 0 && !filter.drops())
+        || !StrictFilters.in(network);
+  }
+
   /** Lets tunnels carry the flag of packets to a port. */
   static Flow sent(Match here, int outport) {
     return Flow.of(Table.UPLINK, UplinkBands.MARKED_REPLIES, here.and(Field.OUTPORT, outport))
         .proceed();
   }
 
-  /** Accepts the same at a port to a physical network, with frames for ports on other chassis. */
+  /**
+   * Accepts the same at a port to a physical network, with frames for ports on other chassis; only
+   * before {@link StrictFilters}.
+   */
   static void emitUplink(Match leaving, Layer layer, Emission.Sink out) {
     out.flow(
         layer,

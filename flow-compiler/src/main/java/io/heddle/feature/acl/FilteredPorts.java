@@ -5,7 +5,6 @@ import static io.heddle.flow.Action.load;
 import io.heddle.engine.Reads;
 import io.heddle.feature.acl.Filters.Filter;
 import io.heddle.feature.acl.Filters.FilterOf;
-import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.flow.Action;
 import io.heddle.flow.EgressTables.ExitBands;
 import io.heddle.flow.EgressTables.SenderBands;
@@ -15,6 +14,7 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Priority;
 import io.heddle.flow.Table;
+import io.heddle.pipeline.StrictFilters;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.pipeline.Zones;
 import io.heddle.pipeline.Zones.SharedZoneOf;
@@ -26,7 +26,6 @@ import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.Presence;
-import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
@@ -142,7 +141,7 @@ final class FilteredPorts {
     var port = network.ask(new PortOf(uplink)).orElseThrow();
     if (filter.has(Need.SERVICES)) {
       emitShared(port, site.chassis(), filter, ExitBands.PORTS.top(), network, out);
-    } else if (filter.has(Need.LEAVING)) {
+    } else if (filter.has(Need.LEAVING) && !StrictFilters.in(network)) {
       var leaving = Match.of(Field.DATAPATH, port.datapath()).and(Field.OUTPORT, port.key());
       Answers.emitUplink(leaving, new Layer.Host(site.chassis()), out);
     }
@@ -231,6 +230,9 @@ final class FilteredPorts {
       return;
     }
     emitLink(uuid, network, out);
+    if (filter.has(Need.TRACKING)) {
+      Answers.emitStandbys(port, network, out);
+    }
     layers(port, network).forEach(layer -> emitRouter(port, filter, layer, network, out));
   }
 
@@ -241,7 +243,7 @@ final class FilteredPorts {
 
   private static void emitRouter(
       Port port, Filter filter, Layer layer, Reads network, Emission.Sink out) {
-    if (filter.has(Need.TRACKING) && !isDistributed(port, network)) {
+    if (filter.has(Need.TRACKING) && Answers.followsTunnels(port, network)) {
       out.flow(layer, Answers.sent(Match.of(Field.DATAPATH, port.datapath()), port.key()));
     }
     emitSender(port, filter, layer, network, out);
@@ -282,13 +284,5 @@ final class FilteredPorts {
         emitPort(port, filter, ExitBands.PORTS, ofLink(port, filter, network), layer, out);
       }
     }
-  }
-
-  /** Whether frames for a port's router enter it on the host that they are from. */
-  private static boolean isDistributed(Port port, Reads network) {
-    return network
-        .ask(new RouterPortBehind(port.uuid()))
-        .filter(router -> network.ask(new PlaceOf(router.uuid())).everywhere())
-        .isPresent();
   }
 }

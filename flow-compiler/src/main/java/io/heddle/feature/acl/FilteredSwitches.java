@@ -57,7 +57,7 @@ public final class FilteredSwitches implements Feature {
 
   private static final List<Match> NEIGHBOURS = matches("nd || nd_rs || nd_ra || mldv1 || mldv2");
 
-  private static List<Match> matches(String expression) {
+  static List<Match> matches(String expression) {
     try {
       return Expression.parse(expression).matches(Names.NONE);
     } catch (BadExpression e) {
@@ -144,7 +144,7 @@ public final class FilteredSwitches implements Feature {
     if (filter.has(Need.LEAVING)) {
       emitRules(RuleSet.LEAVING, filter, here, layer, out);
       emitDirection(filter, true, here, drops, layer, network, out);
-      if (filter.has(Need.TRACKING)) {
+      if (filter.has(Need.TRACKING) && Answers.areAccepted(filter, network)) {
         Answers.emitAccepted(here, layer, out);
       }
     }

@@ -56,6 +56,8 @@ public final class Filters {
     PORTS,
     /** A rule may match something that a reply does not show about its request. */
     ONE_SIDED,
+    /** A rule has the action allow-related. */
+    STATEFUL,
     /** A rule sends packets to network functions. */
     FUNCTIONS
   }
@@ -87,10 +89,13 @@ public final class Filters {
       }
       FunctionGroups.of(row).ifPresent(group -> traits.add(Trait.FUNCTIONS));
       var action = row.getAction();
+      if (action.equals("allow-related")) {
+        traits.add(Trait.STATEFUL);
+      }
       return new Demand(
           set,
           row.getTier(),
-          action.equals("allow-related"),
+          traits.contains(Trait.STATEFUL),
           action.equals("reject"),
           Sets.immutableEnumSet(traits));
     }

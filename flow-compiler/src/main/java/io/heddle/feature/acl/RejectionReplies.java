@@ -4,6 +4,8 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Stage;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.store.Store;
 import io.heddle.packet.HeaderOffsets;
 import io.heddle.packet.Packet;
 import io.heddle.packet.Rejection;
@@ -13,10 +15,16 @@ import io.heddle.punt.Replies;
 import java.util.HashMap;
 import java.util.List;
 
-/** Answers rejected packets, and returns the answers to the port that the packets came by. */
+/** Answers rejected packets, in the way that {@link Rejections} describes. */
 final class RejectionReplies implements Replies {
   /** The longest Ethernet header that leaves room for the tag of answers in tunnels. */
   private static final int ONE_TAG = HeaderOffsets.ETHERNET + 4;
+
+  private final Store store;
+
+  RejectionReplies(Store store) {
+    this.store = store;
+  }
 
   @Override
   public List<Injection> replies(PuntedPacket packet) {
@@ -29,11 +37,19 @@ final class RejectionReplies implements Replies {
         .toList();
   }
 
-  private static Injection back(Packet answer, PuntedPacket rejected) {
+  private Injection back(Packet answer, PuntedPacket rejected) {
     var port = rejected.register(Field.INPORT);
     var registers = new HashMap<Field, Bits>();
     registers.put(Field.DATAPATH, rejected.register(Field.DATAPATH));
-    registers.put(Field.FLAGS, Flag.EXEMPT.bit());
+    boolean strict = FormatVersion.of(store.snapshot()) >= FormatVersion.STRICT_FILTERS;
+    var receiver = rejected.register(Field.OUTPORT);
+    if (strict && !receiver.isZero()) {
+      registers.put(Field.INPORT, receiver);
+      return new Injection(answer, registers, Stage.LOOKUP);
+    }
+    if (!strict || rejected.register(Field.FLAGS).overlaps(Flag.EXEMPT.bit())) {
+      registers.put(Field.FLAGS, Flag.EXEMPT.bit());
+    }
     if (port.isZero()) {
       return new Injection(answer, registers, Stage.LOOKUP);
     }

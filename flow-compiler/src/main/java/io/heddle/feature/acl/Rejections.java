@@ -22,6 +22,7 @@ import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.TransmitBands;
 import io.heddle.flow.TransmissionTables.UplinkBands;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.pipeline.StrictFilters;
 import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Coverage;
@@ -34,18 +35,20 @@ import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Uplinks;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 
 /**
  * Answers the packets that rules, and services without back ends, reject. The controller gets
- * copies of them, limited by a meter for each port, and returns each answer to the port that the
- * packet came by. No rule applies to the answer on its way, also in other switches, but it updates
- * the connections that it belongs to.
+ * copies of them, limited by a meter for each port. As in OVN, the answer to a packet that was
+ * rejected at its entry returns by that port without its rules. Any other answer is switched like a
+ * frame from the rejecting port. The rules of all further ports apply. Before {@link
+ * StrictFilters}, none do.
  *
- * <p>The answer may have to pass a tunnel. There it has an outer VLAN tag with the ID 4095, which
- * VMs cannot send: 802.1Q reserves the ID, and switches drop frames that have it.
+ * <p>An exempt answer may have to pass a tunnel. There it has an outer VLAN tag with the ID 4095,
+ * which VMs cannot send: 802.1Q reserves the ID, and switches drop frames that have it.
  */
 public final class Rejections implements Feature {
   /** Bits of the port key that select the meter. */
@@ -62,6 +65,13 @@ public final class Rejections implements Feature {
   /** Priority above all rules and the flows for connections. */
   private static final int FIRST = 65_100;
 
+  private static final String EXEMPT = "answers a rejected packet";
+
+  /** Excludes the other exempt packets that pass routers: DNS replies and errors about the MTU. */
+  private static final List<Match> ANSWERS =
+      FilteredSwitches.matches(
+          "tcp || sctp || (icmp4.type == 3 && icmp4.code == {1, 3}) || icmp6.type == 1");
+
   @Override
   public Coverage coverage() {
     return Coverage.NO_WAY;
@@ -77,7 +87,7 @@ public final class Rejections implements Feature {
 
   @Override
   public List<PacketIns> packetIns() {
-    return List.of(PacketIns.replied(Set.of(Punt.REJECTED), store -> new RejectionReplies()));
+    return List.of(PacketIns.replied(Set.of(Punt.REJECTED), RejectionReplies::new));
   }
 
   private static void emit(Emission.Sink out) {
@@ -87,7 +97,7 @@ public final class Rejections implements Feature {
       out.flow(
           layer,
           Tables.passed(Flow.of(Tables.first(leaving), FIRST, exempt, Functions.NONE), leaving),
-          Decision.without("answers a rejected packet"));
+          Decision.without(EXEMPT));
     }
     var tag = load(Field.VLAN_TCI, TAG);
     var several = exempt.and(Field.CHASSIS, ReservedPorts.EVERYWHERE);
@@ -123,8 +133,9 @@ public final class Rejections implements Feature {
   }
 
   /**
-   * Looks up the receivers of answers to frames from a physical network, as if their port were
-   * unknown. A tunnel takes them to other chassis, because the physical network has no such tag.
+   * Looks up the receivers of exempt answers to frames from a physical network, as if their port
+   * were unknown. A tunnel takes them to other chassis, because the physical network has no such
+   * tag.
    */
   private static void emitPhysical(Site site, Reads network, Emission.Sink out) {
     if (!Need.REJECTIONS.in(site.logicalSwitch(), network)) {
@@ -135,14 +146,16 @@ public final class Rejections implements Feature {
     var here = Match.of(Field.DATAPATH, datapath);
     var uplink = network.first(Uplinks.UPLINKS, site).orElseThrow();
     var rejected = here.and(Field.INPORT, uplink.key()).and(Field.PUNT, Punt.REJECTED.number());
-    out.flow(
-        layer,
-        Flow.of(
-            Table.CONTROL,
-            ControlBands.EXCEPTIONS,
-            rejected,
-            load(Field.INPORT, 0),
-            Action.punt(Punt.REJECTED, share(datapath, uplink.key() & SHARED_BY.low()))));
+    if (!StrictFilters.in(network)) {
+      out.flow(
+          layer,
+          Flow.of(
+              Table.CONTROL,
+              ControlBands.EXCEPTIONS,
+              rejected,
+              load(Field.INPORT, 0),
+              Action.punt(Punt.REJECTED, share(datapath, uplink.key() & SHARED_BY.low()))));
+    }
     // Physical switches may flood a frame of a connection that only another chassis knows.
     var returning = here.and(Field.OUTPORT, uplink.key()).and(Field.IN_PORT, uplink.ofport());
     out.flow(layer, Flow.of(Table.PHYSICAL_OUT, ExitBands.RETURNING_REJECTIONS, returning));
@@ -157,15 +170,34 @@ public final class Rejections implements Feature {
     }
     int datapath = network.ask(new DatapathKey(logicalSwitch));
     var here = Match.of(Field.DATAPATH, datapath).and(Field.PUNT, Punt.REJECTED.number());
+    var layer = ConnectedDatapaths.ofFrames(logicalSwitch, network);
+    var marks = new ArrayList<Action>();
+    if (StrictFilters.in(network) && Need.LEAVING.in(logicalSwitch, network)) {
+      // Other switches have no table that could end the exemption.
+      marks.add(Action.set(Flag.EXEMPT));
+      emitExit(datapath, layer, out);
+    }
     for (long part = 0; part <= SHARED_BY.low(); part++) {
       var some = here.and(Field.INPORT, Bits.of(part), SHARED_BY);
+      var punt = Action.punt(Punt.REJECTED, share(datapath, part));
       out.flow(
-          ConnectedDatapaths.ofFrames(logicalSwitch, network),
+          layer,
+          Tables.copying(Flow.of(Table.CONTROL, ControlBands.SHARED_METERS, some, punt), marks));
+    }
+  }
+
+  /** Ends the exemption of answers where they leave their switch. */
+  private static void emitExit(int datapath, Layer layer, Emission.Sink out) {
+    var exempt = Match.of(Field.DATAPATH, datapath).and(Flag.EXEMPT, true);
+    for (var answers : ANSWERS) {
+      var flow =
           Flow.of(
-              Table.CONTROL,
-              ControlBands.SHARED_METERS,
-              some,
-              Action.punt(Punt.REJECTED, share(datapath, part))));
+              Tables.first(true),
+              FIRST + 1,
+              exempt.and(answers),
+              Functions.NONE,
+              Action.clear(Flag.EXEMPT));
+      out.flow(layer, Tables.passed(flow, true), Decision.without(EXEMPT));
     }
   }
 

@@ -22,6 +22,7 @@ import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.flow.TransmissionTables.UplinkBands;
 import io.heddle.model.host.ProviderPort;
 import io.heddle.model.problem.Impact;
+import io.heddle.pipeline.StrictFilters;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
@@ -134,6 +135,7 @@ public final class ProviderNetworks implements Feature {
         layer, Flow.of(Table.UPLINK, UplinkBands.FLOODS, several, toNetwork).then(Stage.EGRESS));
     var actions = new ArrayList<>(List.of(toNetwork));
     if (Need.LEAVING.in(site.logicalSwitch(), network)
+        && !StrictFilters.in(network)
         && !Need.NAMED_PORTS.in(site.logicalSwitch(), network)
         && !Need.SERVICES.in(site.logicalSwitch(), network)) {
       // The chassis of the receiver applies the same rules, and knows the port's connections.

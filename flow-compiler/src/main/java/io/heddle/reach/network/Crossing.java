@@ -1,14 +1,19 @@
 package io.heddle.reach.network;
 
 import com.google.common.collect.Lists;
+import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.acl.Filters;
+import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.schema.RowIdentity;
+import io.heddle.pipeline.StrictFilters;
 import io.heddle.reach.network.AclRules.Identity;
 import io.heddle.reach.network.Cause.Role;
 import io.heddle.reach.sets.Estimate;
 import io.heddle.reach.sets.PacketSpace;
 import io.heddle.rule.RuleSet;
+import io.heddle.topology.Routing.RouterPortBehind;
+import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Qos;
@@ -89,16 +94,27 @@ public final class Crossing {
   /** A port that tracks connections drops the ICMP messages that belong to none. */
   private Condition valid(Condition rules, PortClass to) {
     var common = network.ask(new SwitchRules.Of(logicalSwitch));
-    if (to.type() != PortClass.Type.VM
-        || !common.stateful()
-        || common.stateless()
-        || model.tracksAll()
-        || !network.ask(new Filters.DropsInvalid())) {
+    if (to.type() != PortClass.Type.VM || !common.stateful()) {
+      return rules;
+    }
+    if (!network.ask(new Filters.DropsInvalid())) {
+      return StrictFilters.in(network) ? doubtingInvalid(rules) : rules;
+    }
+    if (common.stateless() || model.tracksAll()) {
       return rules;
     }
     var valid = rules.passing().and(Packets.of(network).icmpAnswers.not());
     return rules.replaced(
         valid, Condition.of(valid, row(), "knows no connection for it", "", network));
+  }
+
+  /** No stateful ACL accepts these messages, so one with a lower priority may drop them. */
+  private Condition doubtingInvalid(Condition rules) {
+    var passing = rules.passing();
+    var valid =
+        new Estimate(passing.sure().and(Packets.of(network).icmpAnswers.not()), passing.possible());
+    return rules.replaced(
+        valid, Condition.of(valid, row(), "", "knows no connection for it", network));
   }
 
   /** Whether the ACLs may treat a frame in another way at a localnet port than at its receiver. */
@@ -151,13 +167,13 @@ public final class Crossing {
                 untracked(client, Direction.REQUEST),
                 stateless(client, RuleSet.LEAVING, server.identity(), reply),
                 leaving.passing())
-            : known.or(leaving.passing());
+            : exempt(known, client).or(leaving.passing());
     for (var uplink : between(client, server)) {
       var again =
           tracks(client)
               ? stateless(client, RuleSet.LEAVING, uplink.identity(), reply).not()
               : passing(client, RuleSet.LEAVING, uplink.identity(), reply);
-      if (namesPorts()) {
+      if (namesPorts() || StrictFilters.in(network)) {
         again = again.and(known.or(passing(uplink, RuleSet.LEAVING, server.identity(), reply)));
       }
       last =
@@ -190,6 +206,40 @@ public final class Crossing {
                               : "may not know the connection of the reply",
                           network));
         });
+  }
+
+  /**
+   * The replies that leave by an untracked port without its ACLs. A gateway knows only those of the
+   * VMs on its own host.
+   *
+   * @param known the replies that the server's port has recognised
+   */
+  private Estimate exempt(Estimate known, PortClass exit) {
+    if (!StrictFilters.in(network)) {
+      return known;
+    }
+    if (!network.ask(new SwitchRules.Of(logicalSwitch)).stateful()) {
+      return Estimate.exactly(space.none());
+    }
+    return exit.type() == PortClass.Type.LINK && network.ask(new HasGateway(exit.port(network)))
+        ? known.doubted()
+        : known;
+  }
+
+  private record HasGateway(UUID switchPort) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      return network
+          .ask(new RouterPortBehind(switchPort))
+          .map(
+              port ->
+                  GatewayChoice.of(
+                      port.uuid(),
+                      network.get(LogicalRouterPort.class, port.uuid()).orElseThrow(),
+                      network))
+          .filter(choice -> choice.isOfPort() || choice.origin() == GatewayChoice.Origin.ROUTER)
+          .isPresent();
+    }
   }
 
   /**
