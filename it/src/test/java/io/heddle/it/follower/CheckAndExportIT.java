@@ -104,7 +104,7 @@ class CheckAndExportIT extends FollowerTestBase {
           -- lsp-set-addresses a '00:00:00:00:00:0a 10.0.0.10' -- lsp-set-port-security a '00:00:00:00:00:0a 10.0.0.10'
         nb pg-add all a b; nb acl-add all to-lport 1001 'outport == @all && ip4' drop; nb lb-add web 10.96.0.1:80 10.0.0.10:80
         """);
-    assertEquals(List.of("dhcpv4_options", "looser", "options"), subjects());
+    assertEquals(List.of("dhcpv4_options", "options"), subjects());
     ovn.run(
         """
         nb set Logical_Switch s other_config:mcast_snoop=true -- lsp-set-options a requested-chassis=hv1,hv2
@@ -113,7 +113,6 @@ class CheckAndExportIT extends FollowerTestBase {
     assertEquals(
         List.of(
             "dhcpv4_options",
-            "looser",
             "options",
             "options:requested-chassis",
             "other_config:mcast_snoop",

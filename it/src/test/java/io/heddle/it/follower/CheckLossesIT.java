@@ -47,8 +47,6 @@ class CheckLossesIT extends FollowerTestBase {
   private static final String CONCERNED =
       """
       DISTRIBUTED_SERVICES r
-      FILTERED_EXITS pub and 1 more
-      FILTERED_PROVIDER_NETWORKS vlan
       IPV6_ON_KERNELS other-s
       LEARNING vm
       MIRRORED_PARENTS parent
@@ -57,13 +55,9 @@ class CheckLossesIT extends FollowerTestBase {
       NEGATED_EMPTY_SETS strangers
       RESIDENT_PORTS other-s
       ROUTED_VLANS r-pub
-      SECURED_ADDRESSES vm
-      SELECTIVE_STATELESS_NAT %s
       SEVERAL_GATEWAY_PORTS r
       SEVERAL_PROVIDER_NETWORKS pub
       SEVERAL_RELAYS other-s and 1 more
-      SNOOPING_WITH_EXITS ln
-      STATELESS_REJECTS plain
       TAGGED_FILTERS plain
       TAGGED_REJECTS plain
       """;
@@ -74,9 +68,7 @@ class CheckLossesIT extends FollowerTestBase {
     ovn.run(HARMLESS);
     assertEquals(List.of(), losses());
     ovn.run(LOSING);
-    assertEquals(
-        CONCERNED.formatted(ovn.run("nb --bare --columns=_uuid list NAT")).lines().toList(),
-        losses());
+    assertEquals(CONCERNED.lines().toList(), losses());
   }
 
   /** Returns the condition of each reported loss, with its rows. */

@@ -49,7 +49,7 @@ final class OvnDifferences {
         """
         Tests send the same packets through Heddle and through OVN 25.03. In these cases the results differ on purpose. The
         second column names the files in `flow-compiler/src/test/resources/packets` that show the case.
-        `heddlectl migrate check` names the rows of your network that the first two tables concern, except for the cases
+        `heddlectl migrate check` names the rows of your network that a loss concerns, except for the cases
         marked with †, which no row shows.
         """);
     writeDeliberate(page);
@@ -70,6 +70,10 @@ final class OvnDifferences {
     assertEquals(Set.of(), without(listed, tested), "remove these from ovn-differences.txt");
     for (var effect : DeliberateDifference.Effect.values()) {
       page.subheading(effect.heading());
+      if (all.stream().noneMatch(one -> one.effect() == effect)) {
+        page.paragraph("The tests show no such difference.");
+        continue;
+      }
       page.paragraph(
           switch (effect) {
             case LOOSER -> "Heddle passes or answers packets that OVN drops.";

@@ -47,8 +47,8 @@ class OvnPageTest {
         `heddlectl problems` lists the rows that contain something without effect, except for options that need none or
         are switched off. `external_ids` belong to the clients: any key is stored. See also the [limits](limits.md), and
         how the [database](ovsdb.md) differs. Where packets fare differently, that is listed under
-        [deliberate differences](#deliberate-differences) or [known faults](#known-faults). Before a move, read where
-        Heddle is [looser than OVN](#looser-than-ovn), and its [restrictions](#more-limited-than-ovn).
+        [deliberate differences](#deliberate-differences) or [known faults](#known-faults). Before a move, read
+        Heddle's [restrictions](#more-limited-than-ovn).
         """
             .formatted(tables.size(), OvnSchema.NAME, OvnSchema.VERSION));
     page.columns("state", "meaning");

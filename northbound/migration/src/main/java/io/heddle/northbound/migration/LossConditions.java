@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,10 +32,6 @@ final class LossConditions {
   private static final String LOCALNET = "localnet";
   private static final String RESIDENT = "reside-on-redirect-chassis";
 
-  /** A match that is certain to apply only to one port or port group. */
-  private static final Pattern ONE_OUTPORT =
-      Pattern.compile("outport *== *(@[\\w.]+|\"[^\"]*\")( *&&[^|]*)?");
-
   private static final Pattern NEGATED_SET = Pattern.compile("!= *\\$([\\w.]+)");
 
   private final OvnNetwork network;
@@ -46,11 +41,6 @@ final class LossConditions {
 
   /** The ACLs of each switch, with those of its ports' groups. */
   private final SetMultimap<UUID, DatabaseRow> acls = HashMultimap.create();
-
-  /**
-   * The names, as in matches, of the ports to routers and provider networks and of their groups.
-   */
-  private final Set<String> exits = new HashSet<>();
 
   /** The switches with a localnet port. */
   private final Set<UUID> providers = new HashSet<>();
@@ -80,9 +70,6 @@ final class LossConditions {
       } else if (is(port, "router")) {
         attached.put(port.entry("options", "router-port"), row.uuid());
       }
-      if (isExit(port)) {
-        exits.add('"' + port.text("name") + '"');
-      }
     }
   }
 
@@ -93,41 +80,13 @@ final class LossConditions {
         .map(switches::get)
         .distinct()
         .forEach(in -> acls.putAll(in, own));
-    if (ports(row).anyMatch(LossConditions::isExit)) {
-      exits.add("@" + row.text("name"));
-    }
   }
 
   /** Returns the rows that a loss concerns. */
   Stream<DatabaseRow> concerned(DeliberateDifference loss) {
     return switch (loss.rows()) {
       case DeliberateDifference.NOT_IN_ROWS -> Stream.of();
-      case "FILTERED_EXITS" ->
-          rows(SWITCH).filter(this::tracks).filter(this::filtersExits).filter(this::hasDistantExit);
-      case "FILTERED_PROVIDER_NETWORKS" ->
-          providers().filter(this::filtersExits).filter(row -> !namesPorts(row));
-      case "STATELESS_REJECTS" ->
-          rows(SWITCH)
-              .filter(row -> has(row, "reject") && !tracks(row) && dropsOnEgress(row, acl -> true));
       case "NEGATED_EMPTY_SETS" -> negatingEmptySets();
-      case "SECURED_ADDRESSES" ->
-          rows(PORT)
-              .filter(
-                  row -> texts(row, "port_security").anyMatch(text -> text.strip().contains(" ")));
-      case "SELECTIVE_STATELESS_NAT" ->
-          rows("NAT")
-              .filter(
-                  row ->
-                      isOn(row, "options", "stateless")
-                          && hasAny(row, "match", "allowed_ext_ips", "exempted_ext_ips"));
-      case "SNOOPING_WITH_EXITS" ->
-          switchesWith("mcast_snoop")
-              .flatMap(this::ports)
-              .filter(
-                  port ->
-                      ((is(port, LOCALNET) || is(port, "switch"))
-                              && !isOn(port, "options", "mcast_flood_reports"))
-                          || (is(port, "switch") && !isOn(port, "options", "mcast_flood")));
       case "DISTRIBUTED_SERVICES" -> rows(ROUTER).filter(row -> !isCentral(row) && balances(row));
       case "ROUTED_VLANS" -> rows(ROUTER).flatMap(this::vlanPorts);
       case "NAT_BESIDE_ROUTED_VLANS" ->
@@ -170,47 +129,6 @@ final class LossConditions {
   private boolean has(DatabaseRow logicalSwitch, String action) {
     return acls.get(logicalSwitch.uuid()).stream()
         .anyMatch(acl -> acl.text("action").equals(action));
-  }
-
-  private boolean tracks(DatabaseRow logicalSwitch) {
-    return has(logicalSwitch, "allow-related") || balances(logicalSwitch);
-  }
-
-  /** Whether the switch drops packets by default, or by one of these to-lport ACLs. */
-  private boolean dropsOnEgress(DatabaseRow logicalSwitch, Predicate<DatabaseRow> applies) {
-    boolean byDefault = rows("NB_Global").anyMatch(row -> isOn(row, "options", "default_acl_drop"));
-    return acls.get(logicalSwitch.uuid()).stream()
-        .anyMatch(
-            acl ->
-                byDefault
-                    || (acl.text("direction").equals("to-lport")
-                        && drops(acl)
-                        && applies.test(acl)));
-  }
-
-  private boolean filtersExits(DatabaseRow logicalSwitch) {
-    return dropsOnEgress(
-        logicalSwitch,
-        acl -> {
-          var outport = ONE_OUTPORT.matcher(acl.text("match").strip());
-          return !outport.matches() || exits.contains(outport.group(1));
-        });
-  }
-
-  private boolean namesPorts(DatabaseRow logicalSwitch) {
-    return acls.get(logicalSwitch.uuid()).stream()
-        .filter(acl -> acl.text("direction").equals("to-lport"))
-        .map(acl -> acl.text("match"))
-        .anyMatch(match -> match.contains("inport") || match.contains("outport"));
-  }
-
-  private boolean hasDistantExit(DatabaseRow logicalSwitch) {
-    return ports(logicalSwitch)
-        .anyMatch(
-            port ->
-                is(port, LOCALNET)
-                    || is(port, "l2gateway")
-                    || onGateways.contains(port.entry("options", "router-port")));
   }
 
   private Stream<DatabaseRow> negatingEmptySets() {
@@ -304,10 +222,6 @@ final class LossConditions {
 
   private static boolean is(DatabaseRow port, String type) {
     return port.text("type").equals(type);
-  }
-
-  private static boolean isExit(DatabaseRow port) {
-    return Set.of(LOCALNET, "l2gateway", "router").contains(port.text("type"));
   }
 
   private static boolean isCentral(DatabaseRow router) {
