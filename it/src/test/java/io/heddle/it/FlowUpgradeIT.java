@@ -59,6 +59,10 @@ class FlowUpgradeIT {
       - {kind: Acl, switches: [s2], direction: to-lport, priority: 3, action: allow, match: 'outport == "s2-r" && (icmp4.type == 0 || tcp.src == 8080)'}
       """;
 
+  /** The last rule in the old tables. Format version 8 needs it, and the recording lacks it. */
+  private static final String OLD_REPLIES =
+      "cookie=1,table=218,priority=1003,metadata=2,reg15=1,%s,actions=goto_table:223";
+
   private static final String SERVER =
       """
       import socketserver
@@ -126,6 +130,9 @@ class FlowUpgradeIT {
       host.run("ovs-ofctl", "-OOpenFlow15", "add-groups", "br-int", recorded + ".groups");
       host.ofctl("del-flows", "br-int");
       host.ofctl("add-flows", "br-int", recorded + ".flows");
+      for (var replies : List.of("icmp,icmp_type=0", "tcp,tp_src=8080")) {
+        host.ofctl("add-flow", "br-int", OLD_REPLIES.formatted(replies));
+      }
     }
   }
 
