@@ -60,6 +60,7 @@ final class LostGateways {
     var down = new HashMap<Integer, Interface>();
     sessions.stream()
         .filter(row -> "false".equals(row.bfdStatus().get("forwarding")))
+        .filter(row -> !isStarting(row))
         .forEach(row -> down.put(row.ofport().orElse(0), row));
     return down.isEmpty()
         ? Set.of()
@@ -67,6 +68,14 @@ final class LostGateways {
             .filter(row -> isLost(row.as(Chassis.class), down))
             .map(Row::uuid)
             .collect(Collectors.toSet());
+  }
+
+  /**
+   * The sessions of a restarted host come up one after the other. If it reported a gateway that has
+   * already answered, routes would leave that gateway for a moment.
+   */
+  private static boolean isStarting(Interface session) {
+    return neverUp(session) && "init".equals(session.bfdStatus().get("state"));
   }
 
   /** OVN's gateways have no sessions with hosts that do not use their routers. */

@@ -129,6 +129,16 @@ class ObservationTest {
     assertEquals(List.of("gw1"), lostGateways());
     host.set("Interface", watch, "bfd_status", Map.of("forwarding", "true", "flap_count", "3"));
     assertEquals(List.of(), lostGateways());
+
+    // After a restart of the host, another session is up first.
+    host.port(bridge, "other", RowValues.of().with("type", "patch"), Map.of());
+    var other = host.state().interfaces().values().find(i -> i.name().equals("other")).get().uuid();
+    host.set("Interface", other, "bfd_status", Map.of("forwarding", "true", "flap_count", "1"));
+    for (var state : List.of("down", "init")) {
+      var status = Map.of("forwarding", "false", "flap_count", "0", "state", state);
+      host.set("Interface", watch, "bfd_status", status);
+      assertEquals(state.equals("down") ? List.of("gw1") : List.of(), lostGateways());
+    }
   }
 
   @Test
