@@ -178,7 +178,8 @@ public sealed interface EgressTables permits Table {
   /** Finds the rule that accepted the connection of a reply. */
   Table SWITCH_OUT_REPLIES =
       Table.at(Stage.EGRESS, 12)
-          .matching(DATAPATH, CLASS, ETH_TYPE, IP_FRAG, CT_STATE, CT_LABEL)
+          .matching(
+              DATAPATH, CLASS, ETH_TYPE, IP_FRAG, CT_STATE, CT_LABEL, OUTPORT, FLAGS, Field.ETH_SRC)
           .dropping(DropCause.NONE);
 
   /** Finds it for connections whose last datagram had fragments, as SWITCH_IN_FRAGMENTED does. */

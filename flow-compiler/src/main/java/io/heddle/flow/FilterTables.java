@@ -59,7 +59,7 @@ public sealed interface FilterTables permits Table {
   /** Finds the rule that accepted the connection of a reply. */
   Table SWITCH_IN_REPLIES =
       Table.at(Stage.FILTER, 8)
-          .matching(DATAPATH, CLASS, ETH_TYPE, IP_FRAG, CT_STATE, CT_LABEL)
+          .matching(DATAPATH, CLASS, ETH_TYPE, IP_FRAG, CT_STATE, CT_LABEL, INPORT, ETH_SRC)
           .dropping(DropCause.NONE);
 
   /**

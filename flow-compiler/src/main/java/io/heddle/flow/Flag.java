@@ -59,7 +59,11 @@ public enum Flag {
   /** The packet got the translated destination of its connection when it left a router. */
   TRANSLATED_EARLY(18, Table.PHYSICAL_IN, Table.MIRROR_OUT),
   /** The packet is for a router's service that has no back ends and refuses its clients. */
-  NO_BACK_END(19, Table.ROUTER_IN_SERVICES, Table.ROUTER_IN_OWN);
+  NO_BACK_END(19, Table.ROUTER_IN_SERVICES, Table.ROUTER_IN_OWN),
+  /** The packet may be a reply of a back end beyond the gateway port by which it has entered. */
+  FROM_BACK_END(20, Table.ROUTER_IN_SERVICE_TRACK, Table.ROUTER_OUT),
+  /** The frame enters a physical network with load balancers on its way to another chassis. */
+  BETWEEN_HOSTS(21, Table.UPLINK, Table.SWITCH_OUT_REPLIES);
 
   private final int number;
   private final Lifetime lifetime;

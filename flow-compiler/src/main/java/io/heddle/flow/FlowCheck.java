@@ -2,6 +2,7 @@ package io.heddle.flow;
 
 import com.google.common.base.Joiner;
 import io.heddle.flow.Translation.Kind;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -84,6 +85,15 @@ final class FlowCheck {
         || (zone instanceof Action.Zone.Number next
             && match.get(Field.CT_ZONE).isPresent()
             && !match.requires(Field.CT_ZONE, next.number()));
+  }
+
+  /** Whether a flow clears a flag that it requires. */
+  private static boolean clearsOwnFlag(Flow flow) {
+    return Arrays.stream(Flag.values())
+        .anyMatch(
+            flag ->
+                flow.actions().contains(Action.clear(flag))
+                    && !flow.match().overlaps(Match.ALL.and(flag, false)));
   }
 
   /** A packet must enter a stage at its first table; other tables are internal to the stage. */
@@ -281,7 +291,8 @@ final class FlowCheck {
       if (ct.next().isPresent()) {
         var next = ct.next().get();
         require(flow.table().recirculates(), flow, "gets packets back from connection tracking");
-        boolean again = next == flow.table() && matchesOnce(flow.match(), ct.zone());
+        boolean again =
+            next == flow.table() && (matchesOnce(flow.match(), ct.zone()) || clearsOwnFlag(flow));
         require(again || next.compareTo(flow.table()) > 0, flow, "goes back to ", next);
         checkStage(flow, next);
       }

@@ -116,6 +116,19 @@ public final class Match {
     return both;
   }
 
+  /** Matches the packets of both, which may name the same bits. Empty if there are none. */
+  public Optional<Match> intersection(Match other) {
+    if (!overlaps(other)) {
+      return Optional.empty();
+    }
+    var both = this;
+    for (int i = 0; i < other.size(); i++) {
+      var more = other.mask(i).and(get(other.field(i)).map(Masked::mask).orElse(Bits.ZERO).not());
+      both = more.isZero() ? both : both.and(other.field(i), other.bits[2 * i].and(more), more);
+    }
+    return Optional.of(both);
+  }
+
   /** Index of a field, or where it would be inserted. */
   private int place(Field field) {
     int at = 0;

@@ -39,6 +39,9 @@ public sealed interface RouterInTables permits Table {
    * Table#ROUTER_OUT} and {@link Table#ROUTER_OUT_FIT}, from the highest.
    */
   interface RouterPortBands {
+    /** Replies of back ends that are translated back; first, because they pass the table again. */
+    Band BACKEND_REPLIES = Band.at(300);
+
     /** Packets without a next hop that no policy has rerouted; above the flows of their port. */
     Band NO_NEXT_HOP = Band.at(250);
 

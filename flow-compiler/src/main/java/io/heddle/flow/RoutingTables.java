@@ -26,7 +26,7 @@ public sealed interface RoutingTables permits Table {
   /** Finds the next hop and the output port, by destination or source address. */
   Table ROUTER_IN_ROUTING =
       Table.at(Stage.ROUTING, 0)
-          .matching(FieldSets.ENDS, ROUTE_TABLE, CT_MARK, CT_LABEL)
+          .matching(FieldSets.ENDS, Field.IP_FRAG, Field.ICMPV4_TYPE, Field.ICMPV6_TYPE, ROUTE_TABLE, CT_MARK, CT_LABEL)
           .banded(RouteBands.class)
           .dropping(DropCause.NO_ROUTE);
 
@@ -34,6 +34,12 @@ public sealed interface RoutingTables permits Table {
   interface RouteBands {
     /** Replies that return the way their connection came, by prefix length; above all routes. */
     Band SYMMETRIC_REPLIES = Band.of(1000, 1128);
+
+    /**
+     * Packets for a service whose back ends are beyond its gateway port; above other services,
+     * because their TTL stays.
+     */
+    Band OUTSIDE_BACKENDS = Band.of(510, 511);
 
     /**
      * Packets for a service that is in no network of a gateway port; above the routes for other
@@ -134,7 +140,8 @@ public sealed interface RoutingTables permits Table {
   /** Sends packets out of a router port, into a switch or the next router. */
   Table ROUTER_OUT =
       Table.at(Stage.ROUTER_EGRESS, 0)
-          .matching(Field.HEADERS, DATAPATH, INPORT, OUTPORT, NEXTHOP_IPV4, NEXTHOP_IPV6)
+          .matching(Field.HEADERS, DATAPATH, INPORT, OUTPORT, FLAGS, NEXTHOP_IPV4, NEXTHOP_IPV6)
+          .recirculating()
           .banded(RouterInTables.RouterPortBands.class)
           .dropping(DropCause.EXIT_DOWN);
 
@@ -148,7 +155,7 @@ public sealed interface RoutingTables permits Table {
   /** Finds the active gateway of packets that leave a router by a gateway port. */
   Table ACTIVE_GATEWAY =
       Table.at(Stage.NEXT_HOP, 0)
-          .matching(DATAPATH, ETH_SRC, NEXTHOP_IPV4, NEXTHOP_IPV6)
+          .matching(DATAPATH, ETH_SRC, ETH_TYPE, NEXTHOP_IPV4, NEXTHOP_IPV6)
           .otherwiseNext()
           .banded(ActiveGatewayBands.class)
           .dropping(DropCause.NO_GATEWAY);
@@ -187,6 +194,12 @@ public sealed interface RoutingTables permits Table {
 
   /** The priorities of {@link Table#TO_GATEWAY}, from the highest. */
   interface ToGatewayBands {
+    /**
+     * Packets for a service whose back ends are beyond its gateway port; above rows, which apply
+     * only after the service.
+     */
+    Band OUTSIDE_BACKENDS = Band.at(40_000);
+
     /**
      * Packets that a row with a match translates on this chassis; above the flows that send them to
      * a gateway.
@@ -281,10 +294,7 @@ public sealed interface RoutingTables permits Table {
      */
     Band FORCED_BY_SERVICES = Band.of(910, 912);
 
-    /**
-     * The source for clients in the network of their back end; above the sources that translated
-     * destinations require.
-     */
+    /** The source for clients in the network of their back end; above rows that exempt them. */
     Band SAME_NETWORK = Band.of(905, 906);
 
     /**
@@ -301,6 +311,12 @@ public sealed interface RoutingTables permits Table {
      * translate the packets.
      */
     Band FAULTY_ROWS = Band.of(170, 171);
+
+    /**
+     * The source for other clients in the network of their back end; below rows, whose address
+     * leads the replies back too.
+     */
+    Band UNTRANSLATED_CLIENTS = Band.of(164, 167);
 
     /**
      * ICMP errors about the connections of a floating address; above the other flows of gateways

@@ -229,6 +229,14 @@ class FlowTest {
               Table.ROUTER_IN_NAT,
               Table.ROUTER_IN_TRANSLATED,
               Table.SWITCH_OUT_TRACK),
+          // The reply of a back end beyond a gateway port, or an error about its request.
+          List.of(
+              Table.SWITCH_IN_TRACK,
+              Table.ROUTER_IN_SERVICE_TRACK,
+              Table.ROUTER_IN_NAT,
+              Table.ROUTER_IN_TRANSLATED,
+              Table.ROUTER_OUT,
+              Table.SWITCH_OUT_TRACK),
           List.of(Table.ANNOUNCE));
 
   @Test

@@ -1,0 +1,15 @@
+package io.heddle.pipeline;
+
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.v1.ClusterVersion;
+
+/** Whether all members support a format version. */
+public record HasVersion(int version) implements Query<Boolean> {
+  @Override
+  public Boolean answer(Reads network) {
+    return network.all(ClusterVersion.class).stream()
+        .flatMap(uuid -> network.get(ClusterVersion.class, uuid).stream())
+        .anyMatch(row -> row.getVersion() >= version);
+  }
+}
