@@ -58,7 +58,7 @@ final class OutlyingServices {
   private OutlyingServices() {}
 
   /** The routers with the services of a source that are not on one chassis. */
-  private record Distributed(Source source) implements Query<List<UUID>> {
+  record Distributed(Source source) implements Query<List<UUID>> {
     @Override
     public List<UUID> answer(Reads network) {
       return network.related(BalancingRouters.ROUTERS, source).stream()
@@ -79,7 +79,7 @@ final class OutlyingServices {
   }
 
   /** Empty if a gateway port holds the address for the service ({@link ServiceAddresses}). */
-  private static Optional<RouterPort> port(UUID router, IpAddress ip, Reads network) {
+  static Optional<RouterPort> port(UUID router, IpAddress ip, Reads network) {
     var ports = network.ask(new GatesOf(router)).stream().map(At::port).distinct().toList();
     var towards = network.ask(new PortTowards(router, ip)).filter(ports::contains);
     if (towards.isPresent() && !network.ask(new OwnAddress(router, ip))) {

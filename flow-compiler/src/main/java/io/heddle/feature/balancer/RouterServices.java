@@ -28,6 +28,7 @@ import io.heddle.plan.Coverage;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Routing.RouterName;
 import io.heddle.v1.LogicalRouter;
@@ -45,6 +46,9 @@ import java.util.stream.Stream;
  * both directions, are translated back by their connection.
  */
 public final class RouterServices implements Feature {
+  // Priorities in ROUTER_IN_SERVICE_TRACK.
+  static final int NO_SERVICE = 100;
+  static final int ERRORS = 200;
 
   private static final Bits TRACKED = bits(ConnectionState.TRACKED);
   private static final Bits REPLY = bits(ConnectionState.REPLY);
@@ -62,6 +66,8 @@ public final class RouterServices implements Feature {
     return Stream.of(
             ServiceAddresses.RELATIONS,
             List.of(ServiceSources.HOLDERS, LongRequests.RECEIVERS, OutlyingServices.FRONTENDS),
+            List.of(NeighbouringClients.EXEMPTING),
+            OutsideBackends.RELATIONS,
             LocalServices.RELATIONS,
             StatelessServices.RELATIONS)
         .<Relation<?, ?>>flatMap(List::stream)
@@ -86,6 +92,7 @@ public final class RouterServices implements Feature {
                 Rule.forEach(Domain.keys(ServiceSources.HOLDERS), ServiceSources::emitHolder)),
             ServiceAddresses.RULES,
             List.of(LongRequests.RULE, OutlyingServices.RULE),
+            OutsideBackends.RULES,
             LocalServices.RULES,
             StatelessServices.RULES)
         .<Rule<?>>flatMap(List::stream)
@@ -149,12 +156,13 @@ public final class RouterServices implements Feature {
    */
   private static void emitTracking(Layer layer, Emission.Sink out) {
     var table = Table.ROUTER_IN_SERVICE_TRACK;
-    out.flow(layer, Flow.of(table, 100, Match.of(Field.SERVICE, 0)).then(Table.ROUTER_IN_NAT));
+    out.flow(
+        layer, Flow.of(table, NO_SERVICE, Match.of(Field.SERVICE, 0)).then(Table.ROUTER_IN_NAT));
     for (var family : Family.values()) {
       out.flow(layer, Flow.of(table, 50, family.packets(), existing()));
       var translate = IcmpErrors.translate(Balancing.ROUTER_ZONE, Table.ROUTER_IN_CHOOSE);
       for (var error : IcmpErrors.among(family.packets())) {
-        out.flow(layer, Flow.of(table, 200, error, translate));
+        out.flow(layer, Flow.of(table, ERRORS, error, translate));
       }
     }
   }

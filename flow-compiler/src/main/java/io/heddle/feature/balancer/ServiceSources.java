@@ -53,7 +53,7 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>all connections, if the router is on one chassis and has the option {@code
  *       lb_force_snat_ip} (ovn-nb(5), Logical_Router). Other routers may lead outside as well.
- *   <li>connections from a network to a back end in the same network, or to the client itself.
+ *   <li>those of {@link NeighbouringClients}.
  * </ul>
  */
 final class ServiceSources {
@@ -85,7 +85,7 @@ final class ServiceSources {
     }
     var gates = Gate.all(router, network);
     for (var gate : gates) {
-      emitSameNetwork(gate, out);
+      NeighbouringClients.emit(gate, network, out);
       if (central && option.equals(ROUTER_IP)) {
         emitRouterIp(gate, out);
         emitUnchanged(gate, Own.of(gate.port()).stream().map(Own::ip), out);
@@ -131,7 +131,7 @@ final class ServiceSources {
   }
 
   /** An address of a port, with the length of its network's prefix. */
-  private record Own(IpAddress ip, int length) {
+  record Own(IpAddress ip, int length) {
     static Set<Own> of(RouterPort port) {
       var all = new LinkedHashSet<Own>();
       port.networks()
@@ -143,21 +143,6 @@ final class ServiceSources {
   /** Returns the port's first address for an IP version. */
   static Optional<IpAddress> first(RouterPort port, Family family) {
     return Own.of(port).stream().map(Own::ip).filter(ip -> ip.family() == family).findFirst();
-  }
-
-  private static void emitSameNetwork(Gate gate, Emission.Sink out) {
-    var networks = new HashSet<Match>();
-    for (var own : Own.of(gate.port())) {
-      var from = own.ip().in(own.ip().family().source(), own.length(), gate.leaving());
-      if (networks.add(from)) {
-        emitForced(gate, GatewayBands.SAME_NETWORK, from, own.ip(), out);
-      }
-      var itself = own.ip().in(own.ip().family().source(), gate.leaving());
-      out.flow(
-          gate.layer(),
-          Flow.of(Table.GATEWAY, GatewayBands.SAME_NETWORK.plus(1), itself.and(Flag.BALANCED, true))
-              .proceed());
-    }
   }
 
   /** A port with several addresses uses the one in the network of the back end. */
@@ -180,7 +165,7 @@ final class ServiceSources {
     }
   }
 
-  private static void emitForced(
+  static void emitForced(
       Gate gate, Priority priority, Match packets, IpAddress source, Emission.Sink out) {
     out.flow(
         gate.layer(),

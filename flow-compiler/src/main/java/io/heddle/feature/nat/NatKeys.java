@@ -78,7 +78,7 @@ public final class NatKeys {
   /** An external address that neighbours reach at a gateway port. */
   public record External(UUID port, IpAddress ip) {}
 
-  static final Relation<External, UUID> EXTERNALS =
+  public static final Relation<External, UUID> EXTERNALS =
       ofPlaces(
           "NAT_EXTERNALS",
           (uuid, places, rule, network) ->

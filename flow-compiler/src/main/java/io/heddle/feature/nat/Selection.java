@@ -81,6 +81,17 @@ public record Selection(Priority priority, Match packets, Effect effect) {
     return !row.getMatch().isBlank() || row.hasAllowedExtIps() || row.hasExemptedExtIps();
   }
 
+  /** Returns the leaving packets that a row selects at a gateway, but does not translate. */
+  public static List<Match> unchanged(At gateway, UUID nat, Reads network) {
+    return at(gateway, nat, true, network).selections().stream()
+        .filter(some -> some.effect == Effect.EXEMPT || some.effect == Effect.KEEP)
+        .filter(
+            some ->
+                network.related(NatKeys.CASES, new NatKeys.Case(gateway, true, some)).contains(nat))
+        .map(Selection::packets)
+        .toList();
+  }
+
   /** What a row selects, in one direction. */
   record All(List<Selection> selections, List<String> faults) {
     private static final All NOTHING = new All(List.of(), List.of());
