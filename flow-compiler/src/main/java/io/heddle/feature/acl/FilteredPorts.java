@@ -141,6 +141,7 @@ final class FilteredPorts {
     var port = network.ask(new PortOf(uplink)).orElseThrow();
     if (filter.has(Need.SERVICES)) {
       emitShared(port, site.chassis(), filter, ExitBands.PORTS.top(), network, out);
+      RoutedFrames.emit(port, filter, new Layer.Host(site.chassis()), network, out);
     } else if (filter.has(Need.LEAVING) && !StrictFilters.in(network)) {
       var leaving = Match.of(Field.DATAPATH, port.datapath()).and(Field.OUTPORT, port.key());
       Answers.emitUplink(leaving, new Layer.Host(site.chassis()), out);

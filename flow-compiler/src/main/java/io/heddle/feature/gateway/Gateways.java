@@ -12,10 +12,14 @@ import io.heddle.model.gateway.ExitState;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.GatewayChoice.Origin;
 import io.heddle.model.gateway.PhysicalNetworks;
+import io.heddle.model.gateway.TranslatingPorts;
 import io.heddle.model.net.WatchPort;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.pipeline.HasVersion;
 import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.Presence;
 import io.heddle.topology.Remotes;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.ChassisKey;
@@ -23,11 +27,15 @@ import io.heddle.topology.Topology.ChassisName;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Uplinks;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.Nat;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -76,7 +84,7 @@ public final class Gateways {
     EVERYWHERE,
     /** Each one that has its physical network, but only one has its address there. */
     CONNECTED,
-    /** One that has its physical network. */
+    /** One that has its physical network; only before {@link FormatVersion#ROUTED_VLANS}. */
     ONE,
     /** Its gateways. */
     GATEWAYS
@@ -111,8 +119,16 @@ public final class Gateways {
               network.ask(new Designated(physical.get())).stream().toList());
     }
 
-    private static Scope scope(UUID router, UUID logicalSwitch, Reads network) {
-      if (network.ask(new IsTracking(router))) {
+    private Scope scope(UUID router, UUID logicalSwitch, Reads network) {
+      boolean tracking = network.ask(new IsTracking(router));
+      if (network.ask(new HasVersion(FormatVersion.ROUTED_VLANS))) {
+        return tracking
+                && !TranslatingPorts.exclude(routerPort, network)
+                && !network.ask(new SwitchesBalance(router))
+            ? Scope.GATEWAYS
+            : Scope.CONNECTED;
+      }
+      if (tracking) {
         return Scope.GATEWAYS;
       }
       return PhysicalNetworks.isTracked(logicalSwitch, network) ? Scope.ONE : Scope.CONNECTED;
@@ -136,6 +152,30 @@ public final class Gateways {
     @Override
     public Boolean answer(Reads network) {
       return GatewayChoice.isTracking(router, network);
+    }
+  }
+
+  /**
+   * Whether a router has no NAT rules, and the switches of all its clients have its load balancers
+   * too.
+   */
+  private record SwitchesBalance(UUID router) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      return network.index(Nat.class, "routers", router.toString()).isEmpty()
+          && network.index(LogicalRouterPort.class, "logical_router", router.toString()).stream()
+              .allMatch(port -> balances(port, network));
+    }
+
+    private boolean balances(UUID port, Reads network) {
+      var own = network.get(LogicalRouter.class, router).orElseThrow();
+      return Routing.switchBehind(port, network)
+          .flatMap(to -> network.get(LogicalSwitch.class, to))
+          .map(
+              row ->
+                  Set.copyOf(row.getLoadBalancerList()).containsAll(own.getLoadBalancerList())
+                      && row.getLoadBalancerGroupList().containsAll(own.getLoadBalancerGroupList()))
+          .orElseGet(() -> network.ask(new Routing.PeerOf(port)).isEmpty());
     }
   }
 

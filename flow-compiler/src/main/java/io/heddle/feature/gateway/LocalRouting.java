@@ -9,6 +9,7 @@ import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.Gateways.Scope;
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.net.ChassisMacs;
 import io.heddle.model.net.ChassisMacs.Block;
 import io.heddle.topology.BoundPorts.Site;
@@ -204,6 +205,21 @@ public final class LocalRouting {
       return network.related(ROUTING_PORTS, logicalSwitch).stream()
           .sorted(Comparator.comparingInt(RouterPort::datapath).thenComparingInt(RouterPort::key))
           .toList();
+    }
+  }
+
+  /**
+   * Those of these ports that each chassis has, if the switch has load balancers. Its links to the
+   * physical network then track connections.
+   */
+  public record BesideServices(UUID logicalSwitch) implements Query<List<RouterPort>> {
+    @Override
+    public List<RouterPort> answer(Reads network) {
+      return PhysicalNetworks.isTracked(logicalSwitch, network)
+          ? network.ask(new Numbered(logicalSwitch)).stream()
+              .filter(port -> network.ask(new PlaceOf(port.uuid())).scope() == Scope.CONNECTED)
+              .toList()
+          : List.of();
     }
   }
 

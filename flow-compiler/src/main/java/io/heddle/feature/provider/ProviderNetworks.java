@@ -5,6 +5,7 @@ import static io.heddle.flow.Action.load;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.Gateways;
+import io.heddle.feature.gateway.LocalRouting;
 import io.heddle.feature.mirror.Mirroring;
 import io.heddle.flow.Action;
 import io.heddle.flow.ArrivalTables.PhysicalInBands;
@@ -27,6 +28,7 @@ import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.BoundPorts;
 import io.heddle.topology.BoundPorts.Site;
@@ -140,6 +142,10 @@ public final class ProviderNetworks implements Feature {
         && !Need.SERVICES.in(site.logicalSwitch(), network)) {
       // The chassis of the receiver applies the same rules, and knows the port's connections.
       actions.add(Action.set(Flag.ANSWER));
+    }
+    if (Need.SERVICES.in(site.logicalSwitch(), network)
+        && !network.ask(new LocalRouting.BesideServices(site.logicalSwitch())).isEmpty()) {
+      actions.add(Action.set(Flag.BETWEEN_HOSTS));
     }
     if (!GlobalOptions.isTrue("always_tunnel", false, network)) {
       out.flow(

@@ -39,6 +39,7 @@ import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
+import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.DuplicateAddresses;
@@ -92,7 +93,8 @@ public final class RoutingHosts implements Feature {
         Rule.forEach(Domain.keys(Uplinks.UPLINKS), RoutingHosts::emitArrival),
         Rule.forEach(Domain.keys(LocalRouting.SENDERS), RoutingHosts::emitSender),
         Rule.forEach(Domain.rows(Chassis.class), RoutingHosts::report),
-        Rule.forEach(Domain.keys(Uplinks.CONNECTED_CHASSIS), RoutingHosts::emitNumbers));
+        Rule.forEach(Domain.keys(Uplinks.CONNECTED_CHASSIS), RoutingHosts::emitNumbers),
+        BalancedVlans.RULE);
   }
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
@@ -120,6 +122,16 @@ public final class RoutingHosts implements Feature {
     return Match.of(Field.DATAPATH, at.datapath()).and(Field.ETH_SRC, port.mac());
   }
 
+  /** Lets this host find the next hop, instead of the one with the port's address. */
+  static Flow routedHere(Match leaving) {
+    return Flow.of(
+            Table.ACTIVE_GATEWAY,
+            ActiveGatewayBands.ROUTING_HOSTS,
+            leaving,
+            Action.clear(Flag.BY_GATEWAY))
+        .then(Table.NEIGHBOUR);
+  }
+
   private static void emitRouter(
       RouterPort port, Port at, UUID chassis, Reads network, Emission.Sink out) {
     var layer = new Layer.Host(chassis);
@@ -128,14 +140,9 @@ public final class RoutingHosts implements Feature {
     int number = network.ask(new NumberOf(at.logicalSwitch(), port.uuid()));
     long own = network.ask(new OwnMac(site, number)).orElseThrow();
     var leaving = leaving(port, at);
-    out.flow(
-        layer,
-        Flow.of(
-                Table.ACTIVE_GATEWAY,
-                ActiveGatewayBands.ROUTING_HOSTS,
-                leaving,
-                Action.clear(Flag.BY_GATEWAY))
-            .then(Table.NEIGHBOUR));
+    if (network.ask(new LocalRouting.BesideServices(at.logicalSwitch())).isEmpty()) {
+      out.flow(layer, routedHere(leaving));
+    }
     boolean filtered = Need.LEAVING.in(at.logicalSwitch(), network);
     out.flow(
         layer,

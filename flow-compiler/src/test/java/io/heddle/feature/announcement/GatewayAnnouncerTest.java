@@ -76,6 +76,12 @@ class GatewayAnnouncerTest {
     }
   }
 
+  private void version(int version) {
+    var uuid = store.snapshot().rows(ClusterVersion.class).values().iterator().next().uuid();
+    var row = ClusterVersion.newBuilder().setVersion(version).build();
+    store.commit(Edit.observation(Edit.put(uuid, row))).join();
+  }
+
   private static LogicalSwitchPort.Builder switchPort(String name, String type) {
     return LogicalSwitchPort.newBuilder().setName(name).setLogicalSwitch("pub").setType(type);
   }
@@ -338,9 +344,13 @@ class GatewayAnnouncerTest {
     assertEquals(Set.of("gw1"), sentUntil(200).keySet());
   }
 
-  /** A VM in a VLAN whose host has the router's port, until the switch has a load balancer. */
+  /**
+   * A VM in a VLAN whose host has the router's port, until the switch has a load balancer. From
+   * {@link FormatVersion#ROUTED_VLANS} on, the host has it then too.
+   */
   @Test
   void theGatewayAnnouncesAddressesThatItTranslatesForAHost() {
+    version(FormatVersion.ROUTED_VLANS - 1);
     gateway("gw1", 20);
     putVm();
     connectVm("gw1", "gw2");
@@ -352,6 +362,9 @@ class GatewayAnnouncerTest {
         LoadBalancer.newBuilder().setName("l").putVips("10.0.0.80:80", "10.0.0.2:80").build(),
         LogicalSwitch.newBuilder().setName("vlan").addLoadBalancer("l").build());
     assertEquals(Map.of("gw1", packets(FLOATING)), sentUntil(101));
+    sentUntil(200);
+    version(FormatVersion.ROUTED_VLANS);
+    assertEquals(Map.of("gw2", packets(FLOATING.replace("0e:01", "0e:12"))), sentUntil(201));
   }
 
   /** The gateway may have taken over while no controller was there. */

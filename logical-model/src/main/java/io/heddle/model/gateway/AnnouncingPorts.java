@@ -1,9 +1,11 @@
 package io.heddle.model.gateway;
 
 import io.heddle.model.host.ProviderPort;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -32,6 +34,11 @@ public record AnnouncingPorts(Snapshot before, Snapshot after) {
     }
     if (type == LogicalSwitch.class) {
       return ofSwitch(change);
+    }
+    if (type == ClusterVersion.class) {
+      return after.index(LogicalSwitchPort.class, "type", ProviderPort.LOCALNET).stream()
+          .flatMap(port -> after.get(LogicalSwitchPort.class, port).stream())
+          .flatMap(port -> ofRoutersIn(port.getLogicalSwitch()));
     }
     if (Drain.isToggledBy(change)) {
       return Stream.concat(
@@ -65,18 +72,23 @@ public record AnnouncingPorts(Snapshot before, Snapshot after) {
     return toRouters(port.getLogicalSwitch(), after);
   }
 
-  /** The chassis of VMs in a VLAN translate their addresses only without load balancers. */
+  /**
+   * Before {@link FormatVersion#ROUTED_VLANS}, the chassis of VMs in a VLAN translate their
+   * addresses only without load balancers.
+   */
   private Stream<UUID> ofSwitch(Change change) {
     boolean same =
         PhysicalNetworks.isTracked(change.uuid(), before)
             == PhysicalNetworks.isTracked(change.uuid(), after);
-    return same
-        ? Stream.of()
-        : toRouters(change.uuid().toString(), after)
-            .flatMap(port -> after.get(LogicalSwitchPort.class, port).stream())
-            .flatMap(port -> AnnouncedAddresses.end(port).stream())
-            .flatMap(name -> AnnouncedAddresses.named(name, after).stream())
-            .flatMap(row -> depending(router(row)));
+    return same ? Stream.of() : ofRoutersIn(change.uuid().toString());
+  }
+
+  private Stream<UUID> ofRoutersIn(String logicalSwitch) {
+    return toRouters(logicalSwitch, after)
+        .flatMap(port -> after.get(LogicalSwitchPort.class, port).stream())
+        .flatMap(port -> AnnouncedAddresses.end(port).stream())
+        .flatMap(name -> AnnouncedAddresses.named(name, after).stream())
+        .flatMap(row -> depending(router(row)));
   }
 
   /** Returns a switch's ports of type router. */

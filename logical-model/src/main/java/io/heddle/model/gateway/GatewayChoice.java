@@ -160,7 +160,7 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
 
   /**
    * Whether a router tracks connections at its ports without a gateway, because it has no other
-   * place to translate or balance them. Then each of these ports has to be on one chassis.
+   * place to translate or balance them. The ports where it does so have to be on one chassis.
    */
   public static boolean isTracking(UUID router, RowSource rows) {
     boolean tracks =

@@ -2,6 +2,7 @@ package io.heddle.model.gateway;
 
 import io.heddle.model.gateway.GatewayChoice.Origin;
 import io.heddle.model.host.ProviderPort;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
 import io.heddle.model.state.Snapshot;
@@ -108,8 +109,8 @@ public final class PhysicalNetworks {
   }
 
   /**
-   * Returns whether a chassis can route packets between a VM's switch and a router by itself. If
-   * the switch has a physical network, only one chassis may have the router's port.
+   * Returns whether a chassis can route packets between a VM's switch and a router with NAT rules
+   * by itself. If the switch has a physical network, only one chassis may have the router's port.
    *
    * @param toRouter a port of any switch that leads to the router
    */
@@ -126,8 +127,8 @@ public final class PhysicalNetworks {
 
   /**
    * Returns whether a chassis tracks the connections that pass its link to the physical network of
-   * a switch, because the switch has load balancers. Then all packets of a connection must take the
-   * same link.
+   * a switch, because the switch has load balancers. Then replies to machines there must take the
+   * same link as their requests.
    */
   public static boolean isTracked(UUID logicalSwitch, RowSource rows) {
     return rows.row(LogicalSwitch.class, logicalSwitch)
@@ -150,9 +151,15 @@ public final class PhysicalNetworks {
     return choice.origin() == Origin.NONE
         ? designated(logicalSwitch, rows).equals(Optional.of(chassis))
             || (connects(chassis, logicalSwitch, rows)
-                && !isTracked(UUID.fromString(logicalSwitch), rows)
-                && !GatewayChoice.isTracking(UUID.fromString(router(routerPort)), rows))
+                && isOnEachHost(logicalSwitch, routerPort, rows))
         : choice.candidates().equals(List.of(row.getName()));
+  }
+
+  private static boolean isOnEachHost(String logicalSwitch, Row routerPort, Snapshot rows) {
+    boolean tracking = GatewayChoice.isTracking(UUID.fromString(router(routerPort)), rows);
+    return FormatVersion.of(rows) >= FormatVersion.ROUTED_VLANS
+        ? !tracking || TranslatingPorts.exclude(routerPort.uuid(), rows)
+        : !tracking && !isTracked(UUID.fromString(logicalSwitch), rows);
   }
 
   /** Returns a switch's ports of a type. */
