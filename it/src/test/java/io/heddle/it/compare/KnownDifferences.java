@@ -21,6 +21,7 @@ import static io.heddle.it.compare.Trait.GATEWAY_ROUTER;
 import static io.heddle.it.compare.Trait.KEEPS_SOURCE;
 import static io.heddle.it.compare.Trait.NO_GATEWAY;
 import static io.heddle.it.compare.Trait.PEER_ON_OTHER_CHASSIS;
+import static io.heddle.it.compare.Trait.REROUTED;
 import static io.heddle.it.compare.Trait.RESIDENT;
 import static io.heddle.it.compare.Trait.ROUTED;
 import static io.heddle.it.compare.Trait.SERVER_DISTRIBUTED;
@@ -28,6 +29,7 @@ import static io.heddle.it.compare.Trait.SERVER_FLOATING;
 import static io.heddle.it.compare.Trait.SERVER_SNAT;
 import static io.heddle.it.compare.Trait.SERVICE_OF_ROUTER;
 import static io.heddle.it.compare.Trait.SERVICE_OF_SWITCH;
+import static io.heddle.it.compare.Trait.SHARED_ADDRESS;
 import static io.heddle.it.compare.Trait.TO_DNAT;
 import static io.heddle.it.compare.Trait.TO_FLOATING;
 import static io.heddle.it.compare.Trait.TO_PROVIDER_VM;
@@ -70,10 +72,22 @@ enum KnownDifferences {
                   .toList()
                   .equals(d.heddle().arrivals())),
   SERVICES_FROM_INSIDE(
-      d -> has(d, SERVICE_OF_ROUTER) && has(d, GATEWAY_PORT) && has(d, FROM_SAME_TENANT)),
+      d ->
+          has(d, SERVICE_OF_ROUTER)
+              && has(d, GATEWAY_PORT)
+              && has(d, FROM_SAME_TENANT)
+              && !d.succeedsInOvn()),
+  UNCERTAIN_BACK_ENDS(
+      d ->
+          has(d, SERVICE_OF_ROUTER)
+              && has(d, GATEWAY_PORT)
+              && has(d, FROM_SAME_TENANT)
+              && has(d, BACK_END_OUTSIDE)
+              && has(d, SHARED_ADDRESS, REROUTED, TWO_PROVIDERS)),
   CLIENTS_BESIDE_BACK_ENDS(
       d ->
           has(d, SERVICE_OF_ROUTER)
+              && !d.succeedsInOvn()
               && (has(d, FROM_SAME_SWITCH, BACK_END_OUTSIDE) || returnsToClientsNetwork(d))
               && (receivers(d.expected()).equals(receivers(d.heddle()))
                   // An ACL that admits the client need not admit the router.
@@ -161,21 +175,11 @@ enum KnownDifferences {
               && has(d, TO_FLOATING)
               && has(d, ROUTED)
               && has(d, CLIENT_DISTRIBUTED)
-              && d.packets().stream().anyMatch(line -> line.contains("ROUTER_OUT by"))),
-  FLOATING_IN_BALANCED_VLANS(
-      d ->
-          has(d, CLIENT_VLAN)
-              && has(d, CLIENT_DISTRIBUTED)
-              && has(d, GATEWAY_ABSENT, BRIDGED)
-              && (d.heddle().arrivals().isEmpty() || d.expected().arrivals().isEmpty()));
+              && d.packets().stream().anyMatch(line -> line.contains("ROUTER_OUT by")));
 
   /** The reasons for which a conversation may succeed in OVN alone. */
   private static final Set<KnownDifferences> LOSSES =
-      EnumSet.of(
-          REPLIES_BY_ANOTHER_PORT,
-          SKIPPED_IPV6_SNAT,
-          OWN_FLOATING_BY_OWN_NEXT_HOP,
-          FLOATING_IN_BALANCED_VLANS);
+      EnumSet.of(REPLIES_BY_ANOTHER_PORT, SKIPPED_IPV6_SNAT, OWN_FLOATING_BY_OWN_NEXT_HOP);
 
   private final Predicate<Difference> condition;
 
@@ -187,7 +191,7 @@ enum KnownDifferences {
     boolean loss = difference.succeedsInOvn() && !difference.succeedsInHeddle();
     return Stream.of(values())
         .filter(known -> !loss || LOSSES.contains(known))
-        .filter(known -> !difference.reordered() || known == FLOATING_IN_BALANCED_VLANS)
+        .filter(known -> !difference.reordered())
         .filter(known -> known.condition.test(difference))
         .findFirst();
   }

@@ -63,5 +63,7 @@ enum Trait {
   BRIDGED,
   /** Its switches have had ACLs. */
   ACLS,
+  /** It has had a policy that leads to a VM. */
+  REROUTED,
   SINGLE_ADDRESS
 }

@@ -71,6 +71,25 @@ class CheckLossesIT extends FollowerTestBase {
     assertEquals(CONCERNED.lines().toList(), losses());
   }
 
+  @Test
+  void ordinaryServicesAreNoLoss() {
+    ovn = new RunningOvn(RunningOvn.Version.INSTALLED, folder);
+    ovn.run(
+        """
+        nb lr-add r -- lrp-add r in 02:00:00:00:01:01 10.0.1.1/24 -- lrp-add r out 02:00:00:00:01:02 10.0.2.1/24 \\
+          -- lrp-set-gateway-chassis out a -- lb-add inner 10.0.2.80:80 10.0.1.9:80 -- lb-add outer 10.0.2.81:80 10.0.2.9:80 \\
+          -- lr-add q -- lrp-add q q-vlan 02:00:00:00:01:03 10.0.3.1/24 -- ls-add vlan -- lsp-add vlan ln -- lsp-set-type ln localnet \\
+          -- lsp-add vlan vlan-q -- set Logical_Switch_Port vlan-q type=router options:router-port=q-vlan
+        nb lr-lb-add r inner -- lr-lb-add r outer -- lr-lb-add q inner -- ls-lb-add vlan inner
+        """);
+    assertEquals(List.of("ROUTED_VLANS q-vlan"), losses());
+
+    ovn.run("nb lr-policy-add r 1 udp reroute 10.0.1.5 -- ls-lb-del vlan inner");
+    assertEquals(
+        List.of("DISTRIBUTED_SERVICES r", "ROUTED_VLANS q-vlan", "TRANSLATED_WITHOUT_GATEWAY q"),
+        losses());
+  }
+
   /** Returns the condition of each reported loss, with its rows. */
   private List<String> losses() {
     var answer = FollowingController.alone("migrate", "check", "--json", ovn.northbound());

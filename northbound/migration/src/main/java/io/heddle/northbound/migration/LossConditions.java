@@ -13,8 +13,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -87,7 +89,12 @@ final class LossConditions {
     return switch (loss.rows()) {
       case DeliberateDifference.NOT_IN_ROWS -> Stream.of();
       case "NEGATED_EMPTY_SETS" -> negatingEmptySets();
-      case "DISTRIBUTED_SERVICES" -> rows(ROUTER).filter(row -> !isCentral(row) && balances(row));
+      case "DISTRIBUTED_SERVICES" ->
+          rows(ROUTER).filter(row -> !isCentral(row) && hasUncertainServices(row));
+      case "TRANSLATED_WITHOUT_GATEWAY" ->
+          rows(ROUTER)
+              .filter(row -> gatewayPorts(row) == 0 && vlanPorts(row).findAny().isPresent())
+              .filter(row -> hasAny(row, "nat") || balancesAlone(row));
       case "ROUTED_VLANS" -> rows(ROUTER).flatMap(this::vlanPorts);
       case "NAT_BESIDE_ROUTED_VLANS" ->
           rows(ROUTER).filter(row -> hasAny(row, "nat") && vlanPorts(row).findAny().isPresent());
@@ -183,6 +190,28 @@ final class LossConditions {
     return hasAny(row, "load_balancer")
         || referenced(row, "load_balancer_group", "Load_Balancer_Group")
             .anyMatch(group -> hasAny(group, "load_balancer"));
+  }
+
+  private boolean hasUncertainServices(DatabaseRow router) {
+    var ports = routerPorts(router).collect(Collectors.partitioningBy(LossConditions::hasGateways));
+    return new UncertainServices(network, router, ports.get(true), ports.get(false)).exist();
+  }
+
+  /** Whether a router has load balancers that some of its clients do not get from their switch. */
+  private boolean balancesAlone(DatabaseRow router) {
+    Predicate<DatabaseRow> lacks =
+        row ->
+            Stream.of("load_balancer", "load_balancer_group")
+                .anyMatch(column -> !row.references(column).containsAll(router.references(column)));
+    return balances(router)
+        && routerPorts(router)
+            .anyMatch(
+                port ->
+                    hasAny(port, "peer")
+                        || Optional.ofNullable(attached.get(port.text("name")))
+                            .flatMap(to -> network.northbound().row(SWITCH, to))
+                            .filter(lacks)
+                            .isPresent());
   }
 
   private boolean hasKernels() {
