@@ -26,7 +26,14 @@ public sealed interface RoutingTables permits Table {
   /** Finds the next hop and the output port, by destination or source address. */
   Table ROUTER_IN_ROUTING =
       Table.at(Stage.ROUTING, 0)
-          .matching(FieldSets.ENDS, Field.IP_FRAG, Field.ICMPV4_TYPE, Field.ICMPV6_TYPE, ROUTE_TABLE, CT_MARK, CT_LABEL)
+          .matching(
+              FieldSets.ENDS,
+              Field.IP_FRAG,
+              Field.ICMPV4_TYPE,
+              Field.ICMPV6_TYPE,
+              ROUTE_TABLE,
+              CT_MARK,
+              CT_LABEL)
           .banded(RouteBands.class)
           .dropping(DropCause.NO_ROUTE);
 

@@ -165,9 +165,10 @@ final class OutsideBackends {
                 .thenComparingInt(service -> service.endpoint().port()))
         .forEach(service -> emitRequests(port, service.in(Match.ALL), ip.family(), network, out));
     if (others.isEmpty()) {
-IcmpErrors.among(ip.in(ip.family().destination(), Match.ALL)).forEach(error -> emitRequests(port, error, ip.family(), network, out));
-}
-if (outside.stream().anyMatch(service -> service.protocol() == Services.UDP)) {
+      IcmpErrors.among(ip.in(ip.family().destination(), Match.ALL))
+          .forEach(error -> emitRequests(port, error, ip.family(), network, out));
+    }
+    if (outside.stream().anyMatch(service -> service.protocol() == Services.UDP)) {
       var later =
           Match.of(Field.IP_PROTO, Services.UDP).and(Field.IP_FRAG, LATER_FRAGMENT, LATER_FRAGMENT);
       emitRequests(port, ip.in(ip.family().destination(), later), ip.family(), network, out);
@@ -196,8 +197,13 @@ if (outside.stream().anyMatch(service -> service.protocol() == Services.UDP)) {
             .then(Stage.AFTER_ROUTING));
     for (var gate : gates(port.uuid(), network)) {
       // No service has translated these packets, and no TTL would end their loop.
-out.flow(gate.layer(), Flow.of(Table.ROUTER_IN_ROUTING, RouteBands.OUTSIDE_BACKENDS.top(), gate.entered().and(requests)));
-var active = gate.leaving().and(Field.CHASSIS, network.ask(new ChassisKey(gate.chassis())));
+      out.flow(
+          gate.layer(),
+          Flow.of(
+              Table.ROUTER_IN_ROUTING,
+              RouteBands.OUTSIDE_BACKENDS.top(),
+              gate.entered().and(requests)));
+      var active = gate.leaving().and(Field.CHASSIS, network.ask(new ChassisKey(gate.chassis())));
       var entering = new ArrayList<Action>(List.of(load(Field.ETH_DST, port.mac())));
       entering.addAll(RouterEntrance.by(port, network));
       out.flow(
