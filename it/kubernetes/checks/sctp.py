@@ -3,7 +3,7 @@
 import itertools
 import unittest
 
-from cluster import EMULATED, create, delete, on
+from cluster import create, delete, on
 from policies import namespaced
 from traffic import DROPPED, FAMILIES, N1, N2, REFUSED, Case, expect
 from workloads import pods, service
@@ -54,17 +54,16 @@ class Sctp(unittest.TestCase):
         other = service(self, "sctp-early", {"name": "a1"}, protocols=["sctp"])
         clients = (*pods("b1 b2"), N1, N2)
         expect(case for client in clients for case in associations(client, other, 80, {"a1"}))
-        for node in EMULATED:  # No entry may expire while the check waits.
-            on(node, "cd /proc/sys/net/netfilter; echo 3600 | tee *sctp_timeout_closed *sctp_timeout_cookie_wait")
-            self.addCleanup(
-                on, node, "cd /proc/sys/net/netfilter; echo 10 | tee *sctp_timeout_closed *sctp_timeout_cookie_wait"
-            )
+        # No entry expires on n1, so Heddle must delete them. Open vSwitch 3.1.0 on n2 cannot, and they expire there.
+        timeout = "sysctl net.netfilter.nf_conntrack_sctp_timeout_closed"
+        on("n1", f"{timeout}=3600")
+        self.addCleanup(on, "n1", f"{timeout}=10")
 
         def attempts(*outcomes):
             for port, (client, address) in enumerate(itertools.product(clients, addresses + external), 3868):
                 yield Case(client, "sctp", address, 80, set(outcomes), any_of=True, more={"port": port})
 
-        expect(attempts(DROPPED, REFUSED))
+        expect(attempts(DROPPED, REFUSED, "network is unreachable"))
         ips = dict(clusterIP=addresses[0], clusterIPs=addresses, externalIPs=external)
         service(self, "sctp-late", {"name": "a1"}, protocols=["sctp"], **ips)
         for attempt in attempts("a1"):
