@@ -39,7 +39,9 @@ import org.slf4j.LoggerFactory;
 public final class RaftNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
 
-  /** Election timeout of a single member, which need not wait for heartbeats of others. */
+  /**
+   * Election timeout of a single controller. A member with an address can get others at any time.
+   */
   private static final Duration NOBODY_ELSE = Duration.ofMillis(50);
 
   private static final int THREADS = 4;
@@ -169,7 +171,7 @@ public final class RaftNode implements AutoCloseable {
             primitive,
             ThreadModel.SHARED_THREAD_POOL.factory("heddle-raft-%d", THREADS, LOG));
     context.setElectionTimeout(
-        settings.peers().isEmpty() ? NOBODY_ELSE : settings.electionTimeout());
+        settings.address().isEmpty() ? NOBODY_ELSE : settings.electionTimeout());
     context.setHeartbeatInterval(settings.heartbeat());
     context.setSessionTimeout(settings.sessionTimeout());
     return context;
