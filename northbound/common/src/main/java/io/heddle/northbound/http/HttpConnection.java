@@ -1,5 +1,7 @@
 package io.heddle.northbound.http;
 
+import com.google.protobuf.ByteString;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.SimpleChannelInboundHandler;
@@ -7,11 +9,16 @@ import io.grpc.netty.shaded.io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.codec.DateFormatter;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpContent;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpContent;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObject;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.heddle.northbound.access.Credentials;
 import io.heddle.tls.TlsFailure;
@@ -32,7 +39,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +51,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private final InetSocketAddress remote;
   private final OpenConnections connections;
   private final ThreadPoolExecutor workers;
-  private final Function<HttpCall, HttpReply> handler;
+  private final HttpService handler;
   private Future<?> timer = CompletableFuture.completedFuture(null);
   private Runnable work = () -> {};
 
@@ -57,11 +63,20 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private int unsent;
 
+  /** A request with a body that has not arrived completely. */
+  private record Arriving(HttpCall call, int most, ByteString.Output body) {}
+
+  private Optional<Arriving> arriving = Optional.empty();
+  private int received;
+  private final QueuedExchange.Connection responses = new Responses();
+  private Optional<QueuedExchange> exchange = Optional.empty();
+  private boolean streaming;
+
   HttpConnection(
       SocketChannel channel,
       OpenConnections connections,
       ThreadPoolExecutor workers,
-      Function<HttpCall, HttpReply> handler) {
+      HttpService handler) {
     this.channel = channel;
     this.remote = channel.remoteAddress();
     this.connections = connections;
@@ -80,6 +95,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** The size of the response that the client has not taken completely. */
   int unsent() {
     return unsent;
+  }
+
+  /** The size of the body of the unanswered request. */
+  int received() {
+    return received;
   }
 
   /** Closes the socket at once. A regular end of TLS would wait for the client. */
@@ -101,13 +121,17 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     timer.cancel(false);
     workers.remove(work);
     connections.remove(this);
+    exchange.ifPresent(QueuedExchange::clientIsGone);
   }
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof ChannelInputShutdownEvent) {
       last = true;
-      if (!answering) {
+      if (!answering
+          || streaming
+          || arriving.isPresent()
+          || exchange.filter(QueuedExchange::isWaiting).isPresent()) {
         abort();
       }
     }
@@ -121,6 +145,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, HttpObject message) {
+    if (message instanceof HttpContent piece) {
+      arriving.ifPresent(request -> add(request, piece));
+    }
     if (!(message instanceof HttpRequest request) || last) {
       return;
     }
@@ -136,7 +163,45 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             || HttpUtil.is100ContinueExpected(request);
     call(request)
         .ifPresentOrElse(
-            this::enqueue, () -> refuse(400, "The request is invalid or too large.\n"));
+            call -> begin(call, request),
+            () -> refuse(400, "The request is invalid or too large.\n"));
+  }
+
+  private void begin(HttpCall call, HttpRequest request) {
+    int most = handler.bodyBytes(call);
+    if (most == HttpService.NO_BODY) {
+      enqueue(call, ByteString.EMPTY);
+    } else if (HttpUtil.getContentLength(request, 0L) > most) {
+      refuseBody(most);
+    } else {
+      arriving = Optional.of(new Arriving(call, most, ByteString.newOutput()));
+      after(HttpLimits.RESPONSE_TIME, this::abort);
+      if (HttpUtil.is100ContinueExpected(request)) {
+        var unused =
+            channel.writeAndFlush(
+                new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+      }
+    }
+  }
+
+  private void add(Arriving request, HttpContent piece) {
+    var bytes = ByteBufUtil.getBytes(piece.content());
+    request.body().write(bytes, 0, bytes.length);
+    received = request.body().size();
+    if (!piece.decoderResult().isSuccess()) {
+      refuse(400, "The body is incomplete.\n");
+    } else if (received > request.most()) {
+      refuseBody(request.most());
+    } else if (received > HttpLimits.SMALL_BODY_BYTES && connections.isFull()) {
+      refuse(503, "The server is busy; try again.\n");
+    } else if (piece instanceof LastHttpContent) {
+      arriving = Optional.empty();
+      enqueue(request.call(), request.body().toByteString());
+    }
+  }
+
+  private void refuseBody(int most) {
+    refuse(413, "The body has more than " + most + " bytes.\n");
   }
 
   private Optional<HttpCall> call(HttpRequest request) {
@@ -166,14 +231,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     return new Credentials(peer, token, Optional.of(remote));
   }
 
-  private void enqueue(HttpCall call) {
-    work =
-        () -> {
-          var reply = answer(call);
-          if (channel.isOpen()) {
-            channel.eventLoop().execute(() -> send(reply));
-          }
-        };
+  private void enqueue(HttpCall call, ByteString body) {
+    var response = new QueuedExchange(channel, responses);
+    exchange = Optional.of(response);
+    work = () -> answer(call, body, response);
     after(
         HttpLimits.QUEUE_TIME,
         () -> {
@@ -184,17 +245,18 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     workers.execute(work);
   }
 
-  private HttpReply answer(HttpCall call) {
+  private void answer(HttpCall call, ByteString body, HttpExchange response) {
     try {
-      return handler.apply(call);
+      handler.answer(call, body, response);
     } catch (RuntimeException | LinkageError fault) {
       LOG.error("A request for {} failed", call.uri().getRawPath(), fault);
-      return HttpReply.text(500, "Internal fault; see Heddle's log.");
+      response.reply(HttpReply.text(500, "Internal fault; see Heddle's log."));
     }
   }
 
   private void refuse(int status, String why) {
     last = true;
+    arriving = Optional.empty();
     send(HttpReply.text(status, why));
   }
 
@@ -205,19 +267,72 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     var status = HttpResponseStatus.valueOf(reply.status());
     var body = Unpooled.wrappedBuffer(reply.body().asReadOnlyByteBuffer());
     var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, body);
-    reply.headers().forEach(response.headers()::set);
-    response.headers().set("Date", DateFormatter.format(Date.from(Instant.now())));
+    addHeaders(reply, response);
     if (!status.equals(HttpResponseStatus.NOT_MODIFIED)) {
       response.headers().set("Content-Length", reply.body().size());
     }
-    HttpUtil.setKeepAlive(response, !last);
     connections.responding(this);
     unsent = reply.body().size();
     after(HttpLimits.RESPONSE_TIME, this::abort);
     var unused = channel.writeAndFlush(response).addListener(written -> sent(written.isSuccess()));
   }
 
+  private void addHeaders(HttpReply reply, HttpResponse response) {
+    reply.headers().forEach(response.headers()::set);
+    response.headers().set("Date", DateFormatter.format(Date.from(Instant.now())));
+    HttpUtil.setKeepAlive(response, !last);
+  }
+
+  private final class Responses implements QueuedExchange.Connection {
+    @Override
+    public void reply(HttpReply reply) {
+      send(reply);
+    }
+
+    @Override
+    public void stream(HttpReply piece, Runnable taken) {
+      if (!streaming) {
+        streaming = true;
+        var head =
+            new DefaultHttpResponse(
+                HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(piece.status()));
+        addHeaders(piece, head);
+        HttpUtil.setTransferEncodingChunked(head, true);
+        var unused = channel.write(head);
+      }
+      connections.responding(HttpConnection.this);
+      unsent += piece.body().size();
+      after(HttpLimits.RESPONSE_TIME, HttpConnection.this::abort);
+      var content =
+          new DefaultHttpContent(Unpooled.wrappedBuffer(piece.body().asReadOnlyByteBuffer()));
+      var unused =
+          channel
+              .writeAndFlush(content)
+              .addListener(
+                  written -> {
+                    unsent -= piece.body().size();
+                    if (unsent == 0 && streaming) {
+                      timer.cancel(false);
+                    }
+                    taken.run();
+                  });
+    }
+
+    @Override
+    public void endStream() {
+      streaming = false;
+      after(HttpLimits.RESPONSE_TIME, HttpConnection.this::abort);
+      var unused =
+          channel
+              .writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT)
+              .addListener(written -> sent(written.isSuccess()));
+    }
+  }
+
   private void sent(boolean completely) {
+    exchange = Optional.empty();
+    work = () -> {};
+    received = 0;
     answering = false;
     unsent = 0;
     if (completely && !last) {

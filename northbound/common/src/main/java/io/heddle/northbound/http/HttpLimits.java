@@ -25,5 +25,14 @@ public final class HttpLimits {
   /** Size of the responses that clients have not taken yet, without the newest one. */
   public static final int UNSENT_BYTES = 64 << 20;
 
+  /** Size of the body of a call of the API. */
+  public static final int BODY_BYTES = 16 << 20;
+
+  /** Size of the body of a client without a role. Such a body is always accepted. */
+  public static final int SMALL_BODY_BYTES = 16 << 10;
+
+  /** Size of the bodies of all requests that are not answered yet. */
+  public static final int UNANSWERED_BYTES = 64 << 20;
+
   private HttpLimits() {}
 }

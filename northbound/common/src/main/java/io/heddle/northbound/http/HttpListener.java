@@ -31,7 +31,8 @@ public final class HttpListener implements AutoCloseable {
   private static final long CLOSE_SECONDS = 3;
 
   private final Optional<Tls> tls;
-  private final Function<HttpCall, HttpReply> handler;
+  private final boolean anonymous;
+  private final HttpService handler;
   private final OpenConnections connections = new OpenConnections();
   private final ThreadPoolExecutor workers;
   private final EventLoopGroup io;
@@ -50,10 +51,31 @@ public final class HttpListener implements AutoCloseable {
       int requests,
       Function<HttpCall, HttpReply> handler)
       throws IOException {
+    this(
+        name,
+        listen,
+        tls,
+        false,
+        requests,
+        (call, body, exchange) -> exchange.reply(handler.apply(call)));
+  }
+
+  /**
+   * @param anonymous whether clients without a certificate may complete a TLS handshake
+   */
+  public HttpListener(
+      String name,
+      InetSocketAddress listen,
+      Optional<Tls> tls,
+      boolean anonymous,
+      int requests,
+      HttpService handler)
+      throws IOException {
     if (listen.isUnresolved()) {
       throw new IOException("the address is unknown");
     }
     this.tls = tls;
+    this.anonymous = anonymous;
     this.handler = handler;
     // Each connection has at most one request in the queue.
     this.workers =
@@ -73,6 +95,7 @@ public final class HttpListener implements AutoCloseable {
             .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
+            .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childHandler(
                 new ChannelInitializer<SocketChannel>() {
@@ -91,7 +114,13 @@ public final class HttpListener implements AutoCloseable {
   }
 
   private void accept(SocketChannel channel) {
-    tls.ifPresent(own -> channel.pipeline().addLast(new SslHandler(own.accepting())));
+    if (tls.isPresent()) {
+      var engine = tls.get().accepting();
+      if (anonymous) {
+        engine.setWantClientAuth(true);
+      }
+      channel.pipeline().addLast(new SslHandler(engine));
+    }
     var sizes =
         new HttpDecoderConfig()
             .setMaxInitialLineLength(HttpLimits.HEAD_BYTES)

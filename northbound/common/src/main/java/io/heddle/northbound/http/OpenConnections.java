@@ -44,6 +44,11 @@ final class OpenConnections {
     open.add(connection);
   }
 
+  /** Whether the bodies of requests exceed their limit. */
+  boolean isFull() {
+    return open.stream().mapToLong(HttpConnection::received).sum() > HttpLimits.UNANSWERED_BYTES;
+  }
+
   void remove(HttpConnection connection) {
     open.remove(connection);
   }
