@@ -23,6 +23,7 @@ nav:
       - packet-walks.md
       - status.md
       - installation.md
+      - production.md
       - migration.md
   - Build networks:
       - switches.md
@@ -68,6 +69,7 @@ nav:
       - troubleshooting.md
   - Look up:
       - api.md
+      - http-api.md
       - commands.md
       - rows.md
       - ovsdb.md

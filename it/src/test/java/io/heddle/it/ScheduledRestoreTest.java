@@ -46,7 +46,9 @@ class ScheduledRestoreTest {
             new OvsdbServerSettings("127.0.0.1", ports.southbound()),
             Optional.empty(),
             ChassisDivider.Pace.DEFAULT,
-            new Upkeep.Setup(List.of(plain), BackupSchedule.parse(interval, "", "7", data)));
+            new Upkeep.Setup(List.of(plain), BackupSchedule.parse(interval, "", "7", data)),
+            Optional.empty(),
+            Optional.empty());
     var scheduler = Scheduler.system();
     return new NorthboundParts(
         Boards.empty(new MemberBundles(), scheduler), settings, List::of, scheduler);

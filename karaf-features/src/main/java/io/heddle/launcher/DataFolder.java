@@ -1,5 +1,6 @@
 package io.heddle.launcher;
 
+import io.heddle.northbound.authority.ClusterFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -193,7 +194,8 @@ final class DataFolder implements AutoCloseable {
       var foreignFiles =
           files
               .map(f -> f.getFileName().toString())
-              .filter(f -> !f.equals("lock") && !IGNORED.contains(f))
+              .filter(
+                  f -> !f.equals("lock") && !f.equals(ClusterFolder.NAME) && !IGNORED.contains(f))
               .collect(Collectors.toCollection(java.util.TreeSet::new));
       if (!foreignFiles.isEmpty()) {
         throw new StartFailure(

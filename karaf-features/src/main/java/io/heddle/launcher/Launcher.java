@@ -71,6 +71,7 @@ public final class Launcher {
     var settings = LauncherSettings.read(etc.resolve(LauncherSettings.FILE), System.getenv());
     settings.unknown().forEach(message -> System.err.println("Heddle: " + message));
     data = DataFolder.take(Path.of(settings.text("data")).toAbsolutePath().normalize());
+    settings = settings.withCluster(data.path());
     patience = Duration.ofSeconds(settings.number("start.timeout"));
     settings.checkTls();
     PortCheck.check(settings);

@@ -1,6 +1,7 @@
 package io.heddle.launcher;
 
 import io.heddle.metrics.MetricsServer;
+import io.heddle.northbound.authority.ClusterFolder;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.northbound.upkeep.BackupSchedule;
 import io.heddle.ovsdb.OvsdbSettings;
@@ -8,7 +9,11 @@ import io.heddle.web.WebServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -54,6 +59,9 @@ final class LauncherSettings {
           Map.entry("southbound.address", OvsdbServerSettings.DEFAULT_ADDRESS),
           Map.entry("southbound.port", "" + OvsdbServerSettings.SOUTHBOUND_PORT),
           Map.entry("southbound.tls", "false"),
+          Map.entry("http.address", "127.0.0.1"),
+          Map.entry("http.port", "0"),
+          Map.entry("http.tls", "false"),
           Map.entry("metrics.address", "127.0.0.1"),
           Map.entry("metrics.port", "" + MetricsServer.DEFAULT_PORT),
           Map.entry("metrics.tls", "false"),
@@ -81,6 +89,7 @@ final class LauncherSettings {
   private final Path file;
   private final Map<String, String> environment;
   private final Properties properties = new Properties();
+  private final Set<String> added = new HashSet<>();
 
   private LauncherSettings(Path file, Map<String, String> environment) {
     this.file = file;
@@ -101,6 +110,31 @@ final class LauncherSettings {
     return settings;
   }
 
+  /**
+   * Adds the variables that {@code heddle create} or {@code join} left in the data folder. The
+   * environment overrides them.
+   */
+  LauncherSettings withCluster(Path data) throws StartFailure {
+    var chosen = data.resolve(ClusterFolder.NAME).resolve(ClusterFolder.SETTINGS);
+    var variables = new Properties();
+    try (var in = Files.newInputStream(chosen)) {
+      variables.load(in);
+    } catch (NoSuchFileException e) {
+      return this;
+    } catch (IOException | IllegalArgumentException e) {
+      throw new StartFailure("the cluster's settings " + chosen + " cannot be read: " + e);
+    }
+    var all = new HashMap<>(environment);
+    all.values().removeIf(String::isEmpty);
+    variables.forEach((name, value) -> all.putIfAbsent((String) name, (String) value));
+    // An older file has no lines for some of these variables.
+    var settings = new LauncherSettings(file, all);
+    settings.properties.putAll(properties);
+    added.forEach(
+        key -> settings.properties.put(key, variables.getProperty(variable(key), LATER.get(key))));
+    return settings;
+  }
+
   /** The container ignores the case of names, and fails if two differ only in that. */
   private void checkSpelling() throws StartFailure {
     for (var key : new TreeSet<>(properties.stringPropertyNames())) {
@@ -117,13 +151,20 @@ final class LauncherSettings {
    * uses variables that the file refers to, so the value would have no effect.
    */
   private void complete(String key, String otherwise) throws StartFailure {
-    var variable = "HEDDLE_" + key.toUpperCase(Locale.ROOT).replace('.', '_');
+    var variable = variable(key);
+    if (!properties.containsKey(key)) {
+      added.add(key);
+    }
     if (properties.putIfAbsent(key, otherwise) == null
         && !environment.getOrDefault(variable, "").isEmpty()) {
       throw new StartFailure(
           "%s is set, but %s does not use it; add the line \"%s = ${env:%s:-%s}\""
               .formatted(variable, file, key, variable, otherwise));
     }
+  }
+
+  private static String variable(String key) {
+    return "HEDDLE_" + key.toUpperCase(Locale.ROOT).replace('.', '_');
   }
 
   String text(String key) throws StartFailure {

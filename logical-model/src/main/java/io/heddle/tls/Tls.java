@@ -38,6 +38,9 @@ public final class Tls implements AutoCloseable {
   private final Handshakes handshakes =
       new Handshakes(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), HANDSHAKE);
 
+  private final PeerAdmission hosts = new PeerAdmission();
+  private final PeerAdmission members = new PeerAdmission();
+
   private volatile TlsIdentity identity;
   private Texts used;
   private Optional<String> seen = Optional.empty();
@@ -195,6 +198,16 @@ public final class Tls implements AutoCloseable {
   /** Returns the queue that all listeners for hosts share. */
   public Handshakes handshakes() {
     return handshakes;
+  }
+
+  /** Returns the check that connections of hosts must pass after their handshake. */
+  public PeerAdmission hosts() {
+    return hosts;
+  }
+
+  /** Returns that check for connections between members. */
+  public PeerAdmission members() {
+    return members;
   }
 
   /** Returns the engine for one outgoing connection. */

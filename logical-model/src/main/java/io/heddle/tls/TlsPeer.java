@@ -16,8 +16,9 @@ import javax.net.ssl.SSLSession;
  *
  * @param names the certificate's common name and its DNS names (RFC 5280, section 4.2.1.6), without
  *     duplicates
+ * @param enrolled empty unless the certificate is from a cluster's own authority
  */
-public record TlsPeer(List<String> names) {
+public record TlsPeer(List<String> names, Optional<Enrolled> enrolled) {
   /** A peer without a verified certificate. */
   public static final TlsPeer ANONYMOUS = new TlsPeer(List.of());
 
@@ -31,6 +32,10 @@ public record TlsPeer(List<String> names) {
 
   public TlsPeer {
     names = List.copyOf(names);
+  }
+
+  public TlsPeer(List<String> names) {
+    this(names, Optional.empty());
   }
 
   /**
@@ -57,7 +62,7 @@ public record TlsPeer(List<String> names) {
     } catch (CertificateParsingException e) {
       // Unreadable alternative names authenticate no name.
     }
-    return new TlsPeer(List.copyOf(names));
+    return new TlsPeer(List.copyOf(names), Enrolled.of(certificate));
   }
 
   private static Optional<String> commonName(X509Certificate certificate) {

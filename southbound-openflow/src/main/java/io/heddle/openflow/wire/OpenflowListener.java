@@ -187,6 +187,10 @@ final class OpenflowListener implements SwitchSockets.Listening {
                 if (done.isSuccess()) {
                   handshake.completed();
                   channel.pipeline().remove(counter);
+                  tls.hosts()
+                      .refusal(channel, line.peer().orElseThrow(), line::fail)
+                      .ifPresent(line::fail);
+                  channel.closeFuture().addListener(closed -> tls.hosts().closed(channel));
                 } else if (TlsFailure.isRefusal(done.cause())) {
                   line.fail(TlsFailure.words(done.cause()));
                 } else {

@@ -1,6 +1,7 @@
 package io.heddle.ovsdb.wire;
 
 import io.heddle.tls.Handshakes;
+import io.heddle.tls.PeerAdmission;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsFailure;
 import io.heddle.tls.TlsPeer;
@@ -21,11 +22,13 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   record Failure(String why, boolean refusal) {}
 
   private final Channel channel;
+  private final PeerAdmission hosts;
   private final Handshakes.Handshake handshake;
   private volatile Optional<Failure> aborted = Optional.empty();
 
   private TlsHandshake(Channel channel, Tls tls) {
     this.channel = channel;
+    this.hosts = tls.hosts();
     this.handshake = tls.handshakes().begin(this::abort);
   }
 
@@ -54,8 +57,16 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
             done -> {
               if (done.isSuccess()) {
                 handshake.completed();
-                channel.pipeline().remove(this).remove(silence);
-                proved.accept(TlsPeer.of(engine.getSession()).orElse(TlsPeer.ANONYMOUS));
+                var peer = TlsPeer.of(engine.getSession()).orElse(TlsPeer.ANONYMOUS);
+                var refusal = hosts.refusal(channel, peer, this::abort);
+                channel.closeFuture().addListener(closed -> hosts.closed(channel));
+                if (refusal.isPresent()) {
+                  failed.accept(new Failure(refusal.get(), true));
+                  abort(refusal.get());
+                } else {
+                  channel.pipeline().remove(this).remove(silence);
+                  proved.accept(peer);
+                }
               } else {
                 failed.accept(aborted.orElseGet(() -> failure(done.cause())));
                 var unused = channel.close();

@@ -13,6 +13,7 @@ import io.heddle.northbound.access.Credentials;
 import io.heddle.northbound.access.Endpoint;
 import io.heddle.northbound.access.EndpointClient;
 import io.heddle.northbound.access.Role;
+import io.heddle.northbound.grpc.json.JsonApi;
 import io.heddle.tls.TlsPeer;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,10 @@ final class Caller {
 
   private static Credentials credentials(ServerCall<?, ?> call, Metadata headers) {
     var attributes = call.getAttributes();
+    var ofHttp = attributes.get(JsonApi.CREDENTIALS);
+    if (ofHttp != null) {
+      return ofHttp;
+    }
     var session = Optional.ofNullable(attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
     return new Credentials(
         session.map(s -> TlsPeer.of(s).orElse(TlsPeer.ANONYMOUS)),

@@ -29,7 +29,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -111,11 +110,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
             client.onNext(RemoveMemberResponse.getDefaultInstance());
             client.onCompleted();
           } else {
-            var cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            client.onError(
-                cause instanceof IllegalArgumentException
-                    ? GrpcErrors.plain(Code.INVALID_ARGUMENT, cause.getMessage())
-                    : GrpcErrors.unavailable(cause));
+            client.onError(GrpcErrors.invalidOrUnavailable(failure));
           }
         });
   }

@@ -234,4 +234,12 @@ final class GrpcErrors {
   private static int cut(String text, int length) {
     return Character.isHighSurrogate(text.charAt(length - 1)) ? length - 1 : length;
   }
+
+  /** For futures that fail with {@link IllegalArgumentException} if the request is invalid. */
+  static StatusRuntimeException invalidOrUnavailable(Throwable failure) {
+    var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause instanceof IllegalArgumentException
+        ? plain(Code.INVALID_ARGUMENT, cause.getMessage())
+        : unavailable(cause);
+  }
 }

@@ -2,6 +2,7 @@ package io.heddle.northbound.grpc;
 
 import io.grpc.BindableService;
 import io.grpc.Server;
+import io.grpc.ServerInterceptors;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
@@ -23,7 +24,12 @@ import io.heddle.model.progress.Progress;
 import io.heddle.model.store.Store;
 import io.heddle.northbound.access.CannotListenException;
 import io.heddle.northbound.access.Endpoint;
+import io.heddle.northbound.authority.JoinRequests;
+import io.heddle.northbound.grpc.json.JsonApi;
+import io.heddle.northbound.http.HttpListener;
+import io.heddle.northbound.http.HttpService;
 import io.heddle.runtime.BackgroundTasks;
+import io.heddle.tls.Tls;
 import io.heddle.v1.api.NorthboundGrpc;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -48,6 +54,7 @@ public final class GrpcServer implements AutoCloseable {
   private static final long READINESS_MILLISECONDS = 200;
 
   private static final long CLOSE_SECONDS = 3;
+  private static final int PARSERS = 2;
   private static final int THREADS = Math.max(4, Runtime.getRuntime().availableProcessors());
 
   private final ScheduledThreadPoolExecutor timer =
@@ -61,6 +68,8 @@ public final class GrpcServer implements AutoCloseable {
   private final Watchers watchers;
   private final Waiters waiters;
   private final Server server;
+  private final Endpoint httpEndpoint;
+  private final GrpcSettings settings;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** Starts to serve without the service {@code heddle.v1.Cluster}. */
@@ -171,6 +180,9 @@ public final class GrpcServer implements AutoCloseable {
                         .map(path -> new LogFile(path, c.self(), limits.pageBytes())),
                     refusals,
                     limits)));
+    settings.enrolment().ifPresent(own -> builder.addService(new EnrolmentService(own)));
+    this.settings = settings;
+    this.httpEndpoint = new Endpoint("http", self, settings.access());
     this.server = listening(builder, settings.address());
     BackgroundTasks.repeat(
         timer, this::tellHealth, 0, READINESS_MILLISECONDS, TimeUnit.MILLISECONDS);
@@ -230,6 +242,36 @@ public final class GrpcServer implements AutoCloseable {
     var status = lacking.get().isEmpty() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
     health.setStatus(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, status);
     health.setStatus(NorthboundGrpc.SERVICE_NAME, status);
+  }
+
+  /**
+   * Also serves the API as HTTP with JSON, and the requests of machines that join. The caller
+   * closes the listener.
+   */
+  public HttpListener serveHttp(InetSocketAddress address, Optional<Tls> tls)
+      throws CannotListenException {
+    var admission = new Caller.Admission(httpEndpoint);
+    HttpService api =
+        new JsonApi(
+            server.getServices().stream()
+                .map(service -> ServerInterceptors.intercept(service, admission))
+                .toList(),
+            (credentials, method) ->
+                MethodRoles.needed(method)
+                    .map(httpEndpoint.client(credentials)::hasRole)
+                    .orElse(true),
+            settings.limits().messageBytes(),
+            executor);
+    var all =
+        settings
+            .enrolment()
+            .map(own -> api.with(JoinRequests.PATH, new JoinRequests(own)))
+            .orElse(api);
+    try {
+      return new HttpListener("heddle-http", address, tls, true, PARSERS, all);
+    } catch (IOException e) {
+      throw new CannotListenException("HTTP (http.port)", address, e);
+    }
   }
 
   /** The bound port, also if the settings left the choice to the system. */

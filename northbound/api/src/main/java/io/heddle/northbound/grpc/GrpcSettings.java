@@ -1,6 +1,7 @@
 package io.heddle.northbound.grpc;
 
 import io.heddle.northbound.access.AccessControl;
+import io.heddle.northbound.authority.Enrolment;
 import io.heddle.tls.Tls;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param tls empty for plain TCP
  * @param access the roles of clients
  * @param program what clients learn about this program
+ * @param enrolment empty unless the cluster has an authority of its own
  */
 public record GrpcSettings(
     String host,
@@ -21,7 +23,8 @@ public record GrpcSettings(
     Optional<Tls> tls,
     AccessControl access,
     ApiLimits limits,
-    Program program) {
+    Program program,
+    Optional<Enrolment> enrolment) {
   /**
    * A running Heddle.
    *
@@ -46,31 +49,35 @@ public record GrpcSettings(
 
   public GrpcSettings(
       String host, int port, Optional<Tls> tls, AccessControl access, ApiLimits limits) {
-    this(host, port, tls, access, limits, Program.UNKNOWN);
+    this(host, port, tls, access, limits, Program.UNKNOWN, Optional.empty());
+  }
+
+  public GrpcSettings withEnrolment(Optional<Enrolment> otherEnrolment) {
+    return new GrpcSettings(host, port, tls, access, limits, program, otherEnrolment);
   }
 
   public GrpcSettings withProgram(Program otherProgram) {
-    return new GrpcSettings(host, port, tls, access, limits, otherProgram);
+    return new GrpcSettings(host, port, tls, access, limits, otherProgram, enrolment);
   }
 
   public GrpcSettings withHost(String otherHost) {
-    return new GrpcSettings(otherHost, port, tls, access, limits, program);
+    return new GrpcSettings(otherHost, port, tls, access, limits, program, enrolment);
   }
 
   public GrpcSettings withPort(int otherPort) {
-    return new GrpcSettings(host, otherPort, tls, access, limits, program);
+    return new GrpcSettings(host, otherPort, tls, access, limits, program, enrolment);
   }
 
   public GrpcSettings withLimits(ApiLimits otherLimits) {
-    return new GrpcSettings(host, port, tls, access, otherLimits, program);
+    return new GrpcSettings(host, port, tls, access, otherLimits, program, enrolment);
   }
 
   public GrpcSettings withTls(Optional<Tls> otherTls) {
-    return new GrpcSettings(host, port, otherTls, access, limits, program);
+    return new GrpcSettings(host, port, otherTls, access, limits, program, enrolment);
   }
 
   public GrpcSettings withAccess(AccessControl otherAccess) {
-    return new GrpcSettings(host, port, tls, otherAccess, limits, program);
+    return new GrpcSettings(host, port, tls, otherAccess, limits, program, enrolment);
   }
 
   InetSocketAddress address() {

@@ -6,6 +6,7 @@ import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.heddle.northbound.access.Role;
 import io.heddle.v1.api.AuditGrpc;
 import io.heddle.v1.api.ClusterGrpc;
+import io.heddle.v1.api.EnrolmentGrpc;
 import io.heddle.v1.api.NorthboundGrpc;
 import io.heddle.v1.api.OvnMigrationGrpc;
 import java.util.Map;
@@ -49,6 +50,8 @@ final class MethodRoles {
           names(NorthboundGrpc.getCommitMethod()),
           Role.ADMIN,
           names(
+              EnrolmentGrpc.getInviteMethod(),
+              EnrolmentGrpc.getRevokeMethod(),
               ClusterGrpc.getRemoveMemberMethod(),
               ClusterGrpc.getBackupMethod(),
               ClusterGrpc.getRestoreMethod(),

@@ -12,6 +12,7 @@ import io.heddle.model.wiring.Boards;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.access.AccessException;
 import io.heddle.northbound.access.CannotListenException;
+import io.heddle.northbound.authority.ClusterFolder;
 import io.heddle.northbound.division.ChassisDivider;
 import io.heddle.northbound.grpc.ApiLimits;
 import io.heddle.northbound.grpc.GrpcSettings;
@@ -28,6 +29,7 @@ import io.heddle.runtime.Scheduler;
 import io.heddle.tls.ListenerTls;
 import io.heddle.tls.TlsException;
 import io.heddle.v1.Installation.Listener;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,6 +60,12 @@ public final class Northbound {
     int grpc_port() default GrpcSettings.DEFAULT_PORT;
 
     boolean grpc_tls() default false;
+
+    String http_address() default "127.0.0.1";
+
+    int http_port() default 0;
+
+    boolean http_tls() default false;
 
     String northbound_address() default OvsdbServerSettings.DEFAULT_ADDRESS;
 
@@ -133,16 +141,17 @@ public final class Northbound {
     var access = access(config);
     var grpc =
         new GrpcSettings(
-            config.grpc_address(),
-            config.grpc_port(),
-            listenerTls.door("grpc.tls", config.grpc_tls()),
-            access,
-            ApiLimits.DEFAULT,
-            new GrpcSettings.Program(
-                context.getBundle().getVersion().toString(),
-                Optional.of(Path.of(config.data(), "log", "heddle.log")),
-                config.ovsdb_port(),
-                config.ovsdb_tls()));
+                config.grpc_address(),
+                config.grpc_port(),
+                listenerTls.door("grpc.tls", config.grpc_tls()),
+                access,
+                ApiLimits.DEFAULT)
+            .withProgram(
+                new GrpcSettings.Program(
+                    context.getBundle().getVersion().toString(),
+                    Optional.of(Path.of(config.data(), "log", "heddle.log")),
+                    config.ovsdb_port(),
+                    config.ovsdb_tls()));
     var northbound =
         new OvsdbServerSettings(config.northbound_address(), config.northbound_port())
             .withProbe(config.northbound_probe())
@@ -162,7 +171,9 @@ public final class Northbound {
             southbound,
             listenerTls.tls(),
             ChassisDivider.Pace.DEFAULT,
-            new Upkeep.Setup(listeners(config, storeSettings), backups(config)));
+            new Upkeep.Setup(listeners(config, storeSettings), backups(config)),
+            http(config, listenerTls),
+            folder(config));
     this.parts =
         new NorthboundParts(boards, settings, boards.readiness()::lacking, Scheduler.system());
     var store = parts.store();
@@ -189,6 +200,9 @@ public final class Northbound {
     all.add(listener("grpc", config.grpc_address(), config.grpc_tls()));
     all.add(listener("northbound", config.northbound_address(), config.northbound_tls()));
     all.add(listener("southbound", config.southbound_address(), config.southbound_tls()));
+    if (config.http_port() != 0) {
+      all.add(listener("http", config.http_address(), config.http_tls()));
+    }
     if (config.metrics_port() != 0) {
       all.add(listener("metrics", config.metrics_address(), config.metrics_tls()));
     }
@@ -216,11 +230,26 @@ public final class Northbound {
     }
   }
 
+  private static Optional<NorthboundParts.Http> http(Config config, ListenerTls listenerTls)
+      throws TlsException {
+    return config.http_port() == 0
+        ? Optional.empty()
+        : Optional.of(
+            new NorthboundParts.Http(
+                new InetSocketAddress(config.http_address(), config.http_port()),
+                listenerTls.door("http.tls", config.http_tls())));
+  }
+
+  private static Optional<ClusterFolder> folder(Config config) {
+    return Optional.of(ClusterFolder.in(Path.of(config.data()))).filter(ClusterFolder::exists);
+  }
+
   private static AccessControl access(Config config) throws AccessException {
     if (!config.access_file().isBlank()) {
       return AccessControl.of(Path.of(config.access_file().strip()));
     }
-    if (config.grpc_tls() || config.northbound_tls() || config.southbound_tls()) {
+    if (folder(config).isEmpty()
+        && (config.grpc_tls() || config.northbound_tls() || config.southbound_tls())) {
       LOG.warn("No {} is set, so no certificate has a role", AccessControl.SETTING);
     }
     return AccessControl.withoutFile();

@@ -8,6 +8,9 @@ import io.heddle.model.wiring.Boards;
 import io.heddle.model.wiring.Replication;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.access.CannotListenException;
+import io.heddle.northbound.authority.ClusterFolder;
+import io.heddle.northbound.authority.Enrolment;
+import io.heddle.northbound.authority.EnrolmentUpkeep;
 import io.heddle.northbound.bgp.PeerSockets;
 import io.heddle.northbound.division.ChassisDivider;
 import io.heddle.northbound.grpc.CommitHistory;
@@ -23,6 +26,9 @@ import io.heddle.runtime.Assembly;
 import io.heddle.runtime.Scheduler;
 import io.heddle.tls.Tls;
 import io.heddle.v1.MemberActivity;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -38,6 +44,8 @@ public final class NorthboundParts implements AutoCloseable {
    *
    * @param grpc its roles are watched, and closed with the parts
    * @param certificate the one that this member reports as its own
+   * @param http empty if the API is not served as HTTP
+   * @param folder empty unless the cluster has an authority of its own
    */
   public record Settings(
       StoreSettings store,
@@ -46,8 +54,10 @@ public final class NorthboundParts implements AutoCloseable {
       OvsdbServerSettings southbound,
       Optional<Tls> certificate,
       ChassisDivider.Pace pace,
-      Upkeep.Setup upkeep) {
-    /** Settings without backups. */
+      Upkeep.Setup upkeep,
+      Optional<Http> http,
+      Optional<ClusterFolder> folder) {
+    /** Settings without backups, HTTP and an own authority. */
     public Settings(
         StoreSettings store,
         GrpcSettings grpc,
@@ -55,9 +65,21 @@ public final class NorthboundParts implements AutoCloseable {
         OvsdbServerSettings southbound,
         Optional<Tls> certificate,
         ChassisDivider.Pace pace) {
-      this(store, grpc, northbound, southbound, certificate, pace, Upkeep.Setup.NONE);
+      this(
+          store,
+          grpc,
+          northbound,
+          southbound,
+          certificate,
+          pace,
+          Upkeep.Setup.NONE,
+          Optional.empty(),
+          Optional.empty());
     }
   }
+
+  /** The endpoint of the API as HTTP. */
+  public record Http(InetSocketAddress address, Optional<Tls> tls) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(NorthboundParts.class);
 
@@ -102,7 +124,11 @@ public final class NorthboundParts implements AutoCloseable {
                   () -> withCertificate(own.get(), settings.certificate()),
                   PeerSockets::tcp,
                   scheduler));
-      serve(boards, settings, lacking);
+      var enrolment =
+          settings
+              .folder()
+              .map(folder -> enrol(folder, settings, log, boards.problems(), scheduler));
+      serve(boards, settings, enrolment, lacking);
       access.watch(AccessControl.WATCH, fault -> report(fault, boards.problems()));
       parts.add(new OvnFollower(store, store.membership(), boards.problems()));
     } catch (CannotListenException | RuntimeException fault) {
@@ -130,26 +156,65 @@ public final class NorthboundParts implements AutoCloseable {
     parts.close();
   }
 
-  private void serve(Boards boards, Settings settings, Supplier<List<String>> lacking)
+  private Enrolment enrol(
+      ClusterFolder folder,
+      Settings settings,
+      Replication log,
+      Problems problems,
+      Scheduler scheduler) {
+    var grpc = settings.grpc();
+    var tls =
+        settings
+            .certificate()
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        "the authority in " + folder.path() + " needs tls.certificate"));
+    int http =
+        settings
+            .http()
+            .filter(own -> own.tls().isPresent())
+            .map(own -> own.address().getPort())
+            .orElse(0);
+    var ports = new Enrolment.Ports(http, grpc.port(), grpc.program().managerPort());
+    try {
+      parts.add(new EnrolmentUpkeep(folder, log, grpc.access(), tls, problems, scheduler));
+      folder.noteApiPort(grpc.port());
+      return new Enrolment(folder, store, store.membership(), ports, scheduler.clock());
+    } catch (IOException | GeneralSecurityException e) {
+      throw new IllegalStateException(
+          "the authority in " + folder.path() + " cannot be used: " + e, e);
+    }
+  }
+
+  private void serve(
+      Boards boards,
+      Settings settings,
+      Optional<Enrolment> enrolment,
+      Supplier<List<String>> lacking)
       throws CannotListenException {
     var history = parts.add(new CommitHistory(store, CommitHistory.DEFAULT_CAPACITY));
     var guarded = member.guarded();
-    servers.add(
-        new GrpcServer(
-            guarded,
-            Optional.of(store.cluster()),
-            boards.progress(),
-            boards.problems(),
-            boards.language(),
-            member.counters(),
-            member.activity(),
-            member.connections(),
-            boards.reachability(),
-            boards.analysis(),
-            boards.logLevels(),
-            history,
-            lacking,
-            settings.grpc()));
+    var api =
+        servers.add(
+            new GrpcServer(
+                guarded,
+                Optional.of(store.cluster()),
+                boards.progress(),
+                boards.problems(),
+                boards.language(),
+                member.counters(),
+                member.activity(),
+                member.connections(),
+                boards.reachability(),
+                boards.analysis(),
+                boards.logLevels(),
+                history,
+                lacking,
+                settings.grpc().withEnrolment(enrolment)));
+    if (settings.http().isPresent()) {
+      servers.add(api.serveHttp(settings.http().get().address(), settings.http().get().tls()));
+    }
     servers.add(
         OvsdbServer.of(OvnDatabase.NORTHBOUND, guarded, store.membership(), settings.northbound()));
     servers.add(

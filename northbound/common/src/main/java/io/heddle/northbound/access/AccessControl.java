@@ -3,6 +3,8 @@ package io.heddle.northbound.access;
 import io.heddle.northbound.rowfile.FileText;
 import io.heddle.northbound.rowfile.RowFile.MalformedException;
 import io.heddle.runtime.BackgroundTasks;
+import io.heddle.tls.TlsPeer;
+import io.heddle.v1.Origin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -12,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The roles of clients, from a file that may be replaced at any time. If the new file is invalid,
@@ -29,6 +32,7 @@ public final class AccessControl implements AutoCloseable {
 
   private final Optional<Path> file;
   private volatile Grants grants;
+  private volatile Function<TlsPeer, Optional<Role>> enrolled = peer -> Optional.empty();
   private Optional<String> lastText = Optional.empty();
   private Optional<String> reported = Optional.empty();
   private Optional<ScheduledExecutorService> watch = Optional.empty();
@@ -55,6 +59,18 @@ public final class AccessControl implements AutoCloseable {
     var access = new AccessControl(Optional.of(file), Grants.DEFAULT);
     access.reload(file);
     return access;
+  }
+
+  /**
+   * Sets the roles for certificates of the cluster's own authority. The file does not apply to
+   * them.
+   */
+  public void enrol(Function<TlsPeer, Optional<Role>> roles) {
+    enrolled = roles;
+  }
+
+  ClientIdentity enrolled(TlsPeer peer) {
+    return new ClientIdentity(Origin.Proof.CERTIFICATE, peer.toString(), enrolled.apply(peer));
   }
 
   Grants grants() {

@@ -1,5 +1,6 @@
 package io.heddle.northbound.access;
 
+import io.heddle.tls.TlsPeer;
 import io.heddle.v1.Origin;
 import java.util.Optional;
 
@@ -23,6 +24,10 @@ public final class EndpointClient {
 
   /** The client's identity; empty if its token is not accepted. */
   public Optional<ClientIdentity> identity() {
+    if (credentials.token().isEmpty()
+        && credentials.peer().flatMap(TlsPeer::enrolled).isPresent()) {
+      return credentials.peer().map(endpoint.access()::enrolled);
+    }
     var grants = endpoint.access().grants();
     var last = found;
     if (last.grants() != grants) {

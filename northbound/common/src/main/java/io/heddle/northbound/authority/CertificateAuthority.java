@@ -1,5 +1,6 @@
 package io.heddle.northbound.authority;
 
+import io.heddle.tls.Enrolled;
 import io.heddle.tls.Pem;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -12,12 +13,15 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
+import java.security.spec.X509EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,9 +46,9 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
- * A certification authority in a folder, for tests only, because its key is stored beside the
- * issued keys. {@code ca.pem} and {@code ca-key.pem} belong to the authority, {@code NAME.pem} and
- * {@code NAME-key.pem} to an issued certificate.
+ * A certification authority in a folder: that of a cluster, or one for tests, which also creates
+ * and stores the keys of others. {@code ca.pem} and {@code ca-key.pem} belong to the authority,
+ * {@code NAME.pem} and {@code NAME-key.pem} to an issued certificate.
  */
 public final class CertificateAuthority {
   /** The purpose of a certificate (RFC 5280, section 4.2.1.12). */
@@ -91,13 +95,18 @@ public final class CertificateAuthority {
 
   /** The authority in the folder, created if there is none. */
   public static CertificateAuthority in(Path folder) throws IOException, GeneralSecurityException {
+    return in(folder, "Test authority", OWN_LIFE);
+  }
+
+  static CertificateAuthority in(Path folder, String name, Duration life)
+      throws IOException, GeneralSecurityException {
     Files.createDirectories(folder);
     if (Files.exists(file(folder, NAME)) || Files.exists(keyFile(folder, NAME))) {
       return read(folder);
     }
     var pair = pair();
-    var subject = new X500Principal("O=Heddle,CN=Test authority " + number().toString(36));
-    var builder = builder(subject, pair, subject, OWN_LIFE);
+    var subject = new X500Principal("O=Heddle,CN=" + name + " " + number().toString(36));
+    var builder = builder(subject, pair, subject, life);
     builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
     builder.addExtension(
         Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
@@ -110,7 +119,7 @@ public final class CertificateAuthority {
     return new CertificateAuthority(folder, certificate, pair.getPrivate());
   }
 
-  private static CertificateAuthority read(Path folder) throws IOException {
+  static CertificateAuthority read(Path folder) throws IOException {
     try {
       var certificate = Pem.certificates(Files.readString(file(folder, NAME))).get(0);
       var key = Pem.key(Files.readString(keyFile(folder, NAME)), certificate.getPublicKey());
@@ -144,15 +153,52 @@ public final class CertificateAuthority {
     var pair = pair();
     var subject = new X500Principal("O=Heddle,CN=" + name);
     var builder = builder(certificate.getSubjectX500Principal(), pair, subject, life);
+    return write(folder, name, leaf(builder, names(name, others), use), pair.getPrivate());
+  }
+
+  /**
+   * Returns the certificate of a member, host or client in PEM. It is valid as long back as the
+   * authority, so a clock that is behind locks no machine out.
+   */
+  String enrol(
+      Enrolled.Type type, String name, List<String> others, PublicKey holder, Instant until)
+      throws IOException, GeneralSecurityException {
+    var builder =
+        new JcaX509v3CertificateBuilder(
+            certificate,
+            number(),
+            certificate.getNotBefore(),
+            Date.from(until),
+            type.subject(JoinToken.validName(name)),
+            holder);
+    var use = type == Enrolled.Type.MEMBER ? Use.CONTROLLER : Use.CALLER;
+    return pem("CERTIFICATE", leaf(builder, names(name, others), use).getEncoded());
+  }
+
+  byte[] encoded() throws GeneralSecurityException {
+    return certificate.getEncoded();
+  }
+
+  String privateKey() {
+    return pem("PRIVATE KEY", key.getEncoded());
+  }
+
+  static PublicKey publicKey(String pem) throws GeneralSecurityException {
+    var der = Base64.getMimeDecoder().decode(pem.replaceAll("-----[A-Z ]+-----", ""));
+    return KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(der));
+  }
+
+  private X509Certificate leaf(JcaX509v3CertificateBuilder builder, GeneralNames names, Use use)
+      throws IOException, GeneralSecurityException {
     builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
     builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
     builder.addExtension(Extension.extendedKeyUsage, false, use.purposes);
-    builder.addExtension(Extension.subjectAlternativeName, false, names(name, others));
+    builder.addExtension(Extension.subjectAlternativeName, false, names);
     builder.addExtension(
         Extension.authorityKeyIdentifier,
         false,
         new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(certificate.getPublicKey()));
-    return write(folder, name, signed(builder, key), pair.getPrivate());
+    return signed(builder, key);
   }
 
   private static GeneralNames names(String name, List<String> others) {
@@ -196,7 +242,7 @@ public final class CertificateAuthority {
     return new BigInteger(SERIAL_BITS, new SecureRandom()).setBit(0);
   }
 
-  private static KeyPair pair() throws GeneralSecurityException {
+  static KeyPair pair() throws GeneralSecurityException {
     var generator = KeyPairGenerator.getInstance("EC");
     generator.initialize(new ECGenParameterSpec(CURVE));
     return generator.generateKeyPair();
@@ -223,7 +269,7 @@ public final class CertificateAuthority {
         StandardOpenOption.CREATE_NEW);
   }
 
-  private static String pem(String type, byte[] der) {
+  static String pem(String type, byte[] der) {
     var lines = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
     return "-----BEGIN " + type + "-----\n" + lines + "\n-----END " + type + "-----\n";
   }

@@ -4,10 +4,13 @@ import io.grpc.StatusRuntimeException;
 import io.heddle.northbound.client.argument.ArgumentOrder;
 import io.heddle.northbound.client.argument.Connector;
 import io.heddle.northbound.client.argument.InvalidCommandLine;
+import io.heddle.northbound.client.argument.JoinedCluster;
 import io.heddle.northbound.client.argument.TlsOptions;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.doctor.DoctorCommand;
 import io.heddle.northbound.client.doctor.ReportCommand;
+import io.heddle.northbound.client.enrolment.InviteCommand;
+import io.heddle.northbound.client.enrolment.RevokeCommand;
 import io.heddle.northbound.client.everyday.FloatingCommand;
 import io.heddle.northbound.client.everyday.NetworkCommand;
 import io.heddle.northbound.client.everyday.PortCommand;
@@ -107,6 +110,8 @@ public final class Heddlectl implements Connector {
     COMMANDS.put("migrate", MigrateCommand.class);
     COMMANDS.put("export", ExportCommand.class);
     COMMANDS.put("cluster", ClusterCommand.class);
+    COMMANDS.put("invite", InviteCommand.class);
+    COMMANDS.put("revoke", RevokeCommand.class);
     COMMANDS.put("log", LogCommand.class);
     COMMANDS.put("certificates", CertificatesCommand.class);
     COMMANDS.put("token", TokenCommand.class);
@@ -117,9 +122,9 @@ public final class Heddlectl implements Connector {
       names = {"-s", "--server"},
       scope = ScopeType.INHERIT,
       paramLabel = "HOST:PORT[,...]",
-      defaultValue = "${env:HEDDLE_SERVER:-" + HeddleClient.DEFAULT_SERVER + "}",
+      defaultValue = "${env:HEDDLE_SERVER}",
       description =
-          "address of the controller's API, or of each member's (default: $HEDDLE_SERVER or "
+          "address of the controller's API, or of each member's (default: $HEDDLE_SERVER, the cluster that this machine has joined, or "
               + HeddleClient.DEFAULT_SERVER
               + ")")
   private String server;
@@ -150,6 +155,9 @@ public final class Heddlectl implements Connector {
 
   @Override
   public String server() {
+    if (server == null) {
+      server = JoinedCluster.find().map(JoinedCluster::servers).orElse(HeddleClient.DEFAULT_SERVER);
+    }
     return server;
   }
 

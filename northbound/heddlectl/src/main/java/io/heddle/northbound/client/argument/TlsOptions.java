@@ -13,7 +13,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 
-/** The TLS options. TLS needs all three files; without any of them the client uses plain TCP. */
+/**
+ * The TLS options. TLS needs all three files; without any of them the client uses those of the
+ * cluster that this machine has joined, or plain TCP.
+ */
 public final class TlsOptions {
   @Option(
       names = "--ca",
@@ -54,13 +57,21 @@ public final class TlsOptions {
    */
   public HeddleClient connect(String server, Optional<String> token, CommandLine command) {
     if (Stream.of(ca, certificate, key).allMatch(String::isEmpty)) {
-      return new HeddleClient(server, token);
+      return JoinedCluster.find()
+          .filter(joined -> joined.hasMember(server))
+          .map(joined -> connect(server, joined.tls(), token, command))
+          .orElseGet(() -> new HeddleClient(server, token));
     }
     var files =
         new TlsFiles(
             source(command, "--certificate", certificate),
             source(command, "--key", key),
             source(command, "--ca", ca));
+    return connect(server, files, token, command);
+  }
+
+  private HeddleClient connect(
+      String server, TlsFiles files, Optional<String> token, CommandLine command) {
     try {
       return new HeddleClient(
           server, new Tls(files), Optional.of(serverName).filter(name -> !name.isEmpty()), token);

@@ -31,6 +31,7 @@ import io.heddle.v1.api.BackupPiece;
 import io.heddle.v1.api.BackupRequest;
 import io.heddle.v1.api.ClusterGrpc;
 import io.heddle.v1.api.DiffRequest;
+import io.heddle.v1.api.EnrolmentGrpc;
 import io.heddle.v1.api.Filter;
 import io.heddle.v1.api.GetActivityRequest;
 import io.heddle.v1.api.GetMembersRequest;
@@ -377,6 +378,15 @@ public final class HeddleClient implements AutoCloseable {
   public void removeMember(String name) {
     var request = RemoveMemberRequest.newBuilder().setName(name).build();
     servers.ask(channel -> cluster(channel).removeMember(request));
+  }
+
+  /** Calls the service that invites and revokes. */
+  public <T> T enrolment(Function<EnrolmentGrpc.EnrolmentBlockingStub, T> call) {
+    return servers.ask(
+        channel ->
+            call.apply(
+                EnrolmentGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(CALL_TIME.toMillis(), TimeUnit.MILLISECONDS)));
   }
 
   /** Sets a log level of the member that answers, until its next start. */

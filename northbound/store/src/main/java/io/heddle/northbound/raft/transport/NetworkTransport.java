@@ -4,6 +4,7 @@ import io.atomix.cluster.messaging.MessagingService;
 import io.atomix.utils.net.Address;
 import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.runtime.BackgroundTasks;
+import io.heddle.tls.Enrolled;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsFailure;
 import io.heddle.tls.TlsPeer;
@@ -233,16 +234,17 @@ final class NetworkTransport extends MemberTransport {
         .addListener(
             done -> {
               var peer = TlsPeer.of(handler.engine().getSession()).orElse(TlsPeer.ANONYMOUS);
-              if (done.isSuccess() && members.stream().anyMatch(peer::is)) {
+              var refusal =
+                  done.isSuccess()
+                      ? refusal(channel, peer)
+                      : Optional.of(TlsFailure.words(done.cause()));
+              if (refusal.isEmpty()) {
                 unauthenticated.remove(channel);
                 connection.admit();
                 opened.complete(connection);
                 return;
               }
-              var why =
-                  done.isSuccess()
-                      ? "its certificate is that of " + peer + ", which is not one of " + members
-                      : TlsFailure.words(done.cause());
+              var why = refusal.get();
               if (done.isSuccess()) {
                 LOG.warn("Refused the connection with {}: {}", channel.remoteAddress(), why);
               }
@@ -251,6 +253,37 @@ final class NetworkTransport extends MemberTransport {
                   refused ? new RefusedHandshakeException(why) : new ConnectException(why));
               var unused = channel.close();
             });
+  }
+
+  private Optional<String> refusal(Channel channel, TlsPeer peer) {
+    if (!isMember(peer)) {
+      return Optional.of("its certificate is that of " + peer + ", which is not one of " + members);
+    }
+    var admission = tls.orElseThrow().members();
+    var refusal =
+        admission.refusal(
+            channel,
+            peer,
+            why -> {
+              var unused = channel.close();
+            });
+    channel.closeFuture().addListener(closed -> admission.closed(channel));
+    return refusal;
+  }
+
+  /** The cluster's own authority marks its members, so a new one needs no restart of the others. */
+  private boolean isMember(TlsPeer peer) {
+    var own = tls.orElseThrow().own().enrolled();
+    return peer.enrolled()
+        .map(
+            other ->
+                own.map(other::isMemberWith)
+                    .orElseGet(() -> other.type() == Enrolled.Type.MEMBER && isListed(peer)))
+        .orElseGet(() -> isListed(peer));
+  }
+
+  private boolean isListed(TlsPeer peer) {
+    return members.stream().anyMatch(peer::is);
   }
 
   @Override

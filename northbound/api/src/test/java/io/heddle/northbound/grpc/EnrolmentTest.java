@@ -1,0 +1,304 @@
+package io.heddle.northbound.grpc;
+
+import static io.heddle.northbound.grpc.TestServer.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.heddle.model.problem.Problems;
+import io.heddle.model.progress.Progress;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.store.Edit;
+import io.heddle.model.wiring.Replication;
+import io.heddle.northbound.access.AccessControl;
+import io.heddle.northbound.authority.ClusterFolder;
+import io.heddle.northbound.authority.Enrolment;
+import io.heddle.northbound.authority.EnrolmentUpkeep;
+import io.heddle.northbound.authority.JoinToken;
+import io.heddle.northbound.authority.MemberJoin;
+import io.heddle.northbound.raft.RaftStore;
+import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.runtime.Assembly;
+import io.heddle.runtime.Scheduler;
+import io.heddle.tls.Tls;
+import io.heddle.tls.TlsPeer;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.Identity;
+import io.heddle.v1.api.InviteRequest;
+import io.heddle.v1.api.InviteResponse;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The cluster's own authority on a real store, with the printed commands, curl and openssl. */
+class EnrolmentTest {
+  @TempDir Path top;
+
+  private final Problems problems = new Problems();
+  private final Assembly parts = new Assembly();
+  private volatile Duration ahead = Duration.ZERO;
+  private ClusterFolder folder;
+  private RaftStore store;
+  private Tls tls;
+  private Enrolment enrolment;
+  private int port;
+
+  @BeforeEach
+  void create() throws Exception {
+    folder = ClusterFolder.in(top);
+    folder.createAuthority();
+    folder.configure("heddle", new TreeMap<>(Map.of("heddle", "127.0.0.77:6646")), Instant.now());
+    try (var socket = new ServerSocket(0)) {
+      port = socket.getLocalPort();
+    }
+    start("store");
+  }
+
+  private void start(String name) throws Exception {
+    store = parts.add(RaftStore.open(StoreSettings.alone(top.resolve(name))));
+    store
+        .commit(
+            Edit.observation(
+                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
+        .join();
+    tls = new Tls(folder.tls());
+    var access =
+        AccessControl.of(Files.writeString(top.resolve("access"), "admin certificate app"));
+    var log =
+        new Replication(
+            store, store.membership(), store.messenger(), store.cluster(), store::fault);
+    parts.add(new EnrolmentUpkeep(folder, log, access, tls, problems, Scheduler.system()));
+    enrolment =
+        new Enrolment(
+            folder,
+            store,
+            store.membership(),
+            new Enrolment.Ports(port, 1, 2),
+            () -> Instant.now().plus(ahead));
+    var settings =
+        GrpcSettings.DEFAULT.withPort(0).withAccess(access).withEnrolment(Optional.of(enrolment));
+    var history = parts.add(new CommitHistory(store, 10));
+    var server =
+        parts.add(
+            new GrpcServer(
+                store,
+                new Progress(CompletableFuture::new),
+                problems,
+                history,
+                List::of,
+                settings));
+    parts.add(server.serveHttp(new InetSocketAddress("127.0.0.77", port), Optional.of(tls)));
+  }
+
+  @AfterEach
+  void stop() {
+    parts.close();
+  }
+
+  @Test
+  void aClientHasItsRoleUntilItIsReplacedOrRevoked() throws Exception {
+    var command = invite("client", "app", "read").getCommand();
+    join(command, "first", "has joined");
+    join(command, "second", "unknown, replaced or used");
+    shell("stat -c %a first/key.pem", "600");
+    call("first", "ListProblems", "=200");
+    call("first", "Commit", "has the role read");
+
+    command = invite("client", "app", "WRITE").getCommand();
+    call("first", "Commit", "has the role read");
+    join(command, "second", "has joined");
+    call("second", "Commit", "=200");
+    var example =
+        Path.of("../../distribution/src/main/assembly/examples/api/add_switch").toAbsolutePath();
+    shell(
+        "no_proxy='*' sh '%s.sh' https://127.0.0.77:%d second".formatted(example, port),
+        "\"name\":\"from-curl\"");
+    shell(
+        "no_proxy='*' python3 '%s.py' https://127.0.0.77:%d second".formatted(example, port),
+        "from-python\n");
+    call("first", "ListProblems", "has no role");
+    shell("first/heddle-join renew", "replaced or revoked");
+
+    enrolment.revoke("app").join();
+    call("second", "ListProblems", "has no role");
+    shell("second/heddle-join renew", "replaced or revoked");
+  }
+
+  @Test
+  void aTokenExpiresAndFitsOnlyItsNameTypeAndAuthority() throws Exception {
+    var invitation = invite("client", "app", "read");
+    var token = JoinToken.parse(invitation.getToken());
+    var command = invitation.getCommand();
+    var other = new ClusterFolder(Files.createDirectory(top.resolve("member")));
+    join(command.replace(token.authority(), "0".repeat(64)), "app", "another authority");
+    join(command.replaceFirst("sha256//....", "sha256//AAAA"), "app", "pinned public key");
+    join(command.replace("'app/", "'heddle/"), "app", "token is unknown");
+    join(command.replace(token.secret(), "0".repeat(32)), "app", "token is unknown");
+    refused("is for a client", () -> MemberJoin.fetch(token, other));
+    refused(
+        "another authority",
+        () -> MemberJoin.fetch(new JoinToken("app", token.secret(), "0", token.server()), other));
+    shell(
+        "curl -sk --noproxy '*' --data-binary @cluster/public.pem https://%s/join/member/heddle"
+            .formatted(token.server()),
+        "key is unknown");
+    ahead = Duration.ofMinutes(61);
+    join(command, "app", "expired at");
+    ahead = Duration.ofMinutes(50);
+    join(command, "app", "has joined");
+    refused("name of a client", () -> invite("host", "app", ""));
+    refused("running member", () -> invite("host", "heddle", ""));
+    refused("64 letters", () -> invite("host", "a,OU=b", ""));
+    refused("needs a role", () -> invite("client", "b", ""));
+  }
+
+  @Test
+  void aClientThatWasOffForAYearRenews() throws Exception {
+    ahead = Duration.ofDays(-365);
+    join(invite("client", "app", "read").getCommand(), "app", "has joined");
+    ahead = Duration.ZERO;
+    call("app", "ListProblems", "=000");
+    eventually("a problem", () -> problems.list().toString().contains("not renewed"));
+    shell(
+        "app/heddle-join renew && openssl verify -purpose sslclient -CAfile cluster/ca.pem app/certificate.pem",
+        ": OK");
+    shell(
+        "openssl verify -purpose sslserver -CAfile cluster/ca.pem app/certificate.pem",
+        "certificate purpose");
+    call("app", "ListProblems", "=200");
+    eventually("no problem", () -> problems.list().isEmpty());
+  }
+
+  @Test
+  void aMemberJoinsAndRenewsItsOwnCertificate() throws Exception {
+    var other = new ClusterFolder(Files.createDirectory(top.resolve("m2")));
+    var members = MemberJoin.fetch(JoinToken.parse(invite("member", "m2", "").getToken()), other);
+    assertEquals(folder.members(), members);
+    members.put("m2", "[2001:db8::2]:6646");
+    other.configure("m2", members, Instant.now().minus(Duration.ofDays(100)));
+    assertTrue(other.renew(Instant.now()));
+    assertFalse(other.renew(Instant.now().plus(Duration.ofDays(29))));
+    shell(
+        "openssl verify -purpose sslserver -verify_ip 2001:db8::2 -CAfile cluster/ca.pem m2/certificate.pem",
+        ": OK");
+    call("m2", "Commit", "=200");
+    assertTrue(
+        peer("m2").enrolled().orElseThrow().isMemberWith(tls.own().enrolled().orElseThrow()));
+
+    var ended = new CompletableFuture<String>();
+    assertEquals(Optional.empty(), tls.members().refusal(ended, peer("m2"), ended::complete));
+    MemberJoin.fetch(
+        JoinToken.parse(invite("member", "m2", "").getToken()),
+        new ClusterFolder(Files.createDirectory(top.resolve("successor"))));
+    assertTrue(ended.get(2, TimeUnit.MINUTES).contains("former member m2"));
+
+    folder.configure("heddle", folder.members(), Instant.now().minus(Duration.ofDays(31)));
+    shell(
+        "for i in $(seq 600); do openssl x509 -in cluster/certificate.pem -checkend 7689600 && break; sleep 0.2; done",
+        "will not expire");
+  }
+
+  @Test
+  void aRevokedHostLosesItsConnectionAndChassisAlsoAfterARecovery() throws Exception {
+    var good = host("hv1");
+    var bad = host("hv2");
+    join(invite("client", "app", "admin").getCommand(), "app", "has joined");
+    assertTrue(refusal(peer("app")).contains("that of a client"));
+    assertFalse(good.enrolled().orElseThrow().isMemberWith(tls.own().enrolled().orElseThrow()));
+    call("hv1", "ListProblems", "has no role");
+    store.commit(Edit.observation(Edit.put(Chassis.newBuilder().setName("hv2").build()))).join();
+    assertEquals(1, store.snapshot().rows(Chassis.class).size());
+    var ended = new CompletableFuture<String>();
+    assertEquals(Optional.empty(), tls.hosts().refusal(ended, bad, ended::complete));
+
+    enrolment.revoke("hv2").join();
+    assertTrue(ended.get(2, TimeUnit.MINUTES).contains("revoked"));
+    eventually("the chassis is gone", () -> store.snapshot().rows(Chassis.class).isEmpty());
+    assertEquals("", refusal(good));
+    shell(
+        "for i in $(seq 600); do grep -q %s cluster/identities || exec echo saved; sleep 0.2; done"
+            .formatted(bad.enrolled().orElseThrow().key()),
+        "saved");
+
+    parts.close();
+    folder.recover();
+    start("new store");
+    eventually("the member has its row", () -> !store.snapshot().rows(Identity.class).isEmpty());
+    assertNotEquals("", refusal(good));
+    eventually("a problem", () -> problems.list().toString().contains("heddlectl restore"));
+    store.commit(Edit.observation(Edit.put(Chassis.newBuilder().setName("hv1").build()))).join();
+    eventually("the host is admitted", () -> refusal(good).isEmpty());
+    assertNotEquals("", refusal(bad));
+  }
+
+  private String refusal(TlsPeer peer) {
+    return tls.hosts().refusal(peer, peer, why -> {}).orElse("");
+  }
+
+  /** The requests of the script, without Open vSwitch. */
+  private TlsPeer host(String name) throws Exception {
+    var token = JoinToken.parse(invite("host", name, "").getToken());
+    shell(
+        """
+        mkdir %1$s && cd %1$s && cp ../cluster/ca.pem . && openssl ecparam -genkey -noout -name prime256v1 >key.pem &&
+        openssl pkey -in key.pem -pubout | curl -s --noproxy '*' --cacert ca.pem -H 'Authorization: Bearer %2$s' --data-binary @- https://%3$s/join/host/%1$s | tee certificate.pem
+        """
+            .formatted(name, token.secret(), token.server()),
+        "manager ssl:127.0.0.77:2");
+    return peer(name);
+  }
+
+  private TlsPeer peer(String name) throws Exception {
+    return new Tls(new ClusterFolder(top.resolve(name)).tls()).own();
+  }
+
+  private InviteResponse invite(String type, String name, String role) {
+    return enrolment
+        .invite(InviteRequest.newBuilder().setType(type).setName(name).setRole(role).build())
+        .join();
+  }
+
+  private void join(String command, String into, String expected) throws Exception {
+    shell(command + " --timer no --folder=" + into, expected);
+  }
+
+  private void call(String client, String method, String expected) throws Exception {
+    shell(
+        "cd %s && curl -sS --noproxy '*' --cacert ca.pem --cert certificate.pem --key key.pem -w '=%%{http_code}' -d {} https://127.0.0.77:%d/v1/Northbound/%s"
+            .formatted(client, port, method),
+        expected);
+  }
+
+  private void shell(String command, String expected) throws Exception {
+    var process =
+        new ProcessBuilder("sh", "-c", command)
+            .directory(top.toFile())
+            .redirectErrorStream(true)
+            .start();
+    var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertTrue(output.contains(expected), command + "\n" + output);
+  }
+
+  private static void refused(String why, Executable request) {
+    var message = assertThrows(RuntimeException.class, request).getMessage();
+    assertTrue(message.contains(why), message);
+  }
+}

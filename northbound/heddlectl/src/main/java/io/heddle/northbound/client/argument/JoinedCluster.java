@@ -1,0 +1,77 @@
+package io.heddle.northbound.client.argument;
+
+import io.heddle.northbound.authority.ClusterFolder;
+import io.heddle.tls.TlsFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The cluster that this machine has joined as a member, or this user as a client.
+ *
+ * @param members the addresses of their APIs
+ */
+public record JoinedCluster(List<String> members, TlsFiles tls) {
+  /** The script heddlectl sets this property to the data folder. Without it, no files are read. */
+  private static final String DATA = "heddle.data";
+
+  private static final String API = "grpc ";
+
+  public static Optional<JoinedCluster> find() {
+    var data = System.getProperty(DATA);
+    if (data == null) {
+      return Optional.empty();
+    }
+    try {
+      var member = ClusterFolder.in(Path.of(data));
+      return member.exists() ? Optional.of(ofMember(member)) : ofClient();
+    } catch (IOException e) {
+      throw new IllegalArgumentException(
+          "the files of the joined cluster cannot be read: " + e.getMessage(), e);
+    }
+  }
+
+  public static JoinedCluster ofMember(ClusterFolder folder) throws IOException {
+    var port = folder.apiPort().map(number -> ":" + number).orElse("");
+    var all = folder.members();
+    var ownFirst =
+        Stream.concat(Stream.ofNullable(all.get(folder.member())), all.values().stream());
+    return new JoinedCluster(
+        ownFirst.map(member -> host(member) + port).distinct().toList(), folder.tls());
+  }
+
+  private static Optional<JoinedCluster> ofClient() throws IOException {
+    var environment = System.getenv();
+    var configuration = environment.getOrDefault("XDG_CONFIG_HOME", "");
+    var folder =
+        configuration.isEmpty()
+            ? Path.of(environment.getOrDefault("HOME", "/root"), ".config", "heddle")
+            : Path.of(configuration, "heddle");
+    if (!Files.isReadable(folder.resolve("cluster"))) {
+      return Optional.empty();
+    }
+    var members =
+        Files.readAllLines(folder.resolve("cluster")).stream()
+            .filter(line -> line.startsWith(API))
+            .map(line -> line.substring(API.length()))
+            .toList();
+    return Optional.of(new JoinedCluster(members, new ClusterFolder(folder).tls()));
+  }
+
+  public String servers() {
+    return String.join(",", members);
+  }
+
+  /** Whether a value of --server names a member, with any port. */
+  boolean hasMember(String servers) {
+    var hosts = members.stream().map(JoinedCluster::host).toList();
+    return Stream.of(servers.split(",", -1)).map(JoinedCluster::host).anyMatch(hosts::contains);
+  }
+
+  private static String host(String address) {
+    return address.strip().replaceFirst(":\\d+$", "");
+  }
+}

@@ -1,0 +1,163 @@
+package io.heddle.northbound.client.enrolment;
+
+import io.grpc.StatusRuntimeException;
+import io.heddle.model.schema.Schema;
+import io.heddle.northbound.authority.ClusterFolder;
+import io.heddle.northbound.client.argument.JoinedCluster;
+import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.tls.Tls;
+import io.heddle.tls.TlsException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The controller on this machine: its data folder, and its service if systemd runs it. */
+record Installation(Path data, boolean service) {
+  private static final Path SERVICE_DATA = Path.of("/var/lib/heddle");
+  private static final Path VARIABLES = Path.of("/etc/default/heddle");
+
+  interface Change {
+    void run() throws IOException, GeneralSecurityException;
+  }
+
+  static Installation of(Path named) throws IOException {
+    var data =
+        Files.isSymbolicLink(named) && !named.equals(SERVICE_DATA)
+            ? named.resolveSibling(Files.readSymbolicLink(named))
+            : named;
+    data = data.toAbsolutePath().normalize();
+    boolean service =
+        data.equals(SERVICE_DATA) && Files.isDirectory(Path.of("/run/systemd/system"));
+    if (service && Files.exists(VARIABLES)) {
+      for (var line : Files.readAllLines(VARIABLES, StandardCharsets.ISO_8859_1)) {
+        if (line.matches("\\s*HEDDLE_(DATA|CLUSTER_MEMBERS?|TLS_\\w+)=.+")) {
+          throw new IllegalArgumentException(
+              VARIABLES
+                  + " would override the cluster's settings; remove its line "
+                  + line.strip());
+        }
+      }
+    }
+    if (!Files.exists(data)) {
+      Files.createDirectories(data);
+    }
+    if (!Files.isWritable(data)) {
+      throw new AccessDeniedException(data.toString());
+    }
+    return new Installation(data, service);
+  }
+
+  ClusterFolder folder() {
+    return ClusterFolder.in(data);
+  }
+
+  /** The name of the member that the store belongs to; empty without a store. */
+  Optional<String> storeMember() throws IOException {
+    var file = data.resolve("store").resolve("version");
+    return Files.exists(file)
+        ? Files.readAllLines(file).stream()
+            .filter(line -> line.startsWith("member="))
+            .map(line -> line.substring("member=".length()))
+            .findFirst()
+        : Optional.empty();
+  }
+
+  /** The package starts a controller at once, so most stores at this point are empty. */
+  boolean mayHaveNetworks() {
+    if (!Files.exists(data.resolve("store"))) {
+      return false;
+    }
+    if (!service) {
+      return true;
+    }
+    try (var client = new HeddleClient(HeddleClient.DEFAULT_SERVER)) {
+      return Schema.rows().kinds().stream()
+          .filter(kind -> !kind.observed() && kind.options().getMaxRows() != 1)
+          .anyMatch(kind -> !client.list(kind.name(), List.of()).isEmpty());
+    } catch (StatusRuntimeException e) {
+      return true;
+    }
+  }
+
+  /** Whether this member's cluster answers a read, which needs a majority. */
+  boolean hasMajority() throws IOException {
+    var cluster = JoinedCluster.ofMember(folder());
+    try (var client =
+        new HeddleClient(cluster.servers(), new Tls(cluster.tls()), Optional.empty())) {
+      return !client.list("Identity", List.of()).isEmpty();
+    } catch (StatusRuntimeException | TlsException e) {
+      return false;
+    }
+  }
+
+  /** Renames the store, so that a mistake loses nothing. */
+  void putStoreAside(PrintWriter out) throws IOException {
+    if (Files.exists(data.resolve("store"))) {
+      var old =
+          Files.move(
+              data.resolve("store"), data.resolve("store.old-" + Instant.now().getEpochSecond()));
+      out.println("The former data is in " + old + ".");
+    }
+  }
+
+  /** Stops the service for the change, and starts it again also after a failure. */
+  void change(Change change) throws IOException, GeneralSecurityException, InterruptedException {
+    systemctl("stop");
+    var lock = data.resolve("lock");
+    try (var channel =
+        FileChannel.open(
+            lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+      if (channel.tryLock() == null) {
+        throw new IllegalArgumentException(
+            "a controller runs with the data in " + data + "; stop it first");
+      }
+      if (Files.isSymbolicLink(folder().path())) {
+        throw new IllegalArgumentException(folder().path() + " must not be a link");
+      }
+      Files.createDirectories(
+          folder().path(),
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+      try {
+        folder().clearIfIncomplete();
+        change.run();
+      } finally {
+        folder().clearIfIncomplete();
+        handOver(lock);
+        handOver(folder().path());
+      }
+    } finally {
+      systemctl("start");
+    }
+  }
+
+  /** Gives files to the owner of the data folder. */
+  private void handOver(Path top) throws IOException {
+    var owner = Files.getOwner(data);
+    try (var files = Files.walk(top)) {
+      for (var file : files.toList()) {
+        Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+            .setOwner(owner);
+      }
+    }
+  }
+
+  private void systemctl(String verb) throws IOException, InterruptedException {
+    if (service
+        && new ProcessBuilder("systemctl", verb, "heddle").inheritIO().start().waitFor() != 0) {
+      throw new IllegalArgumentException(
+          "the service does not " + verb + "; \"systemctl status heddle\" shows why");
+    }
+  }
+}

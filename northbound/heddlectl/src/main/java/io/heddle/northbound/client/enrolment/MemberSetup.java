@@ -1,0 +1,238 @@
+package io.heddle.northbound.client.enrolment;
+
+import com.google.common.net.HostAndPort;
+import com.google.common.net.InetAddresses;
+import io.heddle.northbound.authority.ClusterFolder;
+import io.heddle.northbound.authority.JoinToken;
+import io.heddle.northbound.authority.MemberJoin;
+import io.heddle.northbound.client.text.ErrorMessages;
+import io.heddle.northbound.client.text.RowText;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import javax.net.ssl.SSLException;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ScopeType;
+
+/**
+ * The commands of {@code heddle} that make this machine a member of a cluster with its own
+ * authority.
+ */
+@Command(name = "heddle", scope = ScopeType.INHERIT, mixinStandardHelpOptions = true)
+public final class MemberSetup {
+  private static final int CLUSTER_PORT = 6646;
+  private static final String DISCARD = "put the present networks aside";
+
+  private final Path data;
+  private final PrintWriter out;
+
+  private MemberSetup(Path data, PrintWriter out) {
+    this.data = data;
+    this.out = out;
+  }
+
+  /** The first argument is the data folder. */
+  public static void main(String... arguments) {
+    var out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
+    var err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
+    System.exit(
+        run(Path.of(arguments[0]), out, err, Arrays.copyOfRange(arguments, 1, arguments.length)));
+  }
+
+  /** Runs one command line and returns its exit code. */
+  public static int run(Path data, PrintWriter out, PrintWriter err, String... arguments) {
+    return new CommandLine(new MemberSetup(data, out))
+        .setOut(out)
+        .setErr(err)
+        .setExpandAtFiles(false)
+        .setExecutionExceptionHandler(
+            (failure, command, parsed) -> {
+              var why =
+                  failure instanceof AccessDeniedException
+                      ? "cannot write " + failure.getMessage() + "; run this command as root"
+                      : failure instanceof NoSuchFileException
+                          ? failure.getMessage() + " is missing"
+                          : String.valueOf(failure.getMessage());
+              err.println("heddle: " + RowText.safe(why));
+              return ErrorMessages.REFUSED;
+            })
+        .execute(arguments);
+  }
+
+  @Command(
+      name = "create",
+      description = "Makes this machine the first member of a cluster with TLS.")
+  void create(
+      @Parameters(
+              paramLabel = "ADDRESS",
+              description = "the IP address at which members and hosts reach this machine")
+          String address,
+      @Option(
+              names = "--name",
+              paramLabel = "NAME",
+              description = "the member's name (default: m1)")
+          Optional<String> name,
+      @Option(
+              names = "--keep-data",
+              description = "keep the networks and the name of a single controller")
+          boolean keep,
+      @Option(names = "--discard-data", description = DISCARD) boolean discard)
+      throws IOException, GeneralSecurityException, InterruptedException {
+    if (keep && (discard || name.isPresent())) {
+      throw new IllegalArgumentException(
+          "--keep-data keeps the name too, and excludes the other options");
+    }
+    var installation = unjoined(keep || discard, "--keep-data or --discard-data");
+    var member = JoinToken.validName((keep ? installation.storeMember() : name).orElse("m1"));
+    var members = new TreeMap<>(Map.of(member, own(address)));
+    installation.change(
+        () -> {
+          installation.folder().createAuthority();
+          if (!keep) {
+            installation.putStoreAside(out);
+          }
+          installation.folder().configure(member, members, Instant.now());
+        });
+    done(installation, member + " is the first member. Add others with \"heddlectl invite\".");
+  }
+
+  @Command(name = "join", description = "Makes this machine a further member.")
+  void join(
+      @Parameters(paramLabel = "TOKEN", description = "from \"heddlectl invite member\"")
+          String text,
+      @Option(
+              names = "--address",
+              paramLabel = "ADDRESS",
+              description =
+                  "the IP address at which members and hosts reach this machine (default: the one towards the cluster)")
+          Optional<String> address,
+      @Option(names = "--discard-data", description = DISCARD) boolean discard)
+      throws IOException, GeneralSecurityException, InterruptedException {
+    var token = JoinToken.parse(text);
+    var installation = unjoined(discard, "--discard-data");
+    var own = own(address.isPresent() ? address.get() : towards(token.server()));
+    installation.change(
+        () -> {
+          SortedMap<String, String> members;
+          try {
+            members = MemberJoin.fetch(token, installation.folder());
+          } catch (SocketException | SocketTimeoutException | SSLException e) {
+            throw new IOException("no connection to " + token.server() + ": " + e.getMessage(), e);
+          }
+          members.put(token.name(), own);
+          if (Collections.frequency(members.values(), own) > 1) {
+            throw new IllegalArgumentException(
+                "another member has the address "
+                    + own
+                    + "; invite this machine with that name, or remove that member");
+          }
+          installation.putStoreAside(out);
+          installation.folder().configure(token.name(), members, Instant.now());
+        });
+    done(installation, token.name() + " has joined, at " + own + ".");
+  }
+
+  @Command(
+      name = "recover",
+      description = "Makes this member the only one, with the same authority and an empty store.")
+  void recover() throws IOException, GeneralSecurityException, InterruptedException {
+    var installation = Installation.of(data);
+    if (!installation.folder().exists()) {
+      throw new IllegalArgumentException(
+          "this machine was not set up by \"heddle create\" or \"heddle join\"");
+    }
+    if (installation.hasMajority()) {
+      throw new IllegalArgumentException("the cluster has a majority, and needs no recovery");
+    }
+    installation.change(
+        () -> {
+          installation.folder().recover();
+          installation.folder().renew(Instant.now());
+          installation.putStoreAside(out);
+        });
+    done(
+        installation,
+        "Hosts are refused until \"heddlectl restore\" has brought the networks back.");
+  }
+
+  /** For the start script. */
+  @Command(name = "renew", hidden = true)
+  void renew() throws IOException, GeneralSecurityException {
+    ClusterFolder.in(data).renew(Instant.now());
+  }
+
+  private Installation unjoined(boolean decided, String options) throws IOException {
+    var installation = Installation.of(data);
+    var folder = installation.folder();
+    if (folder.exists()) {
+      throw new IllegalArgumentException(
+          "this machine is the member %s already; to begin anew, stop Heddle and delete %s"
+              .formatted(folder.member(), folder.path()));
+    }
+    if (!decided && installation.mayHaveNetworks()) {
+      throw new IllegalArgumentException(
+          installation.data() + " may contain networks; add " + options);
+    }
+    return installation;
+  }
+
+  private void done(Installation installation, String message) {
+    out.println(message);
+    if (!installation.service()) {
+      out.println("Start it with \"heddle run\".");
+    }
+  }
+
+  /** Returns the endpoint for other members. */
+  private static String own(String text) {
+    var endpoint = HostAndPort.fromString(text.strip());
+    if (!InetAddresses.isInetAddress(endpoint.getHost())) {
+      throw new IllegalArgumentException("\"" + text + "\" is not an IP address");
+    }
+    var address = InetAddresses.forString(endpoint.getHost());
+    if (address.isAnyLocalAddress() || !isOwn(address)) {
+      throw new IllegalArgumentException(endpoint.getHost() + " is not an address of this machine");
+    }
+    return InetAddresses.toUriString(address) + ":" + endpoint.getPortOrDefault(CLUSTER_PORT);
+  }
+
+  private static boolean isOwn(InetAddress address) {
+    try (var socket = new ServerSocket(0, 1, address)) {
+      return socket.isBound();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Asks the routing table; sends nothing. */
+  private static String towards(String server) throws IOException {
+    var endpoint = HostAndPort.fromString(server);
+    try (var socket = new DatagramSocket()) {
+      socket.connect(new InetSocketAddress(endpoint.getHost(), endpoint.getPort()));
+      return InetAddresses.toAddrString(socket.getLocalAddress());
+    } catch (IOException | UncheckedIOException e) {
+      throw new IOException("there is no route to " + endpoint.getHost(), e);
+    }
+  }
+}
