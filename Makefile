@@ -2,7 +2,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-down run build package image check test test-hosts kernel kubernetes kubernetes-down migration simulate storm upgrade fabric oracle compare judge neutron bench soak fuzz setup
+.PHONY: help demo demo-down run build package image check test test-hosts kernel kubernetes kubernetes-down migration simulate storm upgrade fabric oracle compare judge neutron bench soak fuzz setup production
 
 # Records that all packet files have passed; see PlayedFiles.
 list_played = cd flow-compiler/src/test/resources/packets && sha256sum -- *.packets >'$(CURDIR)/it/src/test/resources/$(1).sha256'
@@ -31,6 +31,10 @@ migration: setup ## move a network from OVN to three members with TLS and back u
 	@it/setup migration
 	@$(if $(DISTRIBUTION),,it/build)
 	@it/migration/migration $(if $(filter-out 0,$(ONCE)),--once)
+
+production: build ## follow docs/production.md with the package on bare Debian 12 and 13; DEBIAN=13 takes one
+	@it/setup test
+	@package=$$(it/package) && for release in $(or $(DEBIAN),12 13); do it/production/production $$release "$$package" || exit; done
 
 simulate: setup ## further seeds of the cluster's simulation; SEEDS=20000 sets their number, SEED the first one, THREADS the cores
 	@it/simulate
