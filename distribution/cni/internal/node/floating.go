@@ -90,15 +90,11 @@ func withMisses(options string, status floating.Status) string {
 	return withElement(options, missesOption, missesOption+strings.Join(nodes, ";"))
 }
 
-// egressZones gives each address a zone that does not depend on the others, unless two hashes collide.
+// egressZones gives each address a zone that does not depend on the others. Two addresses may share one.
 func egressZones(all []egress) map[string]uint32 {
-	byMAC, taken := map[string]uint32{}, map[uint32]bool{}
+	byMAC := map[string]uint32{}
 	for _, one := range all {
-		zone := crc32.ChecksumIEEE([]byte(one.MAC)) % zones
-		for taken[zone] && len(taken) < zones {
-			zone = (zone + 1) % zones
-		}
-		byMAC[one.MAC], taken[zone] = firstZone+zone, true
+		byMAC[one.MAC] = firstZone + crc32.ChecksumIEEE([]byte(one.MAC))%zones
 	}
 	return byMAC
 }

@@ -115,11 +115,9 @@ final class NodeSets {
     }
     var block = (Policy.Block) peer;
     boolean contained =
-        node.addresses().stream()
-            .anyMatch(
-                ip ->
-                    block.network().contains(ip)
-                        && block.except().stream().noneMatch(network -> network.contains(ip)));
+        node.addresses().stream().anyMatch(block.network()::contains)
+            && block.except().stream()
+                .noneMatch(network -> node.addresses().stream().anyMatch(network::contains));
     return NodeRows.networks(node).stream()
         .filter(network -> contained && network.isIpv6() == block.network().isIpv6())
         .flatMap(

@@ -128,7 +128,13 @@ final class ServiceBalancers {
             || !service.balancerAddresses().isEmpty();
     long endpoints = slices.stream().mapToLong(slice -> slice.endpoints().size()).sum();
     boolean fits = Math.max(1, endpoints) * service.ports().size() <= AFFINITY_BACKENDS;
-    return exposed && fits && service.affinitySeconds() > 0 && !service.externalLocal()
+    // Each further port of UDP or SCTP would multiply the connections to delete when a back end
+    // leaves.
+    return exposed
+            && fits
+            && port.protocol() == Protocol.TCP
+            && service.affinitySeconds() > 0
+            && !service.externalLocal()
         ? IntStream.range(0, AFFINITY_PORTS).mapToObj(any -> spare(port.number())).toList()
         : List.of();
   }
