@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.heddle</groupId>
   <artifactId>heddle</artifactId>
-  <version>0.2.0</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Heddle</name>
   <description>An SDN controller for Open vSwitch</description>
@@ -27,6 +27,8 @@
   </modules>
 
   <properties>
+    <!-- Heddle's version, with -dev between releases. Change it with it/set-version. -->
+    <revision>0.3.0-dev</revision>
     <!-- Atomix reads private fields in these packages. Java 24 and later would warn of native libraries and Unsafe. -->
     <test.jvm>-Xmx1500m --add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</test.jvm>
     <!-- Unit tests are too short for better compilers and collectors to pay off. Most objects live only for a moment, so

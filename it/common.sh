@@ -63,6 +63,10 @@ sources() { # all files that the distribution is made of, from the top folder
 
 fingerprint() { sources | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum | cut -c 1-12; }
 
+version_of() { # DISTRIBUTION → such as 1.2.0 or 1.3.0-dev
+  sed 's/ .*development build)$/-dev/; s/ .*//' "$1/version"
+}
+
 unpack() { # FOLDER COMMAND…: unpacks the Debian packages that the command names, without installing them
   local folder=$1 file
   shift

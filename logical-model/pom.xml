@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.heddle</groupId>
     <artifactId>heddle</artifactId>
-    <version>0.2.0</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>logical-model</artifactId>
   <packaging>bundle</packaging>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.heddle</groupId>
     <artifactId>northbound-modules</artifactId>
-    <version>0.2.0</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>northbound-client</artifactId>
   <name>Heddle :: heddlectl</name>
@@ -105,6 +105,7 @@
               <archive>
                 <manifest>
                   <mainClass>io.heddle.northbound.client.Heddlectl</mainClass>
+                  <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
                 </manifest>
               </archive>
             </configuration>

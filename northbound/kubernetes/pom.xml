@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.heddle</groupId>
     <artifactId>heddle</artifactId>
-    <version>0.2.0</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>northbound-kubernetes</artifactId>

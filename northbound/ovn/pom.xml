@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.heddle</groupId>
     <artifactId>northbound-modules</artifactId>
-    <version>0.2.0</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>northbound-ovn</artifactId>
   <name>Heddle :: OVN's databases</name>

@@ -50,7 +50,6 @@ import picocli.CommandLine.ScopeType;
     mixinStandardHelpOptions = true,
     // Skips the search for commands among the methods, which takes time. There are none.
     addMethodSubcommands = false,
-    version = "heddlectl 0.2.0",
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:done",
@@ -209,7 +208,8 @@ public final class Heddlectl implements Connector {
     var heddlectl = new Heddlectl();
     var line = new CommandLine(heddlectl);
     commands(List.of(arguments)).forEach(line::addSubcommand);
-    var version = line.getCommandSpec().version();
+    var version = "heddlectl " + versionNumber();
+    line.getCommandSpec().version(version);
     for (var command : line.getSubcommands().values()) {
       command.getCommandSpec().version(version);
       command.getSubcommands().values().forEach(step -> step.getCommandSpec().version(version));
@@ -240,6 +240,12 @@ public final class Heddlectl implements Connector {
     boolean all =
         named.isEmpty() || Stream.of("help", "-h", "--help").anyMatch(arguments::contains);
     return (all ? COMMANDS.keySet() : named).stream().<Class<?>>map(COMMANDS::get).toList();
+  }
+
+  /** From the jar's manifest. It has no "-dev", like the number that the other commands print. */
+  private static String versionNumber() {
+    var version = Heddlectl.class.getPackage().getImplementationVersion();
+    return version == null ? "unpackaged" : version.replace("-dev", "");
   }
 
   private static int failed(Exception failure, String server, PrintWriter err) throws Exception {
