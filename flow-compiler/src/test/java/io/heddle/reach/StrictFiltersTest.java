@@ -8,7 +8,10 @@ import io.heddle.v1.GuardResult.Verdict;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Packets that pass until all members have format version 8, and the guards that rely on them. */
+/**
+ * Packets that pass until an upgraded cluster gets strict filters, and the guards that rely on
+ * them.
+ */
 class StrictFiltersTest extends GuardedNetwork {
   private static final String REQUEST =
       "send app1 eth 0a:13 > 0e:01 ip 10.0.1.13 > 10.0.2.21 udp 9 > 53";
@@ -80,8 +83,10 @@ class StrictFiltersTest extends GuardedNetwork {
 
   private void ends(String send, String receiver) {
     assertTrue(arrives(send, receiver), "before the upgrade");
-    perform("set ClusterVersion version=7 version=8");
-    assertFalse(arrives(send, receiver), "after the upgrade");
+    perform("set ClusterVersion version=7 version=8 lenient=true");
+    assertTrue(arrives(send, receiver), "after the upgrade");
+    perform("row NbGlobal options.strict_filters=true");
+    assertFalse(arrives(send, receiver), "with the option");
   }
 
   private boolean arrives(String send, String receiver) {

@@ -9,12 +9,15 @@ import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import io.heddle.it.lab.RunningProgram;
 import io.heddle.it.lab.Vm;
+import io.heddle.model.store.Edit;
+import io.heddle.v1.NbGlobal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -56,12 +59,7 @@ class FlowUpgradeIT {
       - {kind: Nat, routers: [r], type: snat, external_ip: 10.0.2.1, logical_ip: 10.0.1.0/24}
       - {kind: Acl, switches: [s1, s2], direction: to-lport, priority: 1, action: drop, match: ip}
       - {kind: Acl, switches: [s1, s2], direction: to-lport, priority: 2, action: allow-related, match: "(icmp4.type == 8 || tcp.dst == 8080) && ip4.src == {10.0.1.11, 10.0.2.1}"}
-      - {kind: Acl, switches: [s2], direction: to-lport, priority: 3, action: allow, match: 'outport == "s2-r" && (icmp4.type == 0 || tcp.src == 8080)'}
       """;
-
-  /** The last rule in the old tables. Format version 8 needs it, and the recording lacks it. */
-  private static final String OLD_REPLIES =
-      "cookie=1,table=218,priority=1003,metadata=2,reg15=1,%s,actions=goto_table:223";
 
   private static final String SERVER =
       """
@@ -109,6 +107,13 @@ class FlowUpgradeIT {
       var near = vm(lab, 2, hosts.get(1), "10.0.1");
       var far = vm(lab, 3, hosts.get(0), "10.0.2");
       NETWORK.lines().forEach(northbound::commit);
+      // The store is new, but the flows are those of a cluster that is upgraded.
+      var global = NbGlobal.newBuilder().putOptions("strict_filters", "false").build();
+      var rows = northbound.list("NbGlobal");
+      northbound.commit(
+          rows.isEmpty()
+              ? Edit.put(global)
+              : Edit.update(UUID.fromString(rows.get(0).getUuid()), global, "options"));
       northbound.awaitUp("p1", "p2", "p3");
       northbound.install();
       leaveOldFlows();
@@ -130,9 +135,6 @@ class FlowUpgradeIT {
       host.run("ovs-ofctl", "-OOpenFlow15", "add-groups", "br-int", recorded + ".groups");
       host.ofctl("del-flows", "br-int");
       host.ofctl("add-flows", "br-int", recorded + ".flows");
-      for (var replies : List.of("icmp,icmp_type=0", "tcp,tp_src=8080")) {
-        host.ofctl("add-flow", "br-int", OLD_REPLIES.formatted(replies));
-      }
     }
   }
 

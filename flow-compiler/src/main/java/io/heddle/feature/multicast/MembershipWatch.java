@@ -16,6 +16,7 @@ import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
+import io.heddle.pipeline.StrictFilters;
 import io.heddle.punt.ConnectedSwitches;
 import io.heddle.punt.Injection;
 import io.heddle.punt.Injector;
@@ -175,7 +176,7 @@ final class MembershipWatch implements PacketInHandler {
   }
 
   private synchronized boolean learnsQueriers(UUID port) {
-    return isInside(port) || FormatVersion.of(snapshot) >= FormatVersion.STRICT_FILTERS;
+    return isInside(port) || StrictFilters.of(snapshot);
   }
 
   private void asked(Query query, Optional<UUID> port, PuntedPacket packet, Injector back) {

@@ -10,6 +10,7 @@ import io.heddle.model.store.Store;
 import io.heddle.runtime.PeriodicWriter;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Transaction;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -73,11 +74,18 @@ public final class RollingUpgrade implements AutoCloseable {
   /**
    * The precondition prevents a conflict with another member that also considers itself the leader.
    */
-  private static Transaction raise(Snapshot snapshot, int version) {
+  static Transaction raise(Snapshot snapshot, int version) {
     var current = snapshot.rows(ClusterVersion.class).values().stream().findFirst();
     var uuid = current.map(Row::uuid).orElse(ROW);
     long base = current.map(Row::version).orElse(0L);
-    var row = ClusterVersion.newBuilder().setVersion(version).build();
+    // Existing networks may rely on packets that the strict filters drop.
+    boolean lenient =
+        FormatVersion.of(snapshot) < FormatVersion.STRICT_FILTERS
+            ? version >= FormatVersion.STRICT_FILTERS
+                && current.isPresent()
+                && !snapshot.rows(LogicalSwitch.class).isEmpty()
+            : current.orElseThrow().as(ClusterVersion.class).getLenient();
+    var row = ClusterVersion.newBuilder().setVersion(version).setLenient(lenient).build();
     return Edit.observation(Edit.put(uuid, row)).toBuilder()
         .addPreconditions(Edit.unchanged(ClusterVersion.class, uuid, base))
         .build();
