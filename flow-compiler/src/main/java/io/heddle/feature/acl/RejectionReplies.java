@@ -4,11 +4,11 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Stage;
+import io.heddle.model.schema.Strictness;
 import io.heddle.model.store.Store;
 import io.heddle.packet.HeaderOffsets;
 import io.heddle.packet.Packet;
 import io.heddle.packet.Rejection;
-import io.heddle.pipeline.StrictFilters;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.punt.Replies;
@@ -41,7 +41,7 @@ final class RejectionReplies implements Replies {
     var port = rejected.register(Field.INPORT);
     var registers = new HashMap<Field, Bits>();
     registers.put(Field.DATAPATH, rejected.register(Field.DATAPATH));
-    boolean strict = StrictFilters.of(store.snapshot());
+    boolean strict = Strictness.of(store.snapshot());
     var receiver = rejected.register(Field.OUTPORT);
     if (strict && !receiver.isZero()) {
       registers.put(Field.INPORT, receiver);

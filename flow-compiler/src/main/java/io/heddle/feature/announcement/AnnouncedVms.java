@@ -88,7 +88,19 @@ final class AnnouncedVms {
       return Stage.VLAN_ARRIVAL;
     }
     boolean secured = port.getPortSecurityList().stream().anyMatch(text -> !text.isBlank());
-    return secured ? Stage.PORT_SECURITY : Stage.SWITCH_ADMISSION;
+    return secured && !isPermittedRarp(port) ? Stage.PORT_SECURITY : Stage.SWITCH_ADMISSION;
+  }
+
+  /** A VM without an IPv4 address is announced by RARP, which port security would drop. */
+  private static boolean isPermittedRarp(LogicalSwitchPort port) {
+    return first(port)
+        .filter(known -> ipv4(known).isEmpty())
+        .map(known -> Address.mac(known.mac()).toString())
+        .filter(
+            mac ->
+                port.getPortSecurityList().stream()
+                    .anyMatch(text -> text.regionMatches(true, 0, mac, 0, mac.length())))
+        .isPresent();
   }
 
   /** The ports of all switches with a physical network. */

@@ -74,7 +74,11 @@ record LiesBeyond(RouterPort port, IpAddress ip) implements Query<Boolean> {
               .anyMatch(nexthop -> isElsewhere(nexthop, network));
       boolean learns =
           RoutingOptions.of(network.get(LogicalRouter.class, router).orElseThrow()).isPresent();
-      return new OtherWays(routes, reroutes, learns);
+      // Requests for outside back ends enter the router again by this port, with their own source.
+      boolean guarded =
+          rows(LogicalRouterPolicy.class, network)
+              .anyMatch(policy -> policy.getMatch().contains('"' + name + '"'));
+      return new OtherWays(routes, reroutes || guarded, learns);
     }
 
     private boolean isElsewhere(String nexthop, Reads network) {

@@ -15,7 +15,7 @@ import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.gateway.TranslatingPorts;
 import io.heddle.model.net.WatchPort;
 import io.heddle.model.schema.FormatVersion;
-import io.heddle.pipeline.HasVersion;
+import io.heddle.pipeline.StrictFilters;
 import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.Presence;
 import io.heddle.topology.Remotes;
@@ -84,7 +84,7 @@ public final class Gateways {
     EVERYWHERE,
     /** Each one that has its physical network, but only one has its address there. */
     CONNECTED,
-    /** One that has its physical network; only before {@link FormatVersion#ROUTED_VLANS}. */
+    /** One that has its physical network; only before {@link FormatVersion#STRICT_FILTERS}. */
     ONE,
     /** Its gateways. */
     GATEWAYS
@@ -121,7 +121,7 @@ public final class Gateways {
 
     private Scope scope(UUID router, UUID logicalSwitch, Reads network) {
       boolean tracking = network.ask(new IsTracking(router));
-      if (network.ask(new HasVersion(FormatVersion.ROUTED_VLANS))) {
+      if (StrictFilters.in(network)) {
         return tracking
                 && !TranslatingPorts.exclude(routerPort, network)
                 && !network.ask(new SwitchesBalance(router))

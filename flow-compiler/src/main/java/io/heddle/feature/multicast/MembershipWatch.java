@@ -14,9 +14,9 @@ import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.schema.Strictness;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
-import io.heddle.pipeline.StrictFilters;
 import io.heddle.punt.ConnectedSwitches;
 import io.heddle.punt.Injection;
 import io.heddle.punt.Injector;
@@ -176,7 +176,7 @@ final class MembershipWatch implements PacketInHandler {
   }
 
   private synchronized boolean learnsQueriers(UUID port) {
-    return isInside(port) || StrictFilters.of(snapshot);
+    return isInside(port) || Strictness.of(snapshot);
   }
 
   private void asked(Query query, Optional<UUID> port, PuntedPacket packet, Injector back) {

@@ -5,8 +5,8 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
+import io.heddle.model.schema.Strictness;
 import io.heddle.model.state.Snapshot;
-import io.heddle.pipeline.StrictFilters;
 import io.heddle.punt.ConnectedSwitches;
 import io.heddle.punt.Injection;
 import io.heddle.topology.LinkedSwitches;
@@ -75,7 +75,7 @@ final class Querier {
    * the others.
    */
   private void askLinks(Snooped one, Snapshot snapshot) {
-    if (!one.links().isEmpty() && StrictFilters.of(snapshot)) {
+    if (!one.links().isEmpty() && Strictness.of(snapshot)) {
       LinkedSwitches.chassisOfSegment(snapshot, one.uuid())
           .filter(sender::reaches)
           .min(Comparator.naturalOrder())

@@ -346,11 +346,11 @@ class GatewayAnnouncerTest {
 
   /**
    * A VM in a VLAN whose host has the router's port, until the switch has a load balancer. From
-   * {@link FormatVersion#ROUTED_VLANS} on, the host has it then too.
+   * {@link FormatVersion#STRICT_FILTERS} on, the host has it then too.
    */
   @Test
   void theGatewayAnnouncesAddressesThatItTranslatesForAHost() {
-    version(FormatVersion.ROUTED_VLANS - 1);
+    version(FormatVersion.STRICT_FILTERS - 1);
     gateway("gw1", 20);
     putVm();
     connectVm("gw1", "gw2");
@@ -363,7 +363,7 @@ class GatewayAnnouncerTest {
         LogicalSwitch.newBuilder().setName("vlan").addLoadBalancer("l").build());
     assertEquals(Map.of("gw1", packets(FLOATING)), sentUntil(101));
     sentUntil(200);
-    version(FormatVersion.ROUTED_VLANS);
+    version(FormatVersion.STRICT_FILTERS);
     assertEquals(Map.of("gw2", packets(FLOATING.replace("0e:01", "0e:12"))), sentUntil(201));
   }
 

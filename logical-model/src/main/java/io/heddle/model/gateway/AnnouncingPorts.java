@@ -73,7 +73,7 @@ public record AnnouncingPorts(Snapshot before, Snapshot after) {
   }
 
   /**
-   * Before {@link FormatVersion#ROUTED_VLANS}, the chassis of VMs in a VLAN translate their
+   * Before {@link FormatVersion#STRICT_FILTERS}, the chassis of VMs in a VLAN translate their
    * addresses only without load balancers.
    */
   private Stream<UUID> ofSwitch(Change change) {

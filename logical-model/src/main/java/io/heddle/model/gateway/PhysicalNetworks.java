@@ -2,9 +2,9 @@ package io.heddle.model.gateway;
 
 import io.heddle.model.gateway.GatewayChoice.Origin;
 import io.heddle.model.host.ProviderPort;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
+import io.heddle.model.schema.Strictness;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouterPort;
@@ -157,7 +157,7 @@ public final class PhysicalNetworks {
 
   private static boolean isOnEachHost(String logicalSwitch, Row routerPort, Snapshot rows) {
     boolean tracking = GatewayChoice.isTracking(UUID.fromString(router(routerPort)), rows);
-    return FormatVersion.of(rows) >= FormatVersion.ROUTED_VLANS
+    return Strictness.of(rows)
         ? !tracking || TranslatingPorts.exclude(routerPort.uuid(), rows)
         : !tracking && !isTracked(UUID.fromString(logicalSwitch), rows);
   }

@@ -171,9 +171,6 @@ public record FormatVersion(int version, String schema) {
   /** Routers give clients of services their own address only if replies would bypass them. */
   public static final int CLIENT_ADDRESSES = 8;
 
-  /** Each host routes for its VMs also in VLANs with load balancers, and beside NAT rules. */
-  public static final int ROUTED_VLANS = 8;
-
   /** From this version on, hosts can have one port for all tunnels of their own settings. */
   public static final int SHARED_PORTS = 8;
 

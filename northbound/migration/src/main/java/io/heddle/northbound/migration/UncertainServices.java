@@ -66,6 +66,12 @@ record UncertainServices(
                 row ->
                     Stream.concat(row.texts("nexthop").stream(), row.texts("nexthops").stream()));
     return gatewayPorts.size() > 1
+        || referenced(router, "policies", "Logical_Router_Policy")
+            .anyMatch(
+                row ->
+                    gatewayPorts.stream()
+                        .anyMatch(
+                            port -> row.text("match").contains('"' + port.text("name") + '"')))
         || CaveatConditions.isOn(router, "options", "dynamic-routing")
         || rerouted.flatMap(UncertainServices::parse).anyMatch(ip -> isIn(ip, inner))
         || innerRoutes(true).findAny().isPresent();
