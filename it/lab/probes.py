@@ -26,8 +26,12 @@ def spawn(coroutine):
 
 
 def open_socket(vm, ip, kind, protocol=0):
-    """A socket stays in the namespace in which it was created."""
-    with open(f"/run/netns/{os.environ['LAB_PREFIX']}-{vm}") as namespace:
+    """A socket stays in the namespace in which it was created.
+
+    The VM is one of the lab, or the path of a network namespace.
+    """
+    path = vm if "/" in vm else f"/run/netns/{os.environ['LAB_PREFIX']}-{vm}"
+    with open(path) as namespace:
         if libc.setns(namespace.fileno(), CLONE_NEWNET) != 0:
             raise OSError(ctypes.get_errno(), f"cannot enter {vm}")
     made = socket.socket(

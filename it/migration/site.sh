@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # it/migration/migration shares the variables
-# The deployment of OVN that it/migration/migration moves. Sourced by that script.
+# The deployment of OVN that it/migration/migration moves. The moves of platforms use its hosts, with their own networks.
 #
 #   outside 198.51.100.100 -- VLAN 100 -- pub -- router lr0 -- sw0 192.168.0.0/24: a1 a2 a3
 #                                                           +- sw1 192.168.1.0/24: b1 b2 b3
@@ -38,6 +38,12 @@ start_central() {
   sb init
   "$lab" exec ovn ovn-northd "${options[@]}" --ovnnb-db="unix:$folder/nb.sock" --ovnsb-db="unix:$folder/sb.sock" \
     --unixctl="$folder/northd.ctl" --log-file="$folder/northd.log"
+}
+
+stop_central() {
+  ovs-appctl -t "$folder/northd.ctl" exit
+  ovs-appctl -t "$folder/nb.ctl" exit
+  ovs-appctl -t "$folder/sb.ctl" exit
 }
 
 start_host() { # NUMBER

@@ -1,9 +1,9 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # it/migration/migration shares the variables
-# Heddle as three members with TLS and roles, beside an OVN that needs TLS too. one-member.sh has the same functions and
-# variables.
+# Heddle as three members with TLS and roles, beside an OVN that needs TLS too, unless $ovn_scheme is tcp. one-member.sh
+# has the same functions and variables.
 
 export MEMBERS_FOLDER=$folder
-readonly members=$top/it/lab/members pki=$folder/pki scheme=ssl
+readonly members=$top/it/lab/members pki=$folder/pki scheme=${ovn_scheme:-ssl}
 readonly server_keys=(-p "$pki/ovn-key.pem" -c "$pki/ovn.pem" -C "$pki/ca.pem")
 readonly client_keys=(--ovn-key "$pki/operator-key.pem" --ovn-certificate "$pki/operator.pem" --ovn-ca "$pki/ca.pem")
 declare -A processes
