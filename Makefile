@@ -2,7 +2,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-down run build package image check test test-hosts kernel kubernetes kubernetes-down migration simulate storm upgrade fabric oracle compare judge neutron bench soak fuzz setup production
+.PHONY: help demo demo-down run build package image check test test-hosts kernel kubernetes kubernetes-down migration simulate storm upgrade fabric oracle compare judge neutron incus bench soak fuzz setup production
 
 # Records that all packet files have passed; see PlayedFiles.
 list_played = cd flow-compiler/src/test/resources/packets && sha256sum -- *.packets >'$(CURDIR)/it/src/test/resources/$(1).sha256'
@@ -128,9 +128,14 @@ judge: setup ## guards, traces and plans against real Linux machines in random n
 	  it/test -pl it -am -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dit.test=JudgeIT \
 	  -Djudge.seed="$$seed" -Djudge.networks=$(or $(NETWORKS),50) $(ARGS)
 
-neutron: build ## OpenStack's Neutron with ML2/OVN on Heddle: networks, VMs, agents; PEER=ovn puts OVN in Heddle's place
+neutron: build ## OpenStack's Neutron with ML2/OVN on Heddle: networks, VMs, agents; PEER=ovn puts OVN in Heddle's place, MOVE=1 moves from OVN to three members
 	@it/setup neutron
-	@PEER='$(PEER)' it/neutron/neutron
+	@PEER='$(PEER)' it/neutron/$(if $(filter-out 0,$(MOVE)),move,neutron)
+
+incus: build ## Incus with real containers on Heddle; PEER=ovn and MOVE=1 as for neutron
+	@it/setup incus
+	@it/incus/prepare
+	@PEER='$(PEER)' it/incus/$(if $(filter-out 0,$(MOVE)),move,incus)
 
 bench: build ## the figures of docs/benchmarks.md, beside OVN's; ONLY=FlowPushBench runs one, ARGS are for Maven
 	@it/setup bench
