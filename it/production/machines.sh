@@ -28,7 +28,9 @@ enter_root() { # ROOT NAME
   # Open vSwitch's start would load its module, which the userspace datapath does not need.
   mount -t tmpfs heddle sys/module
   mount -t tmpfs -o mode=755 heddle dev
-  mkdir -p sys/module/openvswitch dev/net
+  mkdir -p sys/module/openvswitch dev/net dev/pts
+  mount -t devpts -o newinstance,ptmxmode=666 heddle dev/pts
+  ln -s pts/ptmx dev/ptmx
   for device in null zero full random urandom tty net/tun; do cp -a "/dev/$device" "dev/$device"; done
   pivot_root . mnt
   hash -r
