@@ -30,12 +30,10 @@ class KeptNumbersTest {
   private static final int FIRST = 2_000;
 
   /**
-   * The lines of files that two zones cannot serve, as in OVN; docs/migration.md lists both cases.
-   * In the first, a router on the way sends an error. In the second, a client uses one port both
-   * for a service and for its back end.
+   * The lines of files that two zones cannot serve, as in OVN; docs/migration.md lists the case: a
+   * router on the way sends an error.
    */
-  private static final Map<String, List<Integer>> KNOWN =
-      Map.of("nat-errors", List.of(53), "balancer-outside", List.of(51, 54, 58, 63, 66));
+  private static final Map<String, List<Integer>> KNOWN = Map.of("nat-errors", List.of(53));
 
   @ParameterizedTest
   @ValueSource(

@@ -90,7 +90,7 @@ class HttpApiTest {
       assertTrue(paths.has("/v1/" + name), name);
       expect(401, "ROLE_LACKING", request("/v1/" + name).POST(BodyPublishers.ofString("{}")));
       if (MethodRoles.needed(method).orElseThrow() != Role.READ) {
-        expect(403, "token reader has the role read", post(reader, name, "{}"));
+        expect(403, "has the role read", post(reader, name, "{}"));
       }
     }
   }

@@ -97,9 +97,6 @@ final class CaveatConditions {
                   isSet(row, "gateway_port") && all.ofGatewayRouters.contains(row.uuid())),
           entry("NAT type", (all, row) -> !row.text("type").equals("dnat_and_snat")),
           entry(
-              "NB_Global options:use_ct_inv_match",
-              (all, row) -> isOff(row, "options", "use_ct_inv_match")),
-          entry(
               "Port_Group ports",
               (all, row) ->
                   isSet(row, "acls") && all.ports(row).anyMatch(CaveatConditions::isGuest)));
