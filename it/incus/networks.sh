@@ -50,7 +50,10 @@ build_networks() { # HOST HOST HOST
 
 ipv6() { incus list "^$1\$" --columns 6 --format csv | grep -o 'fd00[0-9a-f:]*'; } # CONTAINER
 
-pings() { incus exec "$1" -- ping -c 1 -W 1 "$2"; } # CONTAINER ADDRESS
+# The identifier of a ping is its process number, which would be the same in all containers. The userspace datapath's NAT keeps it.
+pings() { # CONTAINER ADDRESS
+  incus exec "$1" -- sh -ec "echo $RANDOM >/proc/sys/kernel/ns_last_pid; ping -c 1 -W 1 $2; exit"
+}
 
 fetches() { [ "$(incus exec "$1" -- timeout 3 wget -qO- "http://$2/")" = "$3" ]; } # CONTAINER ADDRESS ANSWER
 
@@ -62,8 +65,8 @@ is_served() { [ "$(outside curl --noproxy '*' -sm 3 "http://$1/")" = "$2" ]; } #
 
 knows_gateway() { [[ $(incus network info red) == *'Chassis: hv'* ]]; }
 
-works() { # CONTAINER in red
-  incus exec "$1" -- udhcpc -fqn -T 1 -s /bin/true && fetches web "$1.incus" "$1" && fetches "$1" 10.0.2.202 db && pings "$1" "$beyond"
+works() { # CONTAINER in red [ITS ADDRESS]
+  incus exec "$1" -- udhcpc -fqn -T 1 -s /bin/true && fetches web "${2:-$1.incus}" "$1" && fetches "$1" 10.0.2.202 db && pings "$1" "$beyond"
 }
 
 check_ports() { # CONTAINER…
@@ -86,7 +89,8 @@ dismantle() {
   incus network acl rule add guarded ingress action=allow protocol=tcp destination_port=81
   check "a new rule opens the ACL" fetches web 10.0.2.202:81 db
   incus restart --force app
-  check_ports app
+  # Incus 6.0.4 takes the DNS row of a stopped container from the switch and does not put it back, with OVN too.
+  check "a restarted container has DHCP, and reaches its network, a peer and the outside" works app 10.0.1.203
   mapfile -t names < <(incus list --columns n --format csv)
   incus delete --force "${names[@]}"
   incus network peer delete red to-green
