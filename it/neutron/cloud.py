@@ -19,7 +19,7 @@ class Neutron:
         self.address = address
 
     def _ask(self, method, path, body=None):
-        """The answer to a request. Neutron's server can fail on a busy machine; it has changed nothing then."""
+        """The answer to a request. Neutron's server can fail on a busy machine, with OVN too."""
         for _ in range(TRIES):
             status, answer = self._answer(method, path, body)
             if status < 400:
@@ -27,7 +27,15 @@ class Neutron:
             if status != 500:
                 break
             print(f"note  {method} {path}: {status} {answer}", flush=True)
+            if (method, path) == ("POST", "ports"):
+                self._delete_unbound(body["port"].get("name"))
         sys.exit(f"FAIL  {method} {path}: {status} {answer}")
+
+    def _delete_unbound(self, name):
+        """Neutron keeps a new port if it fails while it binds it."""
+        for port in self.list("port"):
+            if name and port["name"] == name:
+                self.delete("port", port)
 
     def _answer(self, method, path, body):
         data = None if body is None else json.dumps(body).encode()
