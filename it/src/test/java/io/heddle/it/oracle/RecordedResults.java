@@ -1,5 +1,7 @@
 package io.heddle.it.oracle;
 
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.MultimapBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,12 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * The results of OVN that deliberate differences excuse. The file has a section for each packet
- * file, with the lines of {@link Reasons#excused}.
+ * file, with the lines of {@link Reasons#excused}. Where OVN chooses by chance, such as between two
+ * routers, it has a section for each result.
  */
 final class RecordedResults {
   static final Path FILE = Path.of("src/test/resources/oracle/results.txt");
@@ -22,7 +23,8 @@ final class RecordedResults {
       "# What OVN 25.03 did at each deliberate difference. OraclePacketsIT writes it with -Doracle.record=true.";
 
   private final Path path;
-  private final SortedMap<String, List<String>> sections = new TreeMap<>();
+  private final ListMultimap<String, List<String>> sections =
+      MultimapBuilder.treeKeys().arrayListValues().build();
 
   RecordedResults(Path path) throws IOException {
     this.path = path;
@@ -44,8 +46,8 @@ final class RecordedResults {
 
   /** Describes the first line in which the results of a packet file differ from the record. */
   Optional<String> fault(String file, List<String> results) {
-    var recorded = sections.getOrDefault(file, List.of());
-    if (recorded.equals(results)) {
+    var recorded = sections.get(file).stream().findFirst().orElse(List.of());
+    if (recorded.equals(results) || sections.containsEntry(file, results)) {
       return Optional.empty();
     }
     int line = 0;
@@ -58,9 +60,11 @@ final class RecordedResults {
             .formatted(file, packet, line(recorded, line), line(results, line)));
   }
 
-  /** Replaces the results of a packet file, and writes the record. */
+  /** Replaces the results of a packet file unless it has these, and writes the record. */
   void replace(String file, List<String> results) throws IOException {
-    sections.put(file, results);
+    if (!sections.containsEntry(file, results)) {
+      sections.replaceValues(file, List.of(results));
+    }
     sections.values().removeIf(List::isEmpty);
     var lines = new ArrayList<>(List.of(HEAD));
     sections.forEach(

@@ -28,6 +28,16 @@ class RecordedResultsTest {
   }
 
   @Test
+  void eachSectionOfAFileIsAPossibleResult(@TempDir Path folder) throws IOException {
+    var file = Files.writeString(folder.resolve("results.txt"), "== a\nx\n\n== a\ny\n");
+    new RecordedResults(file).replace("a", List.of("y"));
+    var recorded = new RecordedResults(file);
+    assertEquals(Optional.empty(), recorded.fault("a", List.of("x")));
+    assertEquals(Optional.empty(), recorded.fault("a", List.of("y")));
+    assertTrue(recorded.fault("a", List.of("x", "y")).isPresent());
+  }
+
+  @Test
   void eachFileWithADeliberateDifferenceHasResults() throws IOException {
     var deliberate = new TreeSet<String>();
     for (var file : Script.all(Path.of("..", "flow-compiler").resolve(Script.FOLDER))) {
