@@ -15,9 +15,10 @@ THREE = ("controller.count=3", r"controller.nodeSelector.kubernetes\.io/os=linux
 
 def assert_changes_work(test, name):
     """A new pod behind a new service needs all parts."""
-    own_pod(test, name, "n2").await_running()
+    pod = own_pod(test, name, "n2").await_running()
     target = service(test, name, {"name": name})
     expect(Case(client, p, target.addresses[f], 80, {name}) for client in pods("b1 b2") for f, p in KINDS)
+    pod.remove()
 
 
 def restart(component):
@@ -74,7 +75,8 @@ class Lifecycle(unittest.TestCase):
             third.remove()
             restart("controller")
             run(HERE / "cluster", "stop", "n3")
-            assert_changes_work(self, "with-two")
+            expect(across_nodes(self, "shrunk"))
+        assert_changes_work(self, "with-two")
         run(HERE / "cluster", "start", "n3")
         until("three members", lambda: live("n2") == 3, pause=3)
 

@@ -135,7 +135,11 @@ def spread(client, protocol, address, port, servers):
 
 @contextlib.contextmanager
 def lossless(cases):
-    """Keeps a connection of each case busy during the block. Each packet must be answered."""
+    """Keeps a connection of each case busy during the block. Each packet must be answered.
+
+    No pod may start or end on their nodes meanwhile: the userspace datapath can lose tunnelled packets when any
+    interface of its host changes.
+    """
     expect(cases)
     running = [(case, case.client.order([dict(case.orders(20)[0], action="stream")])) for case in cases]
     try:
