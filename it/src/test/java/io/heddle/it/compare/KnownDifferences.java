@@ -120,6 +120,12 @@ enum KnownDifferences {
           has(d, ADDED_ROUTE)
               && has(d, FROM_OTHER_TENANT, BEHIND_SWITCH)
               && Subnet.family(d.conversation().request().source()) == Family.IPV6),
+  REPLIES_BY_ADDED_IPV6_ROUTES(
+      d ->
+          ADDED_IPV6_ROUTES.condition.test(d)
+              && has(d, CLIENT_SNAT, CLIENT_FLOATING)
+              && has(d, TO_SERVICE, TO_FLOATING, TO_DNAT)
+              && sameRequests(d)),
   TRANSLATED_REPLIES(
       d -> translated(d) && sameRequests(d) && !d.succeedsInOvn() && answersInHeddle(d)),
   UNSOLICITED_REPLIES(
@@ -179,7 +185,11 @@ enum KnownDifferences {
 
   /** The reasons for which a conversation may succeed in OVN alone. */
   private static final Set<KnownDifferences> LOSSES =
-      EnumSet.of(REPLIES_BY_ANOTHER_PORT, SKIPPED_IPV6_SNAT, OWN_FLOATING_BY_OWN_NEXT_HOP);
+      EnumSet.of(
+          REPLIES_BY_ANOTHER_PORT,
+          REPLIES_BY_ADDED_IPV6_ROUTES,
+          SKIPPED_IPV6_SNAT,
+          OWN_FLOATING_BY_OWN_NEXT_HOP);
 
   private final Predicate<Difference> condition;
 

@@ -90,6 +90,25 @@ class CheckLossesIT extends FollowerTestBase {
         losses());
   }
 
+  @Test
+  void addedRoutesAreALossOnlyForIpv6() {
+    ovn = new RunningOvn(RunningOvn.Version.INSTALLED, folder);
+    ovn.run(
+        "nb lr-add r -- set Logical_Router r options:chassis=a -- --add-route lr-nat-add r dnat_and_snat 192.0.2.9 10.0.1.9 -- lr-nat-add r dnat_and_snat 2001:db8::8 fd00::8");
+    assertEquals(List.of(), losses());
+    ovn.run("nb --add-route lr-nat-add r dnat_and_snat 2001:db8::9 fd00::9");
+    assertEquals(List.of("ADDED_IPV6_ROUTES r"), losses());
+  }
+
+  /** Neutron sets the option there if the external network is a VLAN. */
+  @Test
+  void gatewayPortLosesNothingByResidingOnItsGateway() {
+    ovn = new RunningOvn(RunningOvn.Version.INSTALLED, folder);
+    ovn.run(
+        "nb lr-add r -- lrp-add r out 02:00:00:00:01:02 10.0.2.1/24 -- lrp-set-gateway-chassis out a -- lrp-set-options out reside-on-redirect-chassis=true");
+    assertEquals(List.of(), losses());
+  }
+
   /** Returns the condition of each reported loss, with its rows. */
   private List<String> losses() {
     var answer = FollowingController.alone("migrate", "check", "--json", ovn.northbound());

@@ -98,7 +98,11 @@ final class LossConditions {
       case "ROUTED_VLANS" -> rows(ROUTER).flatMap(this::vlanPorts);
       case "NAT_BESIDE_ROUTED_VLANS" ->
           rows(ROUTER).filter(row -> hasAny(row, "nat") && vlanPorts(row).findAny().isPresent());
-      case "RESIDENT_PORTS" -> rows(ROUTER_PORT).filter(row -> isOn(row, "options", RESIDENT));
+      case "ADDED_IPV6_ROUTES" -> rows(ROUTER).filter(this::addsIpv6Routes);
+      case "RESIDENT_PORTS" ->
+          rows(ROUTER_PORT)
+              .filter(
+                  row -> isOn(row, "options", RESIDENT) && !onGateways.contains(row.text("name")));
       case "SEVERAL_GATEWAY_PORTS" ->
           rows(ROUTER)
               .filter(row -> (hasAny(row, "nat") || balances(row)) && gatewayPorts(row) > 1);
@@ -180,6 +184,12 @@ final class LossConditions {
     return attached.containsKey(name)
         ? attached.get(name).toString()
         : Collections.max(List.of(name, port.text("peer")));
+  }
+
+  private boolean addsIpv6Routes(DatabaseRow router) {
+    return referenced(router, "nat", "NAT")
+        .anyMatch(
+            nat -> isOn(nat, "options", "add_route") && nat.text("external_ip").contains(":"));
   }
 
   private long gatewayPorts(DatabaseRow router) {
