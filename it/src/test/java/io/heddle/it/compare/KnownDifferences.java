@@ -10,6 +10,7 @@ import static io.heddle.it.compare.Trait.CLIENT_DISTRIBUTED;
 import static io.heddle.it.compare.Trait.CLIENT_FLOATING;
 import static io.heddle.it.compare.Trait.CLIENT_SNAT;
 import static io.heddle.it.compare.Trait.CLIENT_VLAN;
+import static io.heddle.it.compare.Trait.FORCES_SOURCE;
 import static io.heddle.it.compare.Trait.FROM_ITSELF;
 import static io.heddle.it.compare.Trait.FROM_OTHER_TENANT;
 import static io.heddle.it.compare.Trait.FROM_PROVIDER_VM;
@@ -22,6 +23,7 @@ import static io.heddle.it.compare.Trait.KEEPS_SOURCE;
 import static io.heddle.it.compare.Trait.NO_GATEWAY;
 import static io.heddle.it.compare.Trait.PEER_ON_OTHER_CHASSIS;
 import static io.heddle.it.compare.Trait.REROUTED;
+import static io.heddle.it.compare.Trait.REROUTED_OUT;
 import static io.heddle.it.compare.Trait.RESIDENT;
 import static io.heddle.it.compare.Trait.ROUTED;
 import static io.heddle.it.compare.Trait.SERVER_DISTRIBUTED;
@@ -88,7 +90,9 @@ enum KnownDifferences {
       d ->
           has(d, SERVICE_OF_ROUTER)
               && !d.succeedsInOvn()
-              && (has(d, FROM_SAME_SWITCH, BACK_END_OUTSIDE) || returnsToClientsNetwork(d))
+              && (has(d, FROM_SAME_SWITCH, BACK_END_OUTSIDE)
+                  || returnsToClientsNetwork(d)
+                  || isSentOut(d))
               && (receivers(d.expected()).equals(receivers(d.heddle()))
                   // An ACL that admits the client need not admit the router.
                   || (has(d, ACLS) && d.heddle().arrivals().isEmpty()))),
@@ -161,14 +165,15 @@ enum KnownDifferences {
               && has(d, SERVER_SNAT, SERVER_FLOATING)
               && sameRequests(d)
               && d.heddle().arrivals().equals(d.heddle().requests())),
-  SKIPPED_IPV6_SNAT(
+  SKIPPED_IPV6_SNAT(d -> has(d, KEEPS_SOURCE) && has(d, GATEWAY_ROUTER) && hasOtherIpv6Source(d)),
+  UNFORCED_IPV6_SNAT(
+      d -> has(d, FORCES_SOURCE) && has(d, SERVICE_OF_ROUTER) && hasOtherIpv6Source(d)),
+  REROUTED_FLOATING(
       d ->
-          has(d, KEEPS_SOURCE)
-              && has(d, GATEWAY_ROUTER)
-              && has(d, CLIENT_SNAT, CLIENT_FLOATING)
-              && Subnet.family(d.conversation().request().source()) == Family.IPV6
-              && receivers(d.expected()).equals(receivers(d.heddle()))
-              && !sameRequests(d)),
+          has(d, TO_FLOATING)
+              && has(d, SERVER_DISTRIBUTED)
+              && isSentOut(d)
+              && d.expected().arrivals().isEmpty()),
   ADDED_ROUTE_WITHOUT_GATEWAY(
       d ->
           has(d, ADDED_ROUTE)
@@ -209,6 +214,20 @@ enum KnownDifferences {
   /** Whether the conversation has any of these traits. */
   private static boolean has(Difference difference, Trait... any) {
     return Stream.of(any).anyMatch(difference.conversation().traits()::contains);
+  }
+
+  private static boolean hasOtherIpv6Source(Difference d) {
+    return has(d, CLIENT_SNAT, CLIENT_FLOATING)
+        && Subnet.family(d.conversation().request().source()) == Family.IPV6
+        && receivers(d.expected()).equals(receivers(d.heddle()))
+        && !sameRequests(d);
+  }
+
+  /** Whether a policy has led the request to a provider's router, which does not answer it. */
+  private static boolean isSentOut(Difference d) {
+    return has(d, REROUTED_OUT)
+        && d.heddle().arrivals().size() == 1
+        && d.heddle().arrivals().get(0).machine().startsWith("x");
   }
 
   private static boolean translated(Difference d) {

@@ -89,8 +89,8 @@ final class RandomRoutes {
     boolean atEdge = draft.chance(50);
     var next = atEdge ? tenant.provider.router() : draft.any(tenant.appliances);
     var action = draft.any(List.of("drop", "allow", "reroute nexthops=" + next.address(family)));
-    if (!atEdge && action.startsWith("reroute")) {
-      tenant.traits.add(Trait.REROUTED);
+    if (action.startsWith("reroute")) {
+      tenant.traits.add(atEdge ? Trait.REROUTED_OUT : Trait.REROUTED);
     }
     draft.removable(
         "LogicalRouterPolicy",

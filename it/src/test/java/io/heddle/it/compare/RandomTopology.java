@@ -120,7 +120,10 @@ final class RandomTopology {
       }
       tenant.chassis = chassis;
       options = " options.chassis=" + chassis;
-      options += draft.chance(30) ? " options.lb_force_snat_ip=router_ip" : "";
+      if (draft.chance(30)) {
+        options += " options.lb_force_snat_ip=router_ip";
+        tenant.traits.add(Trait.FORCES_SOURCE);
+      }
     }
     draft.add("row LogicalRouter name=%s%s", tenant.edge, options);
     if (!tenant.core.equals(tenant.edge)) {

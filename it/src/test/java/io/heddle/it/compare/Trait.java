@@ -65,5 +65,9 @@ enum Trait {
   ACLS,
   /** It has had a policy that leads to a VM. */
   REROUTED,
+  /** It has had a policy that leads to the router of its provider network. */
+  REROUTED_OUT,
+  /** It has {@code lb_force_snat_ip}. */
+  FORCES_SOURCE,
   SINGLE_ADDRESS
 }

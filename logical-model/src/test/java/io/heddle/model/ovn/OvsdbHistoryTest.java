@@ -282,7 +282,7 @@ class OvsdbHistoryTest {
   }
 
   private Operation mutate(TableSchema table, List<Operation> earlier) {
-    var column = any(table.columns().values().toJavaList());
+    var column = table.columns().get(any(compared(table))).get();
     var where = where(table);
     if (random.nextBoolean()) {
       var insert = new Mutation(column.name(), Mutation.Mutator.INSERT, datum(column, earlier));
@@ -357,6 +357,10 @@ class OvsdbHistoryTest {
     var atoms = new ArrayList<Atom>();
     for (int i = 0; i < size; i++) {
       atoms.add(atom(type.key(), earlier));
+    }
+    // If the column is optional, Heddle treats an empty text in it as no network.
+    if (column.name().equals("networks") && type.min() == 0) {
+      atoms.removeIf(Atom.of("")::equals);
     }
     return type.key() instanceof BaseType.Uuids
         ? new Datum.Ids(UuidSets.of(atoms.stream().map(a -> ((Atom.Id) a).value()).toList()))
