@@ -42,6 +42,9 @@ public sealed interface RouterInTables permits Table {
     /** Replies of back ends that are translated back; first, because they pass the table again. */
     Band BACKEND_REPLIES = Band.at(300);
 
+    /** Packets for the router's own external addresses, which need no next hop from a route. */
+    Band OUTLYING_ADDRESSES = Band.at(260);
+
     /** Packets without a next hop that no policy has rerouted; above the flows of their port. */
     Band NO_NEXT_HOP = Band.at(250);
 

@@ -39,6 +39,15 @@ public final class MixedHops {
     return new IpAddress(family, Bits.ones(family.width()));
   }
 
+  /** Restricts a match to packets that have no next hop of either version. */
+  public static Match withoutAny(Match others) {
+    var match = others;
+    for (var family : Family.values()) {
+      match = match.and(family.nexthop(), none(family).bits());
+    }
+    return match;
+  }
+
   /** Actions that set the next hop of packets of the given version. */
   public static List<Action> set(IpAddress nexthop, Family packets) {
     var actions = new ArrayList<>(nexthop.asNexthop());

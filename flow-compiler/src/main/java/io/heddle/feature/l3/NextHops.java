@@ -108,11 +108,7 @@ record NextHops(Table table, Table members, Table next, List<Action> also) {
 
   /** The flow that drops such packets if no policy has rerouted them. */
   static Flow withoutNextHop() {
-    var none = Match.ALL;
-    for (var family : Family.values()) {
-      none = none.and(family.nexthop(), MixedHops.none(family).bits());
-    }
-    return Flow.of(Table.ROUTER_OUT, RouterPortBands.NO_NEXT_HOP, none);
+    return Flow.of(Table.ROUTER_OUT, RouterPortBands.NO_NEXT_HOP, MixedHops.withoutAny(Match.ALL));
   }
 
   private static List<Action> choice(Group group) {

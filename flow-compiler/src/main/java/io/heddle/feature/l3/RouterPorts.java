@@ -1,7 +1,6 @@
 package io.heddle.feature.l3;
 
 import static io.heddle.flow.Action.clear;
-import static io.heddle.flow.Action.ctClear;
 import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.move;
 
@@ -28,6 +27,7 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.LocateBands;
 import io.heddle.flow.TransmissionTables.UplinkBands;
+import io.heddle.pipeline.RouterExit;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
@@ -47,7 +47,6 @@ import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology;
-import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalRouterPort;
@@ -199,16 +198,7 @@ public final class RouterPorts implements Feature {
               to ->
                   out.flow(
                       layer,
-                      Flow.of(
-                              table,
-                              RouterPortBands.PORTS,
-                              match,
-                              ctClear(),
-                              load(Field.ETH_SRC, port.mac()),
-                              load(
-                                  Field.DATAPATH, network.ask(new DatapathKey(to.logicalSwitch()))),
-                              load(Field.INPORT, to.key()),
-                              load(Field.OUTPORT, 0))
+                      Flow.of(table, RouterPortBands.PORTS, match, RouterExit.into(to, port))
                           .then(Stage.NEXT_HOP)));
     }
   }

@@ -7,18 +7,29 @@ import io.heddle.feature.nat.HeldAddress.Reason;
 import io.heddle.feature.nat.NatKeys.External;
 import io.heddle.feature.nat.Nats.PlacesOf;
 import io.heddle.feature.nat.Translations.Scope;
+import io.heddle.flow.Action;
+import io.heddle.flow.Field;
+import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
+import io.heddle.flow.Match;
+import io.heddle.flow.RouterInTables.RouterPortBands;
 import io.heddle.flow.RoutingTables.RouteBands;
+import io.heddle.flow.Stage;
+import io.heddle.flow.Table;
+import io.heddle.pipeline.MixedHops;
+import io.heddle.pipeline.RouterExit;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Address;
+import io.heddle.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterAddress;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.Port;
 import io.heddle.v1.LogicalRouterPort;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -63,6 +74,7 @@ final class ExternalAddresses {
     held.emit(chassis, network, out);
     if (!network.related(NatKeys.OUTLYING, new RouterAddress(port.router(), held.ip())).isEmpty()) {
       held.emitReturn(port, held.ip().family().destination(), network, out);
+      out.flow(network.ask(new RouterDomain(port.router())), withoutNextHop(port, at, held.ip()));
       places.all().stream()
           .filter(
               place ->
@@ -71,6 +83,20 @@ final class ExternalAddresses {
           .flatMap(place -> Gate.of(place, network).stream())
           .forEach(gate -> EarlyTranslations.emitOutlying(gate, held.ip(), out));
     }
+  }
+
+  /** Makes the address the next hop of packets to which their route has given only the port. */
+  private static Flow withoutNextHop(RouterPort port, Port at, IpAddress external) {
+    var family = external.family();
+    var leaving = Match.of(Field.DATAPATH, port.datapath()).and(Field.OUTPORT, port.key());
+    var actions = new ArrayList<>(RouterExit.into(at, port));
+    actions.add(Action.move(family.destination(), family.nexthop()));
+    return Flow.of(
+            Table.ROUTER_OUT,
+            RouterPortBands.OUTLYING_ADDRESSES,
+            MixedHops.withoutAny(external.in(family.destination(), leaving)),
+            actions)
+        .then(Stage.NEXT_HOP);
   }
 
   /** Reports a port of the switch that has the address, too, so that both reply for it. */

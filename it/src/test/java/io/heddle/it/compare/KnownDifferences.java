@@ -179,22 +179,11 @@ enum KnownDifferences {
           has(d, ADDED_ROUTE)
               && has(d, GATEWAY_ABSENT)
               && has(d, FROM_OTHER_TENANT)
-              && d.expected().arrivals().isEmpty()),
-  OWN_FLOATING_BY_OWN_NEXT_HOP(
-      d ->
-          has(d, FROM_ITSELF)
-              && has(d, TO_FLOATING)
-              && has(d, ROUTED)
-              && has(d, CLIENT_DISTRIBUTED)
-              && d.packets().stream().anyMatch(line -> line.contains("ROUTER_OUT by")));
+              && d.expected().arrivals().isEmpty());
 
   /** The reasons for which a conversation may succeed in OVN alone. */
   private static final Set<KnownDifferences> LOSSES =
-      EnumSet.of(
-          REPLIES_BY_ANOTHER_PORT,
-          REPLIES_BY_ADDED_IPV6_ROUTES,
-          SKIPPED_IPV6_SNAT,
-          OWN_FLOATING_BY_OWN_NEXT_HOP);
+      EnumSet.of(REPLIES_BY_ANOTHER_PORT, REPLIES_BY_ADDED_IPV6_ROUTES, SKIPPED_IPV6_SNAT);
 
   private final Predicate<Difference> condition;
 
