@@ -44,7 +44,8 @@ public final class Frr implements AutoCloseable {
       throw new UncheckedIOException(e);
     }
     machine.run("sysctl", "-q", "net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1");
-    start("zebra");
+    // Otherwise it deletes an IPv6 route before it adds the changed one.
+    start("zebra", "--v6-rr-semantics");
     start("bgpd");
     if (parts.length > 1) {
       start("bfdd", "--bfdctl", file("bfdd.sock"));
