@@ -8,6 +8,7 @@ import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Subnet;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.v1.LearnedNextHops;
+import io.heddle.v1.LearnedRoute;
 import io.heddle.v1.Nat;
 import io.heddle.v1.StaticRoute;
 import java.util.Collections;
@@ -40,6 +41,8 @@ public final class SpareExits {
             .flatMap(route -> network.get(StaticRoute.class, route).stream())
             .noneMatch(route -> leavesBy(route, port))
         && network.index(LearnedNextHops.class, "logical_router", router.toString()).stream()
+            .filter(
+                hops -> !network.index(LearnedRoute.class, "nexthops", hops.toString()).isEmpty())
             .flatMap(hops -> network.get(LearnedNextHops.class, hops).stream())
             .map(hops -> LearnedRoutes.ports(hops, network))
             .noneMatch(ports -> ports.contains(port.name()) && Collections.disjoint(ports, others));

@@ -1,6 +1,8 @@
 package io.heddle.northbound.bgp;
 
 import io.heddle.model.bgp.BgpLimits;
+import io.heddle.model.gateway.WatchedExits;
+import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Subnet;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
@@ -93,8 +95,23 @@ final class LearnedRows {
               }
             });
     unused.stream()
+        .filter(uuid -> !isWatchedSingle(snapshot.get(LearnedNextHops.class, uuid).orElseThrow()))
         .limit(BgpLimits.ROUTES_AT_ONCE)
         .forEach(uuid -> operations.add(Edit.delete(LearnedNextHops.class, uuid)));
+  }
+
+  /**
+   * Hosts do not install a change at the same moment, and a gateway drops packets with a key that
+   * it lacks. So the row of a watched IPv6 neighbour stays while routes avoid it.
+   */
+  private boolean isWatchedSingle(LearnedNextHops row) {
+    var router = UUID.fromString(row.getLogicalRouter());
+    return row.getPortsCount() == 1
+        && row.getPortsMap().keySet().stream()
+            .flatMap(text -> AddressText.address(text).stream())
+            .anyMatch(
+                ip ->
+                    ip.isIpv6() && WatchedExits.portsByNeighbour(router, snapshot).containsKey(ip));
   }
 
   /** Returns the row of these next hops; empty if the router has too many. */

@@ -153,6 +153,30 @@ class RouteLearnerTest extends SpeakerTestBase {
   }
 
   @Test
+  void watchedIpv6NeighbourKeepsItsRowWithoutRoutes() {
+    commit(router("t", "2001:db8::1/64"));
+    commit(
+        Edit.put(
+            GatewayChassis.newBuilder()
+                .setName("g")
+                .setChassisName("hv1")
+                .addRouterPorts("t-pub")
+                .build()));
+    var session =
+        Bfd.newBuilder().setLogicalPort("t-pub").setDstIp("2001:db8::2").setStatus("down");
+    var hops = LearnedNextHops.newBuilder().setLogicalRouter("t").setIpv6(true);
+    store
+        .commit(
+            Edit.observation(
+                Edit.put(new UUID(7, 7), session.build()),
+                Edit.put(new UUID(7, 8), hops.clone().putPorts("2001:db8::2", "t-pub").build()),
+                Edit.put(new UUID(7, 9), hops.clone().putPorts("2001:db8::3", "t-pub").build())))
+        .join();
+    start(peer.row("a").setEnabled(false));
+    becomes(Set.of(Map.of("2001:db8::2", "t-pub")), this::nextHops);
+  }
+
+  @Test
   void theLeaderStoresWhereAMacAddressWasLastAnnounced() {
     start(peer.row("a").setEnabled(false));
     announcements.replace(List.of(machine(1, 0)), store.snapshot().revision());
