@@ -13,6 +13,7 @@ import io.heddle.v1.Nat;
 import io.heddle.v1.StaticRoute;
 import java.util.Collections;
 import java.util.Optional;
+import java.util.UUID;
 
 /** The exits that a router with BGP can do without while their hosts are drained. */
 public final class SpareExits {
@@ -41,11 +42,18 @@ public final class SpareExits {
             .flatMap(route -> network.get(StaticRoute.class, route).stream())
             .noneMatch(route -> leavesBy(route, port))
         && network.index(LearnedNextHops.class, "logical_router", router.toString()).stream()
-            .filter(
-                hops -> !network.index(LearnedRoute.class, "nexthops", hops.toString()).isEmpty())
+            .filter(hops -> !isOnlyAKey(hops, network))
             .flatMap(hops -> network.get(LearnedNextHops.class, hops).stream())
             .map(hops -> LearnedRoutes.ports(hops, network))
             .noneMatch(ports -> ports.contains(port.name()) && Collections.disjoint(ports, others));
+  }
+
+  /** Whether the row only names an IPv6 next hop in tunnels, and no route has it. */
+  private static boolean isOnlyAKey(UUID hops, Reads network) {
+    var addresses = network.get(LearnedNextHops.class, hops).orElseThrow().getPortsMap().keySet();
+    return addresses.size() == 1
+        && addresses.iterator().next().contains(":")
+        && network.index(LearnedRoute.class, "nexthops", hops.toString()).isEmpty();
   }
 
   private static boolean leavesBy(StaticRoute route, RouterPort port) {

@@ -10,6 +10,7 @@ import io.heddle.model.net.Community;
 import io.heddle.model.problem.Problem;
 import io.heddle.packets.TestScene;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.LearnedNextHops;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -315,6 +316,18 @@ class RouteAnnouncementsTest {
             });
     perform("set Chassis hv2 external_ids.drained=true");
     assertTrue(problems().containsAll(needed), problems()::toString);
+  }
+
+  @Test
+  void anIpv6NextHopHindersADrainOnlyWhileARouteHasIt() {
+    perform("move a to hv3\nmove b to hv3\nset Chassis hv1 external_ids.drained=true");
+    perform("row LearnedNextHops logical_router=r ports.fd64:1::1=r-1 route_key=1 ipv6=true");
+    assertEquals(List.of(), problems());
+    var hops = scene.snapshot().rows(LearnedNextHops.class).keySet().iterator().next();
+    perform("row LearnedRoute logical_router=r ip_prefix=::/0 nexthops=" + hops);
+    assertEquals(
+        List.of("is drained, but still is the gateway of r-1; add a gateway chassis that works"),
+        problems());
   }
 
   @Test
