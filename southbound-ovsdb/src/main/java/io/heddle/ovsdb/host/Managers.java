@@ -1,5 +1,6 @@
 package io.heddle.ovsdb.host;
 
+import io.heddle.model.net.AddressText;
 import io.heddle.ovsdb.host.HostRows.ManagerRow;
 import io.heddle.ovsdb.host.HostRows.OpenVSwitch;
 import io.heddle.ovsdb.wire.RowValues;
@@ -36,7 +37,8 @@ public final class Managers {
       if (!manager.externalIds().containsKey(HostConfiguration.MARK)) {
         continue;
       }
-      if (!members.managers().containsValue(manager.target())) {
+      if (members.managers().values().stream()
+          .noneMatch(target -> same(target, manager.target()))) {
         edits.add(new HostEdit.RemoveManagerRow(root.uuid(), manager.uuid()));
       } else if (!right(manager)) {
         var marks = new HashMap<>(manager.externalIds());
@@ -56,7 +58,22 @@ public final class Managers {
   }
 
   private static boolean has(HostState host, OpenVSwitch root, String target) {
-    return host.managersOf(root).stream().anyMatch(manager -> manager.target().equals(target));
+    return host.managersOf(root).stream().anyMatch(manager -> same(manager.target(), target));
+  }
+
+  /** An IPv6 address has several spellings. */
+  static boolean same(String target, String other) {
+    return target.equals(other) || canonical(target).equals(canonical(other));
+  }
+
+  private static String canonical(String target) {
+    int from = target.indexOf('[') + 1;
+    int to = target.indexOf(']');
+    return from == 0 || to < from
+        ? target
+        : AddressText.address(target.substring(from, to))
+            .map(ip -> target.substring(0, from) + ip + target.substring(to))
+            .orElse(target);
   }
 
   private static HostEdit addition(OpenVSwitch root, String target) {
