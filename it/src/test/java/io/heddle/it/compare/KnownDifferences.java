@@ -5,6 +5,7 @@ import static io.heddle.it.compare.Trait.ADDED_ROUTE;
 import static io.heddle.it.compare.Trait.BACK_END_OUTSIDE;
 import static io.heddle.it.compare.Trait.BEHIND_SWITCH;
 import static io.heddle.it.compare.Trait.BRIDGED;
+import static io.heddle.it.compare.Trait.CLIENT_ADDED_ROUTE;
 import static io.heddle.it.compare.Trait.CLIENT_BACK_END;
 import static io.heddle.it.compare.Trait.CLIENT_DISTRIBUTED;
 import static io.heddle.it.compare.Trait.CLIENT_FLOATING;
@@ -126,7 +127,9 @@ enum KnownDifferences {
               && Subnet.family(d.conversation().request().source()) == Family.IPV6),
   REPLIES_BY_ADDED_IPV6_ROUTES(
       d ->
-          ADDED_IPV6_ROUTES.condition.test(d)
+          has(d, ADDED_ROUTE, CLIENT_ADDED_ROUTE)
+              && has(d, FROM_OTHER_TENANT, BEHIND_SWITCH)
+              && Subnet.family(d.conversation().request().source()) == Family.IPV6
               && has(d, CLIENT_SNAT, CLIENT_FLOATING)
               && has(d, TO_SERVICE, TO_FLOATING, TO_DNAT)
               && sameRequests(d)),

@@ -23,6 +23,8 @@ final class RandomConversations {
           Trait.SERVER_DISTRIBUTED,
           Trait.CLIENT_STATELESS,
           Trait.SERVER_STATELESS,
+          Trait.CLIENT_ADDED_ROUTE,
+          Trait.SERVER_ADDED_ROUTE,
           Trait.CLIENT_BACK_END,
           Trait.SERVER_BACK_END,
           Trait.CLIENT_VLAN,

@@ -67,7 +67,10 @@ final class RandomNat {
       marks.add(Trait.CLIENT_STATELESS);
       more += " options.stateless=true";
     }
-    more += tenant.is(Trait.NO_PROVIDER) || draft.chance(30) ? " options.add_route=true" : "";
+    if (tenant.is(Trait.NO_PROVIDER) || draft.chance(30)) {
+      marks.add(Trait.CLIENT_ADDED_ROUTE);
+      more += " options.add_route=true";
+    }
     addDestination(draft, tenant, "dnat_and_snat", vm, family, more, marks);
   }
 

@@ -13,6 +13,8 @@ enum Trait {
   CLIENT_FLOATING,
   CLIENT_DISTRIBUTED,
   CLIENT_STATELESS,
+  /** Neighbouring routers get a route to its floating IP. */
+  CLIENT_ADDED_ROUTE,
   /** It is the back end of a router's service for all ports. */
   CLIENT_BACK_END,
   CLIENT_VLAN,
@@ -42,6 +44,7 @@ enum Trait {
   SERVER_FLOATING,
   SERVER_DISTRIBUTED,
   SERVER_STATELESS,
+  SERVER_ADDED_ROUTE,
   SERVER_BACK_END,
   SERVER_VLAN,
 
