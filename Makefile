@@ -105,27 +105,26 @@ kernel: setup ## all packet files, real traffic and the Helm chart on the kernel
 	@it/setup test
 	@for release in $(or $(DEBIAN),12 13); do \
 	  LAB_DEBIAN=$$release it/lab/emulated/prepare && LAB_DEBIAN=$$release it/lab/emulated/prepare-disk && \
-	  LAB_DEBIAN=$$release it/test -pl it -am -Dtest=None \
-	    -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='Kernel*IT' -Dkernel.all=true $(ARGS) || exit; \
+	  LAB_DEBIAN=$$release it/test --it -Dit.test='Kernel*IT' -Dkernel.all=true $(ARGS) || exit; \
 	done
 	$(if $(DEBIAN)$(ARGS),,@$(call list_played,played/kernel))
 	$(if $(ARGS),,@LAB_DEBIAN=$(firstword $(DEBIAN) 12) $(MAKE) --no-print-directory kubernetes KERNEL=1 ONCE=1)
 
 oracle: setup ## all packet files on OVN; `make test-hosts` then repeats only changed ones and a sample
 	@it/setup test
-	@it/test -pl it -am -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dit.test=OraclePacketsIT -Doracle.all=true
+	@it/test --it -Dit.test=OraclePacketsIT -Doracle.all=true
 	@$(call list_played,oracle/played)
 
 compare: setup ## random networks in Heddle and in OVN; NETWORKS=500 sets their number, SEED the first one
 	@it/setup test
 	@seed=$(or $(SEED),$$((RANDOM * 32768 + RANDOM))); echo "The first seed is $$seed."; \
-	  it/test -pl it -am -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dit.test=CompareIT -Dcompare.shrinks=true \
+	  it/test --it -Dit.test=CompareIT -Dcompare.shrinks=true \
 	  -Dcompare.seed="$$seed" -Dcompare.networks=$(or $(NETWORKS),100) $(ARGS)
 
 judge: setup ## guards, traces and plans against real Linux machines in random networks; NETWORKS=200 sets their number, SEED the first one
 	@it/setup test
 	@seed=$(or $(SEED),$$((RANDOM * 32768 + RANDOM))); echo "The first seed is $$seed."; \
-	  it/test -pl it -am -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dit.test=JudgeIT \
+	  it/test --it -Dit.test=JudgeIT \
 	  -Djudge.seed="$$seed" -Djudge.networks=$(or $(NETWORKS),50) $(ARGS)
 
 neutron: build ## OpenStack's Neutron with ML2/OVN on Heddle: networks, VMs, agents; PEER=ovn puts OVN in Heddle's place, MOVE=1 moves from OVN to three members
