@@ -288,7 +288,28 @@ final class Reach {
     return port.map(p -> new Hop(port, route.nexthop().isEmpty() ? to : route.nexthop()));
   }
 
+  /** Whether the port's peer, or another port in its switch, has the address. */
+  private boolean hasNeighbour(Port port, String ip) {
+    var neighbours =
+        port.peer().isEmpty()
+            ? link(port).stream().flatMap(link -> portsIn(link.network()).stream())
+            : peer(port).stream();
+    return neighbours.anyMatch(other -> !other.equals(port) && other.ips().contains(ip));
+  }
+
+  private Optional<Port> peer(Port port) {
+    return plan.ports().stream()
+        .filter(p -> p.name().equals(port.peer()) && p.peer().equals(port.name()))
+        .filter(p -> works(p) && !p.equals(port))
+        .findFirst();
+  }
+
   private Optional<Port> towards(Route route) {
+    if (route.nexthop().startsWith("fe80:")) {
+      var ports =
+          portsOf(route.router()).stream().filter(p -> hasNeighbour(p, route.nexthop())).toList();
+      return ports.size() == 1 ? Optional.of(ports.get(0)) : Optional.empty();
+    }
     var best = -1;
     var found = Optional.<Port>empty();
     for (var port : workingFirst(route.router())) {
@@ -310,11 +331,7 @@ final class Reach {
       return;
     }
     if (!port.peer().isEmpty()) {
-      plan.ports().stream()
-          .filter(p -> p.name().equals(port.peer()) && p.peer().equals(port.name()))
-          .filter(p -> works(p) && !p.equals(port))
-          .findFirst()
-          .ifPresent(peer -> enter(peer, frame, host));
+      peer(port).ifPresent(peer -> enter(peer, frame, host));
       return;
     }
     var network = link(port).map(Link::network);
