@@ -33,7 +33,7 @@ class ReleasedDataTest {
   @TempDir Path data;
 
   @ParameterizedTest
-  @ValueSource(ints = {5, 6, 7})
+  @ValueSource(ints = {5, 6, 7, 8})
   void storeOfAReleaseOpensCompletely(int version) throws Exception {
     unpack(resource(version + ".zip"));
     try (var store = RaftStore.open(StoreSettings.alone(data));
