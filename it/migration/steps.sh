@@ -6,7 +6,9 @@ choose_ovn() { # sets $schemas, and the PATH to OVN's programs
   if [[ -n ${OVN:-} && $(ovn-northd --version) != "ovn-northd $OVN"* ]]; then
     [ "$OVN" = 25.03 ] || fail "OVN is 25.03 or the version of this machine, not '$OVN'; Debian 12 has 23.03"
     it/oracle/prepare
-    PATH=$run/oracle/bin:$PATH
+    # The hosts keep this machine's ovs-vswitchd.
+    install -D -t "$run/oracle/ovn-bin" "$run"/oracle/bin/ovn-*
+    PATH=$run/oracle/ovn-bin:$PATH
     schemas=$run/oracle/schemas
   fi
 }
