@@ -9,6 +9,7 @@ import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
+import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.Operation;
 import io.heddle.v1.Put;
 import io.heddle.v1.RowRef;
@@ -143,8 +144,21 @@ final class NbctlForm {
       var left = parents(column, row.value()).stream().filter(p -> !kept.contains(p)).toList();
       belong("remove", column, left, row.uuid().toString());
     } else {
-      set(row.kind(), row.kind().nameOf(row.value()).orElse(row.uuid().toString()), column, value);
+      set(row.kind(), record(row), column, value);
+      // A new map lacks the keys that stand for other columns.
+      row.kind().columns().stream()
+          .filter(key -> key.ovnKey().orElse("").startsWith(column.name() + ":"))
+          .filter(key -> !key.isDefault(row.value()))
+          .forEach(key -> set(row.kind(), record(row), key, row.value()));
     }
+  }
+
+  /** ovn-nbctl of OVN 23.03 does not find a gateway chassis by its name. */
+  private static String record(Row row) {
+    return row.kind()
+        .nameOf(row.value())
+        .filter(name -> !(row.value() instanceof GatewayChassis))
+        .orElse(row.uuid().toString());
   }
 
   /** The UUIDs of a row's parents, which the row may name. */
