@@ -65,7 +65,7 @@ class KernelNodesIT {
       outside n1       30001 web1    n1-clients
       outside n1       30002 web2    n1-clients
       outside n1       30003 web1    outside
-      outside n1       30004 n1      n1-clients
+      outside n1       30004 n1      outside
       outside n1       30005 n2      n1
       outside external 80    web2    n1-clients
       client  n1       30002 web2    n1-clients
@@ -111,7 +111,7 @@ class KernelNodesIT {
     var controller = part(new LabMember(folder.resolve("data"), ports));
     var northbound = part(new Northbound(ports.grpc()));
     cluster = part(new TestCluster(controller.store()));
-    cluster.apply(twoNodes());
+    cluster.apply(withIpv6Addresses(twoNodes()));
     booted.join();
     awaitNodes();
     startPods();
@@ -137,6 +137,11 @@ class KernelNodesIT {
     for (var part : parts) {
       part.close();
     }
+  }
+
+  private static String withIpv6Addresses(String nodes) {
+    return nodes.replaceAll(
+        "address: 198\\.51\\.100\\.(\\d)}", "$0, {type: InternalIP, address: '2001:db8:51::$1'}");
   }
 
   private <T extends AutoCloseable> T part(T part) {
