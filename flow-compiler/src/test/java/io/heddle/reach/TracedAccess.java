@@ -5,6 +5,7 @@ import io.heddle.flow.Field;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.packet.Packet;
 import io.heddle.packets.TestScene;
@@ -166,14 +167,19 @@ final class TracedAccess {
       return reply;
     }
     var ports =
-        snapshot.rows(LogicalRouterPort.class).values().stream()
-            .filter(row -> row.name().endsWith("-s9"))
-            .filter(row -> !GatewayChoice.all(snapshot).contains(row.uuid()))
+        withoutGateway()
             .max(Comparator.comparing(row -> row.name().startsWith("r2") == (network(to) == 3)));
     return ports
         .map(row -> Bits.of(PortAddresses.macBits(row.as(LogicalRouterPort.class).getMac())))
         .map(mac -> reply.with(Field.ETH_DST, mac))
         .orElse(reply);
+  }
+
+  /** The router ports in the provider network that have no gateway chassis. */
+  Stream<Row> withoutGateway() {
+    return snapshot.rows(LogicalRouterPort.class).values().stream()
+        .filter(row -> row.name().endsWith("-s9"))
+        .filter(row -> !GatewayChoice.all(snapshot).contains(row.uuid()));
   }
 
   private static Packet reply(Packet request) {

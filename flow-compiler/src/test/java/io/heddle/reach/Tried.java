@@ -124,7 +124,12 @@ record Tried(
                 ? !near && (!direct || sender.equals(TracedAccess.OUTSIDE))
                 : !translated)) {
           tried.usual().add(at.port());
-          if (traced.answers(at, sender, packet)) {
+          // A router that serves the provider network is the gateway of its VMs (guards.md).
+          boolean bypasses =
+              macs.get(i).equals(AccessPlan.OUTSIDE_MAC)
+                  && destination.equals(plan.remote())
+                  && traced.withoutGateway().findAny().isPresent();
+          if (!bypasses && traced.answers(at, sender, packet)) {
             tried.answered().add(at.port());
           }
         }
