@@ -61,7 +61,7 @@ final class Comparison {
     }
   }
 
-  private Result play(Trial trial) {
+  private Result play(Trial trial) throws IOException {
     var differences = new ArrayList<Difference>();
     var commands = new ArrayList<List<String>>();
     var refused = new ArrayList<String>();
@@ -72,6 +72,7 @@ final class Comparison {
       commands.add(List.copyOf(hosts.lines()));
       shuffled.change(i == 0 ? shuffle(round.commands()) : round.commands());
       if (i > 0) {
+        oracle.recompute();
         oracle.forget();
       }
       List.of(ovn, heddle, reordered).forEach(Surroundings::forget);

@@ -105,6 +105,17 @@ public final class Oracle implements TestScene.Witness, AutoCloseable {
         .sum();
   }
 
+  /**
+   * Has all hosts compute their flows anew. After a gateway has moved, OVN 25.03 may otherwise
+   * replace the router's MAC address by {@code ovn-chassis-mac-mappings} on the wrong host.
+   */
+  public void recompute() throws IOException {
+    for (var host : hosts.values()) {
+      host.recompute();
+    }
+    sync(1);
+  }
+
   /** Forgets the MAC addresses that routers and the bridges to physical networks have learned. */
   public void forget() {
     central.southbound(json("{op: delete, table: MAC_Binding, where: []}"));

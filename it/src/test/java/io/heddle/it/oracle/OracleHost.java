@@ -3,6 +3,7 @@ package io.heddle.it.oracle;
 import io.heddle.it.lab.Command;
 import io.heddle.it.packets.ConnectedSwitches;
 import io.heddle.it.packets.DummySwitch;
+import io.heddle.it.packets.Unixctl;
 import io.heddle.packet.Packet;
 import io.heddle.packets.TestScene;
 import io.heddle.trace.TracedNetwork;
@@ -11,6 +12,7 @@ import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.MirrorPort;
 import io.heddle.v1.PortBinding;
+import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +65,13 @@ final class OracleHost implements AutoCloseable {
 
   String name() {
     return name;
+  }
+
+  void recompute() throws IOException {
+    var socket = own.folder().resolve("ovn-controller." + controller.pid() + ".ctl");
+    try (var control = new Unixctl(socket)) {
+      control.call("inc-engine/recompute");
+    }
   }
 
   boolean isAlive() {
