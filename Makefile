@@ -47,7 +47,7 @@ storm: setup ## three members with TLS under traffic and random faults; SEED, SE
 upgrade: setup ## the storm's cluster and traffic during a rolling upgrade; FROM names the old commit, which is built once
 	@it/setup storm
 	@$(if $(DISTRIBUTION),,it/build)
-	@old=$$(it/storm/released $(or $(FROM),a4ed3dad)) && it/storm/storm --upgrade-from "$$old"
+	@old=$$(it/storm/released $(or $(FROM),4bc097bc)) && it/storm/storm --upgrade-from "$$old"
 
 fabric: setup ## leaves and spines with BIRD and FRR, in which each part fails under traffic; DESIGNS=external or reflected, FAULTS=REGEX
 	@it/setup fabric
