@@ -4,6 +4,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Store;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -27,6 +28,11 @@ public interface Cluster {
   /** Returns why TLS with a member fails, if that is why it is not live. */
   default Optional<String> refusal(String member) {
     return Optional.empty();
+  }
+
+  /** Returns the members that have stopped because their history differs, this one included. */
+  default Set<String> diverged() {
+    return Set.of();
   }
 
   /**

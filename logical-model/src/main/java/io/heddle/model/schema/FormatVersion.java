@@ -23,7 +23,7 @@ import java.util.Optional;
  */
 public record FormatVersion(int version, String schema) {
   /** The format version of this build. */
-  public static final int VERSION = 8;
+  public static final int VERSION = 9;
 
   /** From this version on, {@code starts_false} fields of new rows are explicitly false. */
   static final int STARTING_FALSE = 2;
@@ -179,6 +179,9 @@ public record FormatVersion(int version, String schema) {
 
   /** The first version that has {@link io.heddle.v1.DomainSet} rows. */
   public static final int DOMAIN_SETS = 8;
+
+  /** From this version on, snapshots and checkpoints contain a running hash of the history. */
+  public static final int HISTORY_HASHES = 9;
 
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
