@@ -261,6 +261,7 @@ public final class Northbound {
             .withTls(listenerTls.door("cluster.tls", config.cluster_tls()));
     return members(config)
         .map(list -> single.clustered(list).withOpenTimeout(startTime(config)))
+        .map(member -> member.withStaleAfter(Optional.of(StoreSettings.STALE_AFTER)))
         .orElse(single);
   }
 

@@ -2,14 +2,17 @@ package io.heddle.northbound.raft;
 
 import static java.util.stream.Collectors.groupingBy;
 
+import com.google.common.base.Throwables;
 import io.heddle.model.schema.Violation;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Store;
 import io.heddle.model.store.Store.UnavailableException;
+import io.heddle.northbound.raft.settings.LogSizes;
 import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.northbound.raft.state.Batch;
 import io.heddle.northbound.raft.state.SpeculativeExecution;
 import io.heddle.runtime.BackgroundTasks;
+import io.heddle.runtime.Loop;
 import io.heddle.v1.Transaction;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -23,9 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -51,12 +53,22 @@ final class GroupCommit {
 
   private record UnderWay(Batch batch, List<Waiting> waiting) {}
 
+  /** Appends entries; completes when a majority has them and they are applied. */
+  interface Log {
+    /**
+     * @param within the time for each entry
+     * @param applied whether this member has applied them
+     */
+    CompletableFuture<Void> append(List<byte[]> entries, Duration within, BooleanSupplier applied);
+  }
+
   private final UUID source;
-  private final BiFunction<byte[], Duration, CompletableFuture<byte[]>> log;
+  private final LogSizes sizes;
+  private final Log log;
   private final SpeculativeExecution speculativeExecution;
   private final Executor speculating;
   private final Duration timeout;
-  private final Executor timer;
+  private final Loop timer;
   private final Queue<Waiting> queue = new ArrayDeque<>();
   private long queuedBytes;
   private long lastNumber;
@@ -66,8 +78,6 @@ final class GroupCommit {
 
   /**
    * @param source identifies this store's batches
-   * @param log appends an entry; completes when a majority has it and it is applied, or fails after
-   *     the given time
    * @param speculativeExecution adds state deltas to batches
    * @param speculating executes large batches speculatively
    * @param timeout for a batch; larger transactions get this time for each {@link
@@ -76,11 +86,13 @@ final class GroupCommit {
    */
   GroupCommit(
       UUID source,
-      BiFunction<byte[], Duration, CompletableFuture<byte[]>> log,
+      Log log,
       SpeculativeExecution speculativeExecution,
       Executor speculating,
       Duration timeout,
-      Executor timer) {
+      Loop timer,
+      LogSizes sizes) {
+    this.sizes = sizes;
     this.source = source;
     this.log = log;
     this.speculativeExecution = speculativeExecution;
@@ -179,27 +191,15 @@ final class GroupCommit {
     if (next.batch.bytes() <= RaftLimits.FORESEEN_AT_ONCE_BYTES) {
       return CompletableFuture.completedFuture(speculativeExecution.execute(next.batch, messages));
     }
-    try {
-      return CompletableFuture.supplyAsync(
-          () -> speculativeExecution.execute(next.batch, messages), speculating);
-    } catch (RejectedExecutionException closed) {
-      return CompletableFuture.completedFuture(next.batch);
-    }
+    return CompletableFuture.supplyAsync(
+        () -> speculativeExecution.execute(next.batch, messages), speculating);
   }
 
-  private CompletableFuture<byte[]> append(Batch batch) {
-    try {
-      var entries = batch.entries();
-      var within = timeoutOf(batch);
-      var appended = log.apply(entries.get(0), within);
-      for (var entry : entries.subList(1, entries.size())) {
-        appended = appended.thenCompose(before -> log.apply(entry, within));
-      }
-      return appended;
-    } catch (RuntimeException e) {
-      // The next batch must be sent even if the library throws an exception.
-      return CompletableFuture.failedFuture(e);
-    }
+  private CompletableFuture<Void> append(Batch batch) {
+    return log.append(
+        batch.entries(sizes.part()),
+        timeoutOf(batch),
+        () -> !unanswered.containsKey(batch.number()));
   }
 
   private Duration timeoutOf(Batch batch) {
@@ -211,7 +211,7 @@ final class GroupCommit {
     int bytes = 0;
     while (!queue.isEmpty()
         && taken.size() < RaftLimits.BATCH_TRANSACTIONS
-        && (taken.isEmpty() || bytes + queue.peek().bytes.length <= RaftLimits.BATCH_BYTES)) {
+        && (taken.isEmpty() || bytes + queue.peek().bytes.length <= sizes.batch())) {
       var waiting = queue.remove();
       queuedBytes -= waiting.bytes.length;
       // A caller that has given up has cancelled the outcome.
@@ -231,11 +231,10 @@ final class GroupCommit {
   private void sent(UnderWay batch, Throwable error) {
     if (error == null) {
       if (unanswered.containsKey(batch.batch.number())) {
-        long within = timeoutOf(batch.batch).toMillis();
-        CompletableFuture.delayedExecutor(within, TimeUnit.MILLISECONDS, timer)
-            .execute(() -> fail(batch, "this member has not applied it in time"));
+        timer.after(
+            timeoutOf(batch.batch), () -> fail(batch, "this member has not applied it in time"));
       }
-    } else {
+    } else if (unanswered.containsKey(batch.batch.number())) {
       LOG.warn(
           "A batch of {} transactions may or may not have been committed: {}",
           batch.waiting.size(),
@@ -248,7 +247,8 @@ final class GroupCommit {
     sendNext();
   }
 
-  private String text(Throwable error) {
+  private String text(Throwable failure) {
+    var error = Throwables.getRootCause(failure);
     return error instanceof TimeoutException
         ? "no majority of the members answered within " + timeout.toSeconds() + " s"
         : String.valueOf(error.getMessage() == null ? error : error.getMessage());

@@ -1,8 +1,10 @@
 package io.heddle.northbound.raft;
 
+import com.google.common.base.Throwables;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store.UnavailableException;
 import io.heddle.runtime.BackgroundTasks;
+import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
@@ -24,6 +26,7 @@ final class LinearizableReads {
   private final Supplier<Snapshot> current;
   private final Duration patience;
   private final Executor answering;
+  private final Scheduler scheduler;
   private final TreeMap<Long, List<CompletableFuture<Snapshot>>> waiting = new TreeMap<>();
   private Optional<CompletableFuture<Snapshot>> next = Optional.empty();
   private boolean asking;
@@ -37,7 +40,9 @@ final class LinearizableReads {
       Supplier<CompletableFuture<Long>> newest,
       Supplier<Snapshot> current,
       Duration patience,
-      Executor answering) {
+      Executor answering,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.newest = newest;
     this.current = current;
     this.patience = patience;
@@ -51,7 +56,7 @@ final class LinearizableReads {
     synchronized (this) {
       if (next.isEmpty()) {
         var future = new CompletableFuture<Snapshot>();
-        next = Optional.of(future.orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS));
+        next = Optional.of(scheduler.orTimeout(future, patience));
       }
       read = next.get();
       first = !asking;
@@ -63,8 +68,10 @@ final class LinearizableReads {
     return read.exceptionallyCompose(LinearizableReads::unavailable);
   }
 
-  private static CompletableFuture<Snapshot> unavailable(Throwable why) {
-    var reason = why.getMessage() == null ? why.toString() : why.getMessage();
+  static CompletableFuture<Snapshot> unavailable(Throwable why) {
+    var cause = Throwables.getRootCause(why);
+    var reason =
+        cause instanceof TimeoutException ? "no majority answered in time" : cause.getMessage();
     return CompletableFuture.failedFuture(
         new UnavailableException(
             "this member cannot ask the leader whether it is up to date: " + reason, why));

@@ -1,5 +1,6 @@
 package io.heddle.northbound.raft;
 
+import io.atomix.cluster.messaging.ManagedMessagingService;
 import io.heddle.model.cluster.Cluster;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Membership;
@@ -12,12 +13,9 @@ import io.heddle.model.store.Store;
 import io.heddle.model.store.Store.Listener;
 import io.heddle.model.store.Store.Subscription;
 import io.heddle.model.store.Store.UnavailableException;
-import io.heddle.northbound.raft.cluster.ClusterIdentity;
 import io.heddle.northbound.raft.cluster.MemberLinks;
-import io.heddle.northbound.raft.cluster.ProgressWait;
 import io.heddle.northbound.raft.cluster.StoreFolder;
 import io.heddle.northbound.raft.log.DiskSpace;
-import io.heddle.northbound.raft.log.LogCheck;
 import io.heddle.northbound.raft.message.MemberReport;
 import io.heddle.northbound.raft.server.ClusterStatus;
 import io.heddle.northbound.raft.server.RaftAdmission;
@@ -27,23 +25,22 @@ import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.northbound.raft.state.Checkpoint;
 import io.heddle.northbound.raft.state.Checkpoints;
 import io.heddle.northbound.raft.state.Replica;
-import io.heddle.northbound.raft.state.RowsPrimitive;
 import io.heddle.northbound.raft.state.SpeculativeExecution;
-import io.heddle.runtime.BackgroundTasks;
+import io.heddle.northbound.raft.transport.Transport;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Transaction;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
  * The store as one member of a Raft group. Commits go through the log; reads use the state that
@@ -54,39 +51,31 @@ public final class RaftStore implements Store {
   private static final Duration LAST_ANSWERS = Duration.ofSeconds(1);
 
   private final StoreSettings settings;
-  private final OpenFailures openFailures;
-  private final ExecutorService answering;
-  private final ExecutorService speculating;
+  private final Loop answering;
+  private final Loop speculating;
   private final StoreFolder folder;
   private final MemberLinks peers;
   private final RaftAdmission admission;
   private final Checkpoints checkpoints;
   private final Replica replica;
-  private final ProgressWait progressWait;
   private final GroupCommit groupCommit;
   private final RaftNode node;
   private final LinearizableReads linearizableReads;
-  private volatile ClusterIdentity clusterIdentity;
-  private volatile boolean serving;
+  private final CompletableFuture<Void> opened;
+  private volatile boolean lastAppendFailed;
   private boolean closed;
 
-  private RaftStore(
-      StoreSettings settings,
-      StoreFolder folder,
-      MemberLinks peers,
-      RaftAdmission admission,
-      ClusterIdentity clusterIdentity) {
+  /** No thread starts before the last statement, so a failure leaves none. */
+  private RaftStore(StoreSettings settings, StoreFolder folder, MemberLinks peers)
+      throws IOException {
+    var scheduler = peers.scheduler();
     this.settings = settings;
-    this.openFailures = new OpenFailures(settings);
     this.folder = folder;
     this.peers = peers;
-    this.admission = admission;
-    this.clusterIdentity = clusterIdentity;
-    this.answering =
-        Executors.newSingleThreadExecutor(BackgroundTasks.daemon("heddle-store-answers"));
-    this.speculating =
-        Executors.newSingleThreadExecutor(BackgroundTasks.daemon("heddle-store-speculation"));
-    var source = UUID.randomUUID();
+    this.admission = new RaftAdmission(settings, folder, peers);
+    this.answering = scheduler.loop("heddle-store-answers");
+    this.speculating = scheduler.loop("heddle-store-speculation");
+    var source = scheduler.uuid();
     var speculativeExecution = new SpeculativeExecution(source, this::snapshot, this::speculates);
     this.groupCommit =
         new GroupCommit(
@@ -95,33 +84,24 @@ public final class RaftStore implements Store {
             speculativeExecution,
             speculating,
             settings.commitTimeout(),
-            answering);
-    this.linearizableReads =
-        new LinearizableReads(this::newest, this::snapshot, settings.commitTimeout(), answering);
-    var start = Checkpoint.read(folder.raft());
-    this.checkpoints = new Checkpoints(folder.raft(), start);
+            answering,
+            settings.sizes());
+    var start = admission.isFounded() ? Checkpoint.read(folder.raft()) : Checkpoint.NOTHING;
+    this.checkpoints =
+        new Checkpoints(folder.raft(), start, settings.sizes().checkpoint(), scheduler);
     this.replica = new Replica(start, checkpoints, speculativeExecution::of, groupCommit::applied);
-    this.progressWait = new ProgressWait(settings.openTimeout(), replica::lastEntry);
+    this.node =
+        new RaftNode(settings, folder.raft(), replica, this::isAwaited, peers, admission::cluster);
+    this.linearizableReads =
+        new LinearizableReads(
+            node::newest, this::snapshot, settings.commitTimeout(), answering, scheduler);
     follow(start.snapshot());
     replica.subscribe((after, changes) -> follow(after));
-    try {
-      if (LogCheck.check(folder.raft(), start.index())) {
-        replica.expectSnapshot();
-      }
-      this.node =
-          RaftNode.start(
-              settings,
-              folder.raft(),
-              new RowsPrimitive(replica, this::isAwaited),
-              peers,
-              clusterIdentity,
-              progressWait);
-    } catch (ExecutionException | TimeoutException | InterruptedException | RuntimeException e) {
-      answering.shutdown();
-      speculating.shutdown();
-      checkpoints.close();
-      throw openFailures.of(e, replica.damage());
-    }
+    replica.subscribe((after, changes) -> linearizableReads.completeReached());
+    peers.failureDetector().setReport(this::report);
+    this.opened =
+        new StoreStart(settings, admission, node, peers)
+            .run(start.index(), linearizableReads::read);
   }
 
   private boolean isAwaited() {
@@ -140,20 +120,14 @@ public final class RaftStore implements Store {
     }
   }
 
-  private CompletableFuture<byte[]> append(byte[] entry, Duration within) {
-    return serving ? withLeader(() -> node.append(entry, within)) : node.append(entry, within);
-  }
-
-  /** Waits for the leader during an election, then runs the work. */
-  private <T> CompletableFuture<T> withLeader(Supplier<CompletableFuture<T>> work) {
-    var lacking = node.members().lacking();
+  /** A queued batch waits for a lost majority too, unless the one before has already done so. */
+  private CompletableFuture<Void> append(
+      List<byte[]> entries, Duration within, BooleanSupplier applied) {
+    var lacking = lastAppendFailed ? node.members().lacking() : Optional.<String>empty();
     return lacking.isPresent()
-        ? CompletableFuture.failedFuture(new IllegalStateException(lacking.get()))
-        : node.members().awaitLeader().thenCompose(leader -> work.get());
-  }
-
-  private CompletableFuture<Long> newest() {
-    return withLeader(node::newest);
+        ? CompletableFuture.failedFuture(new IOException(lacking.get()))
+        : node.append(entries, within, applied)
+            .whenComplete((nothing, failure) -> lastAppendFailed = failure != null);
   }
 
   /**
@@ -161,7 +135,7 @@ public final class RaftStore implements Store {
    * come from it.
    */
   private boolean speculates() {
-    if (!serving || FormatVersion.of(snapshot()) < FormatVersion.EFFECTS) {
+    if (FormatVersion.of(snapshot()) < FormatVersion.EFFECTS) {
       return false;
     }
     var view = node.members().view();
@@ -169,105 +143,53 @@ public final class RaftStore implements Store {
   }
 
   /**
-   * Opens this member of the store. Returns when it has applied all earlier commits and is ready.
+   * Opens this member of the store. Returns when it has applied all earlier commits and is ready,
+   * or after {@link StoreSettings#staleAfter} without a majority.
    *
    * @throws StoreOpenException if it cannot be opened; nothing is left running then
    */
   public static RaftStore open(StoreSettings settings) {
-    var folder = StoreFolder.open(settings.data(), settings.member(), settings.formatVersion());
+    var store = start(settings, Transport::of, Scheduler.system());
     try {
-      return open(settings, folder);
-    } catch (RuntimeException e) {
-      folder.close();
-      throw e;
-    }
-  }
-
-  private static RaftStore open(StoreSettings settings, StoreFolder folder) {
-    MemberLinks peers;
-    try {
-      peers = MemberLinks.start(settings, new ProgressWait(settings.openTimeout(), () -> 0));
-    } catch (ExecutionException | TimeoutException | InterruptedException e) {
-      throw new OpenFailures(settings).inaccessible(e);
-    }
-    RaftStore store;
-    try {
-      var admission = new RaftAdmission(settings, folder, peers);
-      store = new RaftStore(settings, folder, peers, admission, admission.await());
-    } catch (IOException | InterruptedException e) {
-      peers.close();
-      throw new OpenFailures(settings).inaccessible(e);
-    } catch (RuntimeException e) {
-      peers.close();
-      throw e;
-    }
-    try {
-      store.join();
+      store.opened.get();
       return store;
-    } catch (RuntimeException e) {
+    } catch (ExecutionException e) {
       store.close();
-      throw e;
+      throw (StoreOpenException) e.getCause();
+    } catch (InterruptedException e) {
+      store.close();
+      Thread.currentThread().interrupt();
+      throw new OpenFailures(settings).of(e);
     }
   }
 
-  /** Starts to take part in the cluster, and gets a vote if this member has joined without one. */
-  private void join() {
-    peers.failureDetector().setReport(this::report);
-    catchUp();
-    if (!clusterIdentity.founded()) {
-      try {
-        progressWait.await(node.promote());
-        clusterIdentity = admission.joined();
-      } catch (ExecutionException | TimeoutException | InterruptedException | IOException e) {
-        throw openFailures.of(e, replica.damage());
-      }
+  /**
+   * Like {@link #open}, but returns at once. The caller closes the store if {@link #opened} fails.
+   */
+  public static RaftStore start(
+      StoreSettings settings,
+      Function<StoreSettings, ManagedMessagingService> transport,
+      Scheduler scheduler) {
+    var begun = new ArrayDeque<Runnable>();
+    try {
+      var folder = StoreFolder.open(settings.data(), settings.member(), settings.formatVersion());
+      begun.push(folder::close);
+      var peers = new MemberLinks(settings, transport.apply(settings), scheduler);
+      begun.push(peers::close);
+      return new RaftStore(settings, folder, peers);
+    } catch (IOException | RuntimeException e) {
+      begun.forEach(Runnable::run);
+      throw new OpenFailures(settings).of(e);
     }
-    node.members().update();
-    replica.subscribe((after, changes) -> linearizableReads.completeReached());
-    new LeaderChanges(node).follow();
-    serving = true;
+  }
+
+  /** Completes when the store may be used, or fails with a {@link StoreOpenException}. */
+  public CompletableFuture<Void> opened() {
+    return opened;
   }
 
   private MemberReport report() {
-    return node.report(peers.report())
-        .setCluster(clusterIdentity.cluster().toString())
-        .setFounded(clusterIdentity.founded())
-        .setClusterVersion(folder.format())
-        .setEntry(replica.lastEntry())
-        .setRevision(replica.snapshot().revision())
-        .build();
-  }
-
-  /** Commits an empty transaction, which completes only when all earlier ones are applied here. */
-  private void catchUp() {
-    long since = System.nanoTime();
-    long reached = replica.lastEntry();
-    while (true) {
-      try {
-        progressWait.await(groupCommit.submit(Transaction.getDefaultInstance(), answering));
-        break;
-      } catch (ExecutionException e) {
-        // The leader may be lost meanwhile, or applying the log may take longer than a commit may.
-        long now = System.nanoTime();
-        since = replica.lastEntry() > reached ? now : since;
-        reached = replica.lastEntry();
-        if (replica.damage().isPresent() || node.hasFailed()) {
-          throw openFailures.of(e, replica.damage());
-        }
-        if (now - since > settings.openTimeout().toNanos()) {
-          throw openFailures.timeout(e);
-        }
-      } catch (TimeoutException | InterruptedException e) {
-        throw openFailures.of(e, replica.damage());
-      }
-      LockSupport.parkNanos(settings.heartbeat().toNanos());
-    }
-    replica
-        .damage()
-        .ifPresent(
-            why -> {
-              throw openFailures.damage(why, new IllegalStateException(why));
-            });
+    return node.report(admission.report()).build();
   }
 
   @Override
@@ -285,10 +207,17 @@ public final class RaftStore implements Store {
 
   @Override
   public CompletableFuture<Snapshot> fresh() {
-    var view = node.members().view();
-    return view.leads() && view.members().size() == 1
-        ? CompletableFuture.completedFuture(snapshot())
-        : linearizableReads.read();
+    var members = node.members();
+    var lacking = members.lacking();
+    // No other member can commit, so this also works while the disk is full.
+    if (members.isCurrent()
+        && (settings.address().isEmpty() || lacking.isPresent())
+        && members.voters().equals(Set.of(settings.member()))) {
+      return CompletableFuture.completedFuture(snapshot());
+    }
+    return lacking
+        .map(why -> LinearizableReads.unavailable(new IOException(why)))
+        .orElseGet(linearizableReads::read);
   }
 
   @Override
@@ -312,15 +241,15 @@ public final class RaftStore implements Store {
   }
 
   /**
-   * Why this member cannot write its log, or soon cannot, with the remedy. Empty if all is well.
-   * Reads the file system.
+   * Why this member takes no part, or soon cannot, with the remedy. Empty if all is well. Reads the
+   * file system.
    */
   public Optional<String> fault() {
-    var lack =
-        DiskSpace.lack(settings.data(), settings.segmentBytes()).map(why -> why + "; free space");
-    return node.failure()
-        .map(failure -> lack.map(why -> why + " and restart this controller").orElse(failure))
-        .or(() -> lack);
+    return DiskSpace.lack(settings.data(), settings.segmentBytes())
+        .filter(why -> node.damage().isEmpty())
+        .map(why -> why + "; free space")
+        .or(node::failure)
+        .or(node.divergence()::suspicion);
   }
 
   /** The members of the cluster, of which this store is one. */
@@ -337,7 +266,7 @@ public final class RaftStore implements Store {
   public Cluster cluster() {
     return new ClusterStatus(
         settings,
-        clusterIdentity.cluster(),
+        admission.cluster(),
         node.members(),
         peers.failureDetector(),
         this::report,
@@ -361,20 +290,15 @@ public final class RaftStore implements Store {
       }
       closed = true;
     }
+    opened.cancel(false);
     groupCommit.close();
-    node.leave();
     node.close();
     peers.close();
     checkpoints.close();
-    speculating.shutdown();
-    answering.shutdown();
-    try {
-      if (!answering.awaitTermination(LAST_ANSWERS.toMillis(), TimeUnit.MILLISECONDS)) {
-        answering.shutdownNow();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    speculating.close();
+    var answered = answering.supply(() -> true);
+    answering.finish();
+    peers.scheduler().await(answered, LAST_ANSWERS);
     folder.close();
   }
 }

@@ -1,6 +1,7 @@
 package io.heddle.northbound.raft;
 
 import static io.heddle.northbound.raft.RaftStoreTest.committed;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The log is truncated where a snapshot covers it. Damage to either is reported, not skipped. */
 @Timeout(300)
@@ -180,13 +183,31 @@ class DamagedLogTest {
   }
 
   @Test
-  void truncatedEndOfTheLogIsRemoved() throws Exception {
+  void logFileThatIsTooShortIsRefused() throws Exception {
     var log = last(files(copy(), ".log"));
     try (var file = new RandomAccessFile(log.toFile(), "rw")) {
-      long end = LogSegment.read(log).orElseThrow().end().position();
-      file.setLength(end + 3);
+      file.setLength(LogSegment.read(log).orElseThrow().end().position() + 3);
     }
-    assertStaysUsable();
+    var message = refused().getMessage();
+    assertTrue(message.contains(log + " has only") && message.contains("heddle recover"), message);
+  }
+
+  /** The rest looks like an unfinished write, and no checkpoint knows better. */
+  @Test
+  void logThatLostItsLastEntryIsRefusedAndKept() throws Exception {
+    var log = LogSegment.read(last(files(copy(), ".log"))).orElseThrow();
+    log.clearFrom(log.end().position() - 20);
+    Files.delete(log.path().resolveSibling(Checkpoint.FILE));
+    var before = Files.readAllBytes(log.path());
+    assertTrue(refused().getMessage().contains("but it had entry"));
+    assertArrayEquals(before, Files.readAllBytes(log.path()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {".meta", ".conf"})
+  void missingTermOrMembersAreRefused(String suffix) throws Exception {
+    Files.delete(last(files(copy(), suffix)));
+    refused();
   }
 
   @Test

@@ -1,13 +1,12 @@
 package io.heddle.northbound.raft.cluster;
 
+import io.heddle.northbound.raft.log.DurableFiles;
 import io.heddle.northbound.raft.settings.StoreOpenException;
 import io.heddle.northbound.raft.settings.StoreOpenException.Reason;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.UUID;
@@ -56,15 +55,9 @@ public record ClusterIdentity(UUID cluster, Stage stage) {
 
   /** Writes the cluster file, which is on disk when this returns. */
   public void write(Path folder) throws IOException {
-    var next = folder.resolve(FILE + ".new");
+
     var text = "# The cluster whose data this folder holds.\nid=%s\nstage=%s\n";
-    Files.writeString(next, text.formatted(cluster, stage));
-    StoreFolder.flush(next, StandardOpenOption.WRITE);
-    Files.move(
-        next,
-        folder.resolve(FILE),
-        StandardCopyOption.ATOMIC_MOVE,
-        StandardCopyOption.REPLACE_EXISTING);
-    StoreFolder.flush(folder, StandardOpenOption.READ);
+    DurableFiles.replace(
+        folder.resolve(FILE), text.formatted(cluster, stage).getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -23,10 +23,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -70,12 +67,14 @@ public final class FailureDetector implements AutoCloseable {
   private final Map<String, Heard> lastReports = new ConcurrentHashMap<>();
   private final Set<String> awaitingReply = ConcurrentHashMap.newKeySet();
   private final Set<String> lost = ConcurrentHashMap.newKeySet();
+  private final Set<String> diverged = ConcurrentHashMap.newKeySet();
   private final Map<String, String> refusals = new ConcurrentHashMap<>();
   private volatile Supplier<MemberReport> own;
   private volatile Consumer<String> lossListener = member -> {};
   private volatile long lastHeartbeat;
   private final AtomicLong pausedNanos = new AtomicLong();
   private volatile boolean stopping;
+  private volatile boolean withdrawn;
   private volatile boolean closed;
 
   /**
@@ -127,24 +126,24 @@ public final class FailureDetector implements AutoCloseable {
   }
 
   private byte[] report() {
-    return own.get().toBuilder().setLeaving(stopping).build().toByteArray();
+    return own.get().toBuilder().setLeaving(stopping || withdrawn).build().toByteArray();
   }
 
   /**
-   * Tells the other members that this one is about to stop, so that they need not detect it.
-   * Returns when all live members have replied, or after one heartbeat interval.
+   * Sets whether this member reports that it takes no part. The others then do not count it as
+   * live.
    */
-  public void leave() throws InterruptedException {
+  public void setWithdrawn(boolean takesNoPart) {
+    withdrawn = takesNoPart;
+  }
+
+  /** Tells the other members that this one is about to stop, so that they need not detect it. */
+  public CompletableFuture<Void> leave() {
     stopping = true;
-    var sent =
+    return CompletableFuture.allOf(
         reachable().values().stream()
             .map(at -> messaging.sendAndReceive(at, SUBJECT, report(), true, heartbeat))
-            .toArray(CompletableFuture<?>[]::new);
-    try {
-      CompletableFuture.allOf(sent).get(heartbeat.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      LOG.debug("Not all members know that this one stops", e);
-    }
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   private static MemberReport parse(byte[] bytes) {
@@ -222,7 +221,15 @@ public final class FailureDetector implements AutoCloseable {
 
   /** Ignores a reply from another member, which may now use the address of one that is gone. */
   private void received(String member, MemberReport report) {
-    if (report.getMember().equals(member) && !report.getLeaving()) {
+    if (!report.getMember().equals(member)) {
+      return;
+    }
+    if (report.getDiverged()) {
+      diverged.add(member);
+    } else {
+      diverged.remove(member);
+    }
+    if (!report.getLeaving()) {
       lastReports.put(member, new Heard(report, now()));
       lost.remove(member);
     }
@@ -252,10 +259,9 @@ public final class FailureDetector implements AutoCloseable {
         && last.report().getLeader().equals(member);
   }
 
-  /** Whether the member has answered before, and does so no longer. */
-  public boolean isSilent(String member) {
-    var last = lastReports.get(member);
-    return last != null && !isLive(member, last);
+  /** Whether the member has last reported that its history differs from the cluster's. */
+  public boolean hasDiverged(String member) {
+    return diverged.contains(member);
   }
 
   private boolean isLive(String member, Heard last) {
@@ -291,9 +297,9 @@ public final class FailureDetector implements AutoCloseable {
     return Optional.ofNullable(addresses.get(member));
   }
 
-  /** Whether this member no longer answers heartbeats; it may still send them. */
+  /** Whether this member is withdrawn or closed; it may still send heartbeats. */
   public boolean isClosed() {
-    return closed;
+    return closed || withdrawn;
   }
 
   /** The given members that are live, including this one. */

@@ -1,24 +1,21 @@
 package io.heddle.northbound.raft.cluster;
 
-import io.atomix.cluster.AtomixCluster;
 import io.atomix.cluster.messaging.ClusterCommunicationService;
+import io.atomix.cluster.messaging.ManagedMessagingService;
+import io.atomix.cluster.messaging.UnicastService;
 import io.atomix.cluster.messaging.impl.DefaultClusterCommunicationService;
+import io.atomix.utils.net.Address;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.northbound.raft.message.MemberReport;
 import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.northbound.raft.settings.StoreSettings;
-import io.heddle.northbound.raft.transport.Transport;
-import io.heddle.runtime.BackgroundTasks;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,65 +25,59 @@ import org.slf4j.LoggerFactory;
  */
 public final class MemberLinks implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberLinks.class);
-  private static final int CLOSING_SECONDS = 10;
+  private static final Duration CLOSING = Duration.ofSeconds(10);
 
-  private final AtomixCluster cluster;
+  private final ManagedMessagingService messaging;
   private final FormatVersion formatVersion;
-  private final ScheduledExecutorService thread = thread("heddle-store-members");
-  private final ScheduledExecutorService heartbeats = thread("heddle-store-heartbeats");
-
-  /** Messages beyond the limit are lost, as any message may be. */
-  private final ExecutorService deliveries =
-      new ThreadPoolExecutor(
-          1,
-          1,
-          0,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(RaftLimits.WAITING_MESSAGES),
-          BackgroundTasks.daemon("heddle-store-messages"),
-          new ThreadPoolExecutor.DiscardPolicy());
-
+  private final Scheduler scheduler;
+  private final Loop thread;
+  private final Loop heartbeats;
+  private final Loop deliveries;
+  private final Semaphore deliveryRoom = new Semaphore(RaftLimits.WAITING_MESSAGES);
   private final MembershipEvents membershipEvents;
   private final ClusterCommunicationService communication;
   private final FailureDetector failureDetector;
   private final MemberMessenger memberMessenger;
 
-  private MemberLinks(StoreSettings settings, AtomixCluster cluster) {
-    this.cluster = cluster;
+  /**
+   * @param messaging the transport; the caller starts it
+   */
+  public MemberLinks(
+      StoreSettings settings, ManagedMessagingService messaging, Scheduler scheduler) {
+    this.messaging = messaging;
     this.formatVersion = settings.formatVersion();
-    var messaging = cluster.getMessagingService();
+    this.scheduler = scheduler;
+    this.thread = scheduler.loop("heddle-store-members");
+    this.heartbeats = scheduler.loop("heddle-store-heartbeats");
+    this.deliveries = scheduler.loop("heddle-store-messages");
     this.failureDetector =
         new FailureDetector(
-            settings, messaging, () -> report().build(), heartbeats, System::nanoTime);
+            settings, messaging, () -> report().build(), heartbeats, scheduler::nanos);
     this.membershipEvents =
-        new MembershipEvents(cluster.getMembershipService(), failureDetector::endpoint);
+        new MembershipEvents(settings.member(), messaging.address(), failureDetector::endpoint);
     this.communication =
-        new DefaultClusterCommunicationService(
-            membershipEvents, messaging, cluster.getUnicastService());
+        new DefaultClusterCommunicationService(membershipEvents, messaging, new NoDatagrams());
     this.memberMessenger =
-        new MemberMessages(settings.member(), messaging, failureDetector, deliveries);
+        new MemberMessages(settings.member(), messaging, failureDetector, this::deliver);
   }
 
-  private static ScheduledExecutorService thread(String name) {
-    return new ScheduledThreadPoolExecutor(
-        1, BackgroundTasks.daemon(name), new ThreadPoolExecutor.DiscardPolicy());
-  }
-
-  /** Starts the transport. */
-  public static MemberLinks start(StoreSettings settings, ProgressWait progressWait)
-      throws ExecutionException, TimeoutException, InterruptedException {
-    var cluster = Transport.of(settings);
-    try {
-      progressWait.await(cluster.start());
-      return new MemberLinks(settings, cluster);
-    } catch (ExecutionException | TimeoutException | InterruptedException | RuntimeException e) {
-      stop(cluster.stop());
-      throw e;
+  /** Messages beyond the limit are lost, as any message may be. */
+  private void deliver(Runnable message) {
+    if (deliveryRoom.tryAcquire()) {
+      deliveries.execute(
+          () -> {
+            deliveryRoom.release();
+            message.run();
+          });
     }
   }
 
-  public AtomixCluster cluster() {
-    return cluster;
+  public ManagedMessagingService messaging() {
+    return messaging;
+  }
+
+  public Scheduler scheduler() {
+    return scheduler;
   }
 
   /** The list of members that Raft uses. */
@@ -109,18 +100,18 @@ public final class MemberLinks implements AutoCloseable {
   }
 
   /** The thread that sends heartbeats and answers those of others; it runs no listeners. */
-  public ScheduledExecutorService heartbeats() {
+  public Loop heartbeats() {
     return heartbeats;
   }
 
-  /** The thread that notifies listeners of changed views. */
-  public ScheduledExecutorService thread() {
+  /** The thread that opens the log, and notifies listeners of changed views. */
+  public Loop thread() {
     return thread;
   }
 
   /** This member's name, address and format versions. */
   public MemberReport.Builder report() {
-    var self = cluster.getMembershipService().getLocalMember();
+    var self = membershipEvents.getLocalMember();
     return MemberReport.newBuilder()
         .setMember(self.id().id())
         .setVersion(formatVersion.version())
@@ -132,19 +123,24 @@ public final class MemberLinks implements AutoCloseable {
   @Override
   public void close() {
     failureDetector.close();
-    heartbeats.shutdownNow();
-    deliveries.shutdownNow();
-    thread.shutdownNow();
-    stop(cluster.stop());
+    heartbeats.close();
+    deliveries.close();
+    thread.close();
+    if (!scheduler.await(messaging.stop(), CLOSING)) {
+      LOG.warn("The transport did not close in time");
+    }
   }
 
-  private static void stop(CompletableFuture<?> stopping) {
-    try {
-      stopping.get(CLOSING_SECONDS, TimeUnit.SECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      LOG.warn("The transport did not close cleanly: {}", e.toString());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+  /** All messages use the transport. */
+  private static final class NoDatagrams implements UnicastService {
+    @Override
+    public void unicast(Address address, String subject, byte[] message) {}
+
+    @Override
+    public void addListener(
+        String subject, BiConsumer<Address, byte[]> listener, Executor executor) {}
+
+    @Override
+    public void removeListener(String subject, BiConsumer<Address, byte[]> listener) {}
   }
 }

@@ -21,22 +21,18 @@ import java.util.function.Function;
  * of the clock. Raft would then start an election, and could not send to that member meanwhile.
  */
 public final class MembershipEvents implements ClusterMembershipService {
-  private final ClusterMembershipService members;
+  private final Member self;
   private final Function<String, Optional<Address>> addresses;
   private final List<ClusterMembershipEventListener> listeners = new CopyOnWriteArrayList<>();
 
-  /**
-   * @param members the library's own list, for members without a known address
-   */
-  MembershipEvents(
-      ClusterMembershipService members, Function<String, Optional<Address>> addresses) {
-    this.members = members;
+  MembershipEvents(String name, Address address, Function<String, Optional<Address>> addresses) {
+    this.self = new Member(config(MemberId.from(name), address));
     this.addresses = addresses;
   }
 
   /** Notifies the listeners that a member is gone. */
   public void memberRemoved(String member) {
-    var removed = new Member(config(MemberId.from(member), members.getLocalMember().address()));
+    var removed = new Member(config(MemberId.from(member), self.address()));
     var event = new ClusterMembershipEvent(ClusterMembershipEvent.Type.MEMBER_REMOVED, removed);
     listeners.forEach(listener -> listener.event(event));
   }
@@ -47,12 +43,13 @@ public final class MembershipEvents implements ClusterMembershipService {
 
   @Override
   public Member getLocalMember() {
-    return members.getLocalMember();
+    return self;
   }
 
+  /** Only broadcasts would need the others, and Raft sends none. */
   @Override
   public Set<Member> getMembers() {
-    return members.getMembers();
+    return Set.of(self);
   }
 
   @Override
@@ -60,7 +57,7 @@ public final class MembershipEvents implements ClusterMembershipService {
     return addresses
         .apply(member.id())
         .map(address -> new Member(config(member, address)))
-        .orElseGet(() -> members.getMember(member));
+        .orElse(member.equals(self.id()) ? self : null);
   }
 
   @Override

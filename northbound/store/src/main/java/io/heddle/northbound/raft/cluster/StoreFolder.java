@@ -1,6 +1,7 @@
 package io.heddle.northbound.raft.cluster;
 
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.northbound.raft.log.DurableFiles;
 import io.heddle.northbound.raft.settings.StoreOpenException;
 import io.heddle.northbound.raft.settings.StoreOpenException.Reason;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Properties;
 
@@ -48,6 +48,8 @@ public final class StoreFolder implements AutoCloseable {
       try {
         opened.member = member;
         opened.claim(formatVersion);
+        Files.createDirectories(opened.raft());
+        DurableFiles.flush(folder);
         return opened;
       } catch (IOException | RuntimeException e) {
         opened.close();
@@ -87,7 +89,6 @@ public final class StoreFolder implements AutoCloseable {
     var file = folder.resolve(VERSION);
     if (Files.exists(file)) {
       check(file, formatVersion);
-      Files.createDirectories(raft());
       return;
     }
     if (Files.exists(raft())) {
@@ -99,20 +100,19 @@ public final class StoreFolder implements AutoCloseable {
               + VERSION
               + "\" with its format.");
     }
-    write();
-    Files.createDirectories(raft());
-    flush(folder, StandardOpenOption.READ);
+    write(format);
+    DurableFiles.flush(folder.toAbsolutePath().getParent());
   }
 
-  private void write() throws IOException {
-    var file = folder.resolve(VERSION);
-    var next = folder.resolve(VERSION + ".new");
+  private void write(int version) throws IOException {
     var text =
-        "# The format version of this folder's data, and the member that it belongs to.\nformat=";
-    Files.writeString(next, text + format + "\nmember=" + member + "\n");
-    flush(next, StandardOpenOption.WRITE);
-    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    flush(folder, StandardOpenOption.READ);
+        "# The format version of this folder's data, and the member that it belongs to.\nformat="
+            + version
+            + "\nmember="
+            + member
+            + "\n";
+    DurableFiles.replace(folder.resolve(VERSION), text.getBytes(StandardCharsets.UTF_8));
+    format = version;
   }
 
   /** The highest cluster version that this folder ever had (see {@link FormatVersion#of}). */
@@ -128,9 +128,8 @@ public final class StoreFolder implements AutoCloseable {
     if (version <= format) {
       return;
     }
-    format = version;
     try {
-      write();
+      write(version);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -170,12 +169,6 @@ public final class StoreFolder implements AutoCloseable {
     }
   }
 
-  static void flush(Path path, StandardOpenOption how) throws IOException {
-    try (var file = FileChannel.open(path, how)) {
-      file.force(true);
-    }
-  }
-
   public Path path() {
     return folder;
   }
@@ -188,13 +181,15 @@ public final class StoreFolder implements AutoCloseable {
   }
 
   /** Deletes the log, its snapshots and the checkpoint. */
-  public void clearLog() throws IOException {
+  public void clearLog() {
     try (var files = Files.list(raft())) {
       for (var file : files.toList()) {
         Files.delete(file);
       }
+      DurableFiles.flush(raft());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    flush(raft(), StandardOpenOption.READ);
   }
 
   public Path raft() {

@@ -3,11 +3,12 @@ package io.heddle.northbound.raft.log;
 import io.atomix.protocols.raft.storage.log.RaftLog;
 import io.atomix.protocols.raft.storage.log.RaftLogReader;
 import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
+import io.atomix.storage.journal.Indexed;
 import io.atomix.storage.journal.JournalReader;
 import io.atomix.storage.journal.SegmentedJournal;
-import io.heddle.northbound.raft.settings.RaftLimits;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Consumer;
@@ -20,23 +21,23 @@ import java.util.function.Consumer;
  */
 public final class DurableLog extends RaftLog {
   private final RaftLog log;
+  private final SegmentedJournal<RaftLogEntry> files;
   private final LogTail tail;
+  private final LogReader lookups;
   private final DurableLogWriter writer;
 
   /** The library never closes its readers. */
   private final Set<LogReader> readers = Collections.newSetFromMap(new WeakHashMap<>());
 
-  public DurableLog(RaftLog log, Path folder, DurableLogWriter.Author author) {
-    this(log, folder, author, RaftLimits.TAIL_BYTES);
-  }
-
   /**
    * @param tailBytes size of the newest entries that are kept in memory
    */
-  DurableLog(RaftLog log, Path folder, DurableLogWriter.Author author, int tailBytes) {
+  public DurableLog(RaftLog log, Path folder, DurableLogWriter.Author author, int tailBytes) {
     super(journal(log), false);
     this.log = log;
     this.tail = new LogTail(tailBytes);
+    this.files = journal(log);
+    this.lookups = openReader(1);
     this.writer = new DurableLogWriter(log, folder, this, author);
   }
 
@@ -55,6 +56,32 @@ public final class DurableLog extends RaftLog {
   @Override
   public DurableLogWriter writer() {
     return writer;
+  }
+
+  /** The index of the first entry, or of the next one if the log is empty. */
+  public long firstIndex() {
+    return files.segments().iterator().next().index();
+  }
+
+  public long lastIndex() {
+    return log.writer().getLastIndex();
+  }
+
+  /** The entry at an index, if the log holds it. */
+  public Optional<Indexed<RaftLogEntry>> entry(long index) {
+    return index < firstIndex() || index > lastIndex()
+        ? Optional.empty()
+        : Optional.of(lookups.read(index));
+  }
+
+  /** The file that gets the next entry. */
+  Path newestFile() {
+    return files.segments().stream()
+        .reduce((older, newer) -> newer)
+        .orElseThrow()
+        .file()
+        .file()
+        .toPath();
   }
 
   LogTail tail() {
@@ -78,24 +105,20 @@ public final class DurableLog extends RaftLog {
     return log.openReader(index);
   }
 
-  /** The entries after the index were removed. */
-  void truncated(long index) {
-    tail.truncate(index);
-    each(reader -> reader.truncated(index));
-  }
-
-  /** The log was emptied and continues with the entry at the index. */
-  void reset(long index) {
-    tail.clear();
-    each(reader -> reader.movedTo(index));
+  /** Runs a removal of entries. The library's readers would keep them in their buffers. */
+  void remove(Runnable removal) {
+    each(LogReader::close);
+    removal.run();
+    tail.truncate(lastIndex());
+    tail.compact(firstIndex());
+    each(LogReader::entriesRemoved);
   }
 
   @Override
   public void compact(long index) {
-    super.compact(index);
-    long first = getCompactableIndex(index);
-    tail.compact(first);
-    each(reader -> reader.compacted(first));
+    if (isCompactable(index) && !writer.hasFailed()) {
+      writer.compact(getCompactableIndex(index));
+    }
   }
 
   private void each(Consumer<LogReader> action) {

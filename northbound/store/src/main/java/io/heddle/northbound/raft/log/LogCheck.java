@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -20,7 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks the log before Raft opens it. The library ends its log at the first unreadable entry and
  * deletes whole files that do not fit, even if they hold acknowledged entries. This check removes
- * an unfinished write at the very end, which was never acknowledged, and refuses any other damage.
+ * an unfinished write at the very end, which was never acknowledged, and finishes an interrupted
+ * removal of entries. It refuses any other damage, and then changes nothing.
  */
 public final class LogCheck {
   private static final Logger LOG = LoggerFactory.getLogger(LogCheck.class);
@@ -32,97 +34,116 @@ public final class LogCheck {
   private static final int SNAPSHOT_COMPLETE = 20;
 
   private final Path folder;
+  private final Optional<LogBounds> stored;
+  private final LogBounds bounds;
+  private final List<Path> obsolete = new ArrayList<>();
 
-  private LogCheck(Path folder) {
+  private LogCheck(Path folder, boolean afterFailure) throws IOException {
     this.folder = folder;
+    this.stored =
+        LogBounds.read(folder).map(found -> afterFailure ? found.withCutting(true) : found);
+    this.bounds = stored.orElse(new LogBounds(1, 0, 0, 0, false));
   }
 
   /**
    * Returns whether there is a snapshot; Raft must then start from it.
    *
    * @param applied the last entry that is known to have been applied, 0 for none
+   * @param afterFailure whether a write of this process has failed. The entries after the last
+   *     successful flush are then removed: Linux may show them without ever writing them.
    * @throws StoreOpenException if entries are missing that may have been acknowledged
    */
-  public static boolean check(Path folder, long applied) {
+  public static boolean check(Path folder, long applied, boolean afterFailure) {
     try {
-      return new LogCheck(folder).check(applied);
+      return new LogCheck(folder, afterFailure).check(applied);
     } catch (IOException e) {
       throw new StoreOpenException(
-          Reason.INACCESSIBLE, "The log in " + folder + " cannot be read: " + e, e);
+          Reason.INACCESSIBLE, "The log in " + folder + " cannot be used: " + e, e);
     }
   }
 
   private boolean check(long applied) throws IOException {
-    // The library's lock file outlives its process; the data folder has a lock that does not.
-    Files.deleteIfExists(folder.resolve("." + StoreSettings.GROUP + ".lock"));
     var segments = segments();
     var saved = newestSnapshot();
-    checkStart(segments, saved);
-    long last = saved.orElse(0);
-    for (int i = 0; i < segments.size(); i++) {
-      var end = segments.get(i).end();
-      last = Math.max(last, end.nextIndex() - 1);
-      if (i + 1 == segments.size()) {
-        checkTail(segments.get(i), end);
-      } else if (segments.get(i + 1).index() != end.nextIndex()) {
-        throw damaged(
-            segments.get(i).path()
-                + " ends before entry "
-                + end.nextIndex()
-                + ", but the next file begins with entry "
-                + segments.get(i + 1).index());
-      }
+    if (segments.isEmpty() && saved.isPresent() && stored.isEmpty()) {
+      throw damaged("the log has no files, though there is a snapshot");
     }
-    if (last < applied) {
+    long first = segments.isEmpty() ? bounds.first() : segments.get(0).index();
+    if (first > saved.orElse(0) + 1) {
       throw damaged(
-          "The log in "
-              + folder
-              + " ends with entry "
-              + last
-              + ", but entry "
-              + applied
-              + " was applied already");
+          "the log begins with entry " + first + ", but no snapshot contains the earlier ones");
     }
+    var end = new LogSegment.End(0, first);
+    for (int i = 0; i < segments.size(); i++) {
+      var segment = segments.get(i);
+      if (segment.index() != end.nextIndex()) {
+        throw damaged(
+            "%s ends before entry %d, but the next file begins with entry %d"
+                .formatted(segments.get(i - 1).path(), end.nextIndex(), segment.index()));
+      }
+      end = segment.end(bounds.cutting() ? bounds.last() : Long.MAX_VALUE);
+    }
+    var newest = segments.stream().reduce((older, newer) -> newer);
+    boolean torn = newest.isPresent() && isTorn(newest.get(), end);
+    long last = end.nextIndex() - 1;
+    if (last < Math.max(applied, bounds.last())) {
+      throw damaged(
+          "the log ends with entry %d, but it had entry %d before"
+              .formatted(last, Math.max(applied, bounds.last())));
+    }
+    if (torn) {
+      LOG.warn(
+          "Removing an unfinished write from {}: entry {} at byte {}",
+          newest.get().path(),
+          end.nextIndex(),
+          end.position());
+      newest.get().clearFrom(end.position());
+    }
+    finish(new LogBounds(first, bounds.termBefore(), last, bounds.committed(), false));
     return saved.isPresent();
   }
 
-  /** The log's files, ordered by their first entry. */
+  /** Flushes all files, because a killed process leaves writes that are only in memory. */
+  private void finish(LogBounds found) throws IOException {
+    // The library's lock file outlives its process; the data folder has a lock that does not.
+    Files.deleteIfExists(folder.resolve("." + StoreSettings.GROUP + ".lock"));
+    try (var files = Files.newDirectoryStream(folder, StoreSettings.GROUP + "*")) {
+      for (var file : files) {
+        DurableFiles.flush(file);
+      }
+    }
+    for (var file : obsolete) {
+      Files.delete(file);
+    }
+    DurableFiles.flush(folder);
+    DurableFiles.replace(folder.resolve(LogBounds.FILE), found.encode());
+  }
+
+  /** The files that belong to the log, ordered by their first entry. */
   private List<LogSegment> segments() throws IOException {
     var segments = new ArrayList<LogSegment>();
-    var files = numbered(SEGMENT);
-    for (var file : files) {
+    for (var file : numbered(SEGMENT)) {
       var segment = LogSegment.read(file.path());
-      if (segment.isPresent()) {
-        segments.add(segment.get());
-      } else if (file.equals(files.get(files.size() - 1)) && LogSegment.isBlank(file.path())) {
-        // The process ended while it created the file, which held no entry yet.
-        LOG.warn("Removing the incomplete file {}", file.path());
-        Files.delete(file.path());
+      if (segment.isEmpty() && !LogSegment.isUnfinished(file.path())) {
+        throw damaged("the header of " + file.path() + " cannot be read");
+      }
+      if (segment.isEmpty() || isRemoved(segment.get())) {
+        obsolete.add(file.path());
+      } else if (Files.size(file.path()) < segment.get().capacity()) {
+        throw damaged(
+            "%s has only %d of its %d bytes"
+                .formatted(file.path(), Files.size(file.path()), segment.get().capacity()));
       } else {
-        throw damaged("The header of " + file.path() + " cannot be read");
+        segments.add(segment.get());
       }
     }
     segments.sort(Comparator.comparingLong(LogSegment::index));
     return segments;
   }
 
-  /** A snapshot must hold the entries that are missing at the start of the log. */
-  private void checkStart(List<LogSegment> segments, OptionalLong saved) {
-    if (segments.isEmpty()) {
-      if (saved.isPresent()) {
-        throw damaged("The log in " + folder + " has no files, though there is a snapshot");
-      }
-      return;
-    }
-    long first = segments.get(0).index();
-    if (first > saved.orElse(0) + 1) {
-      throw damaged(
-          "The log in "
-              + folder
-              + " begins with entry "
-              + first
-              + ", but no snapshot contains the earlier ones");
-    }
+  private boolean isRemoved(LogSegment segment) {
+    return segment.index() < bounds.first()
+        || (bounds.cutting() && segment.index() > bounds.last());
   }
 
   private OptionalLong newestSnapshot() throws IOException {
@@ -138,23 +159,18 @@ public final class LogCheck {
     return newest;
   }
 
-  private static void checkTail(LogSegment last, LogSegment.End end) throws IOException {
+  /** Only one entry at a time is unflushed, so no readable entry follows an unfinished one. */
+  private boolean isTorn(LogSegment last, LogSegment.End end) throws IOException {
     if (!last.holdsAnythingFrom(end.position())) {
-      return;
+      return false;
     }
     var later = last.findEntryAfter(end.position());
-    if (later.isPresent()) {
+    if (later.isPresent() && !bounds.cutting()) {
       throw damaged(
-          "%s is damaged at byte %d: entry %d cannot be read, but an entry at byte %d can"
-              .formatted(last.path(), end.position(), end.nextIndex(), later.getAsLong()));
+          "entry %d at byte %d of %s cannot be read, but an entry at byte %d can"
+              .formatted(end.nextIndex(), end.position(), last.path(), later.getAsLong()));
     }
-    LOG.warn(
-        "Removing an unfinished write from the end of {}: entry {} at byte {} was never"
-            + " acknowledged",
-        last.path(),
-        end.nextIndex(),
-        end.position());
-    last.clearFrom(end.position());
+    return true;
   }
 
   private record Numbered(long number, Path path) {}
@@ -174,7 +190,6 @@ public final class LogCheck {
   }
 
   private static StoreOpenException damaged(String what) {
-    return new StoreOpenException(
-        Reason.DAMAGED, what + ". Restore the data folder from a backup.");
+    return new StoreOpenException(Reason.DAMAGED, what);
   }
 }

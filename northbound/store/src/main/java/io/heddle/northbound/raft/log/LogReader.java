@@ -13,153 +13,95 @@ import java.util.Optional;
  */
 final class LogReader extends RaftLogReader {
   private final DurableLog log;
+  private Optional<RaftLogReader> file = Optional.empty();
 
-  /** The reader of the file. While it is open, its position counts, not {@code next}. */
-  private Optional<RaftLogReader> file;
+  /** The entry that was read last. */
+  private Optional<Indexed<RaftLogEntry>> known = Optional.empty();
 
-  private Optional<Indexed<RaftLogEntry>> current = Optional.empty();
   private long next;
 
   LogReader(DurableLog log, long index) {
     // The parent would read the file; all of its methods are replaced.
     super(null, log, JournalReader.Mode.ALL);
     this.log = log;
-    this.file = Optional.of(log.openFile(index));
+    reset(index);
   }
 
   @Override
   public long getFirstIndex() {
-    if (file.isPresent()) {
-      return file.get().getFirstIndex();
-    }
-    try (var opened = log.openFile(next)) {
-      return opened.getFirstIndex();
-    }
+    return log.firstIndex();
   }
 
   @Override
   public long getCurrentIndex() {
-    return file.map(RaftLogReader::getCurrentIndex)
-        .orElseGet(() -> current.map(Indexed::index).orElse(0L));
+    return next > getFirstIndex() ? next - 1 : 0;
   }
 
-  /** {@code null}, as the callers expect, if nothing was read yet. */
+  /** {@code null}, as the callers expect, at the beginning of the log. */
   @Override
   public Indexed<RaftLogEntry> getCurrentEntry() {
-    return file.isPresent() ? file.get().getCurrentEntry() : current.orElse(null);
+    return next > getFirstIndex() ? read(next - 1) : null;
   }
 
   @Override
   public long getNextIndex() {
-    return file.map(RaftLogReader::getNextIndex).orElse(next);
+    return next;
   }
 
   @Override
   public boolean hasNext() {
-    if (inMemory(getNextIndex())) {
-      return true;
-    }
-    return getNextIndex() <= log.writer().getLastIndex() && file().hasNext();
+    return next <= log.lastIndex();
   }
 
   @Override
   public Indexed<RaftLogEntry> next() {
     if (!hasNext()) {
-      throw new NoSuchElementException("the log ends before " + getNextIndex());
+      throw new NoSuchElementException("the log ends before " + next);
     }
-    if (file.isPresent()) {
-      return file.get().next();
-    }
-    var entry = log.tail().entry(next).orElseThrow();
-    current = Optional.of(entry);
-    next++;
-    return entry;
+    return read(next++);
   }
 
-  /** Whether the entry is in memory; if so, closes the file. */
-  private boolean inMemory(long index) {
-    boolean there = log.tail().entry(index).isPresent();
-    if (there && file.isPresent()) {
-      current = Optional.ofNullable(file.get().getCurrentEntry());
-      next = index;
-      closeFile();
+  /** Reads an entry that the log holds. */
+  Indexed<RaftLogEntry> read(long index) {
+    if (known.isPresent() && known.get().index() == index) {
+      return known.get();
     }
-    return there;
+    known = log.tail().entry(index);
+    if (known.isPresent() || file.filter(open -> open.getNextIndex() != index).isPresent()) {
+      close();
+    }
+    if (known.isEmpty()) {
+      file = file.or(() -> Optional.of(log.openFile(index)));
+      known = file.map(RaftLogReader::next);
+    }
+    return known.orElseThrow();
   }
 
-  private RaftLogReader file() {
-    if (file.isEmpty()) {
-      open(next);
-    }
-    return file.get();
+  @Override
+  public void reset() {
+    reset(1);
   }
 
-  /** Opens the file so that the entry before the index is the current one. */
-  private void open(long index) {
-    closeFile();
-    var opened = log.openFile(Math.max(1, index - 1));
-    if (opened.getNextIndex() < index && opened.hasNext()) {
-      opened.next();
-    }
-    file = Optional.of(opened);
+  @Override
+  public void reset(long index) {
+    next = Math.max(getFirstIndex(), Math.min(index, log.lastIndex() + 1));
   }
 
-  private void closeFile() {
+  /** Moves into the remaining entries, after some were removed at either end of the log. */
+  void entriesRemoved() {
+    known = Optional.empty();
+    reset(next);
+  }
+
+  /** Closes the file. A later read opens it again. */
+  @Override
+  public void close() {
     file.ifPresent(RaftLogReader::close);
     file = Optional.empty();
   }
 
   @Override
-  public void reset() {
-    closeFile();
-    file = Optional.of(log.openFile(1));
-  }
-
-  @Override
-  public void reset(long index) {
-    var before = log.tail().entry(index - 1);
-    if (before.isPresent()) {
-      closeFile();
-      current = before;
-      next = index;
-    } else {
-      open(index);
-    }
-  }
-
-  /**
-   * The entries after the index were removed. A reader of the file may have buffered some of them,
-   * which the library does not discard, so the file is opened again.
-   */
-  void truncated(long index) {
-    if (getNextIndex() > index) {
-      reset(index + 1);
-    } else if (file.isPresent()) {
-      open(getNextIndex());
-    }
-  }
-
-  /** The entries before the index were removed. */
-  void compacted(long index) {
-    if (file.isEmpty() && next < index) {
-      reset(index);
-    }
-  }
-
-  /** The log was emptied and continues with the entry at the index. */
-  void movedTo(long index) {
-    if (file.isEmpty() && next != index) {
-      reset(index);
-    }
-  }
-
-  @Override
-  public void close() {
-    closeFile();
-  }
-
-  @Override
   public String toString() {
-    return "reader at " + getNextIndex();
+    return "reader at " + next;
   }
 }

@@ -31,6 +31,7 @@ public record LogSegment(Path path, long index, int capacity) {
   private static final int HEAD = 64;
   private static final int ENTRY_HEAD = 8;
   private static final int VERSION = 1;
+  private static final int CHUNK = 1 << 16;
 
   private static final int TRAILING_ZEROS = 1024;
 
@@ -55,15 +56,33 @@ public record LogSegment(Path path, long index, int capacity) {
     }
   }
 
-  /** Whether the file is empty or holds nothing but zeros. */
-  static boolean isBlank(Path path) throws IOException {
-    return !new LogSegment(path, 1, 0).holdsAnythingFrom(0);
+  /**
+   * Whether the file looks as after a crash during its creation. Its header is flushed with its
+   * first entry, so it may have that entry but no header.
+   */
+  static boolean isUnfinished(Path path) throws IOException {
+    var file = new LogSegment(path, 1, 0);
+    try (var entries = file.entries()) {
+      var head = ByteBuffer.allocate(HEAD);
+      fill(entries.channel, head, 0);
+      return endOfData(head, HEAD) == 0 && file.findEntryAfter(HEAD).isEmpty();
+    }
+  }
+
+  /** Overwrites the entries after the given one with zeros, which are on disk when this returns. */
+  void clearAfter(long entry) throws IOException {
+    clearFrom(end(entry).position());
   }
 
   /** Reads all entries and verifies their checksums. */
   public End end() throws IOException {
+    return end(Long.MAX_VALUE);
+  }
+
+  /** Reads the entries up to the given one. */
+  End end(long last) throws IOException {
     try (var entries = entries()) {
-      while (entries.advance()) {
+      while (entries.next <= last && entries.advance()) {
         // Only the position after the last entry matters here.
       }
       return new End(entries.position, entries.next);
@@ -142,7 +161,7 @@ public record LogSegment(Path path, long index, int capacity) {
   private OptionalLong lastByteFrom(long position) throws IOException {
     var last = OptionalLong.empty();
     try (var channel = FileChannel.open(path, StandardOpenOption.READ)) {
-      var chunk = ByteBuffer.allocate(1 << 16);
+      var chunk = ByteBuffer.allocate(CHUNK);
       long at = position;
       int read;
       while ((read = channel.read(chunk.clear(), at)) > 0) {
@@ -209,12 +228,16 @@ public record LogSegment(Path path, long index, int capacity) {
     return OptionalLong.empty();
   }
 
-  /** Overwrites the rest of the file with zeros, which are on disk when this returns. */
+  /**
+   * Overwrites the rest of the file with zeros, which are on disk when this returns. The file keeps
+   * its size at each moment, because a shorter one counts as damaged.
+   */
   public void clearFrom(long position) throws IOException {
-    try (var channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      long size = channel.size();
-      channel.truncate(position);
-      channel.write(ByteBuffer.allocate(1), Math.max(size, position + 1) - 1);
+    long end = lastByteFrom(position).orElse(0) + 1;
+    try (var channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
+      for (long at = position; at < end; at += CHUNK) {
+        DurableFiles.write(channel, ByteBuffer.allocate((int) Math.min(CHUNK, end - at)), at);
+      }
       channel.force(true);
     }
   }

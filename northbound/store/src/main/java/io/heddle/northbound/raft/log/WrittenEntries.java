@@ -26,13 +26,12 @@ final class WrittenEntries implements Closeable {
   /**
    * Checks all entries up to the last one.
    *
-   * @param first an entry that was not checked before
    * @throws StorageException if an entry is not there as a whole
    */
-  void check(long first, long last) {
+  void check(long last) {
     try {
       if (reading == null) {
-        open(index -> index <= first);
+        open(index -> index <= last);
       }
       while (reading.next() <= last) {
         if (!reading.advance()) {

@@ -11,8 +11,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Ends the term of a leader whose wall clock has jumped back. The library's leader notes the
  * heartbeats of its followers by that clock, and keeps the latest time. Until the clock has caught
- * up, it would confirm reads too early or never, and would not notice the loss of its majority. A
- * new term begins without these times.
+ * up, it would not notice the loss of its majority. A new term begins without these times.
  */
 final class ClockJumps {
   private static final Logger LOG = LoggerFactory.getLogger(ClockJumps.class);

@@ -7,9 +7,9 @@ import io.heddle.northbound.raft.message.MemberReport;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -82,6 +82,15 @@ public final class ClusterStatus implements Cluster {
     return failureDetector.refusal(member);
   }
 
+  @Override
+  public Set<String> diverged() {
+    var diverged = members.all();
+    diverged.removeIf(
+        name ->
+            name.equals(self()) ? !own.get().getDiverged() : !failureDetector.hasDiverged(name));
+    return diverged;
+  }
+
   /** The first version of Heddle did not report its version. */
   private static int version(MemberReport report) {
     return Math.max(1, report.getVersion());
@@ -109,7 +118,6 @@ public final class ClusterStatus implements Cluster {
     }
     return removal
         .apply(name)
-        .orTimeout(settings.commitTimeout().toMillis(), TimeUnit.MILLISECONDS)
         .exceptionallyCompose(
             e ->
                 CompletableFuture.failedFuture(

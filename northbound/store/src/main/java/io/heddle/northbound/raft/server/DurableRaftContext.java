@@ -3,190 +3,217 @@ package io.heddle.northbound.raft.server;
 import io.atomix.cluster.ClusterMembershipService;
 import io.atomix.cluster.MemberId;
 import io.atomix.protocols.raft.RaftServer;
+import io.atomix.protocols.raft.cluster.RaftMember;
 import io.atomix.protocols.raft.cluster.impl.RaftMemberContext;
-import io.atomix.protocols.raft.impl.RaftContext;
-import io.atomix.protocols.raft.protocol.AppendRequest;
+import io.atomix.protocols.raft.roles.RaftRole;
 import io.atomix.protocols.raft.storage.RaftStorage;
+import io.atomix.protocols.raft.storage.log.RaftLogReader;
+import io.atomix.protocols.raft.storage.log.entry.MetadataEntry;
+import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
 import io.atomix.protocols.raft.storage.snapshot.SnapshotStore;
-import io.atomix.utils.concurrent.ThreadContextFactory;
+import io.atomix.protocols.raft.storage.system.MetaStore;
+import io.atomix.storage.StorageException;
+import io.atomix.storage.journal.Indexed;
 import io.heddle.northbound.raft.log.DurableLog;
 import io.heddle.northbound.raft.log.DurableLogWriter;
+import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.northbound.raft.state.RowsPrimitive;
-import java.time.Duration;
+import io.heddle.runtime.Scheduler;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A Raft server whose roles all read and write a {@link DurableLog}. It votes once per term. If its
- * log can no longer be written, it stops taking part, unless it is the only member.
+ * A Raft server whose roles read and write a {@link DurableLog}, behind a {@link CheckedRole}. It
+ * begins inactive. If its files can no longer be written, it becomes inactive again, unless it is
+ * the only member.
  */
-final class DurableRaftContext extends RaftContext implements RaftRequestGuard.LocalRaft {
+final class DurableRaftContext extends ElectionContext {
   private static final Logger LOG = LoggerFactory.getLogger(DurableRaftContext.class);
-
-  private static final String LOG_FAILED =
-      "a write to the log failed; free disk space if there is none, and restart the process";
-
-  /**
-   * After an election without a winner, the next one starts this many times sooner than after the
-   * silence of a leader.
-   */
-  private static final int SOONER = 4;
-
-  /** A follower applies all entries that are committed within this time together. */
-  private static final Duration SUCCESSION = Duration.ofMillis(10);
 
   /** After this many failures the library starts to contact a member less often. */
   private static final int SELDOM = 5;
 
-  // The parent's constructor registers message handlers and calls getLog. So these fields must have
-  // no initial values; the objects are created at first use.
-
+  // The parent's constructor asks for these two. So they must have no initial values.
   private DurableLog log;
-  private ReadIndex readIndex;
-  private CommitIndexSender commitIndexSender;
-  private Snapshots snapshots;
-  private ElectionBackoff backoff;
+  private ConfigurationFile configurationFile;
 
-  /** The candidate this member voted for since it was started, and the term of that vote. */
-  private MemberId vote;
-
-  private long voteTerm;
-
-  /** Whether this member returns to follower after an election that it did not win. */
-  private boolean electionFailed;
-
-  /** Whether this member kept a silent leader because it was busy, and when it last did. */
-  private boolean keepsLeader;
-
-  private long keptSince;
-
-  /** When entries were last applied, and whether a delayed run is scheduled. */
-  private long appliedAt;
-
-  private boolean appliesLater;
-
-  /** Whether the term has changed since this member was started. */
-  private boolean newTerm;
+  private final RaftLogReader reader;
+  private final Snapshots snapshots;
+  private final Configurations configurations;
+  private final ReadIndex readIndex;
+  private final CommitIndexSender commitIndexSender = new CommitIndexSender(this);
+  private final ApplyPacing pacing;
+  private final CheckedRole checkedRole;
+  private boolean holdsRequests;
+  private volatile boolean joining;
+  private volatile Optional<String> divergence = Optional.empty();
 
   DurableRaftContext(
-      String name,
       MemberId member,
       ClusterMembershipService membership,
-      RaftRequestGuard protocol,
+      RaftRequestGuard messages,
       RaftStorage storage,
       RowsPrimitive rows,
-      ThreadContextFactory threads) {
-    super(name, member, membership, protocol, storage, rows, threads, true);
-    protocol.protect(this);
+      Scheduler scheduler) {
+    super(member, membership, messages, storage, rows, scheduler);
+    super.getLogReader().close();
+    this.reader = getLog().openReader(1);
+    this.snapshots = new Snapshots(storage, getThreadContext()::isCurrentContext);
+    this.configurations = new Configurations(this, getLog());
+    this.readIndex = new ReadIndex(this, messages);
+    this.pacing = new ApplyPacing(this, scheduler);
+    this.checkedRole = new CheckedRole(this);
+    messages.protect(this);
+    checkedRole.serve(messages);
   }
 
   @Override
-  public synchronized DurableLog getLog() {
+  public DurableLog getLog() {
     if (log == null) {
-      log = new DurableLog(super.getLog(), getStorage().directory().toPath(), new Author());
+      int tail = Math.min(RaftLimits.TAIL_BYTES, storage.maxLogSegmentSize() / 4);
+      log = new DurableLog(super.getLog(), storage.directory().toPath(), new Author(), tail);
     }
     return log;
   }
 
   @Override
-  public synchronized SnapshotStore getSnapshotStore() {
-    if (snapshots == null) {
-      snapshots = new Snapshots(getStorage(), () -> getThreadContext().isCurrentContext());
+  public MetaStore getMetaStore() {
+    if (configurationFile == null) {
+      configurationFile = new ConfigurationFile(storage);
     }
+    return configurationFile;
+  }
+
+  @Override
+  public DurableLogWriter getLogWriter() {
+    return getLog().writer();
+  }
+
+  @Override
+  public RaftLogReader getLogReader() {
+    return reader;
+  }
+
+  @Override
+  public SnapshotStore getSnapshotStore() {
     return snapshots;
   }
 
-  /**
-   * A leader with followers sends new entries before it flushes them, so that all members flush at
-   * the same time. The library sends in a task of its own after the entry is written, so the task
-   * that flushes is queued behind that one.
-   */
-  private boolean flushesAfterSending() {
-    boolean leads = getRole() == RaftServer.Role.LEADER;
-    if (!leads || getCluster().getActiveMemberStates().isEmpty()) {
-      return false;
-    }
-    var thread = getThreadContext();
-    thread.execute(() -> thread.execute(this::flush));
-    return true;
+  @Override
+  public RaftRole getRaftRole() {
+    return checkedRole;
   }
 
-  private void flush() {
-    try {
-      getLogWriter().flushWritten();
-    } catch (RuntimeException e) {
-      LOG.error("The log cannot be flushed", e);
-    }
+  RaftRole libraryRole() {
+    return super.getRaftRole();
   }
 
-  private synchronized ElectionBackoff backoff() {
-    if (backoff == null) {
-      backoff = new ElectionBackoff();
-    }
-    return backoff;
+  Configurations configurations() {
+    return configurations;
   }
 
-  private synchronized ReadIndex readIndex() {
-    if (readIndex == null) {
-      readIndex = new ReadIndex(this);
-    }
+  ReadIndex readIndex() {
     return readIndex;
   }
 
-  private synchronized CommitIndexSender commitIndexSender() {
-    if (commitIndexSender == null) {
-      commitIndexSender = new CommitIndexSender(this);
-    }
+  CommitIndexSender commitIndexSender() {
     return commitIndexSender;
+  }
+
+  RowsPrimitive rows() {
+    return (RowsPrimitive) getPrimitiveTypes();
+  }
+
+  /** Handles a request on Raft's thread. */
+  <R> CompletableFuture<R> handle(Supplier<CompletableFuture<R>> handler) {
+    return CompletableFuture.completedFuture(null)
+        .thenComposeAsync(
+            nothing -> holdsRequests ? handle(handler) : logged(handler), getThreadContext());
+  }
+
+  private <R> R logged(Supplier<R> handler) {
+    try {
+      return handler.get();
+    } catch (RuntimeException e) {
+      if (!hasFailed()) {
+        LOG.error("A request of Raft failed", e);
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Holds requests until the tasks that the work queues have run. The library puts new members into
+   * force in such a task, even if a request has replaced their entry meanwhile.
+   */
+  <R> R uninterrupted(Supplier<R> work) {
+    holdsRequests = true;
+    try {
+      return work.get();
+    } finally {
+      getThreadContext().execute(() -> holdsRequests = false);
+    }
+  }
+
+  /** Notes the leader of this term, and restarts the election timeout. */
+  void hear(MemberId leader) {
+    var unused = libraryRole().onAppend(Replies.heartbeat(getTerm(), leader));
+  }
+
+  /** The last entry that is in the newest snapshot, 0 if there is none. */
+  long lastSaved() {
+    var snapshot = snapshots.getCurrentSnapshot();
+    return snapshot == null ? 0 : snapshot.index();
+  }
+
+  /** The last committed entry that this member has, in its log or in a snapshot. */
+  long lastCommitted() {
+    return Math.max(getCommitIndex(), lastSaved());
+  }
+
+  /**
+   * Gives the newest snapshot to the state machine. The library does so only for the next entry,
+   * which may never come. So this pretends one that changes nothing.
+   */
+  CompletableFuture<Object> loadSnapshot() {
+    return getServiceManager().apply(new Indexed<>(lastSaved() + 1, new MetadataEntry(0, 0, 0), 0));
   }
 
   /** No entry counts as committed before it is on this member's disk. */
   @Override
   public long setCommitIndex(long index) {
     getLogWriter().flushWritten();
+    configurations.commit(index);
+    getLogWriter().commit(index);
     long before = super.setCommitIndex(index);
-    readIndex().committed();
+    readIndex.committed();
     if (before == index) {
       return before;
     }
     if (getRole() == RaftServer.Role.LEADER) {
-      commitIndexSender().committed();
+      commitIndexSender.committed();
     }
-    return getRole() != RaftServer.Role.FOLLOWER || appliesAtOnce() ? before : index;
-  }
-
-  /**
-   * Whether a follower applies committed entries now. If they come in quick succession and no local
-   * caller waits for them, they are applied together a little later: a few entries together cost
-   * little more than one, and the leader waits only for the follower's writes.
-   */
-  private boolean appliesAtOnce() {
-    long now = System.nanoTime();
-    if (rows().isAwaited() || now - appliedAt >= SUCCESSION.toNanos()) {
-      appliedAt = now;
-      return true;
-    }
-    if (!appliesLater) {
-      appliesLater = true;
-      getThreadContext().schedule(SUCCESSION, this::applyAll);
-    }
-    return false;
-  }
-
-  private void applyAll() {
-    appliesLater = false;
-    appliedAt = System.nanoTime();
-    getServiceManager().applyAll(getCommitIndex());
+    return getRole() != RaftServer.Role.FOLLOWER || pacing.appliesAtOnce(rows().isAwaited())
+        ? before
+        : index;
   }
 
   @Override
   public void setLastApplied(long index) {
     super.setLastApplied(index);
-    readIndex().applied();
+    readIndex.applied();
   }
+
+  /**
+   * A member without a vote is a follower too. The library's passive role would delete acknowledged
+   * entries at each start, and refuse a vote that its promotion needs.
+   */
+  @Override
+  public void transition(RaftMember.Type type) {}
 
   /**
    * Flushes the log first, because a follower acknowledges what its log holds. A member whose log
@@ -194,64 +221,32 @@ final class DurableRaftContext extends RaftContext implements RaftRequestGuard.L
    */
   @Override
   public void transition(RaftServer.Role role) {
-    if (hasFailed() && !alone()) {
+    flush();
+    if (hasFailed()) {
       super.transition(RaftServer.Role.INACTIVE);
-    } else {
-      flush();
-      electionFailed = role == RaftServer.Role.FOLLOWER && hasLostElection();
+    } else if (role != RaftServer.Role.CANDIDATE || mayLead()) {
       super.transition(role);
-      electionFailed = false;
     }
-    readIndex().update();
+    readIndex.update();
   }
 
-  /** Whether this member was a candidate and has voted for no other one. */
-  private boolean hasLostElection() {
-    var voted = getLastVotedFor();
-    return getRole() == RaftServer.Role.CANDIDATE
-        && (voted == null || voted.equals(getCluster().getMember().memberId()));
+  private boolean mayLead() {
+    return !joining
+        && getRole() != RaftServer.Role.INACTIVE
+        && Configurations.voters(configurations.members()).contains(self());
   }
 
-  /**
-   * Lengthens the timeout by {@link ElectionBackoff}, and shortens it in two cases. After a split
-   * vote there is no leader whose next heartbeat may only be late, but the library would wait as if
-   * there were one. A leader that was kept because it was busy is checked again as soon, as it may
-   * have ended in the meantime.
-   */
-  @Override
-  public Duration getElectionTimeout() {
-    var timeout = backoff().timeout(super.getElectionTimeout(), System.nanoTime());
-    boolean soon =
-        electionFailed
-            || (keepsLeader && !((RaftRequestGuard) getProtocol()).hasHeardSince(keptSince));
-    return soon ? timeout.dividedBy(SOONER) : timeout;
+  /** A joining member may have lost entries that it acknowledged, so it neither votes nor leads. */
+  void setJoining(boolean joins) {
+    joining = joins;
   }
 
-  /**
-   * Always ready. The library asks for the state when the leader falls silent. If it were not ready
-   * because some committed entries are not applied yet, the library would neither poll the other
-   * members nor check again, so members that were just started would wait for that leader for ever.
-   */
-  @Override
-  public State getState() {
-    return State.READY;
+  boolean isJoining() {
+    return joining;
   }
 
-  private final class Author implements DurableLogWriter.Author {
-    @Override
-    public boolean flushesLater() {
-      return flushesAfterSending();
-    }
-
-    @Override
-    public boolean waitsForRoom() {
-      return alone();
-    }
-
-    @Override
-    public void failed() {
-      getThreadContext().execute(DurableRaftContext.this::becomeInactive);
-    }
+  boolean takesPart() {
+    return getRole() != RaftServer.Role.INACTIVE && !hasFailed();
   }
 
   /**
@@ -271,8 +266,29 @@ final class DurableRaftContext extends RaftContext implements RaftRequestGuard.L
     }
   }
 
-  private boolean alone() {
-    return getCluster().getActiveMemberStates().isEmpty();
+  /** Stops for good and keeps the log as it is, because the history differs from the cluster's. */
+  void diverge(String why) {
+    divergence = divergence.or(() -> Optional.of(why));
+    getLogWriter().close();
+    becomeInactive();
+  }
+
+  Optional<String> divergence() {
+    return divergence;
+  }
+
+  @Override
+  boolean hasFailed() {
+    return getLogWriter().hasFailed() || rows().damage().isPresent();
+  }
+
+  @Override
+  <T> T storing(Supplier<T> work) {
+    try {
+      return work.get();
+    } catch (RuntimeException e) {
+      throw getLogWriter().fail(e);
+    }
   }
 
   /**
@@ -281,155 +297,59 @@ final class DurableRaftContext extends RaftContext implements RaftRequestGuard.L
    */
   void becomeInactive() {
     if (!alone() && getRole() != RaftServer.Role.INACTIVE) {
-      LOG.error(
-          "This member leaves the cluster until it is restarted: {}",
-          failure().orElse("unknown reason"));
       setLeader(null);
       transition(RaftServer.Role.INACTIVE);
     }
   }
 
-  /**
-   * Steps down when the term changes, as the leader of one term does not lead the next. The library
-   * lets a leader continue if it learns of its successor from a configuration before it gets
-   * entries from it. It would then send its own entries in the new term, and followers would
-   * truncate entries that they have acknowledged to the successor.
-   */
   @Override
-  public void setTerm(long term) {
-    boolean deposed = term > getTerm() && getRole() == RaftServer.Role.LEADER;
-    if (term > getTerm()) {
-      newTerm = true;
-      backoff().termBegins(super.getElectionTimeout(), System.nanoTime());
-    }
-    super.setTerm(term);
-    if (deposed) {
-      transition(RaftServer.Role.FOLLOWER);
-    }
+  public void close() {
+    super.close();
+    getLogWriter().close();
+    configurationFile.close();
   }
 
-  /**
-   * Keeps the vote of this term. The library forgets it as soon as it learns of a leader; after the
-   * loss of that leader it would vote again in the same term, which could then have two leaders.
-   *
-   * <p>Also keeps a leader that is busy, whose heartbeats wait behind large entries and which the
-   * library would give up. While there is a leader, the library does not start an election,
-   * whatever the other members answer to its poll.
-   */
-  @Override
-  public void setLeader(MemberId leader) {
-    if (leader == null && followsBusyLeader()) {
-      keepsLeader = true;
-      keptSince = System.nanoTime();
-      return;
-    }
-    var voted = getLastVotedFor();
-    super.setLeader(leader);
-    if (voted != null && super.getLastVotedFor() == null) {
-      remember(voted);
-      getMetaStore().storeVote(voted);
+  private boolean alone() {
+    return getCluster().getActiveMemberStates().isEmpty();
+  }
+
+  private void flush() {
+    try {
+      getLogWriter().flushWritten();
+    } catch (StorageException e) {
+      LOG.debug("The log cannot be flushed; the writer keeps the cause", e);
     }
   }
 
-  private boolean followsBusyLeader() {
-    var leader = getLeader();
-    return leader != null
-        && getRole() == RaftServer.Role.FOLLOWER
-        && !hasFailed()
-        && ((RaftRequestGuard) getProtocol()).isBusy(leader.memberId().id(), getTerm());
-  }
-
-  @Override
-  public void setLastVotedFor(MemberId candidate) {
-    super.setLastVotedFor(candidate);
-    remember(candidate);
-  }
-
-  private void remember(MemberId candidate) {
-    vote = candidate;
-    voteTerm = getTerm();
-  }
-
-  /**
-   * {@code null}, as the callers expect, if this member has not voted in this term. A member that
-   * is killed just when it learns of a leader has lost its vote ({@link #setLeader}). So a member
-   * that starts without a stored vote acts as if it had voted for itself, and votes again only in
-   * the next term.
-   */
-  @Override
-  public MemberId getLastVotedFor() {
-    if (vote != null && voteTerm == getTerm()) {
-      return vote;
+  private final class Author implements DurableLogWriter.Author {
+    /**
+     * A leader with followers sends new entries before it flushes them, so that all members flush
+     * at the same time. The library sends in a task of its own after the entry is written, so the
+     * task that flushes is queued behind that one.
+     */
+    @Override
+    public boolean flushesLater() {
+      if (getRole() != RaftServer.Role.LEADER || alone()) {
+        return false;
+      }
+      var thread = getThreadContext();
+      thread.execute(() -> thread.execute(DurableRaftContext.this::flush));
+      return true;
     }
-    var stored = super.getLastVotedFor();
-    boolean unknown = stored == null && !newTerm && getTerm() > 0;
-    return unknown ? getCluster().getMember().memberId() : stored;
-  }
 
-  @Override
-  public DurableLogWriter getLogWriter() {
-    return getLog().writer();
-  }
+    @Override
+    public void failed() {
+      getThreadContext().execute(DurableRaftContext.this::becomeInactive);
+    }
 
-  /** The reason why this member takes no part until a restart, if there is one. */
-  Optional<String> failure() {
-    return getLogWriter().hasFailed()
-        ? Optional.of(LOG_FAILED)
-        : rows().damage().map(why -> "this member's data is damaged: " + why);
-  }
+    @Override
+    public void appended(Indexed<? extends RaftLogEntry> entry) {
+      configurations.appended(entry);
+    }
 
-  boolean hasFailed() {
-    return failure().isPresent();
-  }
-
-  private RowsPrimitive rows() {
-    return (RowsPrimitive) getPrimitiveTypes();
-  }
-
-  @Override
-  public boolean knows(String member) {
-    return getCluster().getMembers().stream().anyMatch(m -> m.memberId().id().equals(member));
-  }
-
-  @Override
-  public boolean leads() {
-    return isLeader();
-  }
-
-  @Override
-  public Optional<String> leader() {
-    var leader = getLeader();
-    return leader == null || isLeader() ? Optional.empty() : Optional.of(leader.memberId().id());
-  }
-
-  @Override
-  public long term() {
-    return getTerm();
-  }
-
-  @Override
-  public long lastEntry() {
-    return getLogWriter().getLastIndex();
-  }
-
-  @Override
-  public long lastSaved() {
-    var snapshot = getSnapshotStore().getCurrentSnapshot();
-    return snapshot == null ? 0 : snapshot.index();
-  }
-
-  @Override
-  public void appendSent(MemberId member, AppendRequest request) {
-    commitIndexSender().sent(member, request);
-  }
-
-  @Override
-  public void commandAnswered() {
-    getThreadContext().execute(commitIndexSender()::send);
-  }
-
-  @Override
-  public CompletableFuture<Void> awaitReadIndex() {
-    return readIndex().await();
+    @Override
+    public void truncated(long index) {
+      configurations.truncated(index);
+    }
   }
 }

@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * Lengthens the election timeout while elections follow each other. On an overloaded machine votes
  * and heartbeats take longer than the usual timeout, so each election would end before its result
- * counts, and cause the next one. Times are those of {@link System#nanoTime}.
+ * counts, and cause the next one. Times are those of {@code Scheduler.nanos}.
  */
 final class ElectionBackoff {
   /** Limit on the doublings of the timeout. */

@@ -1,130 +1,220 @@
 package io.heddle.northbound.raft.server;
 
-import io.atomix.primitive.Recovery;
-import io.atomix.primitive.operation.PrimitiveOperation;
-import io.atomix.primitive.service.ServiceConfig;
-import io.atomix.primitive.session.SessionClient;
-import io.atomix.protocols.raft.RaftClient;
+import io.atomix.protocols.raft.RaftError;
 import io.atomix.protocols.raft.ReadConsistency;
-import io.atomix.protocols.raft.session.CommunicationStrategy;
+import io.atomix.protocols.raft.protocol.CommandRequest;
+import io.atomix.protocols.raft.protocol.KeepAliveRequest;
+import io.atomix.protocols.raft.protocol.OpenSessionRequest;
+import io.atomix.protocols.raft.protocol.OpenSessionResponse;
+import io.atomix.protocols.raft.protocol.QueryRequest;
+import io.atomix.protocols.raft.protocol.QueryResponse;
+import io.atomix.protocols.raft.protocol.RaftServerProtocol;
+import io.atomix.protocols.raft.roles.RaftRole;
 import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.northbound.raft.state.Replica;
 import io.heddle.northbound.raft.state.RowsPrimitive;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * A session with the current leader. After an error the next operation uses a new session, because
- * the library may still be trying to recover this one.
+ * Gets this member's entries into the log exactly once, whichever member leads (Ongaro, section
+ * 6.3). Each entry has a number in a session, and is repeated with that number until it is applied.
+ * The state machine skips the repetitions.
+ *
+ * <p>A session expires by an entry of the log. When this member has applied that entry without its
+ * own, its own can never take effect. Only then does it use a new session.
  */
 final class LeaderSession {
-  private final Supplier<CompletableFuture<SessionClient>> sessions;
+  /** Members keep the results of a session until it confirms them, which it does this often. */
+  private static final int CONFIRMED_TOGETHER = 1_000;
 
-  /** The deadline of each pending answer, as {@link System#nanoTime}. */
-  private final Map<CompletableFuture<byte[]>, Long> underWay = new ConcurrentHashMap<>();
+  private enum Fate {
+    APPLIED,
+    EXPIRED
+  }
 
-  private final ScheduledFuture<?> lateness;
-  private Optional<CompletableFuture<SessionClient>> session = Optional.empty();
-  private boolean closed;
+  /** A session, and the number of an entry in it. */
+  private record Position(long session, long number) {}
+
+  private final StoreSettings settings;
+  private final LeaderRequests leader;
+  private final Replica replica;
+  private final Supplier<Optional<String>> failure;
 
   /**
-   * @param timer checks the deadlines of all pending answers together; a timer for each operation
-   *     would wake a thread for each
+   * The last applied entry. Empty while one is pending, so a session ends with an unknown outcome.
+   */
+  private volatile Optional<Position> last = Optional.empty();
+
+  /** Only leaders of releases up to 0.3.0 need a session for a read. */
+  private volatile long readSession = 1;
+
+  /**
+   * @param failure why this member cannot apply entries, if it cannot
    */
   LeaderSession(
-      RaftClient client,
-      RowsPrimitive primitive,
       StoreSettings settings,
-      ScheduledExecutorService timer) {
-    long tick = settings.heartbeat().toNanos();
-    this.lateness = timer.scheduleWithFixedDelay(this::failLate, tick, tick, TimeUnit.NANOSECONDS);
-    this.sessions =
-        () ->
-            client
-                .sessionBuilder(StoreSettings.GROUP, primitive, new ServiceConfig())
-                .withMinTimeout(settings.electionTimeout())
-                .withMaxTimeout(settings.sessionTimeout())
-                .withReadConsistency(ReadConsistency.LINEARIZABLE)
-                .withCommunicationStrategy(CommunicationStrategy.LEADER)
-                .withRecoveryStrategy(Recovery.CLOSE)
-                .build()
-                .connect();
-  }
-
-  /** Completes with the leader's answer, or fails after the given time. */
-  @SuppressWarnings("CollectionUndefinedEquality") // A future equals only itself.
-  CompletableFuture<byte[]> execute(PrimitiveOperation operation, Duration within) {
-    var opened = session();
-    var answer = opened.thenCompose(s -> s.execute(operation));
-    underWay.put(answer, System.nanoTime() + within.toNanos());
-    return answer.whenComplete(
-        (nothing, error) -> {
-          underWay.remove(answer);
-          if (error != null) {
-            discard(opened);
-          }
-        });
-  }
-
-  private void failLate() {
-    long now = System.nanoTime();
-    underWay.forEach(
-        (answer, deadline) -> {
-          if (now - deadline > 0) {
-            answer.completeExceptionally(new TimeoutException());
-          }
-        });
-  }
-
-  private synchronized CompletableFuture<SessionClient> session() {
-    if (closed) {
-      return CompletableFuture.failedFuture(new IllegalStateException("the store is closed"));
-    }
-    if (session.isEmpty()) {
-      session = Optional.of(sessions.get());
-    }
-    return session.get();
-  }
-
-  /** Closes the session, so that the next operation opens a new one. */
-  private synchronized void discard(CompletableFuture<SessionClient> opened) {
-    if (session.filter(s -> s == opened).isPresent()) {
-      session = Optional.empty();
-      var unused = opened.thenCompose(SessionClient::close);
-    }
+      LeaderRequests leader,
+      Replica replica,
+      Supplier<Optional<String>> failure) {
+    this.settings = settings;
+    this.leader = leader;
+    this.replica = replica;
+    this.failure = failure;
   }
 
   /**
-   * Fails all pending operations and closes the session. The next leader would first have to learn
-   * the state of this session, for which the library asks the previous leader.
+   * Appends the entries of a batch, in order. Only one call may be pending.
+   *
+   * @param within the time for each entry
+   * @param applied whether this member has applied the batch
    */
-  void abandon(String why) {
-    underWay
-        .keySet()
-        .forEach(answer -> answer.completeExceptionally(new IllegalStateException(why)));
-    last().ifPresent(this::discard);
-  }
-
-  private synchronized Optional<CompletableFuture<SessionClient>> last() {
-    return session;
-  }
-
-  CompletableFuture<Void> close() {
-    Optional<CompletableFuture<SessionClient>> last;
-    synchronized (this) {
-      closed = true;
-      lateness.cancel(false);
-      last = session;
-      session = Optional.empty();
+  CompletableFuture<Void> append(List<byte[]> entries, Duration within, BooleanSupplier applied) {
+    long jumps = replica.jumps();
+    var fate = CompletableFuture.completedFuture(Fate.APPLIED);
+    for (var entry : entries) {
+      fate =
+          fate.thenCompose(
+              before ->
+                  before == Fate.APPLIED
+                      ? append(entry, within)
+                      : CompletableFuture.completedFuture(before));
     }
-    return last.map(s -> s.thenCompose(SessionClient::close))
-        .orElseGet(() -> CompletableFuture.completedFuture(null));
+    return fate.thenCompose(
+        end -> {
+          if (end == Fate.APPLIED || applied.getAsBoolean()) {
+            return CompletableFuture.completedFuture(null);
+          }
+          return jumps == replica.jumps()
+              ? append(entries, within, applied)
+              : CompletableFuture.failedFuture(
+                  new IOException(
+                      "this member fell behind, and got a snapshot instead of the outcome"));
+        });
+  }
+
+  private CompletableFuture<Fate> append(byte[] entry, Duration within) {
+    var previous = last;
+    last = Optional.empty();
+    return previous
+        .map(CompletableFuture::completedFuture)
+        .orElseGet(
+            () ->
+                leader
+                    .repeat(within, unless(failure, this::open))
+                    .thenApply(session -> new Position(session, 0)))
+        .thenApply(before -> new Position(before.session(), before.number() + 1))
+        .thenCompose(
+            position ->
+                leader
+                    .repeat(within, unless(failure, () -> send(position, entry)))
+                    .thenApply(fate -> ended(position, fate)));
+  }
+
+  private Fate ended(Position position, Fate fate) {
+    if (fate == Fate.APPLIED) {
+      last = Optional.of(position);
+      if (position.number() % CONFIRMED_TOGETHER == 0) {
+        var session = new long[] {position.session()};
+        var unused =
+            leader.send(
+                new KeepAliveRequest(session, new long[] {position.number()}, session),
+                RaftRole::onKeepAlive,
+                RaftServerProtocol::keepAlive);
+      }
+    }
+    return fate;
+  }
+
+  private CompletableFuture<Optional<Fate>> send(Position position, byte[] entry) {
+    var request =
+        new CommandRequest(position.session(), position.number(), RowsPrimitive.apply(entry));
+    return leader
+        .send(request, RaftRole::onCommand, RaftServerProtocol::command)
+        .thenCompose(
+            reply ->
+                reply.filter(Replies::isOk).isPresent()
+                    ? CompletableFuture.completedFuture(Optional.of(Fate.APPLIED))
+                    : leader.inspect(raft -> fate(raft, position)));
+  }
+
+  /**
+   * A refusal proves nothing, because an earlier attempt may have succeeded. This member's own copy
+   * of the sessions does.
+   */
+  private static Optional<Fate> fate(DurableRaftContext raft, Position position) {
+    // A session is named by the entry that opened it.
+    if (raft.getLastApplied() < Math.max(position.session(), raft.lastSaved())) {
+      return Optional.empty();
+    }
+    var session = raft.getSessions().getSession(position.session());
+    return session == null
+        ? Optional.of(Fate.EXPIRED)
+        : Optional.of(Fate.APPLIED)
+            .filter(applied -> session.getCommandSequence() >= position.number());
+  }
+
+  private CompletableFuture<Optional<Long>> open() {
+    var request =
+        new OpenSessionRequest(
+            settings.member(),
+            StoreSettings.GROUP,
+            RowsPrimitive.NAME,
+            RowsPrimitive.configuration(),
+            ReadConsistency.LINEARIZABLE,
+            settings.electionTimeout().toMillis(),
+            settings.sessionTimeout().toMillis());
+    return leader
+        .send(request, RaftRole::onOpenSession, RaftServerProtocol::openSession)
+        .thenApply(reply -> reply.filter(Replies::isOk).map(OpenSessionResponse::session));
+  }
+
+  /**
+   * The leader's newest revision at some moment between the call and the answer.
+   *
+   * @param obstacle ends the attempts with its reason
+   */
+  CompletableFuture<Long> newest(Supplier<Optional<String>> obstacle) {
+    return leader.repeat(settings.commitTimeout(), unless(obstacle, this::read));
+  }
+
+  private CompletableFuture<Optional<Long>> read() {
+    return leader
+        .send(
+            new QueryRequest(readSession, 0, RowsPrimitive.newest(), 0),
+            RaftRole::onQuery,
+            RaftServerProtocol::query)
+        .thenCompose(
+            reply -> {
+              if (reply
+                  .map(QueryResponse::error)
+                  .filter(error -> error.type() == RaftError.Type.UNKNOWN_SESSION)
+                  .isEmpty()) {
+                return CompletableFuture.completedFuture(
+                    reply
+                        .filter(Replies::isOk)
+                        .map(answer -> RowsPrimitive.revision(answer.result())));
+              }
+              return open()
+                  .thenApply(
+                      opened -> {
+                        opened.ifPresent(session -> readSession = session);
+                        return Optional.empty();
+                      });
+            });
+  }
+
+  private static <R> Supplier<CompletableFuture<R>> unless(
+      Supplier<Optional<String>> obstacle, Supplier<CompletableFuture<R>> attempt) {
+    return () ->
+        obstacle
+            .get()
+            .map(why -> CompletableFuture.<R>failedFuture(new IOException(why)))
+            .orElseGet(attempt);
   }
 }

@@ -8,13 +8,13 @@ import io.atomix.protocols.raft.impl.RaftContext;
 import io.atomix.protocols.raft.protocol.RaftResponse.Status;
 import io.atomix.protocols.raft.protocol.TransferRequest;
 import io.atomix.utils.net.Address;
+import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -34,11 +34,14 @@ final class LeadershipTransfer implements AutoCloseable {
   private final RaftContext raft;
   private final MessagingService messaging;
   private final Duration patience;
+  private final Scheduler scheduler;
 
   /**
    * @param patience how long to wait for the new leader
    */
-  LeadershipTransfer(RaftContext raft, MessagingService messaging, Duration patience) {
+  LeadershipTransfer(
+      RaftContext raft, MessagingService messaging, Duration patience, Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.raft = raft;
     this.messaging = messaging;
     this.patience = patience;
@@ -66,12 +69,15 @@ final class LeadershipTransfer implements AutoCloseable {
     var elected = new CompletableFuture<RaftMember>();
     Consumer<RaftMember> listener = elected::complete;
     raft.addLeaderElectionListener(listener);
-    return stepDown(others.keySet())
-        .thenCompose(
-            successor ->
-                messaging.sendAndReceive(others.get(successor), SUBJECT, NOTHING, true, patience))
-        .thenCompose(sent -> elected)
-        .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
+    var transferred =
+        stepDown(others.keySet())
+            .thenCompose(
+                successor ->
+                    messaging.sendAndReceive(
+                        others.get(successor), SUBJECT, NOTHING, true, patience))
+            .thenCompose(sent -> elected);
+    return scheduler
+        .orTimeout(transferred, patience)
         .handle(
             (leader, failure) -> {
               raft.removeLeaderElectionListener(listener);

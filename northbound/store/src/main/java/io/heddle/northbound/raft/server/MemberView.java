@@ -6,19 +6,19 @@ import io.heddle.northbound.raft.cluster.FailureDetector;
 import io.heddle.northbound.raft.cluster.MemberLinks;
 import io.heddle.northbound.raft.cluster.MembershipEvents;
 import io.heddle.northbound.raft.settings.StoreSettings;
-import io.heddle.runtime.BackgroundTasks;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,61 +31,57 @@ import org.slf4j.LoggerFactory;
 public final class MemberView implements Membership {
   private static final Logger LOG = LoggerFactory.getLogger(MemberView.class);
 
-  /** After this many election timeouts without a leader, callers no longer wait for one. */
-  private static final int ELECTIONS = 4;
-
   /** Number of candidates that get their turn within one election timeout. */
   private static final int TURNS = 4;
 
   private final String self;
   private final Duration election;
-  private final UUID cluster;
-  private final DurableRaftContext raft;
+  private final Duration patience;
+  private final Supplier<UUID> cluster;
+  private final Supplier<Optional<DurableRaftContext>> server;
+  private final Supplier<Optional<String>> failure;
   private final FailureDetector failureDetector;
   private final MembershipEvents membershipEvents;
-  private final ScheduledExecutorService thread;
+  private final Scheduler scheduler;
+  private final Loop thread;
   private final List<Listening> listeners = new CopyOnWriteArrayList<>();
-  private final ClockJumps clockJumps = new ClockJumps(System::currentTimeMillis, System::nanoTime);
   private final Object lock = new Object();
   private volatile View view;
   private volatile Optional<String> lastLeader = Optional.empty();
-  private volatile long leaderlessSince = System.nanoTime();
+  private volatile long leaderlessSince;
+  private volatile boolean current;
 
-  MemberView(StoreSettings settings, UUID cluster, DurableRaftContext raft, MemberLinks peers) {
+  /**
+   * @param failure why this member takes no part, if it does not
+   */
+  MemberView(
+      StoreSettings settings,
+      Supplier<UUID> cluster,
+      Supplier<Optional<DurableRaftContext>> server,
+      Supplier<Optional<String>> failure,
+      MemberLinks peers) {
     this.self = settings.member();
     this.election = settings.electionTimeout();
+    this.patience = settings.commitTimeout();
     this.cluster = cluster;
-    this.raft = raft;
+    this.server = server;
+    this.failure = failure;
     this.failureDetector = peers.failureDetector();
     this.membershipEvents = peers.membershipEvents();
+    this.scheduler = peers.scheduler();
     this.thread = peers.thread();
     this.view = currentView();
     failureDetector.onLoss(member -> thread.execute(() -> memberLost(member)));
-    raft.addRoleChangeListener(role -> updateSoon());
-    raft.addLeaderElectionListener(leader -> updateSoon());
-    if (settings.address().isPresent()) {
-      long pause = settings.heartbeat().toMillis();
-      BackgroundTasks.repeat(
-          peers.heartbeats(), this::sendHeartbeats, 0, pause, TimeUnit.MILLISECONDS);
-      BackgroundTasks.repeat(thread, this::update, 0, pause, TimeUnit.MILLISECONDS);
-    }
-    updateSoon();
   }
 
-  private void sendHeartbeats() {
-    try {
-      failureDetector.sendHeartbeat(all());
-      if (raft.hasFailed()) {
-        // So the others see at once that this member takes no part.
-        failureDetector.close();
-        raft.getThreadContext().execute(raft::becomeInactive);
-      } else {
-        raft.retryMembers(failureDetector.live(all()));
-        clockJumps.check(raft);
-      }
-    } catch (RuntimeException e) {
-      LOG.error("Cannot send heartbeats to the other members", e);
-    }
+  public boolean isCurrent() {
+    return current;
+  }
+
+  /** A member that is not current shows neither a leader nor other live members. */
+  public void setCurrent(boolean caughtUp) {
+    current = caughtUp;
+    update();
   }
 
   /**
@@ -97,19 +93,15 @@ public final class MemberView implements Membership {
     LOG.info("Member {} has stopped or is unreachable", member);
     update();
     var remaining = failureDetector.live(voters());
-    long pause = election.dividedBy(TURNS).multipliedBy(remaining.headSet(self).size()).toMillis();
-    BackgroundTasks.schedule(thread, () -> replaceLeader(member), pause, TimeUnit.MILLISECONDS);
+    var pause = election.dividedBy(TURNS).multipliedBy(remaining.headSet(self).size());
+    thread.after(pause, () -> replaceLeader(member));
   }
 
   private void replaceLeader(String lost) {
-    var leader = raft.getLeader();
-    if (leader != null && leader.memberId().id().equals(lost) && failureDetector.isLost(lost)) {
+    if (server.get().flatMap(DurableRaftContext::leader).equals(Optional.of(lost))
+        && failureDetector.isLost(lost)) {
       membershipEvents.memberRemoved(lost);
     }
-  }
-
-  private void updateSoon() {
-    thread.execute(this::update);
   }
 
   /** Updates the view. Only one thread at a time does, so that listeners get the views in order. */
@@ -140,8 +132,8 @@ public final class MemberView implements Membership {
   private void remember(View now) {
     if (now.leader().isPresent()) {
       lastLeader = now.leader();
-    } else if (view.leader().isPresent()) {
-      leaderlessSince = System.nanoTime();
+    } else if (view.leader().isPresent() || !view.majority()) {
+      leaderlessSince = scheduler.nanos();
     }
   }
 
@@ -150,10 +142,10 @@ public final class MemberView implements Membership {
    * such reason as long as a commit may wait for its end.
    */
   public Optional<String> lacking() {
-    var now = view;
-    var failure = raft.failure();
-    if (failure.isPresent()) {
-      return failure;
+    var now = current ? view : actual();
+    var failed = failure.get();
+    if (failed.isPresent()) {
+      return failed;
     }
     if (!now.members().contains(self)) {
       return Optional.of("this member, " + self + ", is not one of the members " + now.members());
@@ -163,39 +155,13 @@ public final class MemberView implements Membership {
           "of the members %s only %s are reachable, which is no majority; %s"
               .formatted(now.members(), now.live(), leadership(now)));
     }
-    var leaderlessFor = Duration.ofNanos(System.nanoTime() - leaderlessSince);
-    return now.leader().isEmpty() && leaderlessFor.compareTo(election.multipliedBy(ELECTIONS)) > 0
+    if (!current) {
+      return Optional.of("this member is still catching up with the others");
+    }
+    var leaderlessFor = Duration.ofNanos(scheduler.nanos() - leaderlessSince);
+    return now.leader().isEmpty() && leaderlessFor.compareTo(patience) > 0
         ? Optional.of("the members have elected no leader; " + leadership(now))
         : Optional.empty();
-  }
-
-  /**
-   * Completes when there is a leader that is not known to be gone, at once if there is one already.
-   * Fails if none can be expected.
-   */
-  public CompletableFuture<Void> awaitLeader() {
-    if (view.leader().isEmpty()) {
-      update();
-    }
-    var elected = new CompletableFuture<Void>();
-    if (view.leader().isPresent()) {
-      elected.complete(null);
-      return elected;
-    }
-    var subscription = subscribe(now -> decide(elected));
-    BackgroundTasks.whenComplete(
-        elected.orTimeout(election.multipliedBy(ELECTIONS).toMillis(), TimeUnit.MILLISECONDS),
-        (nothing, error) -> subscription.close());
-    decide(elected);
-    return elected;
-  }
-
-  private void decide(CompletableFuture<Void> elected) {
-    if (view.leader().isPresent()) {
-      elected.complete(null);
-    } else {
-      lacking().ifPresent(why -> elected.completeExceptionally(new IllegalStateException(why)));
-    }
   }
 
   private String leadership(View now) {
@@ -206,40 +172,40 @@ public final class MemberView implements Membership {
   }
 
   private View currentView() {
+    var now = actual();
+    return current
+        ? now
+        : new View(self, now.members(), new TreeSet<>(Set.of(self)), Optional.empty(), now.term());
+  }
+
+  /** The view at this moment, also of a member that is not current. */
+  public View actual() {
+    var raft = server.get();
     var voters = voters();
-    long term = raft.getTerm();
-    var leader = raft.getLeader();
-    // The leader may be that of an earlier term if the term changed in between.
-    boolean same = raft.getTerm() == term;
-    return new View(
-        self,
-        voters,
-        failureDetector.live(voters),
-        same
-            ? Optional.ofNullable(leader)
-                .map(l -> l.memberId().id())
-                .filter(l -> !failureDetector.isLost(l))
-            : Optional.empty(),
-        term);
+    long term = raft.map(DurableRaftContext::getTerm).orElse(0L);
+    // The leader may be that of a later term if the term changed in between.
+    var leader =
+        raft.flatMap(DurableRaftContext::leader)
+            .filter(name -> raft.get().getTerm() == term && !failureDetector.isLost(name));
+    return new View(self, voters, failureDetector.live(voters), leader, term);
   }
 
   /** All members of the cluster, including those without a vote. */
   SortedSet<String> all() {
-    return raft.getCluster().getMembers().stream()
-        .map(m -> m.memberId().id())
-        .collect(Collectors.toCollection(TreeSet::new));
+    return Configurations.names(listed());
   }
 
-  private SortedSet<String> voters() {
-    return raft.getCluster().getMembers().stream()
-        .filter(m -> m.getType() == RaftMember.Type.ACTIVE)
-        .map(m -> m.memberId().id())
-        .collect(Collectors.toCollection(TreeSet::new));
+  public SortedSet<String> voters() {
+    return Configurations.voters(listed());
+  }
+
+  private Collection<RaftMember> listed() {
+    return server.get().map(raft -> raft.configurations().members()).orElse(List.of());
   }
 
   @Override
   public UUID cluster() {
-    return cluster;
+    return cluster.get();
   }
 
   @Override

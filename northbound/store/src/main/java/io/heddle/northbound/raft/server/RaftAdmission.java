@@ -11,14 +11,14 @@ import io.heddle.northbound.raft.settings.StoreOpenException;
 import io.heddle.northbound.raft.settings.StoreOpenException.Reason;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Waits until this member may take part in Raft, in the steps of {@link Bootstrap}. */
+/** Decides when this member may take part in Raft, in the steps of {@link Bootstrap}. */
 public final class RaftAdmission {
   private static final Logger LOG = LoggerFactory.getLogger(RaftAdmission.class);
 
@@ -34,16 +34,35 @@ public final class RaftAdmission {
     this.settings = settings;
     this.folder = folder;
     this.peers = peers;
-    var all = new TreeSet<>(settings.peers().keySet());
-    all.add(settings.member());
-    this.bootstrap = new Bootstrap(settings.member(), all);
+    this.bootstrap = new Bootstrap(settings.member(), settings.members());
     this.identity = ClusterIdentity.read(folder.path());
     if (identity.isEmpty() && folder.hasLog()) {
       adopt();
     }
-    peers
-        .failureDetector()
-        .setReport(() -> identity.map(this::report).orElse(peers.report()).build());
+    // Only an applied entry raises the format version.
+    if (isFounded() && folder.format() > 1 && !folder.hasLog()) {
+      throw new StoreOpenException(Reason.DAMAGED, "its log is missing");
+    }
+  }
+
+  /** Whether the folder holds all entries that this member has acknowledged. */
+  public boolean isFounded() {
+    return identity.filter(ClusterIdentity::founded).isPresent();
+  }
+
+  /** The cluster of a member that has data, or is admitted. */
+  public UUID cluster() {
+    return identity.orElseThrow().cluster();
+  }
+
+  /** Why this member is not admitted yet; empty once it is. */
+  public String waitsFor() {
+    return waitsFor;
+  }
+
+  /** This member's description, with its cluster. */
+  public MemberReport.Builder report() {
+    return identity.map(this::report).orElseGet(peers::report);
   }
 
   private MemberReport.Builder report(ClusterIdentity of) {
@@ -55,52 +74,48 @@ public final class RaftAdmission {
   }
 
   /** A log without a cluster file was written by a single member, which gets a cluster ID now. */
-  private void adopt() throws IOException {
+  private void adopt() {
     if (!settings.peers().isEmpty()) {
       throw new StoreOpenException(
           Reason.OTHER_CLUSTER,
           "The data folder %s contains the data of a single controller, not of a cluster member."
               .formatted(folder.path()));
     }
-    write(new ClusterIdentity(UUID.randomUUID(), Stage.FOUNDED));
+    write(new ClusterIdentity(peers.scheduler().uuid(), Stage.FOUNDED));
   }
 
   /**
-   * Returns the cluster once this member may take part.
+   * Takes the steps that the reports of the others allow, and returns whether this member may take
+   * part. If it is not founded then, its folder holds no log, and it must join.
    *
-   * @return the cluster; its stage is {@code JOINING} if this member must first fetch all data; its
-   *     folder then holds no log
-   * @throws StoreOpenException if it may not take part, or if nothing changed for longer than the
-   *     open timeout
+   * @param voters the voters in this member's log
+   * @throws StoreOpenException if it may not take part
    */
-  public ClusterIdentity await() throws IOException, InterruptedException {
-    long since = System.nanoTime();
-    boolean founded = identity.filter(ClusterIdentity::founded).isPresent();
-    var voters = founded ? RaftNode.voters(settings, folder.raft()) : Set.<String>of();
-    while (true) {
-      peers.failureDetector().sendHeartbeat(bootstrap.all());
-      peers.failureDetector().reports().values().forEach(this::check);
-      var step =
-          bootstrap.next(identity, voters, peers.failureDetector().reports(), UUID::randomUUID);
-      if (step instanceof Bootstrap.Write next) {
-        write(next.identity());
-        since = System.nanoTime();
-      } else if (step instanceof Bootstrap.Start) {
-        return identity.orElseThrow();
-      } else if (step instanceof Bootstrap.Join join) {
-        LOG.info("This member joins cluster {}", join.cluster());
-        write(new ClusterIdentity(join.cluster(), Stage.JOINING));
-        folder.clearLog();
-        return identity.orElseThrow();
-      } else if (step instanceof Bootstrap.Refuse refuse) {
-        throw new StoreOpenException(
-            Reason.OTHER_CLUSTER,
-            "Member %s with the data in %s cannot join the cluster: %s."
-                .formatted(settings.member(), folder.path(), refuse.why()));
-      } else if (step instanceof Bootstrap.Wait wait) {
-        await(wait, since);
+  public boolean advance(Set<String> voters) {
+    var reports = peers.failureDetector().reports();
+    reports.values().forEach(this::check);
+    var step = bootstrap.next(identity, voters, reports, peers.scheduler()::uuid);
+    if (step instanceof Bootstrap.Write next) {
+      write(next.identity());
+      return advance(voters);
+    } else if (step instanceof Bootstrap.Join join) {
+      LOG.info("This member joins cluster {}", join.cluster());
+      write(new ClusterIdentity(join.cluster(), Stage.JOINING));
+      folder.clearLog();
+    } else if (step instanceof Bootstrap.Refuse refuse) {
+      throw new StoreOpenException(
+          Reason.OTHER_CLUSTER,
+          "Member %s with the data in %s cannot join the cluster: %s."
+              .formatted(settings.member(), folder.path(), refuse.why()));
+    } else if (step instanceof Bootstrap.Wait wait) {
+      if (!wait.why().equals(waitsFor)) {
+        waitsFor = wait.why();
+        LOG.info("This member is waiting: {}", waitsFor);
       }
+      return false;
     }
+    waitsFor = "";
+    return true;
   }
 
   /** Refuses members that would apply the same log differently. */
@@ -118,34 +133,19 @@ public final class RaftAdmission {
             });
   }
 
-  private void await(Bootstrap.Wait wait, long since) throws InterruptedException {
-    if (!wait.why().equals(waitsFor)) {
-      waitsFor = wait.why();
-      LOG.info("This member is waiting: {}", waitsFor);
+  /** Records that this member has caught up. It must keep its log from before it gets a vote. */
+  public void joined() {
+    if (!isFounded()) {
+      write(new ClusterIdentity(cluster(), Stage.FOUNDED));
     }
-    if (System.nanoTime() - since > settings.openTimeout().toNanos()) {
-      throw new StoreOpenException(
-          Reason.TIMEOUT,
-          "The store in "
-              + settings.data()
-              + " is not ready after "
-              + settings.openTimeout().toSeconds()
-              + " s: "
-              + wait.why()
-              + ".");
-    }
-    Thread.sleep(settings.heartbeat().toMillis());
   }
 
-  /** Records that this member has caught up with the cluster and has a vote. */
-  public ClusterIdentity joined() throws IOException {
-    var joined = new ClusterIdentity(identity.orElseThrow().cluster(), Stage.FOUNDED);
-    write(joined);
-    return joined;
-  }
-
-  private void write(ClusterIdentity next) throws IOException {
-    next.write(folder.path());
+  private void write(ClusterIdentity next) {
+    try {
+      next.write(folder.path());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
     identity = Optional.of(next);
   }
 }

@@ -1,194 +1,94 @@
 package io.heddle.northbound.raft.server;
 
-import io.atomix.cluster.MemberId;
-import io.atomix.primitive.partition.PartitionId;
-import io.atomix.protocols.raft.RaftClient;
-import io.atomix.protocols.raft.cluster.RaftMember;
-import io.atomix.protocols.raft.impl.DefaultRaftServer;
+import io.atomix.protocols.raft.RaftServer;
 import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.atomix.protocols.raft.storage.RaftStorage;
 import io.atomix.storage.StorageLevel;
-import io.atomix.utils.concurrent.ThreadModel;
 import io.heddle.northbound.raft.cluster.Bootstrap;
-import io.heddle.northbound.raft.cluster.ClusterIdentity;
+import io.heddle.northbound.raft.cluster.Divergence;
 import io.heddle.northbound.raft.cluster.FailureDetector;
 import io.heddle.northbound.raft.cluster.MemberLinks;
-import io.heddle.northbound.raft.cluster.MembershipChanges;
-import io.heddle.northbound.raft.cluster.MembershipEvents;
-import io.heddle.northbound.raft.cluster.ProgressWait;
+import io.heddle.northbound.raft.log.DiskSpace;
+import io.heddle.northbound.raft.log.LogCheck;
 import io.heddle.northbound.raft.message.MemberReport;
-import io.heddle.northbound.raft.settings.RaftLimits;
+import io.heddle.northbound.raft.settings.StoreOpenException;
 import io.heddle.northbound.raft.settings.StoreSettings;
-import io.heddle.northbound.raft.state.RowsPrimitive;
+import io.heddle.northbound.raft.state.Replica;
 import io.heddle.runtime.BackgroundTasks;
+import io.heddle.runtime.Scheduler;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One running Raft member: its transport, its server, and a client that writes to the log. */
+/**
+ * One member of Raft for the lifetime of a store. After a failed write it opens its log again, as a
+ * restart would, as soon as the disk has room. Its periodic work runs on {@link
+ * MemberLinks#thread}.
+ */
 public final class RaftNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
-
-  /**
-   * Election timeout of a single controller. A member with an address can get others at any time.
-   */
-  private static final Duration NOBODY_ELSE = Duration.ofMillis(50);
-
-  private static final int THREADS = 4;
   private static final Duration CLOSING = Duration.ofSeconds(10);
 
+  /** The pause between two attempts to open a failed log again. */
+  private static final Duration REOPENING = Duration.ofSeconds(2);
+
   private final StoreSettings settings;
-  private final RaftRequestGuard messages;
-  private final DurableRaftContext context;
-  private final DefaultRaftServer server;
-  private final MemberView members;
-  private final MembershipChanges membershipChanges;
-  private final CallerThreadContext clientThreads = new CallerThreadContext();
-  private final LeadershipTransfer leadershipTransfer;
-  private final SlowLeader slowLeader = new SlowLeader(System.nanoTime());
+  private final Path folder;
+  private final Replica replica;
+  private final BooleanSupplier awaited;
+  private final MemberLinks peers;
+  private final Scheduler scheduler;
   private final FailureDetector failureDetector;
-  private final RaftClient client;
-  private final LeaderSession writing;
+  private final Divergence divergence;
+  private final MemberView members;
+  private final LeaderRequests leader;
+  private final LeaderSession session;
+  private final MembershipChanges membershipChanges;
+  private final SlowLeader slowLeader;
+  private final ClockJumps clockJumps;
+  private volatile Optional<OpenLog> log = Optional.empty();
+  private volatile Optional<String> refusal = Optional.empty();
+  private volatile boolean active;
+  private Optional<String> loggedFailure = Optional.empty();
 
-  /** A separate session, so that commands never wait for a read. */
-  private final LeaderSession reading;
+  /** Completes when a failed server has stopped; empty while the server is in use. */
+  private Optional<CompletableFuture<Void>> stopped = Optional.empty();
 
-  private RaftNode(
-      StoreSettings settings,
-      RowsPrimitive primitive,
-      MemberLinks peers,
-      UUID cluster,
-      Path folder) {
-    this.settings = settings;
-    this.failureDetector = peers.failureDetector();
-    this.messages =
-        new RaftRequestGuard(
-            peers.communication(),
-            settings.electionTimeout().dividedBy(2),
-            failureDetector::isLost,
-            failureDetector::isSilent);
-    messages.watchLeaders(failureDetector::leads);
-    this.context = context(settings, primitive, peers.membershipEvents(), messages, folder);
-    this.server = new DefaultRaftServer(context);
-    this.members = new MemberView(settings, cluster, context, peers);
-    this.membershipChanges = new MembershipChanges(context, messages, settings);
-    this.leadershipTransfer =
-        new LeadershipTransfer(
-            context, peers.cluster().getMessagingService(), settings.electionTimeout());
-    this.client =
-        RaftClient.builder(members(settings))
-            .withClientId(settings.member())
-            .withMemberId(MemberId.from(settings.member()))
-            .withPartitionId(PartitionId.from(StoreSettings.GROUP, 1))
-            .withProtocol(
-                new ClientMessages(
-                    MemberId.from(settings.member()),
-                    messages,
-                    peers.communication(),
-                    () -> Optional.ofNullable(context.getLeader()).map(RaftMember::memberId)))
-            .withThreadContextFactory(clientThreads)
-            .build();
-    this.writing = new LeaderSession(client, primitive, settings, clientThreads.timer());
-    this.reading = new LeaderSession(client, primitive, settings, clientThreads.timer());
-  }
+  private boolean closed;
 
   /**
-   * Starts the member. Returns when a majority is there and this member has applied all entries
-   * that it had committed.
-   *
-   * @param clusterIdentity if its cluster exists without this member, the member gets no vote yet
-   * @throws TimeoutException if there was no progress for longer than {@code patience} allows
+   * @param awaited whether a local caller waits for entries to be applied
    */
-  public static RaftNode start(
+  public RaftNode(
       StoreSettings settings,
       Path folder,
-      RowsPrimitive primitive,
+      Replica replica,
+      BooleanSupplier awaited,
       MemberLinks peers,
-      ClusterIdentity clusterIdentity,
-      ProgressWait progressWait)
-      throws ExecutionException, TimeoutException, InterruptedException {
-    var node = new RaftNode(settings, primitive, peers, clusterIdentity.cluster(), folder);
-    var progress = progressWait.or(node.messages::snapshotPieces);
-    try {
-      if (clusterIdentity.founded()) {
-        progress.await(node.server.bootstrap(members(settings)));
-      } else {
-        progress.await(node.membershipChanges.forget(settings.member(), node::leader));
-        progress.await(node.server.listen(members(settings)));
-      }
-      progress.await(node.client.connect());
-      if (settings.address().isPresent()) {
-        long tick = SlowLeader.TICK.toMillis();
-        BackgroundTasks.repeat(
-            peers.heartbeats(), node::handOverIfSlow, 0, tick, TimeUnit.MILLISECONDS);
-      }
-      return node;
-    } catch (ExecutionException | TimeoutException | InterruptedException | RuntimeException e) {
-      node.close();
-      throw e;
-    }
-  }
-
-  /**
-   * The last report of the leader. A member that knows no others yet sends no heartbeats by itself,
-   * so this sends them.
-   */
-  private Optional<MemberReport> leader() {
-    failureDetector.sendHeartbeat(settings.peers().keySet());
-    return Bootstrap.leader(failureDetector.reports().values());
-  }
-
-  private static Set<MemberId> members(StoreSettings settings) {
-    var members = new TreeSet<MemberId>();
-    members.add(MemberId.from(settings.member()));
-    settings.peers().keySet().forEach(peer -> members.add(MemberId.from(peer)));
-    return members;
-  }
-
-  private static DurableRaftContext context(
-      StoreSettings settings,
-      RowsPrimitive primitive,
-      MembershipEvents membershipEvents,
-      RaftRequestGuard protocol,
-      Path folder) {
-    var context =
-        new DurableRaftContext(
-            StoreSettings.GROUP,
-            MemberId.from(settings.member()),
-            membershipEvents,
-            protocol,
-            storage(settings, folder),
-            primitive,
-            ThreadModel.SHARED_THREAD_POOL.factory("heddle-raft-%d", THREADS, LOG));
-    context.setElectionTimeout(
-        settings.address().isEmpty() ? NOBODY_ELSE : settings.electionTimeout());
-    context.setHeartbeatInterval(settings.heartbeat());
-    context.setSessionTimeout(settings.sessionTimeout());
-    return context;
-  }
-
-  /**
-   * The voters in the configuration that the member last stored in its folder; empty if there is
-   * none.
-   */
-  static Set<String> voters(StoreSettings settings, Path folder) {
-    try (var written = storage(settings, folder).openMetaStore()) {
-      return Optional.ofNullable(written.loadConfiguration()).stream()
-          .flatMap(configuration -> configuration.members().stream())
-          .filter(member -> member.getType() == RaftMember.Type.ACTIVE)
-          .map(member -> member.memberId().id())
-          .collect(Collectors.toUnmodifiableSet());
-    }
+      Supplier<UUID> cluster)
+      throws IOException {
+    this.settings = settings;
+    this.folder = folder;
+    this.replica = replica;
+    this.awaited = awaited;
+    this.peers = peers;
+    this.scheduler = peers.scheduler();
+    this.failureDetector = peers.failureDetector();
+    this.divergence = new Divergence(folder, replica.hashes());
+    this.members = new MemberView(settings, cluster, this::raft, this::failure, peers);
+    this.leader = new LeaderRequests(this::raft, scheduler);
+    this.session = new LeaderSession(settings, leader, replica, this::failure);
+    this.membershipChanges = new MembershipChanges(settings, leader);
+    this.slowLeader = new SlowLeader(scheduler.nanos());
+    this.clockJumps = new ClockJumps(scheduler.clock()::millis, scheduler::nanos);
   }
 
   static RaftStorage storage(StoreSettings settings, Path folder) {
@@ -197,65 +97,89 @@ public final class RaftNode implements AutoCloseable {
         .withDirectory(folder.toFile())
         .withStorageLevel(StorageLevel.DISK)
         .withMaxSegmentSize(settings.segmentBytes())
-        .withMaxEntrySize(RaftLimits.ENTRY_BYTES)
+        .withMaxEntrySize(settings.sizes().entry())
         // With dynamic compaction, the log would grow for as long as the load is high.
         .withDynamicCompaction(false)
         .withNamespace(RaftNamespaces.RAFT_STORAGE)
         .build();
   }
 
-  /**
-   * Appends an entry to the log. Completes when it is committed and the leader has applied it, or
-   * fails after the given time.
-   */
-  public CompletableFuture<byte[]> append(byte[] entry, Duration within) {
-    var failure = context.failure();
-    if (failure.isPresent()) {
-      return CompletableFuture.failedFuture(new IllegalStateException(failure.get()));
+  /** Begins the heartbeats and the periodic checks. */
+  public void start() {
+    peers.thread().every(settings.heartbeat(), this::check);
+    peers.thread().every(REOPENING, this::reopenIfFailed);
+    if (settings.address().isPresent()) {
+      peers.heartbeats().repeat(Duration.ZERO, settings.heartbeat(), this::sendHeartbeats);
+      peers.heartbeats().every(SlowLeader.TICK, this::handOverIfSlow);
     }
-    return writing.execute(RowsPrimitive.apply(entry), within);
   }
 
-  /** Why only reopening the store helps: a write to the log failed, or the data is damaged. */
-  public Optional<String> failure() {
-    return context.failure();
+  /**
+   * Opens the log, without taking part yet. Completes when the entries are applied that this member
+   * knew to be committed.
+   *
+   * @param applied the last entry that the replica includes
+   * @param joining whether the cluster exists without this member
+   */
+  public CompletableFuture<Void> open(long applied, boolean joining) {
+    if (LogCheck.check(folder, applied, log.isPresent())) {
+      replica.expectSnapshot();
+    }
+    var opened = new OpenLog(settings, folder, replica, awaited, peers);
+    opened.raft().setJoining(joining);
+    opened.raft().addRoleChangeListener(role -> peers.thread().execute(this::check));
+    opened.raft().addLeaderElectionListener(elected -> peers.thread().execute(this::check));
+    var replayed = opened.replay(applied, settings.members());
+    log = Optional.of(opened);
+    return replayed;
   }
 
-  /** Whether a write to the log failed, after which only reopening the store helps. */
-  public boolean hasFailed() {
-    return context.hasFailed();
+  /** Begins to follow a leader, and to vote unless this member is joining. */
+  public void takePart() {
+    active = true;
+    var raft = raft().orElseThrow();
+    if (failure().isEmpty()) {
+      raft.getThreadContext().execute(() -> raft.transition(RaftServer.Role.FOLLOWER));
+    }
+  }
+
+  /** Tries to become a member without a vote. */
+  public CompletableFuture<Boolean> join() {
+    return Bootstrap.leader(failureDetector.reports().values())
+        .map(report -> membershipChanges.join(raft().orElseThrow(), report))
+        .orElseGet(() -> CompletableFuture.completedFuture(false));
+  }
+
+  /** Whether this member has applied the entry of its committed list of members. */
+  public boolean hasCaughtUp() {
+    var raft = raft().orElseThrow();
+    return raft.getLastApplied() >= raft.configurations().committed().orElseThrow().index();
+  }
+
+  /** Asks for a vote, unless this member has one. Returns whether it has. */
+  public CompletableFuture<Boolean> promote() {
+    raft().orElseThrow().setJoining(false);
+    return hasVote()
+        ? CompletableFuture.completedFuture(true)
+        : membershipChanges.promote().thenApply(reply -> hasVote());
+  }
+
+  private boolean hasVote() {
+    return raft()
+        .flatMap(raft -> raft.configurations().committed())
+        .filter(list -> Configurations.voters(list.members()).contains(settings.member()))
+        .isPresent();
+  }
+
+  /** See {@link LeaderSession#append}. */
+  public CompletableFuture<Void> append(
+      List<byte[]> entries, Duration within, BooleanSupplier applied) {
+    return session.append(entries, within, applied);
   }
 
   /** The leader's newest revision at some moment between the call and the answer. */
   public CompletableFuture<Long> newest() {
-    return reading
-        .execute(RowsPrimitive.newest(), settings.commitTimeout())
-        .thenApply(RowsPrimitive::revision);
-  }
-
-  /** Fails all pending operations. */
-  public void abandon(String why) {
-    writing.abandon(why);
-    reading.abandon(why);
-  }
-
-  public MemberView members() {
-    return members;
-  }
-
-  /** Adds what this member reports of the cluster to its own description. */
-  public MemberReport.Builder report(MemberReport.Builder report) {
-    var view = members.view();
-    return report
-        .addAllKnown(members.all())
-        .setLeader(view.leader().orElse(""))
-        .setTerm(view.term())
-        .setLagMillis(slowLeader.lagMillis());
-  }
-
-  /** Gives this member, which joined without a vote, a vote. */
-  public CompletableFuture<Void> promote() {
-    return membershipChanges.promote(() -> members.view().members().contains(settings.member()));
+    return session.newest(() -> members.isCurrent() ? members.lacking() : failure());
   }
 
   /** Removes a member for good. */
@@ -263,25 +187,196 @@ public final class RaftNode implements AutoCloseable {
     return membershipChanges.remove(member);
   }
 
-  /**
-   * Transfers the leadership, if this member has it, to the member that has most of the log. Then
-   * tells the others that this member stops.
-   */
-  public void leave() {
+  /** Takes a snapshot and then removes the log before it, which takes some 10 s. */
+  public CompletableFuture<Void> compact() {
+    return raft().orElseThrow().compact();
+  }
+
+  public MemberView members() {
+    return members;
+  }
+
+  public Divergence divergence() {
+    return divergence;
+  }
+
+  /** A number that changes while this member catches up. */
+  public long progress() {
+    return log.map(open -> 1 + open.raft().getLastApplied() + open.messages().snapshotPieces())
+        .orElse(0L);
+  }
+
+  /** Keeps this member out of the cluster until a restart. */
+  public void refuse(String why) {
+    refusal = Optional.of(why);
+  }
+
+  public boolean hasDiverged() {
+    return divergence.verdict().isPresent()
+        || raft().flatMap(DurableRaftContext::divergence).isPresent();
+  }
+
+  /** Why this member's data cannot be used any more, if that is so. */
+  public Optional<String> damage() {
+    return divergence
+        .verdict()
+        .or(() -> raft().flatMap(DurableRaftContext::divergence))
+        .map(why -> "it has diverged from the cluster: " + why)
+        .or(replica::damage);
+  }
+
+  /** Why this member takes no part, with the remedy. */
+  public Optional<String> failure() {
+    return damage()
+        .map(
+            why ->
+                "the store of "
+                    + settings.member()
+                    + " has stopped, because "
+                    + why
+                    + "; "
+                    + settings.remedy())
+        .or(() -> refusal)
+        .or(
+            () ->
+                raft()
+                    .flatMap(raft -> raft.getLogWriter().failure())
+                    .map(
+                        why ->
+                            "a write to the log failed ("
+                                + why
+                                + "); the store continues when its disk has room and works"));
+  }
+
+  /** Adds what this member reports of the cluster to its own description. */
+  public MemberReport.Builder report(MemberReport.Builder report) {
+    report.setDiverged(divergence.verdict().isPresent());
+    if (!active) {
+      return report;
+    }
+    var view = members.actual();
+    var hash = replica.hashes().last();
+    return report
+        .addAllKnown(members.all())
+        .setLeader(view.leader().orElse(""))
+        .setTerm(view.term())
+        .setLagMillis(slowLeader.lagMillis())
+        .setEntry(replica.lastEntry())
+        .setRevision(replica.snapshot().revision())
+        .setHashedEntry(hash.entry())
+        .setHash(hash.hash());
+  }
+
+  /** Hands over the leadership, tells the others that this member stops, and closes the log. */
+  @Override
+  public void close() {
+    // The member's thread may be opening the log.
+    scheduler.await(peers.thread().supply(() -> closed = true), settings.openTimeout());
+    leader.close();
+    var others = failureDetector.reachable();
+    others.keySet().retainAll(members.voters());
+    var running = log.filter(open -> stopped.isEmpty());
+    if (!others.isEmpty()) {
+      running.ifPresent(
+          open -> scheduler.await(open.leadershipTransfer().transfer(others), CLOSING));
+    }
+    scheduler.await(failureDetector.leave(), settings.heartbeat());
+    if (running.isPresent() && !scheduler.await(running.get().stop(), CLOSING)) {
+      LOG.warn("The Raft server did not stop in time");
+    }
+    log.ifPresent(OpenLog::close);
+  }
+
+  private Optional<DurableRaftContext> raft() {
+    return log.map(OpenLog::raft);
+  }
+
+  private void sendHeartbeats() {
+    var all = members.all();
+    if (!members.isCurrent()) {
+      all.addAll(settings.members());
+    }
+    // So the others see at once that this member takes no part.
+    failureDetector.setWithdrawn(failure().isPresent());
+    failureDetector.sendHeartbeat(all);
+    raft()
+        .ifPresent(
+            raft -> {
+              raft.retryMembers(failureDetector.live(all));
+              clockJumps.check(raft);
+            });
+  }
+
+  private void check() {
+    if (closed) {
+      return;
+    }
+    raft().flatMap(DurableRaftContext::divergence).ifPresent(divergence::record);
+    if (active) {
+      var reports = failureDetector.reports();
+      reports
+          .values()
+          .removeIf(report -> !report.getCluster().equals(members.cluster().toString()));
+      divergence.compare(reports, members.voters());
+    }
+    var failure = failure();
+    if (failure.isPresent() && !failure.equals(loggedFailure)) {
+      LOG.error("This member takes no part: {}", failure.get());
+      raft()
+          .ifPresent(
+              raft ->
+                  raft.getThreadContext()
+                      .execute(
+                          () ->
+                              divergence
+                                  .verdict()
+                                  .ifPresentOrElse(raft::diverge, raft::becomeInactive)));
+    }
+    loggedFailure = failure;
+    if (divergence.verdict().isPresent()) {
+      members.setCurrent(false);
+    }
+    members.update();
+    leader.check();
+  }
+
+  private void reopenIfFailed() {
+    if (closed
+        || damage().isPresent()
+        || raft().filter(DurableRaftContext::hasFailed).isEmpty()
+        || DiskSpace.lack(folder, settings.segmentBytes()).isPresent()) {
+      return;
+    }
+    var failed = log.orElseThrow();
+    if (stopped.isEmpty()) {
+      stopped = Optional.of(failed.stop().thenCompose(nothing -> failed.applied()));
+      BackgroundTasks.whenComplete(
+          stopped.get(), (nothing, fault) -> reopenIfFailed(), peers.thread());
+    } else if (stopped.get().isDone()) {
+      reopen(failed);
+    }
+  }
+
+  private void reopen(OpenLog failed) {
     try {
-      var others = failureDetector.reachable();
-      others.keySet().retainAll(members.view().members());
-      if (!others.isEmpty()) {
-        leadershipTransfer.transfer(others).join();
+      failed.close();
+      var unused = open(0, failed.raft().isJoining());
+      stopped = Optional.empty();
+      LOG.info("The log can be written again");
+      if (active) {
+        takePart();
       }
-      failureDetector.leave();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    } catch (RuntimeException e) {
+      if (e instanceof StoreOpenException open
+          && open.reason() == StoreOpenException.Reason.DAMAGED) {
+        replica.damaged(e.getMessage());
+      }
+      LOG.warn("The log cannot be opened again: {}", e.getMessage());
     }
   }
 
   private void handOverIfSlow() {
-    slowLeader.tick(System.nanoTime());
+    slowLeader.tick(scheduler.nanos());
     var view = members.view();
     if (!view.leads()) {
       return;
@@ -289,43 +384,14 @@ public final class RaftNode implements AutoCloseable {
     var voters = failureDetector.reports();
     voters.keySet().retainAll(view.members());
     var successors = failureDetector.reachable();
-    successors.keySet().retainAll(slowLeader.successors(voters.values(), System.nanoTime()));
+    successors.keySet().retainAll(slowLeader.successors(voters.values(), scheduler.nanos()));
     if (!successors.isEmpty()) {
       LOG.warn(
           "This member is short of processor time: its timers are {} ms late. It hands over the"
               + " leadership to one of {}",
           slowLeader.lagMillis(),
           successors.keySet());
-      var unused = leadershipTransfer.transfer(successors);
-    }
-  }
-
-  /** Takes a snapshot and then removes the log before it, which takes some 10 s. */
-  public CompletableFuture<Void> compact() {
-    return server.compact();
-  }
-
-  @Override
-  public void close() {
-    leadershipTransfer.close();
-    await(writing.close(), "session");
-    await(reading.close(), "session for reads");
-    await(client.close(), "client");
-    if (server.isRunning()) {
-      await(server.shutdown(), "server");
-    } else {
-      context.close();
-    }
-    clientThreads.close();
-  }
-
-  private static void await(CompletableFuture<?> future, String what) {
-    try {
-      future.get(CLOSING.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      LOG.warn("The {} did not close cleanly: {}", what, e.toString());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      var unused = log.orElseThrow().leadershipTransfer().transfer(successors);
     }
   }
 }

@@ -2,27 +2,25 @@ package io.heddle.northbound.raft.server;
 
 import io.atomix.cluster.MemberId;
 import io.atomix.cluster.messaging.ClusterCommunicationService;
-import io.atomix.protocols.raft.RaftError;
-import io.atomix.protocols.raft.cluster.RaftMember;
+import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
+import io.atomix.protocols.raft.partition.impl.RaftServerCommunicator;
 import io.atomix.protocols.raft.protocol.AppendRequest;
 import io.atomix.protocols.raft.protocol.AppendResponse;
 import io.atomix.protocols.raft.protocol.CommandRequest;
 import io.atomix.protocols.raft.protocol.CommandResponse;
+import io.atomix.protocols.raft.protocol.ConfigureRequest;
+import io.atomix.protocols.raft.protocol.ConfigureResponse;
 import io.atomix.protocols.raft.protocol.InstallRequest;
 import io.atomix.protocols.raft.protocol.InstallResponse;
-import io.atomix.protocols.raft.protocol.JoinRequest;
-import io.atomix.protocols.raft.protocol.JoinResponse;
 import io.atomix.protocols.raft.protocol.PollRequest;
 import io.atomix.protocols.raft.protocol.PollResponse;
-import io.atomix.protocols.raft.protocol.QueryRequest;
-import io.atomix.protocols.raft.protocol.QueryResponse;
 import io.atomix.protocols.raft.protocol.RaftResponse;
+import io.atomix.utils.serializer.Serializer;
+import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.runtime.Scheduler;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -30,134 +28,49 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Raft's messages between members, with checks that the library lacks.
+ * Raft's messages between members, with corrections for the library's leader and for polls. {@link
+ * CheckedRole} has the rules for all other requests.
  *
- * <ul>
- *   <li>Join: the library would take back a removed member at once, with its vote and whatever its
- *       log holds. Here an unknown member joins without a vote.
- *   <li>Poll: the library would support a member that does not hear the leader in an election, even
- *       if all others hear the leader. The next leader might not be heard either, and so on. Here a
- *       member that hears a leader supports no other candidate.
- *   <li>Query: the library would answer a read as soon as it leads, before it knows what is
- *       committed. Here the read waits until all committed entries are applied.
- *   <li>Append: a leader whose log begins after the last entry of a follower cannot give the term
- *       of the previous entry, and the library would accept the request as consistent. The follower
- *       would apply entries that were never committed, and acknowledge entries that it lacks. Here
- *       such a follower waits for the snapshot.
- * </ul>
+ * <p>The library would support a member that does not hear the leader in an election, even if all
+ * others hear the leader. The next leader might not be heard either, and so on. Here a member that
+ * hears a leader supports no other candidate.
  *
- * @see <a href="https://github.com/ongardie/dissertation">Ongaro: Consensus, sections 4.2.3, 6.4
- *     and 9.6</a>
+ * @see <a href="https://github.com/ongardie/dissertation">Ongaro: Consensus, sections 4.2.3 and
+ *     9.6</a>
  */
-final class RaftRequestGuard extends ServerMessages {
-  /** The state and events of the local Raft server that the checks need. */
-  interface LocalRaft {
-    boolean knows(String member);
-
-    boolean leads();
-
-    /** The other member that this one follows as its leader. */
-    Optional<String> leader();
-
-    long term();
-
-    /** The last entry of its log. */
-    long lastEntry();
-
-    /** The last entry that is in the newest snapshot, 0 if there is none. */
-    long lastSaved();
-
-    /** Called before a request with entries and the commit index is sent to the member. */
-    void appendSent(MemberId member, AppendRequest request);
-
-    /**
-     * Called when another member has received the answer to its command and waits for the commit
-     * index, so that it can apply the command itself.
-     */
-    void commandAnswered();
-
-    /**
-     * Completes when all entries that may have been acknowledged anywhere are applied here; at once
-     * if this member does not lead.
-     */
-    CompletableFuture<Void> awaitReadIndex();
-  }
-
-  /** Used until the Raft server is set. */
-  private static final class NoRaft implements LocalRaft {
-    @Override
-    public boolean knows(String member) {
-      return false;
-    }
-
-    @Override
-    public boolean leads() {
-      return false;
-    }
-
-    @Override
-    public Optional<String> leader() {
-      return Optional.empty();
-    }
-
-    @Override
-    public long term() {
-      return 0;
-    }
-
-    @Override
-    public long lastEntry() {
-      return 0;
-    }
-
-    @Override
-    public long lastSaved() {
-      return 0;
-    }
-
-    @Override
-    public void appendSent(MemberId member, AppendRequest request) {}
-
-    @Override
-    public void commandAnswered() {}
-
-    @Override
-    public CompletableFuture<Void> awaitReadIndex() {
-      return CompletableFuture.completedFuture(null);
-    }
-  }
-
-  private static final Executor SOON = CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS);
+final class RaftRequestGuard extends RaftServerCommunicator {
+  private static final Duration SOON = Duration.ofMillis(10);
 
   /** A leader may be busy for this many times the patience. */
   private static final int BUSY = 20;
 
   private final long patience;
   private final Predicate<String> lost;
-  private volatile LocalRaft raft = new NoRaft();
+  private final Scheduler scheduler;
+  private final AtomicLong snapshotPieces = new AtomicLong();
+  private final CompletableFuture<DurableRaftContext> server = new CompletableFuture<>();
   private volatile BiPredicate<String, Long> leading = (member, term) -> false;
   private volatile long heardAt;
-  private final AtomicLong snapshotPieces = new AtomicLong();
 
   /**
    * @param patience how long to wait for a silent leader that is not known to be gone; well below
    *     the election timeout, so that it never delays the election of the next leader
    * @param lost which members are known to have ended
-   * @param silent which members no longer answer
    */
   RaftRequestGuard(
       ClusterCommunicationService communication,
       Duration patience,
       Predicate<String> lost,
-      Predicate<String> silent) {
-    super(communication, silent);
+      Scheduler scheduler) {
+    super(StoreSettings.GROUP, Serializer.using(RaftNamespaces.RAFT_PROTOCOL), communication);
     this.patience = patience.toNanos();
     this.lost = lost;
-    this.heardAt = System.nanoTime() - this.patience;
+    this.scheduler = scheduler;
+    this.heardAt = scheduler.nanos() - this.patience;
   }
 
-  void protect(LocalRaft context) {
-    raft = context;
+  void protect(DurableRaftContext raft) {
+    server.complete(raft);
   }
 
   /**
@@ -173,53 +86,146 @@ final class RaftRequestGuard extends ServerMessages {
    * large entry. A leader that sends no Raft messages for much longer is stuck.
    */
   boolean isBusy(String leader, long term) {
-    return System.nanoTime() - heardAt < BUSY * patience && leading.test(leader, term);
+    return scheduler.nanos() - heardAt < BUSY * patience && leading.test(leader, term);
   }
 
-  @Override
-  public void registerJoinHandler(Function<JoinRequest, CompletableFuture<JoinResponse>> handler) {
-    super.registerJoinHandler(
-        request ->
-            admits(request.member())
-                ? handler.apply(request)
-                : CompletableFuture.completedFuture(
-                    JoinResponse.builder()
-                        .withStatus(RaftResponse.Status.ERROR)
-                        .withError(RaftError.Type.CONFIGURATION_ERROR)
-                        .build()));
+  /** Whether the leader was heard after the given {@link Scheduler#nanos}. */
+  boolean hasHeardSince(long time) {
+    return heardAt - time > 0;
   }
 
-  private boolean admits(RaftMember member) {
-    return raft.knows(member.memberId().id()) || member.getType() == RaftMember.Type.PASSIVE;
+  /** Number of snapshot pieces received so far. */
+  long snapshotPieces() {
+    return snapshotPieces.get();
   }
 
-  @Override
-  public CompletableFuture<AppendResponse> append(MemberId member, AppendRequest request) {
-    raft.appendSent(member, request);
+  /** Sends a request whose reply is not for the library. */
+  CompletableFuture<AppendResponse> heartbeat(MemberId member, AppendRequest request) {
     return super.append(member, request);
   }
 
+  /**
+   * Drops the reply if the term is over. A leader that is elected again would count it among its
+   * new requests, and then never send to that member again.
+   */
   @Override
-  CompletableFuture<CommandResponse> remoteCommand(
-      CommandRequest request,
+  public CompletableFuture<AppendResponse> append(MemberId member, AppendRequest request) {
+    var raft = server.join();
+    raft.commitIndexSender().sent(member, request);
+    var reply = unlessRefused(super.append(member, request));
+    var corrected =
+        request.entries().isEmpty() && request.prevLogIndex() > request.commitIndex()
+            ? reply.thenApplyAsync(got -> repeatingUncounted(got, member), raft.getThreadContext())
+            : reply;
+    return corrected
+        .handle((got, failure) -> isOver(request.term()))
+        .thenCompose(over -> over ? new CompletableFuture<>() : corrected);
+  }
+
+  /** Handles a request, and notes when the leader was heard. */
+  CompletableFuture<AppendResponse> append(
+      AppendRequest request, Function<AppendRequest, CompletableFuture<AppendResponse>> handler) {
+    return handler
+        .apply(request)
+        .thenApply(
+            reply -> {
+              if (Replies.isOk(reply) && reply.term() == request.term()) {
+                heardAt = scheduler.nanos();
+              }
+              return reply;
+            });
+  }
+
+  private boolean isOver(long term) {
+    return term != server.join().getTerm();
+  }
+
+  /**
+   * The library commits only after a reply to entries. If that reply was lost, this makes it send
+   * the last entry again.
+   */
+  private AppendResponse repeatingUncounted(AppendResponse reply, MemberId member) {
+    var state = server.join().getCluster().getMemberState(member);
+    return reply.succeeded() && state != null && reply.lastLogIndex() > state.getMatchIndex()
+        ? Replies.appended(reply.term(), false, reply.lastLogIndex() - 1)
+        : reply;
+  }
+
+  @Override
+  public CompletableFuture<ConfigureResponse> configure(MemberId member, ConfigureRequest request) {
+    return withTerm(member, super.configure(member, request));
+  }
+
+  @Override
+  public CompletableFuture<InstallResponse> install(MemberId member, InstallRequest request) {
+    return withTerm(member, super.install(member, request));
+  }
+
+  /**
+   * These replies have no term. After a refusal, a heartbeat shows whether this leader's term is
+   * over.
+   */
+  private <R extends RaftResponse> CompletableFuture<R> withTerm(
+      MemberId member, CompletableFuture<R> reply) {
+    var raft = server.join();
+    var question = Replies.heartbeat(raft.getTerm(), MemberId.from(raft.self()));
+    var unused =
+        reply.thenCompose(
+            got ->
+                Replies.isOk(got)
+                    ? CompletableFuture.completedFuture(null)
+                    : heartbeat(member, question)
+                        .thenAcceptAsync(answer -> follow(answer.term()), raft.getThreadContext()));
+    return unlessRefused(reply);
+  }
+
+  private void follow(long term) {
+    if (server.join().isLeader()) {
+      server.join().setTerm(term);
+    }
+  }
+
+  /** The library's leader would count a member that refuses it as part of its majority. */
+  private static <R extends RaftResponse> CompletableFuture<R> unlessRefused(
+      CompletableFuture<R> reply) {
+    return reply.thenCompose(
+        got ->
+            Replies.isOk(got)
+                ? reply
+                : CompletableFuture.failedFuture(new IOException("refused: " + got.error())));
+  }
+
+  /** The library's constructor registers a handler that would take members from any request. */
+  @Override
+  public void registerConfigureHandler(
+      Function<ConfigureRequest, CompletableFuture<ConfigureResponse>> handler) {
+    if (server.isDone()) {
+      super.registerConfigureHandler(handler);
+    }
+  }
+
+  /**
+   * The sender of a command waits for the commit index, so that it can apply the command itself.
+   */
+  @Override
+  public void registerCommandHandler(
       Function<CommandRequest, CompletableFuture<CommandResponse>> handler) {
-    return handler.apply(request).whenComplete((response, failure) -> raft.commandAnswered());
+    super.registerCommandHandler(
+        request ->
+            handler
+                .apply(request)
+                .thenCombine(
+                    server,
+                    (reply, raft) -> {
+                      raft.getThreadContext().execute(raft.commitIndexSender()::send);
+                      return reply;
+                    }));
   }
 
   @Override
   public void registerAppendHandler(
       Function<AppendRequest, CompletableFuture<AppendResponse>> handler) {
-    super.registerAppendHandler(
-        request ->
-            append(request, handler)
-                .thenApply(
-                    response -> {
-                      if (response.status() == RaftResponse.Status.OK
-                          && response.term() == request.term()) {
-                        heardAt = System.nanoTime();
-                      }
-                      return response;
-                    }));
+    super.registerAppendHandler(request -> append(request, handler));
   }
 
   @Override
@@ -232,59 +238,13 @@ final class RaftRequestGuard extends ServerMessages {
                 .whenComplete((response, error) -> snapshotPieces.incrementAndGet()));
   }
 
-  /** Number of snapshot pieces received so far. */
-  long snapshotPieces() {
-    return snapshotPieces.get();
-  }
-
-  /** Accepts entries that follow an entry of unknown term only if a snapshot holds that entry. */
-  CompletableFuture<AppendResponse> append(
-      AppendRequest request, Function<AppendRequest, CompletableFuture<AppendResponse>> handler) {
-    if (request.prevLogTerm() != 0 || request.prevLogIndex() <= raft.lastSaved()) {
-      return handler.apply(request);
-    }
-    return handler
-        .apply(heartbeat(request))
-        .thenApply(
-            response ->
-                response.status() == RaftResponse.Status.OK && response.succeeded()
-                    ? missingEntries(response)
-                    : response);
-  }
-
-  private static AppendRequest heartbeat(AppendRequest request) {
-    return AppendRequest.builder()
-        .withTerm(request.term())
-        .withLeader(request.leader())
-        .withPrevLogIndex(request.prevLogIndex())
-        .withPrevLogTerm(0)
-        .withEntries(List.of())
-        .withCommitIndex(0)
-        .build();
-  }
-
-  private AppendResponse missingEntries(AppendResponse response) {
-    return AppendResponse.builder()
-        .withStatus(RaftResponse.Status.OK)
-        .withTerm(response.term())
-        .withSucceeded(false)
-        .withLastLogIndex(raft.lastEntry())
-        .build();
-  }
-
   @Override
   public void registerPollHandler(Function<PollRequest, CompletableFuture<PollResponse>> handler) {
     super.registerPollHandler(
         request ->
-            unlessLeaderIsAlive(
-                System.nanoTime(),
-                () -> handler.apply(request),
-                () ->
-                    PollResponse.builder()
-                        .withStatus(RaftResponse.Status.OK)
-                        .withTerm(raft.term())
-                        .withAccepted(false)
-                        .build()));
+            server.thenCompose(
+                raft ->
+                    unlessLeaderIsAlive(raft, scheduler.nanos(), () -> handler.apply(request))));
   }
 
   /**
@@ -293,33 +253,19 @@ final class RaftRequestGuard extends ServerMessages {
    * It does not wait for a leader that is known to be gone; otherwise the next candidate would
    * start its election before the first has won.
    */
-  private <R> CompletableFuture<R> unlessLeaderIsAlive(
-      long asked, Supplier<CompletableFuture<R>> answer, Supplier<R> refusal) {
-    long last = heardAt;
-    boolean follows = raft.leader().filter(leader -> !lost.test(leader)).isPresent();
-    if (raft.leads() || (follows && (last - asked > 0 || isBusy()))) {
-      return CompletableFuture.completedFuture(refusal.get());
+  private CompletableFuture<PollResponse> unlessLeaderIsAlive(
+      DurableRaftContext raft, long asked, Supplier<CompletableFuture<PollResponse>> answer) {
+    var leader = raft.leader().filter(lost.negate());
+    if (raft.isLeader()
+        || (leader.isPresent() && (hasHeardSince(asked) || isBusy(leader.get(), raft.getTerm())))) {
+      return CompletableFuture.completedFuture(
+          new PollResponse(RaftResponse.Status.OK, null, raft.getTerm(), false));
     }
-    if (!follows || System.nanoTime() - last >= patience) {
+    if (leader.isEmpty() || scheduler.nanos() - heardAt >= patience) {
       return answer.get();
     }
-    return CompletableFuture.completedFuture(null)
-        .thenComposeAsync(nothing -> unlessLeaderIsAlive(asked, answer, refusal), SOON);
-  }
-
-  /** Whether the leader was heard after the given {@link System#nanoTime}. */
-  boolean hasHeardSince(long time) {
-    return heardAt - time > 0;
-  }
-
-  private boolean isBusy() {
-    return raft.leader().filter(leader -> isBusy(leader, raft.term())).isPresent();
-  }
-
-  @Override
-  public void registerQueryHandler(
-      Function<QueryRequest, CompletableFuture<QueryResponse>> handler) {
-    super.registerQueryHandler(
-        request -> raft.awaitReadIndex().thenCompose(nothing -> handler.apply(request)));
+    return scheduler
+        .completeOnTimeout(new CompletableFuture<Void>(), null, SOON)
+        .thenCompose(nothing -> unlessLeaderIsAlive(raft, asked, answer));
   }
 }

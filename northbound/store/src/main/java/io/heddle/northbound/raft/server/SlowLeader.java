@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  *
  * <p>The measure is the lag of a member: how late a timer usually is. It runs on the thread of the
  * heartbeats, so a leader's other work does not count. The median ignores single pauses, such as
- * those of the garbage collector. Times are those of {@link System#nanoTime}.
+ * those of the garbage collector. Times are those of {@code Scheduler.nanos}.
  */
 final class SlowLeader {
   /** The pause between two runs of the timer. */

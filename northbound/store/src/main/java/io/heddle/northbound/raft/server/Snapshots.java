@@ -7,7 +7,9 @@ import io.atomix.protocols.raft.storage.snapshot.SnapshotReader;
 import io.atomix.protocols.raft.storage.snapshot.SnapshotStore;
 import io.atomix.protocols.raft.storage.snapshot.SnapshotWriter;
 import io.atomix.utils.time.WallClockTimestamp;
+import io.heddle.northbound.raft.log.DurableFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.NavigableMap;
@@ -17,9 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The library's snapshots, with two differences:
+ * The library's snapshots, with three differences:
  *
  * <ul>
+ *   <li>The name of a snapshot is on disk before the older snapshot and the log are deleted.
  *   <li>A snapshot that could not be written, perhaps because the disk was full, is given up. The
  *       library would wait for it for ever and never compact the log again. It takes the next one
  *       when the log has grown by a file.
@@ -67,7 +70,17 @@ final class Snapshots extends SnapshotStore {
     }
     return holds(made.index(), current)
         ? current
-        : written.computeIfAbsent(made.index(), index -> made.persist());
+        : written.computeIfAbsent(made.index(), index -> write(made));
+  }
+
+  private Snapshot write(Snapshot made) {
+    var file = made.persist();
+    try {
+      DurableFiles.flush(storage.directory().toPath());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return file;
   }
 
   @Override

@@ -66,5 +66,8 @@ public final class RaftLimits {
   /** Messages of other members that wait for their listeners. */
   public static final int WAITING_MESSAGES = 10_000;
 
+  /** Applied entries for which a member remembers the hash of its history. */
+  public static final int HISTORY_HASHES = 10_000;
+
   private RaftLimits() {}
 }

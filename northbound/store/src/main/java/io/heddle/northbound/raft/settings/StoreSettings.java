@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Settings of one member of the store.
@@ -23,12 +25,14 @@ import java.util.TreeMap;
  * @param peers the other members by name; empty for a store with a single member
  * @param electionTimeout silence of the leader after which another one is elected
  * @param heartbeat interval between the leader's heartbeats
- * @param sessionTimeout how long a member's session lasts after its last keepalive
+ * @param sessionTimeout how long a member's session lasts after its last use
  * @param commitTimeout how long a commit may take before it fails as unavailable
  * @param openTimeout how long opening may make no progress before it fails; it continues as long as
  *     log entries are applied
  * @param formatVersion the format versions that this member supports
  * @param segmentBytes size of one file of the log, which shrinks by whole files
+ * @param staleAfter how long a member with data waits for a majority before it opens with the rows
+ *     that it has; empty if it opens only with a majority
  */
 @RecordBuilder
 public record StoreSettings(
@@ -44,13 +48,18 @@ public record StoreSettings(
     Duration commitTimeout,
     Duration openTimeout,
     FormatVersion formatVersion,
-    int segmentBytes)
+    int segmentBytes,
+    LogSizes sizes,
+    Optional<Duration> staleAfter)
     implements StoreSettingsBuilder.With {
   /** Name of the Raft group, and prefix of its file names. */
   public static final String GROUP = "heddle";
 
   /** Minimum of {@link #segmentBytes}: a file must hold the largest entry, with room to spare. */
   public static final int SMALLEST_SEGMENT_BYTES = 2 * RaftLimits.ENTRY_BYTES;
+
+  /** A controller's {@link #staleAfter}. Members that start together elect a leader sooner. */
+  public static final Duration STALE_AFTER = Duration.ofSeconds(5);
 
   public StoreSettings {
     peers = Map.copyOf(peers);
@@ -61,9 +70,9 @@ public record StoreSettings(
     if (!peers.isEmpty() && address.isEmpty()) {
       throw new IllegalArgumentException("a member with peers needs an address");
     }
-    if (segmentBytes < SMALLEST_SEGMENT_BYTES) {
+    if (segmentBytes < 2 * sizes.entry()) {
       throw new IllegalArgumentException(
-          "segments of " + segmentBytes + " bytes; the minimum is " + SMALLEST_SEGMENT_BYTES);
+          "segments of " + segmentBytes + " bytes; the minimum is " + 2 * sizes.entry());
     }
     if (heartbeat.multipliedBy(2).compareTo(electionTimeout) > 0) {
       throw new IllegalArgumentException("the election timeout must be at least two heartbeats");
@@ -92,7 +101,9 @@ public record StoreSettings(
         Duration.ofSeconds(15),
         Duration.ofSeconds(30),
         FormatVersion.OWN,
-        32 << 20);
+        32 << 20,
+        LogSizes.USUAL,
+        Optional.empty());
   }
 
   /** These settings for one of several members. */
@@ -120,5 +131,19 @@ public record StoreSettings(
                 .address(Optional.of(own))
                 .listen(Optional.of(listening))
                 .peers(others));
+  }
+
+  /** The names of all configured members, including this one. */
+  public SortedSet<String> members() {
+    var all = new TreeSet<>(peers.keySet());
+    all.add(member);
+    return all;
+  }
+
+  /** What an operator does about a store that cannot be used any more. */
+  public String remedy() {
+    return peers.isEmpty()
+        ? "run \"heddle recover --from FILE\" with the newest backup"
+        : "run \"heddle resync\" on this member: it sets the store aside, and the member copies it from the others";
   }
 }

@@ -1,6 +1,5 @@
 package io.heddle.northbound.raft.state;
 
-import io.heddle.northbound.raft.settings.RaftLimits;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -60,9 +59,9 @@ public record Batch(
   /**
    * The log entries that hold this batch, in order: one, unless its only transaction is too large.
    */
-  public List<byte[]> entries() {
-    return transactions.size() == 1 && transactions.get(0).length > RaftLimits.PART_BYTES
-        ? TransactionPart.split(source, number, transactions.get(0)).stream()
+  public List<byte[]> entries(int partBytes) {
+    return transactions.size() == 1 && transactions.get(0).length > partBytes
+        ? TransactionPart.split(source, number, transactions.get(0), partBytes).stream()
             .map(TransactionPart::encode)
             .toList()
         : List.of(encode());

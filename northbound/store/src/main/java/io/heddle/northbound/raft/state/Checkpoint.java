@@ -26,24 +26,41 @@ import org.slf4j.LoggerFactory;
  * unreadable checkpoint is ignored, and none has to be flushed to disk.
  *
  * <p>The file: index (8 bytes), a {@link SnapshotFile}, {@link LastCommits}, {@link
- * PartialTransactions}, {@link AuditLog} and {@link History} in their own formats, and a CRC-32C
- * (8) over all of these. Older versions of Heddle write no audit log and no history.
+ * PartialTransactions}, {@link AuditLog} and {@link History} in their own formats, the hash (8),
+ * and a CRC-32C (8) over all of these. Older versions of Heddle write no audit log, history or
+ * hash.
  *
  * @param index the log entry that was applied last
  * @param commits the last commits that led to the snapshot
  * @param parts the parts of transactions that the log did not hold completely yet
  * @param audit the audit records of the commits
+ * @param hash see {@link HistoryHashes}
  */
 public record Checkpoint(
-    long index, Snapshot snapshot, LastCommits commits, PartialTransactions parts, AuditLog audit) {
+    long index,
+    Snapshot snapshot,
+    LastCommits commits,
+    PartialTransactions parts,
+    AuditLog audit,
+    long hash) {
   public static final String FILE = "checkpoint";
 
   /** The checkpoint of a log without entries. */
-  static final Checkpoint NOTHING =
+  public static final Checkpoint NOTHING =
       new Checkpoint(
           0, Snapshot.empty(), LastCommits.none(0), PartialTransactions.NONE, AuditLog.EMPTY);
 
   private static final Logger LOG = LoggerFactory.getLogger(Checkpoint.class);
+
+  /** A checkpoint without a hash. */
+  public Checkpoint(
+      long index,
+      Snapshot snapshot,
+      LastCommits commits,
+      PartialTransactions parts,
+      AuditLog audit) {
+    this(index, snapshot, commits, parts, audit, HistoryHashes.NONE);
+  }
 
   /** Writes the checkpoint and returns the file's size in bytes. */
   public long write(Path folder) throws IOException {
@@ -58,6 +75,9 @@ public record Checkpoint(
       parts.write(out);
       audit.write(out);
       History.write(snapshot, out);
+      if (hash != HistoryHashes.NONE) {
+        out.writeLong(hash);
+      }
       out.writeLong(crc.getValue());
     }
     long size = Files.size(next);
@@ -81,11 +101,12 @@ public record Checkpoint(
               ? AuditLog.read(in)
               : AuditLog.EMPTY.incomplete(snapshot.revision());
       snapshot = in.available() > Long.BYTES ? snapshot.with(History.read(in)) : snapshot;
+      long hash = in.available() > Long.BYTES ? in.readLong() : HistoryHashes.NONE;
       long found = crc.getValue();
       if (in.readLong() != found) {
         throw new IOException("its checksum is wrong");
       }
-      return new Checkpoint(index, snapshot, commits, parts, audit);
+      return new Checkpoint(index, snapshot, commits, parts, audit, hash);
     } catch (NoSuchFileException none) {
       return NOTHING;
     } catch (IOException | RuntimeException e) {

@@ -1,12 +1,11 @@
 package io.heddle.northbound.raft.state;
 
 import io.heddle.northbound.raft.settings.RaftLimits;
-import io.heddle.runtime.BackgroundTasks;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,11 +17,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class Checkpoints implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
-  private static final long CLOSING_SECONDS = 10;
+  private static final Duration CLOSING = Duration.ofSeconds(10);
 
   private final Path folder;
-  private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(BackgroundTasks.daemon("heddle-store-checkpoints"));
+  private final int smallestLogBytes;
+  private final Scheduler scheduler;
+  private final Loop thread;
 
   /** The newest state, which the next checkpoint would hold. */
   private Checkpoint newest;
@@ -31,7 +31,7 @@ public final class Checkpoints implements AutoCloseable {
   private long taken;
 
   private long logBytes;
-  private long dueLogBytes = RaftLimits.CHECKPOINT_LOG_BYTES;
+  private long dueLogBytes;
   private boolean writing;
   private boolean closed;
 
@@ -39,6 +39,14 @@ public final class Checkpoints implements AutoCloseable {
    * @param start the state to which log entries are applied from now on
    */
   public Checkpoints(Path folder, Checkpoint start) {
+    this(folder, start, RaftLimits.CHECKPOINT_LOG_BYTES, Scheduler.system());
+  }
+
+  public Checkpoints(Path folder, Checkpoint start, int smallestLogBytes, Scheduler scheduler) {
+    this.smallestLogBytes = smallestLogBytes;
+    this.dueLogBytes = smallestLogBytes;
+    this.scheduler = scheduler;
+    this.thread = scheduler.loop("heddle-store-checkpoints");
     this.folder = folder;
     this.newest = start;
     this.taken = start.index();
@@ -75,7 +83,7 @@ public final class Checkpoints implements AutoCloseable {
       LOG.warn("Cannot write a checkpoint, so the next start applies more of the log", e);
     }
     synchronized (this) {
-      dueLogBytes = Math.max(size / 2, RaftLimits.CHECKPOINT_LOG_BYTES);
+      dueLogBytes = Math.max(size / 2, smallestLogBytes);
       writing = false;
     }
   }
@@ -88,13 +96,10 @@ public final class Checkpoints implements AutoCloseable {
         take();
       }
     }
-    thread.shutdown();
-    try {
-      if (!thread.awaitTermination(CLOSING_SECONDS, TimeUnit.SECONDS)) {
-        LOG.warn("The last checkpoint takes too long, so the next start applies more of the log");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    var written = thread.supply(() -> true);
+    thread.finish();
+    if (!scheduler.await(written, CLOSING)) {
+      LOG.warn("The last checkpoint takes too long, so the next start applies more of the log");
     }
   }
 }

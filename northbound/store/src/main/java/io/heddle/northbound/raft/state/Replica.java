@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import org.slf4j.Logger;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The state that this member has applied. Raft calls {@link #apply}, {@link #save} and {@link
- * #restore} from one thread.
+ * #restore} from one thread, and from another one after the log was opened again.
  */
 public final class Replica {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
@@ -53,6 +54,8 @@ public final class Replica {
   private final List<Listening> listeners = new CopyOnWriteArrayList<>();
   private final Object publishing = new Object();
   private final Checkpoints checkpoints;
+  private final HistoryHashes hashes = new HistoryHashes();
+  private final AtomicLong jumps = new AtomicLong();
   private volatile Snapshot current;
   private volatile LastCommits commits;
   private volatile AuditLog audit;
@@ -82,6 +85,16 @@ public final class Replica {
     this.checkpoints = checkpoints;
     this.speculated = speculated;
     this.answers = answers;
+    hashes.restart(index, start.hash());
+  }
+
+  public HistoryHashes hashes() {
+    return hashes;
+  }
+
+  /** How often a snapshot has replaced the state. The entries that it skips get no outcomes. */
+  public long jumps() {
+    return jumps.get();
   }
 
   public Snapshot snapshot() {
@@ -118,6 +131,13 @@ public final class Replica {
     awaitsSnapshot = true;
   }
 
+  /** Records damage if the expected snapshot has not been restored. */
+  public void checkSnapshot() {
+    if (awaitsSnapshot && damage.isEmpty()) {
+      damaged("the snapshot cannot be read");
+    }
+  }
+
   public Subscription subscribe(Listener listener) {
     synchronized (publishing) {
       var listening = new Listening(listener, current);
@@ -131,10 +151,8 @@ public final class Replica {
    * a checkpoint, and because the library may give a snapshot a slightly lower index than its
    * content has.
    */
-  void apply(long entry, byte[] bytes) {
-    if (awaitsSnapshot && damage.isEmpty()) {
-      damaged("the snapshot cannot be read");
-    }
+  synchronized void apply(long entry, byte[] bytes) {
+    checkSnapshot();
     assertUndamaged();
     if (entry <= index) {
       lastEntry = entry;
@@ -145,7 +163,8 @@ public final class Replica {
       int asked = TransactionPart.is(bytes) ? take(entry, bytes) : apply(Batch.decode(bytes));
       index = entry;
       lastEntry = entry;
-      checkpoints.applied(new Checkpoint(entry, current, commits, parts, audit), asked);
+      long hash = hashes.applied(entry, bytes, current);
+      checkpoints.applied(new Checkpoint(entry, current, commits, parts, audit, hash), asked);
     } catch (IllegalStateException | Error e) {
       // To continue would let this member's state diverge from the others.
       damage = Optional.of("log entry " + entry + " could not be applied: " + e);
@@ -273,7 +292,7 @@ public final class Replica {
    * @throws IllegalStateException if this member has stopped applying entries, so that the state
    *     lacks some
    */
-  Saved save() {
+  synchronized Saved save() {
     assertUndamaged();
     try {
       var bytes = new ByteArrayOutputStream();
@@ -283,6 +302,9 @@ public final class Replica {
       parts.write(rest);
       audit.write(rest);
       History.write(current, rest);
+      if (hashes.last().hash() != HistoryHashes.NONE) {
+        rest.writeLong(hashes.last().hash());
+      }
       return new Saved(index, bytes.toByteArray());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -290,7 +312,7 @@ public final class Replica {
   }
 
   /** Replaces the state by a saved one if that is newer, and sends the difference to listeners. */
-  void restore(Saved saved) {
+  synchronized void restore(Saved saved) {
     if (saved.index() <= index) {
       awaitsSnapshot = false;
       return;
@@ -306,6 +328,9 @@ public final class Replica {
       restored = in.available() > 0 ? restored.with(History.read(in)) : restored;
       var changes = Difference.between(current, restored);
       index = saved.index();
+      lastEntry = index;
+      jumps.incrementAndGet();
+      hashes.restart(index, in.available() > 0 ? in.readLong() : HistoryHashes.NONE);
       awaitsSnapshot = false;
       publish(restored, changes);
       commits = last;

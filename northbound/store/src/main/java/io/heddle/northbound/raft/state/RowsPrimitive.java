@@ -16,6 +16,7 @@ import io.atomix.primitive.service.ServiceConfig;
 import io.atomix.primitive.service.ServiceContext;
 import io.atomix.primitive.session.Session;
 import io.atomix.primitive.session.SessionId;
+import io.atomix.utils.serializer.Namespace;
 import io.atomix.utils.serializer.Namespaces;
 import io.atomix.utils.serializer.Serializer;
 import io.atomix.utils.time.WallClockTimestamp;
@@ -35,11 +36,14 @@ import java.util.zip.CRC32C;
 public final class RowsPrimitive
     implements PrimitiveType<PrimitiveBuilder, PrimitiveConfig, SyncPrimitive>,
         PrimitiveTypeRegistry {
-  static final String NAME = "heddle-rows";
+  public static final String NAME = "heddle-rows";
 
   private static final OperationId APPLY = OperationId.command("apply");
   private static final OperationId NEWEST = OperationId.query("newest");
   private static final byte[] NOTHING = new byte[0];
+
+  private static final Namespace NAMESPACE =
+      Namespace.builder().register(Namespaces.BASIC).register(ServiceConfig.class).build();
 
   private final Replica replica;
   private final BooleanSupplier awaited;
@@ -70,8 +74,24 @@ public final class RowsPrimitive
     return PrimitiveOperation.operation(NEWEST, NOTHING);
   }
 
+  /** The answer to {@link #newest}. Any thread may call this. */
+  public byte[] newestAnswer() {
+    return ByteBuffer.allocate(Long.BYTES).putLong(replica.newest()).array();
+  }
+
   public static long revision(byte[] answer) {
     return ByteBuffer.wrap(answer).getLong();
+  }
+
+  /** The settings with which a session is opened, encoded. */
+  public static byte[] configuration() {
+    return NAMESPACE.serialize(new ServiceConfig());
+  }
+
+  /** The same as the library's default, which builds a new serializer for each use. */
+  @Override
+  public Namespace namespace() {
+    return NAMESPACE;
   }
 
   @Override
@@ -119,9 +139,6 @@ public final class RowsPrimitive
 
     @Override
     public byte[] apply(Commit<byte[]> commit) {
-      if (commit.operation().equals(NEWEST)) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(replica.newest()).array();
-      }
       replica.apply(commit.index(), commit.value());
       return NOTHING;
     }

@@ -1,6 +1,5 @@
 package io.heddle.northbound.raft.state;
 
-import io.heddle.northbound.raft.settings.RaftLimits;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -25,12 +24,12 @@ record TransactionPart(UUID source, long number, int place, int count, byte[] by
   static final int FORMAT = 2;
 
   /** The parts of a transaction, in order. */
-  static List<TransactionPart> split(UUID source, long number, byte[] transaction) {
-    int count = (transaction.length + RaftLimits.PART_BYTES - 1) / RaftLimits.PART_BYTES;
+  static List<TransactionPart> split(UUID source, long number, byte[] transaction, int partBytes) {
+    int count = (transaction.length + partBytes - 1) / partBytes;
     var parts = new ArrayList<TransactionPart>();
     for (int place = 0; place < count; place++) {
-      int from = place * RaftLimits.PART_BYTES;
-      int to = Math.min(from + RaftLimits.PART_BYTES, transaction.length);
+      int from = place * partBytes;
+      int to = Math.min(from + partBytes, transaction.length);
       parts.add(
           new TransactionPart(
               source, number, place, count, Arrays.copyOfRange(transaction, from, to)));

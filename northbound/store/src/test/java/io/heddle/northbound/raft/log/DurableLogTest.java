@@ -10,6 +10,7 @@ import io.atomix.protocols.raft.storage.log.RaftLog;
 import io.atomix.protocols.raft.storage.log.entry.CommandEntry;
 import io.atomix.storage.StorageLevel;
 import io.atomix.utils.serializer.Namespace;
+import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.northbound.raft.state.RowsPrimitive;
 import java.nio.file.Path;
@@ -39,18 +40,13 @@ class DurableLogTest {
   @BeforeEach
   void open() {
     files = open(folder);
-    log = new DurableLog(files, folder, new AtOnce());
+    log = new DurableLog(files, folder, new AtOnce(), RaftLimits.TAIL_BYTES);
   }
 
   private static final class AtOnce implements DurableLogWriter.Author {
     @Override
     public boolean flushesLater() {
       return false;
-    }
-
-    @Override
-    public boolean waitsForRoom() {
-      return true;
     }
 
     @Override

@@ -36,11 +36,6 @@ class DurableLogWriterTest {
         }
 
         @Override
-        public boolean waitsForRoom() {
-          return true;
-        }
-
-        @Override
         public void failed() {
           failures++;
         }
@@ -57,7 +52,7 @@ class DurableLogWriterTest {
             .withMaxSegmentSize(StoreSettings.SMALLEST_SEGMENT_BYTES)
             .withMaxEntrySize(RaftLimits.ENTRY_BYTES)
             .build();
-    writer = new DurableLog(log, folder, author).writer();
+    writer = new DurableLog(log, folder, author, RaftLimits.TAIL_BYTES).writer();
   }
 
   private static CommandEntry entry(int bytes) {
@@ -100,14 +95,14 @@ class DurableLogWriterTest {
   }
 
   @Test
-  void oneFlushCoversSeveralFiles() throws Exception {
+  void entriesAreCheckedAcrossFiles() throws Exception {
     later = true;
     var first = newest();
     appendUntilFollowed(first);
     writer.flushWritten();
     var second = newest();
     appendUntilFollowed(second);
-    cutLastEntry(second);
+    cutLastEntry(newest());
     assertThrows(StorageException.class, writer::flushWritten);
     log.close();
   }

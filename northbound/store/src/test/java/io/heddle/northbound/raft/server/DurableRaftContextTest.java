@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.atomix.cluster.AtomixCluster;
 import io.atomix.cluster.MemberId;
 import io.atomix.protocols.raft.RaftServer.Role;
 import io.atomix.protocols.raft.cluster.RaftMember;
@@ -19,11 +18,12 @@ import io.atomix.protocols.raft.protocol.ConfigureRequest;
 import io.atomix.protocols.raft.protocol.PollRequest;
 import io.atomix.protocols.raft.protocol.RaftResponse;
 import io.atomix.protocols.raft.protocol.VoteRequest;
+import io.atomix.protocols.raft.storage.log.entry.ConfigurationEntry;
 import io.atomix.protocols.raft.storage.log.entry.InitializeEntry;
 import io.atomix.protocols.raft.storage.log.entry.RaftLogEntry;
 import io.atomix.protocols.raft.storage.system.Configuration;
-import io.atomix.utils.concurrent.ThreadModel;
 import io.atomix.utils.time.WallClockTimestamp;
+import io.heddle.northbound.raft.cluster.MemberLinks;
 import io.heddle.northbound.raft.log.LogSegment;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.northbound.raft.state.Checkpoint;
@@ -31,6 +31,7 @@ import io.heddle.northbound.raft.state.Checkpoints;
 import io.heddle.northbound.raft.state.Replica;
 import io.heddle.northbound.raft.state.RowsPrimitive;
 import io.heddle.northbound.raft.transport.Transport;
+import io.heddle.runtime.Scheduler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -56,7 +57,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** One of three members, m1, which gets the messages of the others directly. */
 @Timeout(60)
@@ -70,10 +70,10 @@ class DurableRaftContextTest {
 
   @TempDir Path folder;
 
-  private AtomixCluster cluster;
+  private MemberLinks links;
   private Checkpoints checkpoints;
   private final Set<String> gone = ConcurrentHashMap.newKeySet();
-  private final Set<String> silent = ConcurrentHashMap.newKeySet();
+
   private final AtomicBoolean awaited = new AtomicBoolean();
   private RaftRequestGuard raftRequestGuard;
   private DurableRaftContext raft;
@@ -81,34 +81,31 @@ class DurableRaftContextTest {
   @BeforeEach
   void open() throws Exception {
     var settings = StoreSettings.alone(folder);
-    cluster = Transport.of(settings);
-    cluster.start().get(120, TimeUnit.SECONDS);
+    links = new MemberLinks(settings, Transport.of(settings), Scheduler.system());
+    links.messaging().start().get(120, TimeUnit.SECONDS);
     var data = Files.createDirectories(folder.resolve("raft"));
     var start = Checkpoint.read(data);
     checkpoints = new Checkpoints(data, start);
     raftRequestGuard =
         new RaftRequestGuard(
-            cluster.getCommunicationService(),
-            Duration.ofHours(1),
-            gone::contains,
-            silent::contains);
+            links.communication(), Duration.ofHours(1), gone::contains, Scheduler.system());
     raft =
         new DurableRaftContext(
-            StoreSettings.GROUP,
             M1,
-            cluster.getMembershipService(),
+            links.membershipEvents(),
             raftRequestGuard,
             RaftNode.storage(settings, data),
             new RowsPrimitive(
                 new Replica(
                     start, checkpoints, (batch, from) -> Optional.empty(), (batch, outcomes) -> {}),
                 awaited::get),
-            ThreadModel.SHARED_THREAD_POOL.factory("raft-%d", 2, LoggerFactory.getLogger("test")));
+            Scheduler.system());
     raft.setElectionTimeout(Duration.ofHours(1));
     var members = new ArrayList<>(List.of(member(M1), member(M2), member(M3)));
     var configuration = new Configuration(1, 1, 1, members);
     raft.getMetaStore().storeConfiguration(configuration);
     inRaft(() -> raft.getCluster().configure(configuration));
+    doInRaft(() -> raft.transition(Role.FOLLOWER));
   }
 
   private static RaftMember member(MemberId id) {
@@ -119,7 +116,7 @@ class DurableRaftContextTest {
   void close() {
     raft.close();
     checkpoints.close();
-    cluster.stop().join();
+    links.close();
   }
 
   private <T> T inRaft(Supplier<T> work) throws Exception {
@@ -287,7 +284,9 @@ class DurableRaftContextTest {
    */
   @Test
   void pollIsAnsweredAtOnceIfTheLeaderIsLost() throws Exception {
-    raftRequestGuard.append(HERE, request(1, M2, 0, 0, 0, List.of(1L))).get(120, TimeUnit.SECONDS);
+    raftRequestGuard
+        .heartbeat(HERE, request(1, M2, 0, 0, 0, List.of(1L)))
+        .get(120, TimeUnit.SECONDS);
     var poll =
         PollRequest.builder()
             .withTerm(1)
@@ -310,7 +309,9 @@ class DurableRaftContextTest {
   void busyLeaderKeepsItsRole() throws Exception {
     var busy = new AtomicBoolean(true);
     raftRequestGuard.watchLeaders((member, term) -> busy.get() && member.equals("m2") && term == 1);
-    raftRequestGuard.append(HERE, request(1, M2, 0, 0, 0, List.of(1L))).get(120, TimeUnit.SECONDS);
+    raftRequestGuard
+        .heartbeat(HERE, request(1, M2, 0, 0, 0, List.of(1L)))
+        .get(120, TimeUnit.SECONDS);
     doInRaft(() -> raft.setLeader(null));
     assertEquals(M2, raft.getLeader().memberId());
     assertEquals(Duration.ofMinutes(15), inRaft(raft::getElectionTimeout), "it may end soon");
@@ -322,7 +323,7 @@ class DurableRaftContextTest {
             .withLastLogTerm(1)
             .build();
     assertFalse(raftRequestGuard.poll(HERE, poll).get(120, TimeUnit.SECONDS).accepted());
-    raftRequestGuard.append(HERE, request(1, M2, 1, 1, 0, List.of())).get(120, TimeUnit.SECONDS);
+    raftRequestGuard.heartbeat(HERE, request(1, M2, 1, 1, 0, List.of())).get(120, TimeUnit.SECONDS);
     assertEquals(Duration.ofHours(1), inRaft(raft::getElectionTimeout));
     busy.set(false);
     doInRaft(() -> raft.setLeader(null));
@@ -417,5 +418,108 @@ class DurableRaftContextTest {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private Set<String> voters() throws Exception {
+    return inRaft(
+        () ->
+            raft.getCluster().getMembers().stream()
+                .map(m -> m.memberId().id())
+                .collect(Collectors.toSet()));
+  }
+
+  /** m2 leads the term 1, and removes m3 with the entry 2. */
+  private void hearsOfRemoval() throws Exception {
+    var request =
+        ConfigureRequest.builder()
+            .withTerm(1)
+            .withLeader(M2)
+            .withIndex(2)
+            .withTime(1)
+            .withMembers(new ArrayList<>(List.of(member(M1), member(M2))))
+            .build();
+    inRaft(() -> raft.getRaftRole().onConfigure(request));
+  }
+
+  private void storesRemoval() throws Exception {
+    append(1, M2, 0, 0, 1, List.of(1L));
+    hearsOfRemoval();
+    var entry = new ConfigurationEntry(1, 1, new ArrayList<>(List.of(member(M1), member(M2))));
+    assertTrue(
+        onAppend(
+                AppendRequest.builder()
+                    .withTerm(1)
+                    .withLeader(M2)
+                    .withPrevLogIndex(1)
+                    .withPrevLogTerm(1)
+                    .withCommitIndex(1)
+                    .withEntries(entry)
+                    .build())
+            .get()
+            .succeeded());
+    assertEquals(Set.of("m1", "m2"), voters(), "the set-up");
+  }
+
+  @Test
+  void ruleMembersInTheLogOutlastARestart() throws Exception {
+    storesRemoval();
+    assertEquals(
+        1, raft.getMetaStore().loadConfiguration().index(), "open() would overwrite a later one");
+    close();
+    open();
+    assertEquals(Set.of("m1", "m2"), voters());
+  }
+
+  @Test
+  void ruleReplacedRemovalIsUndone() throws Exception {
+    storesRemoval();
+    var request =
+        ConfigureRequest.builder()
+            .withTerm(2)
+            .withLeader(M3)
+            .withIndex(1)
+            .withTime(1)
+            .withMembers(new ArrayList<>(List.of(member(M1), member(M2), member(M3))))
+            .build();
+    inRaft(() -> raft.getRaftRole().onConfigure(request));
+    assertTrue(append(2, M3, 1, 1, 2, List.of(2L)).succeeded());
+    assertEquals(3, raft.getMetaStore().loadConfiguration().members().size(), "stored members");
+  }
+
+  @Test
+  void ruleFormerLeaderCannotChangeMembers() throws Exception {
+    append(1, M2, 0, 0, 1, List.of(1L));
+    append(2, M3, 1, 1, 2, List.of(2L));
+    hearsOfRemoval();
+    assertEquals(Set.of("m1", "m2", "m3"), voters());
+  }
+
+  @Test
+  void ruleRepeatedFirstRequestKeepsAcknowledgedEntries() throws Exception {
+    var snapshot = raft.getSnapshotStore().newSnapshot(100, new WallClockTimestamp());
+    snapshot.openWriter().close();
+    snapshot.complete();
+    append(2, M2, 100, 0, 100, List.of(2L));
+    assertEquals(103, append(2, M2, 101, 2, 100, List.of(2L, 2L)).lastLogIndex());
+    append(2, M2, 100, 0, 100, List.of(2L));
+    assertEquals(103, inRaft(() -> raft.getLogWriter().getLastIndex()));
+  }
+
+  /** The member ended between the reset of its log and the first entry after the snapshot. */
+  @Test
+  void ruleSnapshotCountsInAVote() throws Exception {
+    append(1, M2, 0, 0, 50, Collections.nCopies(50, 1L));
+    var snapshot = raft.getSnapshotStore().newSnapshot(100, new WallClockTimestamp());
+    snapshot.openWriter().close();
+    snapshot.complete();
+    doInRaft(() -> raft.getLogWriter().reset(101));
+    var request =
+        VoteRequest.builder()
+            .withTerm(2)
+            .withCandidate(M3)
+            .withLastLogIndex(1)
+            .withLastLogTerm(1)
+            .build();
+    assertFalse(inRaft(() -> raft.getRaftRole().onVote(request)).get().voted());
   }
 }

@@ -10,7 +10,6 @@ import io.heddle.model.apply.StateMachine;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.raft.RaftStore;
-import io.heddle.northbound.raft.cluster.ProgressWait;
 import io.heddle.northbound.raft.cluster.StoreFolder;
 import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.northbound.raft.settings.StoreOpenException;
@@ -26,10 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -178,25 +173,5 @@ class CheckpointTest {
         .write(raft(data));
     var refused = assertThrows(StoreOpenException.class, () -> open(data).close());
     assertEquals(Reason.DAMAGED, refused.reason(), refused.getMessage());
-  }
-
-  @Test
-  void waitEndsOnlyWithoutProgress() throws Exception {
-    var steps = new AtomicLong();
-    var done = new CompletableFuture<String>();
-    var moving =
-        new ProgressWait(
-            Duration.ofMillis(10),
-            () -> {
-              if (steps.incrementAndGet() == 10) {
-                done.complete("done");
-              }
-              return steps.get();
-            });
-    assertEquals("done", moving.await(done));
-    var still = new ProgressWait(Duration.ofMillis(10), () -> 7);
-    var never =
-        CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(1, TimeUnit.DAYS));
-    assertThrows(TimeoutException.class, () -> still.await(never));
   }
 }

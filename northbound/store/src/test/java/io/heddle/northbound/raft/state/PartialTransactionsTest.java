@@ -47,7 +47,7 @@ class PartialTransactionsTest {
   }
 
   private static List<TransactionPart> split(UUID source, int length) {
-    return TransactionPart.split(source, 1, bytes(length)).stream()
+    return TransactionPart.split(source, 1, bytes(length), RaftLimits.PART_BYTES).stream()
         .map(p -> TransactionPart.decode(p.encode()))
         .toList();
   }
