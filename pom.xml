@@ -115,6 +115,7 @@
     <!-- The last version that runs on Java 17. -->
     <errorprone.version>2.42.0</errorprone.version>
     <junit.version>5.14.2</junit.version>
+    <byte-buddy.version>1.18.17</byte-buddy.version>
     <jazzer.version>0.30.0</jazzer.version>
     <fuzz.instrument>false</fuzz.instrument>
   </properties>

@@ -27,6 +27,13 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- For its copy of ASM. The one that Kryo needs cannot read the classes of Java 17. -->
+    <dependency>
+      <groupId>net.bytebuddy</groupId>
+      <artifactId>byte-buddy</artifactId>
+      <version>${byte-buddy.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

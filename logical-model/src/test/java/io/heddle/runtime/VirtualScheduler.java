@@ -142,7 +142,7 @@ public final class VirtualScheduler implements Scheduler {
 
   void run(long thread, SplittableRandom random, Runnable task) {
     tasks++;
-    time.run(thread, random, task);
+    time.run(this, thread, random, task);
   }
 
   long delay(SplittableRandom random) {

@@ -47,6 +47,7 @@ public final class VirtualTime {
    */
   private SplittableRandom random;
 
+  private Optional<VirtualScheduler> running = Optional.empty();
   private long now;
   private long scheduled;
   private long tasks;
@@ -59,6 +60,11 @@ public final class VirtualTime {
   /** Starts a process. */
   public VirtualScheduler process() {
     return new VirtualScheduler(this, random.split());
+  }
+
+  /** The process of the task that runs; empty between tasks. */
+  public Optional<VirtualScheduler> running() {
+    return running;
   }
 
   /** The time since the start. */
@@ -143,7 +149,9 @@ public final class VirtualTime {
         .add(new Event(now + Math.max(0, delay), thread, scheduled++, action));
   }
 
-  void run(long thread, SplittableRandom own, Runnable task) {
+  void run(VirtualScheduler process, long thread, SplittableRandom own, Runnable task) {
+    var waiting = running;
+    running = Optional.of(process);
     var outer = random;
     random = own;
     tasks++;
@@ -155,6 +163,7 @@ public final class VirtualTime {
       fail(fault);
     } finally {
       random = outer;
+      running = waiting;
     }
   }
 

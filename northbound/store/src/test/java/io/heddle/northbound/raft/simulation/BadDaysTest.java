@@ -1,0 +1,219 @@
+package io.heddle.northbound.raft.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.heddle.model.apply.StateMachine;
+import io.heddle.model.store.Edit;
+import io.heddle.model.store.LastCommits;
+import io.heddle.northbound.raft.settings.StoreOpenException;
+import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.northbound.raft.state.Checkpoint;
+import io.heddle.v1.LogicalSwitch;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Full disks, starts without a majority, and faults that Raft assumes not to happen. */
+class BadDaysTest extends ThreeMembers {
+  @Test
+  void aLeaderWithAFullDiskHandsOverAndReturnsByItself() {
+    begin();
+    cluster.fill(leader.name, true);
+    cluster.commit(one, 3);
+    cluster.pass(10_000);
+    assertTrue(fault(leader).contains("the disk is full"));
+    assertFalse(one.store().membership().view().live().contains(leader.name));
+    cluster.fill(leader.name, false);
+    cluster.until("it returns", cluster::isSettled);
+    cluster.commit(leader, 1);
+    assertEquals("", fault(leader));
+  }
+
+  @Test
+  void aSingleControllerWithAFullDiskAnswersReadsAndContinues() {
+    cluster = new SimulatedCluster(1, 1).found();
+    leader = cluster.leader();
+    cluster.commit(leader, 1);
+    cluster.fill("m1", true);
+    assertTrue(
+        unavailable(cluster.clients.commit(leader))
+            .getMessage()
+            .contains("when its disk has room"));
+    cluster.pass(10_000);
+    cluster.await(cluster.clients.read(leader));
+    cluster.fill("m1", false);
+    cluster.pass(6_000);
+    cluster.commit(leader, 1);
+    cluster.verify();
+  }
+
+  @Test
+  void aMemberWithoutAMajorityServesWhatItHadAndJoinsLater() {
+    begin(withStaleStarts());
+    long revision = revision(one);
+    cluster.names.forEach(name -> cluster.crash(name, Disk.Crash.KEPT));
+    one = cluster.start(one.name);
+    cluster.until("it opens", one::isOpen);
+    cluster.pass(100_000);
+    assertEquals(revision, revision(one));
+    assertFalse(one.store().membership().view().majority());
+    assertTrue(unavailable(cluster.clients.commit(one)).getMessage().contains("no majority"));
+    unavailable(cluster.clients.read(one));
+    cluster.start(other.name);
+    cluster.until("it joins", one::isReady);
+    cluster.commit(one, 1);
+  }
+
+  @Test
+  void aStartEndsOnlyWithoutProgress() {
+    begin();
+    cluster.crash(one.name, Disk.Crash.KEPT);
+    cluster.snapshotPause = Duration.ofHours(1);
+    cluster.commit(leader, 150);
+    cluster.settings = settings -> settings.withOpenTimeout(Duration.ofSeconds(2));
+    var before = cluster.time.elapsed();
+    one = cluster.start(one.name);
+    one.scheduler.slowDown(Duration.ofMillis(40));
+    cluster.until("it opens", one::isOpen);
+    assertTrue(cluster.time.elapsed().minus(before).compareTo(Duration.ofSeconds(3)) > 0);
+    silence();
+    one = restart(one);
+    cluster.until("it gives up", () -> !one.isAlive());
+    assertEquals(StoreOpenException.Reason.TIMEOUT, one.refusal().orElseThrow().reason());
+  }
+
+  /** Two disks return to an earlier state, as from snapshots of their VMs. */
+  @Test
+  void aMemberNeverGivesUpAnAppliedEntry() {
+    begin(withStaleStarts());
+    var earlier = copyDisks();
+    cluster.commit(leader, 3);
+    cluster.pass(50);
+    long last = last(one);
+    cluster.damaged = true;
+    cluster.names.forEach(name -> cluster.crash(name, Disk.Crash.KEPT));
+    earlier.remove(one.name);
+    cluster.disks.putAll(earlier);
+    earlier.keySet().forEach(cluster::start);
+    cluster.leader();
+    one = cluster.start(one.name);
+    assertStopsUntilItIsReplaced("would replace entries");
+    assertEquals(last, last(one));
+  }
+
+  @Test
+  void aLogThatIsGoneIsDamage() {
+    begin();
+    cluster.damaged = true;
+    cluster.crash(one.name, Disk.Crash.KEPT);
+    var disk = cluster.disk(one.name);
+    disk.list(Path.of("/store/raft")).forEach(disk::delete);
+    one = cluster.start(one.name);
+    cluster.pass(1_000);
+    assertTrue(
+        one.refusal()
+            .orElseThrow()
+            .getMessage()
+            .contains("its log is missing; run \"heddle resync\""));
+  }
+
+  /**
+   * The logs agree, but one member's rows do not, as after a commit that release 0.3.0 has lost.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aMemberWithOtherRowsStops(boolean beforeTheUpgrade) {
+    cluster = withStaleStarts();
+    cluster.damaged = true;
+    if (!beforeTheUpgrade) {
+      cluster.found();
+    }
+    cluster.settle();
+    one = cluster.follower(0);
+    cluster.commit(one, 2);
+    cluster.stop(one.name);
+    one = cluster.start(one.name);
+    cluster.settle();
+    cluster.await(one.loop.supply(BadDaysTest::addRowToCheckpoint));
+    cluster.crash(one.name, Disk.Crash.KEPT);
+    one = cluster.start(one.name);
+    cluster.settle();
+    if (beforeTheUpgrade) {
+      cluster.found();
+    } else {
+      cluster.commit(cluster.leader(), 1);
+    }
+    assertStopsUntilItIsReplaced("its history differs from that of");
+  }
+
+  private static long addRowToCheckpoint() {
+    var folder = Path.of("/store/raft");
+    var old = Checkpoint.read(folder);
+    var rows =
+        StateMachine.apply(
+                old.snapshot(),
+                Edit.transaction(
+                    Edit.put(LogicalSwitch.newBuilder().putExternalIds("n", "0").build())))
+            .snapshot();
+    return assertDoesNotThrow(
+        () ->
+            new Checkpoint(
+                    old.index(),
+                    rows,
+                    LastCommits.none(rows.revision()),
+                    old.parts(),
+                    old.audit(),
+                    old.hash())
+                .write(folder));
+  }
+
+  private void assertStopsUntilItIsReplaced(String cause) {
+    for (int start = 0; start < 2; start++) {
+      one = cluster.start(one.name);
+      cluster.pass(7_000);
+      long revision = revision(one);
+      assertTrue(one.isOpen() && !one.isReady());
+      assertTrue(fault(one).contains(cause) && fault(one).contains("heddle resync"), fault(one));
+      cluster
+          .running()
+          .forEach(member -> assertEquals(Set.of(one.name), member.store().cluster().diverged()));
+      assertEquals("", fault(cluster.leader()));
+      unavailable(cluster.clients.read(one));
+      cluster.commit(cluster.leader(), 40);
+      cluster.pass(5_000);
+      assertEquals(revision, revision(one));
+      cluster.crash(one.name, Disk.Crash.KEPT);
+    }
+    cluster.wipe(one.name);
+    cluster.settle();
+    cluster.pass(1_000);
+    cluster
+        .running()
+        .forEach(member -> assertEquals(Set.of(), member.store().cluster().diverged()));
+  }
+
+  private Map<String, Disk> copyDisks() {
+    var copies = new TreeMap<>(cluster.disks);
+    copies.replaceAll((name, disk) -> disk.after(Disk.Crash.KEPT, cluster.random));
+    return copies;
+  }
+
+  private String fault(MemberProcess member) {
+    return cluster.await(member.loop.supply(member.store()::fault)).orElse("");
+  }
+
+  private static SimulatedCluster withStaleStarts() {
+    var cluster = new SimulatedCluster(1, 3);
+    cluster.settings = settings -> settings.withStaleAfter(Optional.of(StoreSettings.STALE_AFTER));
+    return cluster;
+  }
+}

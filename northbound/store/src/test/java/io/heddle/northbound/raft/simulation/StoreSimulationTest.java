@@ -1,0 +1,64 @@
+package io.heddle.northbound.raft.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.heddle.model.Seeds;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The real store under seeded faults. {@code make simulate STORE=1} runs further seeds. */
+@ExtendWith(InSimulation.class)
+@Order(1)
+class StoreSimulationTest {
+  /** A fault that so many seeds miss is not found reliably. */
+  private static final int SEARCH = 1_000;
+
+  @ParameterizedTest
+  @Seeds(value = 40, sets = 100)
+  void noFaultBreaksRaftOrLinearizability(long seed) {
+    new RandomFaults(seed, Optional.empty()).run();
+  }
+
+  @Test
+  void aSeedRepeatsItsRun() {
+    assertEquals(
+        new RandomFaults(3, Optional.empty()).run().time.fingerprint(),
+        new RandomFaults(3, Optional.empty()).run().time.fingerprint());
+  }
+
+  /** The first seed only shortens the search; the test prints a better one. */
+  @ParameterizedTest
+  @CsvSource({
+    "LAST_ENTRY_BEFORE_AN_EMPTY_FILE, Votes, 1",
+    "SNAPSHOT_COUNTS_IN_A_VOTE, Votes, 1",
+    "REPEATED_FIRST_REQUEST, Durability, 1",
+    "MEMBERS_OUTLAST_A_RESTART, Members, 1",
+    "REPLACED_MEMBERS_END, Members, 1",
+    "MEMBERS_OF_A_FORMER_LEADER, Members, 1",
+    "COMMIT_AFTER_A_HEARTBEAT, Commitment, 1"
+  })
+  void anUndoneRepairIsFound(Repair repair, String rule, long first) {
+    long seed =
+        LongStream.range(first, first + SEARCH)
+            .filter(one -> breaks(rule, one, repair))
+            .findFirst()
+            .orElseThrow(() -> new AssertionError("no seed breaks the rule " + rule));
+    System.out.println("Seed " + seed + " needs " + repair);
+    new RandomFaults(seed, Optional.empty()).run();
+  }
+
+  private static boolean breaks(String rule, long seed, Repair repair) {
+    try {
+      new RandomFaults(seed, Optional.of(repair)).run();
+      return false;
+    } catch (AssertionError | CompletionException e) {
+      return e.getMessage().startsWith(rule + ":");
+    }
+  }
+}
