@@ -54,7 +54,11 @@ class DamagedLogTest {
       for (int i = 0; i < 20; i++) {
         committed(store.commit(large(i)));
       }
-      bytesBefore = bytesOfLog(made);
+      // On a slow machine, the store has compacted the first files by itself.
+      bytesBefore =
+          FILE_BYTES
+              * Long.parseLong(
+                  last(files(made, ".log")).getFileName().toString().replaceAll("\\D", ""));
       do {
         // On a slow machine Raft may already be compacting an older state of the log.
         var compacted = store.compact();

@@ -25,7 +25,6 @@ import io.heddle.v1.Transaction;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,38 +32,38 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The history and unconfirmed commits outlast restarts, compaction and the loss of the leader. */
+/** The history and unconfirmed commits outlast restarts and compaction. */
 @Timeout(180)
 class ReplicatedHistoryTest {
   @TempDir Path data;
 
-  private static Receipt commit(RaftStore store, Transaction transaction) {
+  static Receipt commit(RaftStore store, Transaction transaction) {
     var outcome = store.commit(transaction).join();
     return assertInstanceOf(Outcome.Committed.class, outcome, outcome::toString).receipt();
   }
 
-  private static void raiseVersion(RaftStore store) {
+  static void raiseVersion(RaftStore store) {
     commit(
         store,
         Edit.observation(
             Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())));
   }
 
-  private static Transaction put(String name, String value) {
+  static Transaction put(String name, String value) {
     return Edit.transaction(
         Edit.put(TestRows.sw(name).toBuilder().putExternalIds("v", value).build()));
   }
 
   /** Its deadline has passed, because it was received in 1970. */
-  private static Transaction overdue(String name) {
+  static Transaction overdue(String name) {
     return put(name, "new").toBuilder().setConfirmWithinSeconds(1).build();
   }
 
-  private static boolean has(RaftStore store, String name) {
+  static boolean has(RaftStore store, String name) {
     return !store.snapshot().index(LogicalSwitch.class, "name", name).isEmpty();
   }
 
-  private static List<HistoryEntry> history(RaftStore store) {
+  static List<HistoryEntry> history(RaftStore store) {
     return new PastChanges(store.snapshot()).list(0, 100);
   }
 
@@ -109,43 +108,6 @@ class ReplicatedHistoryTest {
       assertEquals(before, history(store));
       commit(store, Rollbacks.of(first));
       assertFalse(has(store, "blue"));
-    }
-  }
-
-  @Test
-  void nextLeaderRollsBackWhatWasNotConfirmed() throws Exception {
-    var timers = new ArrayList<OverdueCommits>();
-    try (var members = new TestCluster(data)) {
-      members.open("m1", "m2", "m3");
-      var leader = members.await("m1", view -> view.leader().isPresent()).leader().orElseThrow();
-      var first = members.store(leader);
-      raiseVersion(first);
-      long kept = commit(first, overdue("kept")).getRevision();
-      long lost = commit(first, overdue("lost")).getRevision();
-      commit(
-          first, put("later", "").toBuilder().setConfirmWithinSeconds(Integer.MAX_VALUE).build());
-      members.awaitRevision(
-          commit(first, Transaction.newBuilder().setConfirm(kept).build()).getRevision());
-      var before = history(first);
-      members.stores.values().forEach(store -> assertEquals(before, history(store)));
-
-      members.close(leader);
-      members
-          .stores
-          .values()
-          .forEach(
-              store ->
-                  timers.add(
-                      new OverdueCommits(
-                          store, store.membership(), new Problems(), Scheduler.system())));
-      for (var store : members.stores.values()) {
-        eventually("the rollback", () -> !has(store, "lost"));
-        assertTrue(has(store, "kept") && has(store, "later"));
-        assertEquals(lost, history(store).get(0).getUndoes());
-        assertEquals("timer", history(store).get(0).getOrigin().getDoor());
-      }
-    } finally {
-      timers.forEach(OverdueCommits::close);
     }
   }
 

@@ -40,7 +40,7 @@ public final class TestCluster implements AutoCloseable {
   private final Map<String, Tls> tls;
   private Duration election = ELECTION;
   private Duration heartbeat = Duration.ofMillis(200);
-  private Duration commit = Duration.ofSeconds(6);
+  private Duration commit = StoreSettings.alone(Path.of("")).commitTimeout();
   private int fileBytes = StoreSettings.alone(Path.of("")).segmentBytes();
   private Set<String> configured;
 

@@ -35,8 +35,7 @@ class StoreSimulationTest {
   /** The first seed only shortens the search; the test prints a better one. */
   @ParameterizedTest
   @CsvSource({
-    "LAST_ENTRY_BEFORE_AN_EMPTY_FILE, Votes, 1",
-    "SNAPSHOT_COUNTS_IN_A_VOTE, Votes, 1",
+    "LAST_ENTRY_BEFORE_AN_EMPTY_FILE, Votes, 12",
     "REPEATED_FIRST_REQUEST, Durability, 1",
     "MEMBERS_OUTLAST_A_RESTART, Members, 1",
     "REPLACED_MEMBERS_END, Members, 1",

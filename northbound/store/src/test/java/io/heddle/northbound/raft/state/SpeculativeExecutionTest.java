@@ -1,6 +1,5 @@
 package io.heddle.northbound.raft.state;
 
-import static io.heddle.northbound.raft.RaftStoreTest.committed;
 import static io.heddle.northbound.raft.RaftStoreTest.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,18 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
-import io.heddle.northbound.raft.RaftStore;
-import io.heddle.northbound.raft.TestCluster;
 import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.v1.AddressSet;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Transaction;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,12 +20,9 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -254,57 +244,5 @@ class SpeculativeExecutionTest {
               .effects()
               .isEmpty());
     }
-  }
-
-  /** In the leader's log each name appears a second time, in the state delta. */
-  @Test
-  void stateDeltasOfTheLeaderGiveEqualMembers() throws Exception {
-    try (var members = new TestCluster(folder)) {
-      members.open("m1", "m2", "m3");
-      var leader = members.view("m1").leader().orElseThrow();
-      committed(members.store(leader).commit(put("too-early")));
-      var version = ClusterVersion.newBuilder().setVersion(FormatVersion.EFFECTS).build();
-      committed(members.store(leader).commit(Edit.observation(Edit.put(version))));
-      committed(members.store(leader).commit(put("by-the-leader")));
-      var outcomes = new ArrayList<CompletableFuture<Outcome>>();
-      for (int i = 0; i < 200; i++) {
-        for (var member : members.stores.entrySet()) {
-          var name = member.getKey() + "-" + i % 50;
-          var edit =
-              i % 4 == 3
-                  ? Edit.transaction(Edit.delete(LogicalSwitch.class, name))
-                  : put(name).toBuilder().setRequestId(name + "/" + i).build();
-          outcomes.add(member.getValue().commit(edit));
-        }
-      }
-      for (var outcome : outcomes) {
-        outcome.get();
-      }
-      var last = committed(members.store(leader).commit(put("last"))).receipt().getRevision();
-      members.awaitRevision(last);
-      var all = new TreeMap<String, String>();
-      members.stores.forEach((name, store) -> all.put(name, rows(store)));
-      assertEquals(1, all.values().stream().distinct().count(), () -> "" + all);
-      assertEquals(1, count(folder.resolve(leader), "too-early"));
-      assertEquals(2, count(folder.resolve(leader), "by-the-leader"));
-    }
-  }
-
-  private static String rows(RaftStore store) {
-    return store.snapshot().rows(LogicalSwitch.class).values().stream()
-        .map(row -> row.name() + row.uuid() + row.version() + row.created() + row.value())
-        .sorted()
-        .collect(Collectors.joining("\n"));
-  }
-
-  private static long count(Path member, String name) throws IOException {
-    long count = 0;
-    try (var files = Files.walk(member)) {
-      for (var log : files.filter(file -> file.toString().endsWith(".log")).toList()) {
-        var text = new String(Files.readAllBytes(log), StandardCharsets.ISO_8859_1);
-        count += Pattern.compile(name, Pattern.LITERAL).matcher(text).results().count();
-      }
-    }
-    return count;
   }
 }

@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.model.cluster.Membership.View;
 import io.heddle.model.store.Store.UnavailableException;
 import io.heddle.northbound.raft.settings.StoreSettings;
-import io.heddle.v1.Transaction;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,9 +29,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The view that members have of each other, in one process. */
 @Execution(ExecutionMode.CONCURRENT)
-@Order(1)
 @Timeout(120)
-class MemberViewTest {
+class MemberViewIT {
   /** Long, so that a commit that waits for an election is noticed on a busy machine too. */
   private static final Duration ELECTION = Duration.ofSeconds(8);
 
@@ -145,11 +142,11 @@ class MemberViewTest {
       long longest = 0;
       for (int i = 0; !closing.isDone() || !members.view(other).leader().isPresent(); i++) {
         long start = System.nanoTime();
-        insist(store, put("s" + i));
+        committed(store.commit(put("s" + i)));
         longest = Math.max(longest, System.nanoTime() - start);
       }
       long start = System.nanoTime();
-      insist(store, put("after"));
+      committed(store.commit(put("after")));
       longest = Math.max(longest, System.nanoTime() - start);
       System.out.printf(
           "while the leader stopped no commit took longer than %d ms%n", longest / 1_000_000);
@@ -159,20 +156,6 @@ class MemberViewTest {
       members.close(leader);
       var now = members.await(other, v -> v.live().size() == 2);
       assertFalse(now.live().contains(leader));
-    }
-  }
-
-  /**
-   * Retries as clients do: commits in flight while the leader stops may or may not be committed.
-   */
-  private static void insist(RaftStore store, Transaction transaction) throws Exception {
-    while (true) {
-      try {
-        committed(store.commit(transaction));
-        return;
-      } catch (ExecutionException e) {
-        assertInstanceOf(UnavailableException.class, e.getCause());
-      }
     }
   }
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members of two versions run one cluster while they are replaced one by one. */
 @Timeout(120)
-class UpgradeTest {
+class UpgradeIT {
   private static final int OLD = FormatVersion.VERSION;
   private static final int NEW = OLD + 1;
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member gets a host only when it can serve it. */
 @Timeout(120)
-class ServingDivisionTest {
+class ServingDivisionIT {
   private static final Pace AT_ONCE =
       new Pace(Duration.ZERO, Duration.ZERO, Duration.ZERO, Duration.ZERO);
   private static final Map<String, Integer> TWO = Map.of("m1", 100, "m2", 100);

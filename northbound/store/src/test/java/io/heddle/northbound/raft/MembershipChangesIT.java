@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.store.Store.UnavailableException;
 import io.heddle.northbound.raft.log.LogSegment;
 import io.heddle.northbound.raft.settings.StoreOpenException;
 import io.heddle.northbound.raft.settings.StoreOpenException.Reason;
@@ -26,16 +25,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members that join, are removed, or lose their disk. */
-@Order(1)
 @Timeout(180)
-class MembershipChangesTest {
-  private static final int ATTEMPTS = 5;
+class MembershipChangesIT {
 
   @TempDir Path data;
 
@@ -192,7 +188,7 @@ class MembershipChangesTest {
     members.await(staying, v -> v.leader().filter(l -> !l.equals(gone)).isPresent());
     members.await(staying, v -> !v.live().contains(gone));
     committed(members.store(staying).commit(put("two of three")));
-    remove(gone, staying);
+    members.store(staying).cluster().remove(gone).get();
     members.await(v -> v.members().size() == 2 && !v.members().contains(gone));
     committed(members.store(staying).commit(put("two of two")));
 
@@ -204,19 +200,6 @@ class MembershipChangesTest {
     members.open(gone);
     members.await(v -> v.members().size() == 3 && v.live().size() == 3);
     members.awaitRevision(4);
-  }
-
-  /** Retries, because during an election the outcome of a removal is unknown. */
-  private void remove(String gone, String through) throws Exception {
-    for (int attempt = 1; members.view(through).members().contains(gone); attempt++) {
-      try {
-        members.store(through).cluster().remove(gone).get(120, TimeUnit.SECONDS);
-        return;
-      } catch (ExecutionException e) {
-        assertInstanceOf(UnavailableException.class, e.getCause());
-        assertTrue(attempt < ATTEMPTS, e::toString);
-      }
-    }
   }
 
   @Test

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members that use TLS among themselves, and peers that are no members. */
 @Timeout(120)
-class ClusterTlsTest {
+class ClusterTlsIT {
   private static final Set<String> ALL = Set.of("m1", "m2", "m3");
 
   @TempDir Path data;

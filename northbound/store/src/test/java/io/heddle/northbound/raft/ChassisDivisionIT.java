@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three members agree on the owner of each chassis, whichever member fails. */
 @Timeout(120)
-class ChassisDivisionTest {
+class ChassisDivisionIT {
   private static final Pace QUICK =
       new Pace(
           Duration.ofMillis(1_000),

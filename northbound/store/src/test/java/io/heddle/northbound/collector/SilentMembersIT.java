@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The other members report a dead member as a problem until it is back. */
-class SilentMembersTest {
+class SilentMembersIT {
   @TempDir Path data;
 
   @Test

@@ -24,15 +24,13 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members in one process: each accepts commits, applies all of them, and may be closed. */
-@Order(1)
 @Timeout(120)
-class ClusterTest {
+class ClusterIT {
   /** Sizes of consecutive entries, in units of about 250 bytes. */
   private static final int[] SIZES = {0, 0, 0, 40, 0, 0, 400, 0, 0, 0};
 

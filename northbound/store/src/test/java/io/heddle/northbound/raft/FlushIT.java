@@ -25,7 +25,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Timeout(120)
-class FlushTest {
+class FlushIT {
   private static final int COMMITS = 50;
   private static final Pattern FLUSH_BEGINS =
       Pattern.compile("^(\\d+) +(?:fsync|fdatasync|msync)\\(.*heddle-\\d+\\.log>.*");

@@ -1,0 +1,83 @@
+package io.heddle.northbound.raft.state;
+
+import static io.heddle.northbound.raft.RaftStoreTest.committed;
+import static io.heddle.northbound.raft.RaftStoreTest.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Edit;
+import io.heddle.northbound.raft.RaftStore;
+import io.heddle.northbound.raft.TestCluster;
+import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.LogicalSwitch;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Followers apply the results that their leader has computed. */
+@Timeout(300)
+class StateDeltasIT {
+  @TempDir Path folder;
+
+  /** In the leader's log each name appears a second time, in the state delta. */
+  @Test
+  void stateDeltasOfTheLeaderGiveEqualMembers() throws Exception {
+    try (var members = new TestCluster(folder)) {
+      members.open("m1", "m2", "m3");
+      var leader = members.view("m1").leader().orElseThrow();
+      committed(members.store(leader).commit(put("too-early")));
+      var version = ClusterVersion.newBuilder().setVersion(FormatVersion.EFFECTS).build();
+      committed(members.store(leader).commit(Edit.observation(Edit.put(version))));
+      committed(members.store(leader).commit(put("by-the-leader")));
+      var outcomes = new ArrayList<CompletableFuture<Outcome>>();
+      for (int i = 0; i < 200; i++) {
+        for (var member : members.stores.entrySet()) {
+          var name = member.getKey() + "-" + i % 50;
+          var edit =
+              i % 4 == 3
+                  ? Edit.transaction(Edit.delete(LogicalSwitch.class, name))
+                  : put(name).toBuilder().setRequestId(name + "/" + i).build();
+          outcomes.add(member.getValue().commit(edit));
+        }
+      }
+      for (var outcome : outcomes) {
+        outcome.get();
+      }
+      var last = committed(members.store(leader).commit(put("last"))).receipt().getRevision();
+      members.awaitRevision(last);
+      var all = new TreeMap<String, String>();
+      members.stores.forEach((name, store) -> all.put(name, rows(store)));
+      assertEquals(1, all.values().stream().distinct().count(), () -> "" + all);
+      assertEquals(1, count(folder.resolve(leader), "too-early"));
+      assertEquals(2, count(folder.resolve(leader), "by-the-leader"));
+    }
+  }
+
+  private static String rows(RaftStore store) {
+    return store.snapshot().rows(LogicalSwitch.class).values().stream()
+        .map(row -> row.name() + row.uuid() + row.version() + row.created() + row.value())
+        .sorted()
+        .collect(Collectors.joining("\n"));
+  }
+
+  private static long count(Path member, String name) throws IOException {
+    long count = 0;
+    try (var files = Files.walk(member)) {
+      for (var log : files.filter(file -> file.toString().endsWith(".log")).toList()) {
+        var text = new String(Files.readAllBytes(log), StandardCharsets.ISO_8859_1);
+        count += Pattern.compile(name, Pattern.LITERAL).matcher(text).results().count();
+      }
+    }
+    return count;
+  }
+}
