@@ -26,7 +26,10 @@ final class OpenFailures {
         ? new StoreOpenException(
             Reason.DAMAGED,
             "The store in %s is damaged: %s; %s."
-                .formatted(settings.data(), known.getMessage(), settings.remedy()),
+                .formatted(
+                    settings.data(),
+                    known.getMessage(),
+                    StoreOpenException.remedy(!settings.peers().isEmpty())),
             known)
         : known;
   }

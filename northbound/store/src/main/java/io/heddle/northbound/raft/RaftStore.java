@@ -99,9 +99,7 @@ public final class RaftStore implements Store {
     replica.subscribe((after, changes) -> follow(after));
     replica.subscribe((after, changes) -> linearizableReads.completeReached());
     peers.failureDetector().setReport(this::report);
-    this.opened =
-        new StoreStart(settings, admission, node, peers)
-            .run(start.index(), linearizableReads::read);
+    this.opened = new StoreStart(settings, admission, node, peers).run(start.index());
   }
 
   private boolean isAwaited() {

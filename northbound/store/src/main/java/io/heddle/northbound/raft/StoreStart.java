@@ -46,9 +46,8 @@ final class StoreStart {
    * continue.
    *
    * @param applied the last entry that the replica includes
-   * @param read makes a linearizable read
    */
-  CompletableFuture<Void> run(long applied, Supplier<CompletableFuture<?>> read) {
+  CompletableFuture<Void> run(long applied) {
     boolean hasData = admission.isFounded();
     progressAt = peers.scheduler().nanos();
     var watch = thread.every(settings.heartbeat(), this::watch);
@@ -71,15 +70,7 @@ final class StoreStart {
                 steps,
                 () -> admission.isFounded() ? CompletableFuture.completedFuture(true) : node.join())
             .thenRunAsync(node::takePart, thread);
-    steps =
-        until(
-                steps,
-                () ->
-                    read.get()
-                        .handle(
-                            (rows, failure) ->
-                                failure == null && (admission.isFounded() || node.hasCaughtUp())))
-            .thenRunAsync(admission::joined, thread);
+    steps = until(steps, node::catchUp).thenRunAsync(admission::joined, thread);
     steps = until(steps, node::promote);
     // Heartbeats may lag behind Raft, and commits are refused without a live majority.
     steps =
@@ -157,7 +148,7 @@ final class StoreStart {
 
   private void repeat(Supplier<CompletableFuture<Boolean>> attempt, CompletableFuture<Void> done) {
     BackgroundTasks.whenComplete(
-        thread.supply(attempt).thenCompose(tried -> tried),
+        CompletableFuture.completedFuture(null).thenComposeAsync(nothing -> attempt.get(), thread),
         (succeeded, failure) -> {
           if (failure != null) {
             done.completeExceptionally(failure);

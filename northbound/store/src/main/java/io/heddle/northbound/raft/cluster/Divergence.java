@@ -8,11 +8,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +33,11 @@ public final class Divergence {
   /** The hashes of members that are ahead, until this member has applied their entries. */
   private final Map<String, HistoryHashes.Point> ahead = new HashMap<>();
 
-  private final Set<String> differing = new ConcurrentSkipListSet<>();
+  /** For each live voter, the first entry with another hash, and the last with the same. */
+  private final Map<String, Long> differing = new ConcurrentSkipListMap<>();
+
+  private final Map<String, Long> agreeing = new HashMap<>();
+  private volatile long agreedEntry;
   private volatile Optional<String> verdict;
 
   /**
@@ -51,9 +57,11 @@ public final class Divergence {
     return verdict;
   }
 
-  /** Describes a difference from a minority. Either side may be wrong until a majority decides. */
+  /**
+   * Describes a difference from other members. Either side may be wrong until a majority decides.
+   */
   public Optional<String> suspicion() {
-    return Optional.of(String.join(" and ", differing))
+    return Optional.of(String.join(" and ", differing.keySet()))
         .filter(names -> !names.isEmpty())
         .map(
             names ->
@@ -62,32 +70,49 @@ public final class Divergence {
                     + "; start all members, so that the majority can stop the diverged one, and run \"heddle resync\" there");
   }
 
-  /** Compares the reports of the live members. This member has diverged if a majority differs. */
+  /** The last entry after which a majority is known to have had this member's hash. */
+  public long agreedEntry() {
+    return agreedEntry;
+  }
+
+  /**
+   * Compares the reports of the live members. This member has diverged if a majority has another
+   * history, and the same one. So the members that continue can always replace its store.
+   */
   public void compare(Map<String, MemberReport> reports, Set<String> voters) {
     var hashed =
         Maps.filterValues(
             reports, report -> report.getHashedEntry() > 0 && voters.contains(report.getMember()));
-    ahead.keySet().retainAll(hashed.keySet());
-    differing.retainAll(hashed.keySet());
-    hashed.forEach(
-        (member, report) -> {
-          ahead.putIfAbsent(
-              member, new HistoryHashes.Point(report.getHashedEntry(), report.getHash()));
-          if (ahead.get(member).entry() <= hashes.last().entry()) {
-            hashes
-                .agrees(ahead.remove(member))
-                .ifPresent(
-                    same -> {
-                      if (same) {
-                        differing.remove(member);
-                      } else {
-                        differing.add(member);
-                      }
-                    });
-          }
-        });
-    if (2 * differing.size() > voters.size()) {
-      record("its history differs from that of " + String.join(" and ", differing));
+    Stream.of(ahead, differing, agreeing)
+        .forEach(known -> known.keySet().retainAll(hashed.keySet()));
+    hashed.forEach(this::compare);
+    agreedEntry =
+        agreeing.values().stream()
+            .sorted(Comparator.reverseOrder())
+            .skip(Math.max(0, voters.size() / 2 - 1))
+            .findFirst()
+            .orElse(0L);
+    var united =
+        Maps.filterEntries(
+            differing, other -> hashed.get(other.getKey()).getAgreedEntry() >= other.getValue());
+    if (2 * united.size() > voters.size()) {
+      record("its history differs from that of " + String.join(" and ", united.keySet()));
+    }
+  }
+
+  private void compare(String member, MemberReport report) {
+    var point =
+        ahead.computeIfAbsent(
+            member, none -> new HistoryHashes.Point(report.getHashedEntry(), report.getHash()));
+    if (point.entry() > hashes.last().entry()) {
+      return;
+    }
+    var same = hashes.agrees(ahead.remove(member));
+    if (same.orElse(false)) {
+      differing.remove(member);
+      agreeing.put(member, point.entry());
+    } else if (same.isPresent()) {
+      differing.putIfAbsent(member, point.entry());
     }
   }
 

@@ -105,9 +105,14 @@ public final class DurableLog extends RaftLog {
     return log.openReader(index);
   }
 
+  /** Closes the files of all readers, before the library drops some of them unclosed. */
+  public void releaseBuffers() {
+    each(LogReader::close);
+  }
+
   /** Runs a removal of entries. The library's readers would keep them in their buffers. */
   void remove(Runnable removal) {
-    each(LogReader::close);
+    releaseBuffers();
     removal.run();
     tail.truncate(lastIndex());
     tail.compact(firstIndex());
@@ -116,7 +121,7 @@ public final class DurableLog extends RaftLog {
 
   @Override
   public void compact(long index) {
-    if (isCompactable(index) && !writer.hasFailed()) {
+    if (isCompactable(index)) {
       writer.compact(getCompactableIndex(index));
     }
   }

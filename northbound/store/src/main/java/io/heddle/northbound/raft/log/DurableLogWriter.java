@@ -253,7 +253,7 @@ public final class DurableLogWriter extends RaftLogWriter {
   @Override
   public void truncate(long index) {
     if (index < committed()) {
-      throw new IllegalStateException("entry " + (index + 1) + " is committed");
+      throw new IllegalStateException("cannot remove the committed entry " + (index + 1));
     }
     flushWritten();
     // The newest file may be empty, and begin after the index.
@@ -277,14 +277,20 @@ public final class DurableLogWriter extends RaftLogWriter {
         });
   }
 
-  /** Removes the files before the one that begins with the entry. */
+  /**
+   * Removes the files before the one that begins with the entry. It also works after a failed
+   * write, because the log itself may have filled the disk.
+   */
   void compact(long first) {
-    flushWritten();
-    durably(
-        () -> {
-          announce(bounds.withFirst(first));
-          log.remove(() -> files.compact(first));
-        });
+    if (!boundsFile.isOpen() || bounds.cutting()) {
+      return;
+    }
+    try {
+      announce(bounds.withFirst(first));
+      log.remove(() -> files.compact(first));
+    } catch (IOException | RuntimeException e) {
+      throw fail(e);
+    }
   }
 
   @Override

@@ -38,10 +38,13 @@ public final class LogCheck {
   private final LogBounds bounds;
   private final List<Path> obsolete = new ArrayList<>();
 
-  private LogCheck(Path folder, boolean afterFailure) throws IOException {
+  private LogCheck(Path folder, long applied, boolean afterFailure) throws IOException {
     this.folder = folder;
+    // Release 0.3.0 ignores the bounds, and may have continued the log after a downgrade.
     this.stored =
-        LogBounds.read(folder).map(found -> afterFailure ? found.withCutting(true) : found);
+        LogBounds.read(folder)
+            .filter(found -> !found.cutting() || applied <= found.last())
+            .map(found -> afterFailure ? found.withCutting(true) : found);
     this.bounds = stored.orElse(new LogBounds(1, 0, 0, 0, false));
   }
 
@@ -55,7 +58,7 @@ public final class LogCheck {
    */
   public static boolean check(Path folder, long applied, boolean afterFailure) {
     try {
-      return new LogCheck(folder, afterFailure).check(applied);
+      return new LogCheck(folder, applied, afterFailure).check(applied);
     } catch (IOException e) {
       throw new StoreOpenException(
           Reason.INACCESSIBLE, "The log in " + folder + " cannot be used: " + e, e);
@@ -153,6 +156,8 @@ public final class LogCheck {
         var complete = ByteBuffer.allocate(1);
         if (channel.read(complete, SNAPSHOT_COMPLETE) == 1 && complete.get(0) == 1) {
           newest = OptionalLong.of(file.number());
+        } else {
+          obsolete.add(file.path());
         }
       }
     }

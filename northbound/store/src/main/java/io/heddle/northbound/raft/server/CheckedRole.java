@@ -94,13 +94,14 @@ final class CheckedRole extends InactiveRole {
     return follows(request.term()) ? installs.onInstall(request) : super.onInstall(request);
   }
 
-  /** Only a heartbeat, because the members follow from the log ({@link Configurations}). */
+  /** Changes no members, because they follow from the log ({@link Configurations}). */
   @Override
   public CompletableFuture<ConfigureResponse> onConfigure(ConfigureRequest request) {
     if (!follows(request.term())) {
       return refuseMembers(request);
     }
     server.hear(request.leader());
+    installs.announce(request);
     return CompletableFuture.completedFuture(new ConfigureResponse(RaftResponse.Status.OK, null));
   }
 

@@ -109,6 +109,7 @@ final class Configurations {
         Optional.ofNullable(uncommitted.lastEntry()).map(Map.Entry::getValue).or(this::committed);
     var cluster = raft.getCluster();
     if (last.isPresent() && !last.get().equals(cluster.getConfiguration())) {
+      log.releaseBuffers();
       forgetList(cluster);
       cluster.configure(last.get());
     }

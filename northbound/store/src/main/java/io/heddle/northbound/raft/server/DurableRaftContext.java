@@ -222,6 +222,7 @@ final class DurableRaftContext extends ElectionContext {
   @Override
   public void transition(RaftServer.Role role) {
     flush();
+    getLog().releaseBuffers();
     if (hasFailed()) {
       super.transition(RaftServer.Role.INACTIVE);
     } else if (role != RaftServer.Role.CANDIDATE || mayLead()) {

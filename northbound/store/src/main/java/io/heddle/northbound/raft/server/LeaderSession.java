@@ -159,6 +159,16 @@ final class LeaderSession {
             .filter(applied -> session.getCommandSequence() >= position.number());
   }
 
+  /** Tries to open the first session. Its entry, the result, follows all earlier commits. */
+  CompletableFuture<Optional<Long>> begin() {
+    return open()
+        .thenApply(
+            session -> {
+              last = session.map(entry -> new Position(entry, 0));
+              return session;
+            });
+  }
+
   private CompletableFuture<Optional<Long>> open() {
     var request =
         new OpenSessionRequest(

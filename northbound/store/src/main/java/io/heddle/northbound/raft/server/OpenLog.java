@@ -3,7 +3,10 @@ package io.heddle.northbound.raft.server;
 import io.atomix.cluster.MemberId;
 import io.atomix.protocols.raft.RaftServer;
 import io.atomix.protocols.raft.cluster.RaftMember;
+import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
+import io.atomix.protocols.raft.storage.RaftStorage;
 import io.atomix.protocols.raft.storage.system.Configuration;
+import io.atomix.storage.StorageLevel;
 import io.heddle.northbound.raft.cluster.MemberLinks;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.northbound.raft.state.Replica;
@@ -54,7 +57,7 @@ public final class OpenLog {
             MemberId.from(settings.member()),
             peers.membershipEvents(),
             messages,
-            RaftNode.storage(settings, folder),
+            storage(settings, folder),
             new RowsPrimitive(replica, awaited),
             peers.scheduler());
     raft.setElectionTimeout(
@@ -64,6 +67,19 @@ public final class OpenLog {
     this.leadershipTransfer =
         new LeadershipTransfer(
             raft, peers.messaging(), settings.electionTimeout(), peers.scheduler());
+  }
+
+  static RaftStorage storage(StoreSettings settings, Path folder) {
+    return RaftStorage.builder()
+        .withPrefix(StoreSettings.GROUP)
+        .withDirectory(folder.toFile())
+        .withStorageLevel(StorageLevel.DISK)
+        .withMaxSegmentSize(settings.segmentBytes())
+        .withMaxEntrySize(settings.sizes().entry())
+        // With dynamic compaction, the log would grow for as long as the load is high.
+        .withDynamicCompaction(false)
+        .withNamespace(RaftNamespaces.RAFT_STORAGE)
+        .build();
   }
 
   DurableRaftContext raft() {

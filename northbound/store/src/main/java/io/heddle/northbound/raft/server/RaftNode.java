@@ -1,9 +1,6 @@
 package io.heddle.northbound.raft.server;
 
 import io.atomix.protocols.raft.RaftServer;
-import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
-import io.atomix.protocols.raft.storage.RaftStorage;
-import io.atomix.storage.StorageLevel;
 import io.heddle.northbound.raft.cluster.Bootstrap;
 import io.heddle.northbound.raft.cluster.Divergence;
 import io.heddle.northbound.raft.cluster.FailureDetector;
@@ -37,9 +34,6 @@ public final class RaftNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
   private static final Duration CLOSING = Duration.ofSeconds(10);
 
-  /** The pause between two attempts to open a failed log again. */
-  private static final Duration REOPENING = Duration.ofSeconds(2);
-
   private final StoreSettings settings;
   private final Path folder;
   private final Replica replica;
@@ -54,6 +48,11 @@ public final class RaftNode implements AutoCloseable {
   private final MembershipChanges membershipChanges;
   private final SlowLeader slowLeader;
   private final ClockJumps clockJumps;
+  private final ReopeningPauses pauses = new ReopeningPauses();
+
+  /** The first entry of this process in the log. */
+  private volatile Optional<Long> firstEntry = Optional.empty();
+
   private volatile Optional<OpenLog> log = Optional.empty();
   private volatile Optional<String> refusal = Optional.empty();
   private volatile boolean active;
@@ -91,23 +90,10 @@ public final class RaftNode implements AutoCloseable {
     this.clockJumps = new ClockJumps(scheduler.clock()::millis, scheduler::nanos);
   }
 
-  static RaftStorage storage(StoreSettings settings, Path folder) {
-    return RaftStorage.builder()
-        .withPrefix(StoreSettings.GROUP)
-        .withDirectory(folder.toFile())
-        .withStorageLevel(StorageLevel.DISK)
-        .withMaxSegmentSize(settings.segmentBytes())
-        .withMaxEntrySize(settings.sizes().entry())
-        // With dynamic compaction, the log would grow for as long as the load is high.
-        .withDynamicCompaction(false)
-        .withNamespace(RaftNamespaces.RAFT_STORAGE)
-        .build();
-  }
-
   /** Begins the heartbeats and the periodic checks. */
   public void start() {
     peers.thread().every(settings.heartbeat(), this::check);
-    peers.thread().every(REOPENING, this::reopenIfFailed);
+    peers.thread().every(ReopeningPauses.SHORTEST, this::reopenIfFailed);
     if (settings.address().isPresent()) {
       peers.heartbeats().repeat(Duration.ZERO, settings.heartbeat(), this::sendHeartbeats);
       peers.heartbeats().every(SlowLeader.TICK, this::handOverIfSlow);
@@ -150,10 +136,15 @@ public final class RaftNode implements AutoCloseable {
         .orElseGet(() -> CompletableFuture.completedFuture(false));
   }
 
-  /** Whether this member has applied the entry of its committed list of members. */
-  public boolean hasCaughtUp() {
-    var raft = raft().orElseThrow();
-    return raft.getLastApplied() >= raft.configurations().committed().orElseThrow().index();
+  /** Returns whether this member has applied all that was committed before its start. */
+  public CompletableFuture<Boolean> catchUp() {
+    var begun =
+        firstEntry.isPresent() ? CompletableFuture.completedFuture(firstEntry) : session.begin();
+    return begun.thenApply(
+        entry -> {
+          firstEntry = entry;
+          return entry.isPresent() && raft().orElseThrow().getLastApplied() >= entry.get();
+        });
   }
 
   /** Asks for a vote, unless this member has one. Returns whether it has. */
@@ -179,7 +170,7 @@ public final class RaftNode implements AutoCloseable {
 
   /** The leader's newest revision at some moment between the call and the answer. */
   public CompletableFuture<Long> newest() {
-    return session.newest(() -> members.isCurrent() ? members.lacking() : failure());
+    return session.newest(members::lacking);
   }
 
   /** Removes a member for good. */
@@ -235,7 +226,7 @@ public final class RaftNode implements AutoCloseable {
                     + " has stopped, because "
                     + why
                     + "; "
-                    + settings.remedy())
+                    + StoreOpenException.remedy(members.all().size() > 1))
         .or(() -> refusal)
         .or(
             () ->
@@ -264,7 +255,8 @@ public final class RaftNode implements AutoCloseable {
         .setEntry(replica.lastEntry())
         .setRevision(replica.snapshot().revision())
         .setHashedEntry(hash.entry())
-        .setHash(hash.hash());
+        .setHash(hash.hash())
+        .setAgreedEntry(divergence.agreedEntry());
   }
 
   /** Hands over the leadership, tells the others that this member stops, and closes the log. */
@@ -341,10 +333,14 @@ public final class RaftNode implements AutoCloseable {
   }
 
   private void reopenIfFailed() {
-    if (closed
-        || damage().isPresent()
-        || raft().filter(DurableRaftContext::hasFailed).isEmpty()
-        || DiskSpace.lack(folder, settings.segmentBytes()).isPresent()) {
+    if (closed || damage().isPresent() || raft().filter(DurableRaftContext::hasFailed).isEmpty()) {
+      return;
+    }
+    if (DiskSpace.lack(folder, settings.segmentBytes()).isPresent()) {
+      pauses.reset();
+      return;
+    }
+    if (!pauses.isDue(scheduler.nanos())) {
       return;
     }
     var failed = log.orElseThrow();
@@ -358,6 +354,7 @@ public final class RaftNode implements AutoCloseable {
   }
 
   private void reopen(OpenLog failed) {
+    pauses.tried(scheduler.nanos());
     try {
       failed.close();
       var unused = open(0, failed.raft().isJoining());

@@ -121,11 +121,11 @@ final class Snapshots extends SnapshotStore {
       try {
         return Snapshots.this.persist(made);
       } catch (RuntimeException e) {
+        discard();
         if (wasReceived) {
           throw e;
         }
         LOG.error("The snapshot of entry {} cannot be written, so the log is kept", index(), e);
-        discard();
         return new GivenUp();
       }
     }

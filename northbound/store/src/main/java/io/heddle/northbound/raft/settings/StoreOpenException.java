@@ -42,4 +42,15 @@ public final class StoreOpenException extends RuntimeException {
   public Reason reason() {
     return reason;
   }
+
+  /**
+   * The remedy for a store that cannot be used any more.
+   *
+   * @param hasPeers whether other members have a copy
+   */
+  public static String remedy(boolean hasPeers) {
+    return hasPeers
+        ? "run \"heddle resync\" on this member: it sets the store aside, and the member copies it from the others"
+        : "run \"heddle recover --from FILE\" with the newest backup";
+  }
 }

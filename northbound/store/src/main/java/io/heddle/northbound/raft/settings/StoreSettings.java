@@ -139,11 +139,4 @@ public record StoreSettings(
     all.add(member);
     return all;
   }
-
-  /** What an operator does about a store that cannot be used any more. */
-  public String remedy() {
-    return peers.isEmpty()
-        ? "run \"heddle recover --from FILE\" with the newest backup"
-        : "run \"heddle resync\" on this member: it sets the store aside, and the member copies it from the others";
-  }
 }

@@ -13,6 +13,7 @@ import io.atomix.utils.serializer.Namespace;
 import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.northbound.raft.state.RowsPrimitive;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,6 +69,19 @@ class DurableLogTest {
   @AfterEach
   void close() {
     log.close();
+  }
+
+  @Test
+  void aFailedLogStillFreesItsOldFilesButAClosedOneDoesNot() {
+    for (int i = 0; i < 10; i++) {
+      append(SEGMENT / 3);
+    }
+    log.writer().fail(new IOException("No space left on device"));
+    log.compact(5);
+    assertEquals(5, log.firstIndex());
+    log.writer().close();
+    log.compact(9);
+    assertEquals(5, log.firstIndex());
   }
 
   private long append(int bytes) {

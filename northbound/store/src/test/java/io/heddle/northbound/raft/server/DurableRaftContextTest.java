@@ -94,7 +94,7 @@ class DurableRaftContextTest {
             M1,
             links.membershipEvents(),
             raftRequestGuard,
-            RaftNode.storage(settings, data),
+            OpenLog.storage(settings, data),
             new RowsPrimitive(
                 new Replica(
                     start, checkpoints, (batch, from) -> Optional.empty(), (batch, outcomes) -> {}),

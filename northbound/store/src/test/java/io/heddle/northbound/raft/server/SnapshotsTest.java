@@ -28,7 +28,7 @@ class SnapshotsTest {
   @TempDir Path folder;
 
   private Snapshots snapshots(boolean received) {
-    var storage = RaftNode.storage(StoreSettings.alone(folder), folder);
+    var storage = OpenLog.storage(StoreSettings.alone(folder), folder);
     return new Snapshots(storage, () -> received);
   }
 
@@ -91,7 +91,7 @@ class SnapshotsTest {
   @Test
   void completeSnapshotIsNotOverwritten() throws Exception {
     var anothers = new AtomicBoolean();
-    var storage = RaftNode.storage(StoreSettings.alone(folder), folder);
+    var storage = OpenLog.storage(StoreSettings.alone(folder), folder);
     var snapshots = new Snapshots(storage, anothers::get);
     var own = written(snapshots, 5).persist();
     anothers.set(true);
@@ -111,7 +111,7 @@ class SnapshotsTest {
   @Test
   void concurrentSnapshotsOfOneEntryLeaveACompleteOne() throws Exception {
     var raft = Thread.currentThread();
-    var storage = RaftNode.storage(StoreSettings.alone(folder), folder);
+    var storage = OpenLog.storage(StoreSettings.alone(folder), folder);
     var snapshots = new Snapshots(storage, () -> Thread.currentThread() == raft);
     for (long entry = 1; entry <= ENTRIES; entry++) {
       var received = filled(snapshots, entry, 1);
@@ -141,7 +141,8 @@ class SnapshotsTest {
 
   @Test
   void failedWriteOfAReceivedSnapshotIsAnError() throws Exception {
-    fullDisk(5);
+    var full = fullDisk(5);
     assertThrows(RuntimeException.class, written(snapshots(true), 5)::persist);
+    assertFalse(Files.exists(full, LinkOption.NOFOLLOW_LINKS), "it would keep the disk full");
   }
 }

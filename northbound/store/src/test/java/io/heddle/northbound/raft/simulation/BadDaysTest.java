@@ -140,19 +140,39 @@ class BadDaysTest extends ThreeMembers {
     cluster.settle();
     one = cluster.follower(0);
     cluster.commit(one, 2);
-    cluster.stop(one.name);
-    one = cluster.start(one.name);
-    cluster.settle();
-    cluster.await(one.loop.supply(BadDaysTest::addRowToCheckpoint));
-    cluster.crash(one.name, Disk.Crash.KEPT);
-    one = cluster.start(one.name);
-    cluster.settle();
+    one = withFurtherRows(one, 1);
     if (beforeTheUpgrade) {
       cluster.found();
     } else {
       cluster.commit(cluster.leader(), 1);
     }
     assertStopsUntilItIsReplaced("its history differs from that of");
+  }
+
+  /** Otherwise no member would be left to copy from. */
+  @Test
+  void threeDifferentMembersReportItAndContinue() {
+    begin();
+    cluster.damaged = true;
+    withFurtherRows(one, 1);
+    withFurtherRows(other, 2);
+    cluster.commit(leader, 1);
+    cluster.pass(5_000);
+    assertTrue(cluster.isSettled());
+    cluster
+        .running()
+        .forEach(member -> assertTrue(fault(member).startsWith("its history differs")));
+  }
+
+  private MemberProcess withFurtherRows(MemberProcess member, int count) {
+    cluster.stop(member.name);
+    cluster.settle();
+    for (int i = 0; i < count; i++) {
+      cluster.await(cluster.member(member.name).loop.supply(BadDaysTest::addRowToCheckpoint));
+    }
+    cluster.crash(member.name, Disk.Crash.KEPT);
+    cluster.settle();
+    return cluster.member(member.name);
   }
 
   private static long addRowToCheckpoint() {

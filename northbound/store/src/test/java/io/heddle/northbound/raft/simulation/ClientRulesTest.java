@@ -62,7 +62,8 @@ class ClientRulesTest extends ThreeMembers {
   void anExpiredSessionIsReplaced() {
     begin();
     cluster.pass(60_000);
-    cluster.commit(one, 1);
+    restart(one);
+    cluster.settle();
     assertEquals(1, leader.raft().getSessions().getSessions().size());
     cluster.commit(leader, 1);
     cluster.verify();
@@ -72,7 +73,11 @@ class ClientRulesTest extends ThreeMembers {
   @Test
   void confirmedResultsAreDiscarded() {
     begin();
-    var session = leader.raft().getSessions().getSessions().iterator().next();
+    var session =
+        leader.raft().getSessions().getSessions().stream()
+            .filter(each -> each.memberId().id().equals(leader.name))
+            .findFirst()
+            .orElseThrow();
     assertNotNull(session.getResult(1));
     for (int i = 0; i < 1_001; i++) {
       cluster.await(leader.ask(store -> store.commit(Transaction.getDefaultInstance())));

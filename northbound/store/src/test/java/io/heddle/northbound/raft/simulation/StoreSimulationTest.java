@@ -2,6 +2,7 @@ package io.heddle.northbound.raft.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.common.base.Throwables;
 import io.heddle.model.Seeds;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -36,11 +37,11 @@ class StoreSimulationTest {
   @ParameterizedTest
   @CsvSource({
     "LAST_ENTRY_BEFORE_AN_EMPTY_FILE, Votes, 12",
-    "REPEATED_FIRST_REQUEST, Durability, 1",
-    "MEMBERS_OUTLAST_A_RESTART, Members, 1",
+    "REPEATED_FIRST_REQUEST, cannot remove the committed entry, 15",
+    "MEMBERS_OUTLAST_A_RESTART, Members, 8",
     "REPLACED_MEMBERS_END, Members, 1",
-    "MEMBERS_OF_A_FORMER_LEADER, Members, 1",
-    "COMMIT_AFTER_A_HEARTBEAT, Commitment, 1"
+    "MEMBERS_OF_A_FORMER_LEADER, Members, 5",
+    "COMMIT_AFTER_A_HEARTBEAT, Commitment, 178"
   })
   void anUndoneRepairIsFound(Repair repair, String rule, long first) {
     long seed =
@@ -57,7 +58,7 @@ class StoreSimulationTest {
       new RandomFaults(seed, Optional.of(repair)).run();
       return false;
     } catch (AssertionError | CompletionException e) {
-      return e.getMessage().startsWith(rule + ":");
+      return String.valueOf(Throwables.getRootCause(e).getMessage()).startsWith(rule);
     }
   }
 }
