@@ -128,12 +128,15 @@ public record Bootstrap(String self, SortedSet<String> all) {
               + ", but the data of the others does not: "
               + describe(others));
     }
-    var leader = leader(same.values());
+    // A replaced leader may not know a member that has joined since.
+    var leader =
+        leader(same.values())
+            .filter(l -> same.values().stream().allMatch(s -> s.getTerm() <= l.getTerm()));
     if (leader.filter(s -> !s.getKnownList().contains(self)).isPresent()) {
       return new Refuse(
           "it was removed from cluster "
               + own.cluster()
-              + ". To join again it needs an empty data folder");
+              + ". To join again it needs an empty store: run \"heddle resync\"");
     }
     long reachable = 1 + same.keySet().stream().filter(voters::contains).count();
     boolean recognised = reachable > 1 || 2 * (1 + same.size()) > all.size();

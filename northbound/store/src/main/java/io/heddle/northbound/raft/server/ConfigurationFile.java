@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 final class ConfigurationFile extends MetaStore {
   private final RaftStorage storage;
-  private Optional<Configuration> stored;
+  private volatile Optional<Configuration> stored;
 
   ConfigurationFile(RaftStorage storage) {
     super(storage, Serializer.using(storage.namespace()));
@@ -26,7 +26,8 @@ final class ConfigurationFile extends MetaStore {
 
   /** {@code null}, as the callers expect, if there is none. */
   @Override
-  public synchronized Configuration loadConfiguration() {
+  @SuppressWarnings("UnsynchronizedOverridesSynchronized") // Heartbeats must not wait for a flush.
+  public Configuration loadConfiguration() {
     return stored.orElse(null);
   }
 

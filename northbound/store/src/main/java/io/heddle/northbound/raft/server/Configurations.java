@@ -57,6 +57,13 @@ final class Configurations {
         .orElse(List.of());
   }
 
+  /** The members in force, and one whose removal may still be undone. Any thread may call this. */
+  SortedSet<String> known() {
+    var known = names(members());
+    committed().ifPresent(list -> known.addAll(names(list.members())));
+    return known;
+  }
+
   /** Empty until this member has founded or joined a cluster. */
   Optional<Configuration> committed() {
     return Optional.ofNullable(raft.getMetaStore().loadConfiguration());

@@ -248,7 +248,7 @@ public final class RaftNode implements AutoCloseable {
     var view = members.actual();
     var hash = replica.hashes().last();
     return report
-        .addAllKnown(members.all())
+        .addAllKnown(raft().orElseThrow().configurations().known())
         .setLeader(view.leader().orElse(""))
         .setTerm(view.term())
         .setLagMillis(slowLeader.lagMillis())

@@ -217,7 +217,9 @@ final class MemberProcess {
   /** No fault of the simulation may ever look like damage. */
   void error(String message, Throwable cause) {
     tell(message);
+    boolean rightly = message.contains("it was removed") && cluster.safety.isRemoved(name);
     if (isAlive()
+        && !rightly
         && !cluster.damaged
         && (!mayFail || message.contains("heddle resync") || message.contains("heddle recover"))) {
       cluster.time.fail(new AssertionError(name + " reports an error: " + message, cause));

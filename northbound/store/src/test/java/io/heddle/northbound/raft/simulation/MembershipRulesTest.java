@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.atomix.protocols.raft.protocol.RaftResponse;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -159,5 +160,15 @@ class MembershipRulesTest extends ThreeMembers {
     cluster.time.stays(
         "neither has the last commit", Duration.ofSeconds(20), () -> cluster.leading().isEmpty());
     cluster.verify();
+  }
+
+  @Test
+  void anUncommittedRemovalRefusesNoMember() {
+    begin();
+    silence();
+    var unused = leader.remove(other.name);
+    cluster.pass(10);
+    assertEquals(2, voters(leader));
+    assertEquals(Optional.empty(), restart(other).refusal());
   }
 }
