@@ -20,7 +20,7 @@ kubernetes: setup ## a Kubernetes cluster in namespaces with Heddle as its netwo
 	@it/setup kubernetes
 	$(if $(filter-out 0,$(KERNEL)),@it/setup image && it/setup emulated)
 	@it/kubernetes/tools
-	@$(if $(DISTRIBUTION),,it/build)
+	@$(if $(DISTRIBUTION),,it/tools/build)
 	@it/kubernetes/kubernetes $(if $(filter-out 0,$(ONCE) $(ALL)),--once $(CHECKS))
 	$(if $(filter-out 0,$(KERNEL))$(CHECKS),,$(if $(filter-out 0,$(ALL)),@$(MAKE) --no-print-directory kubernetes KERNEL=1 CHECKS=encryption))
 
@@ -29,102 +29,102 @@ kubernetes-down: ## remove that cluster
 
 migration: setup ## move a network from OVN to three members with TLS and back under traffic; ONCE=1 ends with the verdict; MEMBERS=1, OVN=25.03, KERNEL=hv3, ALL=1
 	@it/setup migration
-	@$(if $(DISTRIBUTION),,it/build)
+	@$(if $(DISTRIBUTION),,it/tools/build)
 	@it/migration/migration $(if $(filter-out 0,$(ONCE)),--once)
 
 production: build ## follow docs/production.md with the package on bare Debian 12 and 13; DEBIAN=13 takes one
 	@it/setup test
-	@package=$$(it/package) && for release in $(or $(DEBIAN),12 13); do it/production/production $$release "$$package" || exit; done
+	@package=$$(it/packaging/package) && for release in $(or $(DEBIAN),12 13); do it/production/production $$release "$$package" || exit; done
 
 simulate: setup ## further seeds of the cluster's simulation; SEEDS=20000 sets their number, SEED the first one, THREADS the cores
-	@it/simulate
+	@it/tools/simulate
 
 storm: setup ## three members with TLS under traffic and random faults; SEED, SEEDS=10 for several, DURATION=300 seconds, FAULTS=kill,pause
 	@it/setup storm
-	@$(if $(DISTRIBUTION),,it/build)
+	@$(if $(DISTRIBUTION),,it/tools/build)
 	@it/storm/storm
 
 upgrade: setup ## the storm's cluster and traffic during a rolling upgrade; FROM names the old commit, which is built once
 	@it/setup storm
-	@$(if $(DISTRIBUTION),,it/build)
+	@$(if $(DISTRIBUTION),,it/tools/build)
 	@old=$$(it/storm/released $(or $(FROM),4bc097bc)) && it/storm/storm --upgrade-from "$$old"
 
 fabric: setup ## leaves and spines with BIRD and FRR, in which each part fails under traffic; DESIGNS=external or reflected, FAULTS=REGEX
 	@it/setup fabric
-	@$(if $(DISTRIBUTION),,it/build)
-	@it/fabric
+	@$(if $(DISTRIBUTION),,it/tools/build)
+	@it/fabric/fabric
 
 run: build ## the controller alone, in the foreground; HEDDLE_DATA names its data folder (default .run/data)
 	@HEDDLE_DATA="$${HEDDLE_DATA:-$(CURDIR)/.run/data}" exec .run/heddle/bin/heddle run
 
 build: setup ## the distribution, unpacked in .run/heddle
-	@it/build
+	@it/tools/build
 
 package: build ## the Debian package, in distribution/target
 	@it/setup package
-	@it/package
+	@it/packaging/package
 
 image: build ## a container image from Debian's packages, in distribution/target; needs no container registry
 	@it/setup image
-	@it/image
+	@it/packaging/image
 
 .PHONY: site release-check release release-baseline
 site: ## the manual with search and pictures, in .run/site; the web page of make run and make demo gets a copy
 	@it/setup site
-	@it/site .run/site
+	@it/packaging/site .run/site
 	@distribution/site/check-links .run/site
 	@[ ! -d .run/heddle ] || { rm -rf .run/heddle/manual && cp -r .run/site .run/heddle/manual; }
 	@echo 'file://$(CURDIR)/.run/site/index.html'
 
 release-check: ## all that CI only samples; takes hours, and continues where it stopped; ONLY=REGEX selects steps, LIST=1 shows results
-	@$(if $(LIST),it/release-check --list,it/setup test && it/build && it/release-check)
+	@$(if $(LIST),it/release/release-check --list,it/setup test && it/tools/build && it/release/release-check)
 
 release: setup ## Debian package, RPM, archive, image, chart, bill of materials and checksums, in distribution/target/release
 	@it/setup release
 	@it/setup image
 	@it/kubernetes/tools
-	@it/build --anew
-	@it/release
+	@it/tools/build --anew
+	@it/release/release
 
 release-baseline: setup ## record the protos, commands, settings and metrics that later changes must keep
-	@it/test --check -Dtest=CompatibilityTest -Dsurefire.failIfNoSpecifiedTests=false -Drelease.record=true
+	@it/tools/test --check -Dtest=CompatibilityTest -Dsurefire.failIfNoSpecifiedTests=false -Drelease.record=true
 
 check: setup ## all tests but those with hosts or the distribution, the formatter and the linter; needs no root; ARGS are for Maven
-	@it/test --check $(ARGS)
+	@it/tools/test --check $(ARGS)
 
 test: setup ## make check and a ping between two real hosts; ALL=1 adds all tests with hosts, ROTATION=N repeats the samples and seeds of another run
-	@it/precompile & it/setup test || echo 'Tests that need the missing packages fail. All others run.'; wait
-	@it/test --quick
-	$(if $(filter-out 0,$(ALL)),@it/test --hosts)
+	@it/tools/precompile & it/setup test || echo 'Tests that need the missing packages fail. All others run.'; wait
+	@it/tools/test --quick
+	$(if $(filter-out 0,$(ALL)),@it/tools/test --hosts)
 
 test-hosts: setup ## the tests with real hosts, OVN or the distribution; ALL=1 adds the long ones
 	@it/setup test || echo 'Tests that need the missing packages fail. All others run.'
-	@it/test --hosts
+	@it/tools/test --hosts
 
 kernel: setup ## all packet files, real traffic and the Helm chart on the kernel datapaths of Debian 12 and 13, in QEMU; DEBIAN=13 takes one
 	@it/setup test
 	@for release in $(or $(DEBIAN),12 13); do \
 	  LAB_DEBIAN=$$release it/lab/emulated/prepare && LAB_DEBIAN=$$release it/lab/emulated/prepare-disk && \
-	  LAB_DEBIAN=$$release it/test --it -Dit.test='Kernel*IT' -Dkernel.all=true $(ARGS) || exit; \
+	  LAB_DEBIAN=$$release it/tools/test --it -Dit.test='Kernel*IT' -Dkernel.all=true $(ARGS) || exit; \
 	done
 	$(if $(DEBIAN)$(ARGS),,@$(call list_played,played/kernel))
 	$(if $(ARGS),,@LAB_DEBIAN=$(firstword $(DEBIAN) 12) $(MAKE) --no-print-directory kubernetes KERNEL=1 ONCE=1)
 
 oracle: setup ## all packet files on OVN; `make test-hosts` then repeats only changed ones and a sample
 	@it/setup test
-	@it/test --it -Dit.test=OraclePacketsIT -Doracle.all=true
+	@it/tools/test --it -Dit.test=OraclePacketsIT -Doracle.all=true
 	@$(call list_played,oracle/played)
 
 compare: setup ## random networks in Heddle and in OVN; NETWORKS=500 sets their number, SEED the first one
 	@it/setup test
 	@seed=$(or $(SEED),$$((RANDOM * 32768 + RANDOM))); echo "The first seed is $$seed."; \
-	  it/test --it -Dit.test=CompareIT -Dcompare.shrinks=true \
+	  it/tools/test --it -Dit.test=CompareIT -Dcompare.shrinks=true \
 	  -Dcompare.seed="$$seed" -Dcompare.networks=$(or $(NETWORKS),100) $(ARGS)
 
 judge: setup ## guards, traces and plans against real Linux machines in random networks; NETWORKS=200 sets their number, SEED the first one
 	@it/setup test
 	@seed=$(or $(SEED),$$((RANDOM * 32768 + RANDOM))); echo "The first seed is $$seed."; \
-	  it/test --it -Dit.test=JudgeIT \
+	  it/tools/test --it -Dit.test=JudgeIT \
 	  -Djudge.seed="$$seed" -Djudge.networks=$(or $(NETWORKS),50) $(ARGS)
 
 neutron: build ## OpenStack's Neutron with ML2/OVN on Heddle: networks, VMs, agents; PEER=ovn puts OVN in Heddle's place, MOVE=1 moves from OVN to three members
@@ -138,15 +138,15 @@ incus: build ## Incus with real containers on Heddle; PEER=ovn and MOVE=1 as for
 
 bench: build ## the figures of docs/benchmarks.md, beside OVN's; ONLY=FlowPushBench runs one, ARGS are for Maven
 	@it/setup bench
-	@it/test -pl it -am -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='$(or $(ONLY),*Bench)' -Dit.processes=1 -Dheddle.bench.heap=5g $(ARGS)
+	@it/tools/test -pl it -am -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='$(or $(ONLY),*Bench)' -Dit.processes=1 -Dheddle.bench.heap=5g $(ARGS)
 	$(if $(ONLY),,-@$(MAKE) --no-print-directory kubernetes ALL=1 CHECKS=timing)
 
 soak: setup ## long random runs, most of them against real switches; ONLY and ARGS as for bench
-	@it/test -pl it -am $(if $(ONLY),-Dtest=None,-Dunit.groups=random -Dheddle.random.seeds=60) -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='$(or $(ONLY),*Soak)' $(ARGS)
+	@it/tools/test -pl it -am $(if $(ONLY),-Dtest=None,-Dunit.groups=random -Dheddle.random.seeds=60) -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='$(or $(ONLY),*Soak)' $(ARGS)
 	$(if $(ONLY)$(ARGS),,@$(call list_played,played/nbctl))
 
 fuzz: setup ## a minute of fuzzing for each thing that peers send
-	@it/fuzz
+	@it/tools/fuzz
 
 setup: ## install what this machine lacks
 	@it/setup

@@ -6,7 +6,7 @@
 readonly lab=$top/it/lab/lab kernel=
 export LAB_PREFIX=${LAB_PREFIX:-pl$$} LAB_RUN=${LAB_RUN:-/run/heddle-lab} LAB_OWNER=$$
 HEDDLE_COMMANDS=${DISTRIBUTION:-$run/heddle}/bin
-. "$top/it/controller.sh"
+. "$top/it/lab/controller.sh"
 . "$top/it/migration/site.sh"
 . "$top/it/migration/steps.sh"
 . "$top/it/migration/guide.sh"

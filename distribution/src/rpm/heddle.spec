@@ -1,4 +1,4 @@
-# it/rpm defines heddle_version, and heddle_files: a folder with the files in "root" and their names in "list".
+# it/packaging/rpm defines heddle_version, and heddle_files: a folder with the files in "root" and their names in "list".
 Name: heddle
 Version: %{heddle_version}
 Release: 1

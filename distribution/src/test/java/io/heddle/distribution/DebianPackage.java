@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param installed an otherwise empty root directory with the package; tests do not change it
  */
 record DebianPackage(Path file, Path installed) {
-  static final Path SCRIPTS = Path.of("..", "it").toAbsolutePath().normalize();
+  static final Path SCRIPTS = Path.of("..", "it", "packaging").toAbsolutePath().normalize();
 
   private static final Path FOLDER = Path.of("target", "tested-package").toAbsolutePath();
 

@@ -44,7 +44,7 @@ class PackageIT {
     environment.put("HEDDLE_COMMANDS", "/usr/bin");
     environment.put("DEMO_FOLDER", folder.resolve("demo").toString());
     environment.put("LAB_PREFIX", "p" + ThreadLocalRandom.current().nextInt(1 << 24));
-    var output = installed(environment, SCRIPTS.resolve("demo/demo"), "--once");
+    var output = installed(environment, SCRIPTS.resolveSibling("demo/demo"), "--once");
     assertTrue(output.contains("PASS: 10 of 10 packets"), output);
   }
 

@@ -81,7 +81,9 @@ class ReleaseCheckTest {
             .redirectInput(Files.write(folder.resolve("input"), steps).toFile())
             .redirectErrorStream(true);
     builder.environment().remove("ONLY");
-    builder.environment().put("PATH", System.getenv("PATH") + ":" + Path.of("").toAbsolutePath());
+    builder
+        .environment()
+        .put("PATH", System.getenv("PATH") + ":" + Path.of("release").toAbsolutePath());
     var process = builder.start();
     var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(status, process.waitFor(), output);

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * The Containerfile and {@code it/image}, which builds an image with it, fit each other and the
- * distribution. {@code make image} takes minutes, so no other test runs it.
+ * The Containerfile and {@code it/packaging/image}, which builds an image with it, fit each other
+ * and the distribution. {@code make image} takes minutes, so no other test runs it.
  */
 class ContainerTest {
   private static final Path TOP = Path.of("..");
@@ -43,7 +43,7 @@ class ContainerTest {
             .collect(
                 Collectors.groupingBy(
                     words -> words[0], Collectors.mapping(words -> words[1], Collectors.toList())));
-    script = Files.readString(TOP.resolve("it/image"));
+    script = Files.readString(TOP.resolve("it/packaging/image"));
   }
 
   private static String only(String instruction) {
@@ -112,7 +112,7 @@ class ContainerTest {
   @Test
   void theScriptFindsItsFilesAndPrograms() throws Exception {
     var files = found("\\$top/([\\w./-]+)", script);
-    assertTrue(files.contains("it/check-image"), files::toString);
+    assertTrue(files.contains("it/packaging/check-image"), files::toString);
     files.remove("distribution/target"); // Builds create it.
     files.forEach(name -> assertTrue(Files.exists(TOP.resolve(name)), name));
     var arguments = found("--build-arg (\\w+)=", script);

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 
 /**
  * Chooses and prints the samples and seeds of tests. They follow from the number that {@code
- * it/rotation} prints, so they change with the product's sources and are the same on each machine.
- * {@code ROTATION=N} in the environment repeats a choice.
+ * it/tools/rotation} prints, so they change with the product's sources and are the same on each
+ * machine. {@code ROTATION=N} in the environment repeats a choice.
  */
 public final class Rotation {
   private static final long NUMBER = read();
@@ -50,7 +50,7 @@ public final class Rotation {
   private static long read() {
     var script =
         Stream.iterate(Path.of("").toAbsolutePath(), folder -> folder != null, Path::getParent)
-            .map(folder -> folder.resolve("it/rotation"))
+            .map(folder -> folder.resolve("it/tools/rotation"))
             .filter(Files::exists)
             .findFirst()
             .orElseThrow(() -> new IllegalStateException("tests must run inside the repository"));

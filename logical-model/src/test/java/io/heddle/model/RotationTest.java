@@ -41,8 +41,8 @@ class RotationTest {
 
   private Path repository(String name) throws Exception {
     var top = folder.resolve(name);
-    Files.createDirectories(top.resolve("it"));
-    for (var script : List.of("it/rotation", "it/common.sh")) {
+    Files.createDirectories(top.resolve("it/tools"));
+    for (var script : List.of("it/tools/rotation", "it/common.sh")) {
       Files.copy(Path.of("..", script), top.resolve(script), StandardCopyOption.COPY_ATTRIBUTES);
     }
     write(top, "northbound/src/main/java/A.java");
@@ -57,7 +57,7 @@ class RotationTest {
 
   private static String number(Path top, String given) throws Exception {
     var builder =
-        new ProcessBuilder(top.resolve("it/rotation").toString()).redirectErrorStream(true);
+        new ProcessBuilder(top.resolve("it/tools/rotation").toString()).redirectErrorStream(true);
     builder.environment().put("ROTATION", given);
     var process = builder.start();
     var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -18,7 +18,8 @@ import java.util.regex.Pattern;
 
 /**
  * Causes and repairs each {@link Fault} of the {@link Fabric} under traffic. An outage lasts from
- * the first lost datagram of any connection to the last one. The script {@code it/fabric} runs it.
+ * the first lost datagram of any connection to the last one. The script {@code it/fabric/fabric}
+ * runs it.
  */
 public final class FabricTrial {
   /** Twice the longest allowed outage, so that the repair cannot end one in time. */

@@ -46,7 +46,7 @@ class FlakesTest {
   }
 
   private static String flakes(Path report) throws Exception {
-    var process = new ProcessBuilder("./flakes", "" + report).redirectErrorStream(true).start();
+    var process = new ProcessBuilder("tools/flakes", "" + report).redirectErrorStream(true).start();
     var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(0, process.waitFor(), output);
     return output;

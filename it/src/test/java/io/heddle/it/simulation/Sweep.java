@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
-/** Runs many seeds in one process for {@code it/simulate}, and continues after failures. */
+/** Runs many seeds in one process for {@code it/tools/simulate}, and continues after failures. */
 final class Sweep {
   private final LongFunction<Simulation.Trace> simulation;
   private final Path stories;
