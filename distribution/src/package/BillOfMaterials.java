@@ -15,10 +15,11 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.jar.Manifest;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.ZipInputStream;
+import java.util.zip.ZipFile;
 
 /**
  * Prints the bill of materials of an unpacked distribution, in CycloneDX 1.6:
@@ -106,13 +107,11 @@ final class BillOfMaterials {
               .toList();
     }
     for (var file : files) {
-      jars.add(
-          bill.addJar(
-              identify(file, repositories), "" + home.relativize(file), Files.readAllBytes(file)));
+      jars.add(bill.addJar(identify(file, repositories), "" + home.relativize(file), file));
     }
     var libraries = Stream.of(arguments[3].split(":")).map(Path::of).filter(BillOfMaterials::isJar);
     var heddlectl = new Artifact("io.heddle", "northbound-client", product.version(), "heddlectl");
-    jars.add(bill.addJar(heddlectl, MERGED, Files.readAllBytes(home.resolve(MERGED))));
+    jars.add(bill.addJar(heddlectl, MERGED, home.resolve(MERGED)));
     bill.addOrigins(
         heddlectl,
         home.resolve(MERGED),
@@ -136,7 +135,7 @@ final class BillOfMaterials {
         return Artifact.inRepository(repository.relativize(file));
       }
     }
-    return declared(entries(Files.readAllBytes(file))).stream()
+    return declared(entries(file, BillOfMaterials::namesOrigins)).stream()
         .filter(artifact -> artifact.fits(file))
         .findFirst()
         .orElseThrow(() -> new IOException("the origin of " + file + " is unknown"))
@@ -144,13 +143,14 @@ final class BillOfMaterials {
   }
 
   /** Adds a jar with the libraries inside it, and returns its reference. */
-  private String addJar(Artifact artifact, String location, byte[] bytes)
+  private String addJar(Artifact artifact, String location, Path jar)
       throws IOException, GeneralSecurityException {
     var component = add(artifact, location);
+    var bytes = Files.readAllBytes(jar);
     component
         .hashes()
         .add(HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes)));
-    var entries = entries(bytes);
+    var entries = entries(jar, BillOfMaterials::namesOrigins);
     for (var inlined : declared(entries)) {
       if (!inlined.name().equals(artifact.name())) {
         component.contains().add(add(inlined, location).artifact().purl());
@@ -162,9 +162,12 @@ final class BillOfMaterials {
         if (!embedded.containsKey(name)) {
           throw new IOException("the origin of " + name + " in " + location + " is unknown");
         }
-        component
-            .contains()
-            .add(addJar(embedded.get(name), location + "!/" + name, entries.get(name)));
+        var inner = Files.write(Files.createTempFile("embedded", ".jar"), entries.get(name));
+        try {
+          component.contains().add(addJar(embedded.get(name), location + "!/" + name, inner));
+        } finally {
+          Files.delete(inner);
+        }
       }
     }
     return artifact.purl();
@@ -173,10 +176,9 @@ final class BillOfMaterials {
   /** Adds the libraries that have a class in common with a merged jar. */
   private void addOrigins(Artifact merged, Path jar, List<Path> libraries, List<Path> repositories)
       throws IOException {
-    var classes = entries(Files.readAllBytes(jar));
-    classes.keySet().removeIf(name -> !name.endsWith(".class") || name.startsWith("io/heddle/"));
+    var classes = entries(jar, name -> name.endsWith(".class") && !name.startsWith("io/heddle/"));
     for (var library : libraries) {
-      var theirs = entries(Files.readAllBytes(library));
+      var theirs = entries(library, classes::containsKey);
       if (classes
           .entrySet()
           .removeIf(entry -> Arrays.equals(entry.getValue(), theirs.get(entry.getKey())))) {
@@ -252,14 +254,20 @@ final class BillOfMaterials {
     return artifacts;
   }
 
-  private static Map<String, byte[]> entries(byte[] jar) throws IOException {
+  /** Inflates only the wanted entries, because all classes together take many seconds. */
+  private static Map<String, byte[]> entries(Path jar, Predicate<String> wanted)
+      throws IOException {
     var entries = new TreeMap<String, byte[]>();
-    try (var zip = new ZipInputStream(new ByteArrayInputStream(jar))) {
-      for (var entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-        entries.put(entry.getName(), zip.readAllBytes());
+    try (var zip = new ZipFile(jar.toFile())) {
+      for (var entry : zip.stream().filter(one -> wanted.test(one.getName())).toList()) {
+        entries.put(entry.getName(), zip.getInputStream(entry).readAllBytes());
       }
     }
     return entries;
+  }
+
+  private static boolean namesOrigins(String entry) {
+    return entry.endsWith(".MF") || entry.endsWith(".properties") || entry.endsWith(".jar");
   }
 
   /** Has no time and no serial number, so that the same files give the same bill. */
