@@ -1,4 +1,4 @@
-# The demo's second tenant: a shop with three tiers behind a router, and an office. it/demo/shop starts its VMs.
+# The demo's second tenant: a shop with three tiers behind a router, and an office. The demo starts its VMs.
 - {kind: LogicalRouter, name: shop}
 - {kind: LogicalRouter, name: office}
 - {kind: LogicalSwitch, name: frontend}
