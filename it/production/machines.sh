@@ -1,6 +1,7 @@
-# shellcheck shell=bash disable=SC2154 # the sourcing script sets $run, $work and $release
+# shellcheck shell=bash disable=SC2154 # the sourcing script sets $top, $run, $work and $release
 # Machines that systemd boots in namespaces. They end with the caller's namespace of processes.
 
+. "$top/it/lab/cgroups.sh"
 declare -A init
 
 begin_machines() {
@@ -10,11 +11,7 @@ begin_machines() {
   group=$(mktemp -d "$work/groups/heddle.XXXXXX")
 }
 
-end_machines() {
-  echo 1 >"$group/cgroup.kill"
-  # The processes leave their group a moment after they are killed.
-  until find "$group" -depth -type d -exec rmdir {} + 2>/dev/null; do sleep 0.1; done
-}
+end_machines() { end_group "$group"; }
 
 # Becomes systemd. The machine gets no devices but the usual ones, and cannot change the shared kernel's settings.
 enter_root() { # ROOT NAME
