@@ -2,23 +2,28 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-down run build package image check test test-hosts kernel kubernetes kubernetes-down migration simulate storm upgrade fabric oracle compare judge neutron incus bench soak fuzz setup production
+.PHONY: help demo demo-down run build package image lint format check test coverage test-hosts kernel kubernetes kubernetes-down migration simulate storm upgrade fabric oracle compare judge neutron incus bench soak fuzz setup production
 
 # Records that all packet files have passed; see PlayedFiles.
 list_played = cd flow-compiler/src/test/resources/packets && sha256sum -- *.packets >'$(CURDIR)/it/src/test/resources/$(1).sha256'
 
+set_up_unit_tests = it/setup $(if $(filter-out 0,$(HEDDLE_ALL_TESTS) $(ALL)),test,unit) || \
+  { it/setup build && echo 'Tests that need these packages do not run.'; }
+
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-16s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-demo: build ## two Open vSwitch hosts, a tenant network and a ping across; ONCE=1 ends with the verdict, TLS=1 with TLS everywhere
+demo: ## two Open vSwitch hosts, a tenant network and a ping across; ONCE=1 ends with the verdict, TLS=1 with TLS everywhere
+	@it/setup demo
+	@it/tools/build
 	@TLS='$(TLS)' it/demo/demo $(if $(filter-out 0,$(ONCE)),--once)
 
 demo-down: ## take the demo down
 	@it/demo/demo --down
 
-kubernetes: setup ## a Kubernetes cluster in namespaces with Heddle as its network; ONCE=1 checks and removes it, ALL=1 checks more, KERNEL=1 emulates nodes
+kubernetes: ## a Kubernetes cluster in namespaces with Heddle as its network; ONCE=1 checks and removes it, ALL=1 checks more, KERNEL=1 emulates nodes
 	@it/setup kubernetes
-	$(if $(filter-out 0,$(KERNEL)),@it/setup image && it/setup emulated)
+	$(if $(filter-out 0,$(KERNEL)),@it/setup image emulated)
 	@it/kubernetes/tools
 	@$(if $(DISTRIBUTION),,it/tools/build)
 	@it/kubernetes/kubernetes $(if $(filter-out 0,$(ONCE) $(ALL)),--once $(CHECKS))
@@ -27,7 +32,7 @@ kubernetes: setup ## a Kubernetes cluster in namespaces with Heddle as its netwo
 kubernetes-down: ## remove that cluster
 	@it/kubernetes/kubernetes --down
 
-migration: setup ## move a network from OVN to three members with TLS and back under traffic; ONCE=1 ends with the verdict; MEMBERS=1, OVN=25.03, KERNEL=hv3, ALL=1
+migration: ## move a network from OVN to three members with TLS and back under traffic; ONCE=1 ends with the verdict; MEMBERS=1, OVN=25.03, KERNEL=hv3, ALL=1
 	@it/setup migration
 	@$(if $(DISTRIBUTION),,it/tools/build)
 	@it/migration/migration $(if $(filter-out 0,$(ONCE)),--once)
@@ -36,20 +41,21 @@ production: build ## follow docs/production.md with the package on bare Debian 1
 	@it/setup test
 	@package=$$(it/packaging/package) && for release in $(or $(DEBIAN),12 13); do it/production/production $$release "$$package" || exit; done
 
-simulate: setup ## further seeds of the cluster's simulation; SEEDS=20000 sets their number, SEED the first one, THREADS the cores
+simulate: ## further seeds of the cluster's simulation; SEEDS=20000 sets their number, SEED the first one, THREADS the cores
+	@it/setup build
 	@it/tools/simulate
 
-storm: setup ## three members with TLS under traffic and random faults; SEED, SEEDS=10 for several, DURATION=300 seconds, FAULTS=kill,pause
+storm: ## three members with TLS under traffic and random faults; SEED, SEEDS=10 for several, DURATION=300 seconds, FAULTS=kill,pause
 	@it/setup storm
 	@$(if $(DISTRIBUTION),,it/tools/build)
 	@it/storm/storm
 
-upgrade: setup ## the storm's cluster and traffic during a rolling upgrade; FROM names the old commit, which is built once
+upgrade: ## the storm's cluster and traffic during a rolling upgrade; FROM names the old commit, which is built once
 	@it/setup storm
 	@$(if $(DISTRIBUTION),,it/tools/build)
 	@old=$$(it/storm/released $(or $(FROM),4bc097bc)) && it/storm/storm --upgrade-from "$$old"
 
-fabric: setup ## leaves and spines with BIRD and FRR, in which each part fails under traffic; DESIGNS=external or reflected, FAULTS=REGEX
+fabric: ## leaves and spines with BIRD and FRR, in which each part fails under traffic; DESIGNS=external or reflected, FAULTS=REGEX
 	@it/setup fabric
 	@$(if $(DISTRIBUTION),,it/tools/build)
 	@it/fabric/fabric
@@ -57,7 +63,8 @@ fabric: setup ## leaves and spines with BIRD and FRR, in which each part fails u
 run: build ## the controller alone, in the foreground; HEDDLE_DATA names its data folder (default .run/data)
 	@HEDDLE_DATA="$${HEDDLE_DATA:-$(CURDIR)/.run/data}" exec .run/heddle/bin/heddle run
 
-build: setup ## the distribution, unpacked in .run/heddle
+build: ## the distribution, unpacked in .run/heddle
+	@it/setup build
 	@it/tools/build
 
 package: build ## the Debian package, in distribution/target
@@ -79,29 +86,42 @@ site: ## the manual with search and pictures, in .run/site; the web page of make
 release-check: ## all that CI only samples; takes hours, and continues where it stopped; ONLY=REGEX selects steps, LIST=1 shows results
 	@$(if $(LIST),it/release/release-check --list,it/setup test && it/tools/build && it/release/release-check)
 
-release: setup ## Debian package, RPM, archive, image, chart, bill of materials and checksums, in distribution/target/release
+release: ## Debian package, RPM, archive, image, chart, bill of materials and checksums, in distribution/target/release
 	@it/setup release
-	@it/setup image
 	@it/kubernetes/tools
 	@it/tools/build --anew
 	@it/release/release
 
-release-baseline: setup ## record the protos, commands, settings and metrics that later changes must keep
+release-baseline: ## record the protos, commands, settings and metrics that later changes must keep
+	@it/setup build
 	@it/tools/test --check -Dtest=CompatibilityTest -Dsurefire.failIfNoSpecifiedTests=false -Drelease.record=true
 
-check: setup ## all tests but those with hosts or the distribution, the formatter and the linter; needs no root; ARGS are for Maven
+lint: ## the formatter's check and the linters
+	@it/setup lint
+	@it/tools/lint
+
+format: ## format the Java code
+	@it/setup build
+	@./mvnw -q spotless:apply
+
+check: lint ## make lint and the unit tests; ARGS are for Maven
+	@$(set_up_unit_tests)
 	@it/tools/test --check $(ARGS)
 
-test: setup ## make check and a ping between two real hosts; ALL=1 adds all tests with hosts, ROTATION=N repeats the samples and seeds of another run
-	@it/tools/precompile & it/setup test || echo 'Tests that need the missing packages fail. All others run.'; wait
-	@it/tools/test --quick
-	$(if $(filter-out 0,$(ALL)),@it/tools/test --hosts)
+test: ## the unit tests and a ping between two real hosts; ONLY=CLASS runs one, ALL=1 adds make test-hosts, ROTATION=N repeats the samples and seeds of another run
+	@$(set_up_unit_tests)
+	@it/tools/test $(if $(ONLY),--only '$(ONLY)',--quick) $(ARGS)
+	$(if $(filter-out 0,$(ALL)),@$(MAKE) --no-print-directory test-hosts)
 
-test-hosts: setup ## the tests with real hosts, OVN or the distribution; ALL=1 adds the long ones
+coverage: ## the lines and branches that the unit tests reach, in .run/coverage; ONLY=CLASS runs one
+	@$(set_up_unit_tests)
+	@it/tools/coverage $(if $(ONLY),--only '$(ONLY)',--check) $(ARGS)
+
+test-hosts: ## the tests with real hosts, OVN or the distribution; ALL=1 adds the long ones
 	@it/setup test || echo 'Tests that need the missing packages fail. All others run.'
 	@it/tools/test --hosts
 
-kernel: setup ## all packet files, real traffic and the Helm chart on the kernel datapaths of Debian 12 and 13, in QEMU; DEBIAN=13 takes one
+kernel: ## all packet files, real traffic and the Helm chart on the kernel datapaths of Debian 12 and 13, in QEMU; DEBIAN=13 takes one
 	@it/setup test
 	@for release in $(or $(DEBIAN),12 13); do \
 	  LAB_DEBIAN=$$release it/lab/emulated/prepare && LAB_DEBIAN=$$release it/lab/emulated/prepare-disk && \
@@ -110,18 +130,18 @@ kernel: setup ## all packet files, real traffic and the Helm chart on the kernel
 	$(if $(DEBIAN)$(ARGS),,@$(call list_played,played/kernel))
 	$(if $(ARGS),,@LAB_DEBIAN=$(firstword $(DEBIAN) 12) $(MAKE) --no-print-directory kubernetes KERNEL=1 ONCE=1)
 
-oracle: setup ## all packet files on OVN; `make test-hosts` then repeats only changed ones and a sample
+oracle: ## all packet files on OVN; `make test-hosts` then repeats only changed ones and a sample
 	@it/setup test
 	@it/tools/test --it -Dit.test=OraclePacketsIT -Doracle.all=true
 	@$(call list_played,oracle/played)
 
-compare: setup ## random networks in Heddle and in OVN; NETWORKS=500 sets their number, SEED the first one
+compare: ## random networks in Heddle and in OVN; NETWORKS=500 sets their number, SEED the first one
 	@it/setup test
 	@seed=$(or $(SEED),$$((RANDOM * 32768 + RANDOM))); echo "The first seed is $$seed."; \
 	  it/tools/test --it -Dit.test=CompareIT -Dcompare.shrinks=true \
 	  -Dcompare.seed="$$seed" -Dcompare.networks=$(or $(NETWORKS),100) $(ARGS)
 
-judge: setup ## guards, traces and plans against real Linux machines in random networks; NETWORKS=200 sets their number, SEED the first one
+judge: ## guards, traces and plans against real Linux machines in random networks; NETWORKS=200 sets their number, SEED the first one
 	@it/setup test
 	@seed=$(or $(SEED),$$((RANDOM * 32768 + RANDOM))); echo "The first seed is $$seed."; \
 	  it/tools/test --it -Dit.test=JudgeIT \
@@ -141,12 +161,14 @@ bench: build ## the figures of docs/benchmarks.md, beside OVN's; ONLY=FlowPushBe
 	@it/tools/test -pl it -am -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='$(or $(ONLY),*Bench)' -Dit.processes=1 -Dheddle.bench.heap=5g $(ARGS)
 	$(if $(ONLY),,-@$(MAKE) --no-print-directory kubernetes ALL=1 CHECKS=timing)
 
-soak: setup ## long random runs, most of them against real switches; ONLY and ARGS as for bench
+soak: ## long random runs, most of them against real switches; ONLY and ARGS as for bench
+	@it/setup lab
 	@it/tools/test -pl it -am $(if $(ONLY),-Dtest=None,-Dunit.groups=random -Dheddle.random.seeds=60) -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='$(or $(ONLY),*Soak)' $(ARGS)
 	$(if $(ONLY)$(ARGS),,@$(call list_played,played/nbctl))
 
-fuzz: setup ## a minute of fuzzing for each thing that peers send
+fuzz: ## a minute of fuzzing for each thing that peers send
+	@it/setup unit
 	@it/tools/fuzz
 
-setup: ## install what this machine lacks
+setup: ## install the packages for the demo, the linters and most tests
 	@it/setup

@@ -39,6 +39,13 @@
     <unit.classes>4</unit.classes>
     <!-- The tags of the unit tests to run; empty for all. -->
     <unit.groups/>
+    <!-- A Java agent for the unit tests; "make coverage" sets it. -->
+    <unit.agent/>
+    <!-- The tests *IT need root and many programs. They run with -DskipITs=false, or if -Dit.test names some. -->
+    <skipITs>true</skipITs>
+    <!-- For protoc and native libraries. Profiles set them, because IDEs do not run a Maven extension that would. -->
+    <native.system>linux</native.system>
+    <native.processor>x86_64</native.processor>
     <!-- The tags of the tests *IT to leave out; "make test-hosts" sets it. -->
     <it.skipped/>
     <!-- Warnings that Java 17 does not have, and that the profiles below turn off. -->
@@ -116,6 +123,7 @@
     <errorprone.version>2.42.0</errorprone.version>
     <junit.version>5.14.2</junit.version>
     <byte-buddy.version>1.18.17</byte-buddy.version>
+    <jacoco.version>0.8.14</jacoco.version>
     <jazzer.version>0.30.0</jazzer.version>
     <fuzz.instrument>false</fuzz.instrument>
   </properties>
@@ -359,13 +367,6 @@
   </dependencies>
 
   <build>
-    <extensions>
-      <extension>
-        <groupId>kr.motd.maven</groupId>
-        <artifactId>os-maven-plugin</artifactId>
-        <version>1.7.1</version>
-      </extension>
-    </extensions>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -382,6 +383,20 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.4.2</version>
+          <configuration>
+            <!-- With -Dmaven.test.skip the jars of tests are empty. Maven still resolves the dependencies on them. -->
+            <skip>false</skip>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-dependency-plugin</artifactId>
+          <version>3.8.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.1.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -429,7 +444,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.3</version>
           <configuration>
-            <argLine>${test.jvm} ${unit.jvm}</argLine>
+            <argLine>${test.jvm} ${unit.jvm} ${unit.agent}</argLine>
             <groups>${unit.groups}</groups>
             <trimStackTrace>false</trimStackTrace>
             <properties>
@@ -488,7 +503,7 @@
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>0.6.1</version>
           <configuration>
-            <protocArtifact>com.google.protobuf:protoc:${protobuf.version}:exe:${os.detected.classifier}</protocArtifact>
+            <protocArtifact>com.google.protobuf:protoc:${protobuf.version}:exe:${native.system}-${native.processor}</protocArtifact>
             <!-- Otherwise each build writes the same sources again and compiles all modules. -->
             <checkStaleness>true</checkStaleness>
           </configuration>
@@ -511,19 +526,74 @@
             </googleJavaFormat>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <id>mac</id>
+      <activation>
+        <os>
+          <family>mac</family>
+        </os>
+      </activation>
+      <properties>
+        <native.system>osx</native.system>
+      </properties>
+    </profile>
+    <profile>
+      <id>arm</id>
+      <activation>
+        <os>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <native.processor>aarch_64</native.processor>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-integration-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <skipITs>false</skipITs>
+      </properties>
+    </profile>
+    <!-- The tools of "make coverage". -->
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <inherited>false</inherited>
+            <configuration>
+              <stripVersion>true</stripVersion>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.jacoco</groupId>
+                  <artifactId>org.jacoco.agent</artifactId>
+                  <version>${jacoco.version}</version>
+                  <classifier>runtime</classifier>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.jacoco</groupId>
+                  <artifactId>org.jacoco.cli</artifactId>
+                  <version>${jacoco.version}</version>
+                  <classifier>nodeps</classifier>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Code that builds with Java 17 must build with later versions, too. -->
     <profile>
       <id>java-21</id>
@@ -543,7 +613,7 @@
         <lint.newer>,-this-escape,-lossy-conversions,-dangling-doc-comments</lint.newer>
       </properties>
     </profile>
-    <!-- Error Prone looks for bugs while javac compiles. -Dlint.skip turns it off. -->
+    <!-- Spotless checks the format, and Error Prone looks for bugs while javac compiles. -Dlint.skip turns both off. -->
     <profile>
       <id>lint</id>
       <activation>
@@ -592,6 +662,21 @@
             </plugin>
           </plugins>
         </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <?m2e ignore?>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
     </profile>
   </profiles>

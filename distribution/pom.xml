@@ -92,7 +92,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
         <executions>
           <execution>
             <id>heddlectl</id>
@@ -210,7 +209,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
         <executions>
           <execution>
             <id>replacements</id>
@@ -266,13 +264,20 @@
                   <fileset dir="${project.build.directory}/assembly" includes="system/**/*.jar,lib/heddlectl/*.jar"/>
                 </pathconvert>
                 <mkdir dir="${project.build.directory}/assembly/lib/heddle-console"/>
-                <exec executable="${java.home}/bin/java" failonerror="true" logError="true"
-                      output="${project.build.directory}/assembly/lib/heddle-console/commands">
-                  <arg value="-cp"/>
-                  <arg value="${libraries}"/>
-                  <arg value="${project.basedir}/src/package/ConsoleCommands.java"/>
-                  <arg value="${project.build.directory}/assembly/system/io/heddle/karaf-features/${project.version}/karaf-features-${project.version}.jar"/>
-                </exec>
+                <parallel>
+                  <exec executable="${java.home}/bin/java" failonerror="true" logError="true"
+                        output="${project.build.directory}/assembly/lib/heddle-console/commands">
+                    <arg value="-XX:TieredStopAtLevel=1"/>
+                    <arg value="-cp"/>
+                    <arg value="${libraries}"/>
+                    <arg value="${project.basedir}/src/package/ConsoleCommands.java"/>
+                    <arg value="${project.build.directory}/assembly/system/io/heddle/karaf-features/${project.version}/karaf-features-${project.version}.jar"/>
+                  </exec>
+                  <exec executable="sh" failonerror="true">
+                    <arg value="${project.build.directory}/assembly/lib/heddlectl/archive"/>
+                    <arg value="${java.home}"/>
+                  </exec>
+                </parallel>
                 <loadfile property="origins" srcFile="${project.basedir}/../northbound/heddlectl/target/origins"/>
                 <exec executable="${java.home}/bin/java" failonerror="true" logError="true"
                       output="${project.build.directory}/assembly/bom.cdx.json">
@@ -284,10 +289,6 @@
                   <arg value="${project.version}"/>
                   <arg value="${settings.localRepository}"/>
                   <arg value="${origins}"/>
-                </exec>
-                <exec executable="sh" failonerror="true">
-                  <arg value="${project.build.directory}/assembly/lib/heddlectl/archive"/>
-                  <arg value="${java.home}"/>
                 </exec>
               </target>
             </configuration>

@@ -42,7 +42,7 @@ find_jdk() { # → the JAVA_HOME for building and running, or nothing
 
 use_jdk() {
   JAVA_HOME=$(find_jdk)
-  [ -n "$JAVA_HOME" ] || fail "no JDK from $java_oldest to $java_newest found; it/setup installs one"
+  [ -n "$JAVA_HOME" ] || fail "no JDK from $java_oldest to $java_newest found; 'it/setup build' installs one"
   export JAVA_HOME
 }
 

@@ -113,7 +113,7 @@
       <groupId>software.amazon.cryptools</groupId>
       <artifactId>AmazonCorrettoCryptoProvider</artifactId>
       <version>${corretto.crypto.version}</version>
-      <classifier>${os.detected.classifier}</classifier>
+      <classifier>${native.system}-${native.processor}</classifier>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -160,6 +160,44 @@
   </build>
 
   <profiles>
+    <!-- A plain "mvnw verify" ends with the list of the tests that it has left out. it/tools/test prints its own. -->
+    <profile>
+      <id>summary</id>
+      <activation>
+        <property>
+          <name>!skipITs</name>
+        </property>
+      </activation>
+      <properties>
+        <build.start>${maven.build.timestamp}</build.start>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>summary</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <exec executable="${java.home}/bin/java" dir="${project.basedir}/.." taskname="tests">
+                      <arg value="${project.build.testSourceDirectory}/io/heddle/it/scripts/RunSummary.java"/>
+                      <arg value="${build.start}"/>
+                    </exec>
+                    <echo taskname="tests" level="info">Classes *IT are left out unless -Dit.test names them: most need root and hosts. "make test-hosts" runs them.</echo>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- For "make test": a ping between two real hosts, after the unit tests. -->
     <profile>
       <id>smoke</id>

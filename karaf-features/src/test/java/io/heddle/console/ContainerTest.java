@@ -118,8 +118,9 @@ class ContainerTest {
     var arguments = found("--build-arg (\\w+)=", script);
     assertEquals(found("^(\\w+)=", only("ARG")), arguments);
     var setup = Files.readString(TOP.resolve("it/setup"));
-    var installed = found("(?s)\n  image\\) needs\\+='(.*?)'", setup).first();
-    assertEquals(found("^(\\w+) ", installed), found("\\b(buildah|mmdebstrap)\\b", script));
+    var installed = found("(?s)\\[image]='(.*?)'", setup).first();
+    var builders = "\\b(buildah|mmdebstrap)\\b";
+    assertEquals(found(builders, script), found(builders, installed));
   }
 
   /** Without a registry, the image has Java and SSH from Debian, as the Debian package does. */

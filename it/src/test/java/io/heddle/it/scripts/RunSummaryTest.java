@@ -1,0 +1,82 @@
+package io.heddle.it.scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RunSummaryTest {
+  /** Surefire has written these. */
+  private static final Path REPORTS = Path.of("src/test/resources/reports");
+
+  /** One test failed twice, two failed once, and two never. */
+  private static final Path REPEATED = REPORTS.resolve("repeated.xml");
+
+  private final RunSummary summary = new RunSummary();
+
+  @Test
+  void namesEachRepeatedTestWithItsFirstFailure() throws Exception {
+    summary.add(REPEATED);
+    summary.addRepeat("OraclePacketsIT nat.packets\tline 7 differs");
+    assertEquals(
+        List.of(
+            "Tests that passed only when repeated: 3."
+                + " Each may hide a fault of the product: find the cause.",
+            "FLAKY example.PingTest#losesAPacket",
+            "org.opentest4j.AssertionFailedError: replies ==> expected: <10> but was: <9>",
+            "PingTest.java:7, see " + REPEATED,
+            "FLAKY example.PingTest#connects(int)[2]",
+            "java.io.IOException: timed out after 1 s",
+            "PingTest.java:9, see " + REPEATED,
+            "FLAKY OraclePacketsIT nat.packets",
+            "line 7 differs"),
+        lines(summary.flakes()));
+    assertEquals("", summary.skipped());
+  }
+
+  @Test
+  void namesSkippedTestsWithTheirReasons() throws Exception {
+    summary.add(REPORTS.resolve("skipped.xml"));
+    summary.add(REPORTS.resolve("empty.xml"));
+    assertEquals(
+        List.of(
+            "Tests that were left out, by reason",
+            "make kernel: 1 in SwitchTest",
+            "needs the program ovs-vswitchd: 2 in SwitchTest",
+            "see its output in Maven's log: all in HostTest"),
+        lines(summary.skipped()));
+    assertEquals("", summary.flakes());
+  }
+
+  @Test
+  void aRunPassesWithTestsAndWithoutFailures() throws Exception {
+    assertFalse(summary.passed());
+    summary.add(REPORTS.resolve("skipped.xml"));
+    assertTrue(summary.passed());
+    summary.add(REPEATED);
+    assertFalse(summary.passed());
+    assertEquals("Tests run: 9, Failures: 1, Errors: 0, Skipped: 3", summary.totals());
+  }
+
+  @Test
+  void findsTheNewReportsOfNestedModules(@TempDir Path top) throws Exception {
+    var folder = Files.createDirectories(top.resolve("outer/inner/target/failsafe-reports"));
+    Files.createFile(top.resolve("outer/pom.xml"));
+    Files.createFile(top.resolve("outer/inner/pom.xml"));
+    var report = Files.createFile(folder.resolve("TEST-New.xml"));
+    Files.setLastModifiedTime(
+        Files.createFile(folder.resolve("TEST-Old.xml")), FileTime.fromMillis(0));
+    assertEquals(List.of(report), RunSummary.reports(top, Instant.ofEpochSecond(1)));
+  }
+
+  private static List<String> lines(String text) {
+    return text.strip().lines().map(String::strip).toList();
+  }
+}
