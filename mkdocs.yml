@@ -82,6 +82,9 @@ nav:
       - security-policy.md
   - Develop:
       - CONTRIBUTING.md
+      - development.md
+      - testing.md
+      - labs.md
       - ARCHITECTURE.md
       - decisions.md
       - tables.md
