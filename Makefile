@@ -41,7 +41,7 @@ production: build ## follow docs/production.md with the package on bare Debian 1
 	@it/setup test
 	@package=$$(it/packaging/package) && for release in $(or $(DEBIAN),12 13); do it/production/production $$release "$$package" || exit; done
 
-simulate: ## further seeds of the cluster's simulation; SEEDS=20000 sets their number, SEED the first one, THREADS the cores
+simulate: ## further seeds of the cluster's simulation; SEEDS=20000 sets their number, SEED the first one, THREADS the cores; STORE=1 simulates the Raft store
 	@it/setup build
 	@it/tools/simulate
 
