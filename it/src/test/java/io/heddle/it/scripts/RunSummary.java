@@ -3,6 +3,8 @@ package io.heddle.it.scripts;
 import static java.util.stream.Collectors.joining;
 
 import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -20,6 +22,7 @@ import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import org.w3c.dom.Element;
+import org.xml.sax.InputSource;
 import org.xml.sax.SAXException;
 
 /**
@@ -35,6 +38,7 @@ import org.xml.sax.SAXException;
 final class RunSummary {
   private static final int SLOWEST = 30;
   private static final int MESSAGE_LENGTH = 200;
+  private static final Pattern NOT_XML = Pattern.compile("[\\p{Cntrl}\\x{FFFE}\\x{FFFF}&&[^\t\n]]");
 
   private record Suite(String name, double seconds) {}
 
@@ -81,7 +85,10 @@ final class RunSummary {
 
   void add(Path report) throws IOException, ParserConfigurationException, SAXException {
     var parser = DocumentBuilderFactory.newDefaultInstance().newDocumentBuilder();
-    var suite = parser.parse(report.toFile()).getDocumentElement();
+    // Surefire copies the output of tests, also bytes that XML forbids.
+    var text = new String(Files.readAllBytes(report), StandardCharsets.UTF_8);
+    var valid = NOT_XML.matcher(text).replaceAll("?");
+    var suite = parser.parse(new InputSource(new StringReader(valid))).getDocumentElement();
     var seconds = Double.parseDouble(suite.getAttribute("time").replace(",", ""));
     suites.add(new Suite(suite.getAttribute("name"), seconds));
     var cases = suite.getElementsByTagName("testcase");

@@ -66,6 +66,14 @@ class RunSummaryTest {
   }
 
   @Test
+  void readsAReportWithBinaryOutput(@TempDir Path folder) throws Exception {
+    var binary = "" + (char) 1 + (char) 0xFFFF;
+    var text = Files.readString(REPEATED).replace("timed out\n", binary);
+    summary.add(Files.writeString(folder.resolve("binary.xml"), text));
+    assertEquals("Tests run: 5, Failures: 1, Errors: 0, Skipped: 0", summary.totals());
+  }
+
+  @Test
   void findsTheNewReportsOfNestedModules(@TempDir Path top) throws Exception {
     var folder = Files.createDirectories(top.resolve("outer/inner/target/failsafe-reports"));
     Files.createFile(top.resolve("outer/pom.xml"));
