@@ -1,5 +1,6 @@
 package io.heddle.distribution;
 
+import io.heddle.model.Needs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ final class LabHosts implements AutoCloseable {
    * Creates an empty lab whose hosts connect to the controller's OVSDB listener on this TCP port.
    */
   static LabHosts up(int ovsdbPort) throws Exception {
+    Needs.lab();
     var lab = new LabHosts();
     lab.call("up", "--ovsdb-port", "" + ovsdbPort);
     return lab;

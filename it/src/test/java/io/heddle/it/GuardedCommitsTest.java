@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
+import io.heddle.model.Needs;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.activity.LogLevels;
 import io.heddle.model.analysis.AccessAnalysis;
@@ -235,7 +236,7 @@ class GuardedCommitsTest {
   void ovnNbctlIsRefused() throws Exception {
     var nbctl =
         List.of(
-            "ovn-nbctl",
+            Needs.program("ovn-nbctl"),
             "--db=tcp:127.0.0.1:" + ovsdb,
             "--no-leader-only",
             "--timeout=60",

@@ -2,6 +2,7 @@ package io.heddle.it;
 
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
+import io.heddle.model.Needs;
 import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
@@ -50,6 +51,7 @@ final class SharedLab implements AutoCloseable {
   private final AtomicInteger started = new AtomicInteger();
 
   private SharedLab() {
+    Needs.lab();
     controller = ControllerProcess.in(folder()).with(ACCESS_LOG);
     northbound = new Northbound(controller.ports().grpc());
     lab = Lab.up(controller.ports().ovsdb());

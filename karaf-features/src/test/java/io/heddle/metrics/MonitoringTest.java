@@ -2,10 +2,10 @@ package io.heddle.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import io.heddle.model.Needs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -100,10 +100,9 @@ class MonitoringTest {
     return found.group(1);
   }
 
-  /** MetricsIT needs promtool, so that this test cannot be left out unnoticed. */
   @Test
   void promtoolAcceptsAllMetrics() throws Exception {
-    assumeTrue(Files.exists(PROMTOOL), "it/setup test unpacks promtool");
+    Needs.file(PROMTOOL);
     try (var controller = new MeasuredController()) {
       var metrics = Files.writeString(folder.resolve("metrics"), controller.metrics.text());
       var output = folder.resolve("output");

@@ -2,16 +2,22 @@ package io.heddle.readiness;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.model.Needs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class OpenPortsTest {
+  OpenPortsTest() {
+    Needs.file(Path.of("/proc/self/net/tcp"));
+  }
+
   @Test
   void openedAndClosedPortsAreDetected() throws IOException {
     var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
@@ -50,7 +56,7 @@ class OpenPortsTest {
   void portsOfOtherProcessesAreIgnored() throws Exception {
     var other =
         new ProcessBuilder(
-                "perl",
+                Needs.program("perl"),
                 "-MIO::Socket::INET",
                 "-e",
                 "$| = 1; $s = IO::Socket::INET->new(Listen => 1, LocalAddr => '127.0.0.1');"

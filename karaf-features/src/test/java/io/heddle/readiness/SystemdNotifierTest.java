@@ -2,6 +2,7 @@ package io.heddle.readiness;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.model.Needs;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -33,6 +34,7 @@ class SystemdNotifierTest {
 
   @Test
   void messagesArriveInOrder() throws Exception {
+    Needs.programs("systemd-notify", "python3");
     var socket = folder.resolve("notify").toString();
     var receiver = new ProcessBuilder("python3", "-c", RECEIVER, socket).start();
     try (var lines =

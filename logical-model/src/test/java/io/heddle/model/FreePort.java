@@ -46,7 +46,9 @@ public final class FreePort {
 
   private static FileChannel open() {
     try {
-      var file = Path.of(System.getProperty("java.io.tmpdir"), "heddle-test-ports");
+      // One user cannot lock the file of another.
+      var name = "heddle-test-ports-" + System.getProperty("user.name");
+      var file = Path.of(System.getProperty("java.io.tmpdir"), name);
       return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

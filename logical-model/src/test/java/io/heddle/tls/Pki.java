@@ -1,6 +1,7 @@
 package io.heddle.tls;
 
 import io.heddle.model.Eventually;
+import io.heddle.model.Needs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -169,6 +170,7 @@ public final class Pki {
   }
 
   public static void run(List<String> line) {
+    Needs.program(line.get(0));
     try {
       var process = new ProcessBuilder(line).redirectErrorStream(true).start();
       process.getOutputStream().close();

@@ -14,6 +14,7 @@ import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Needs;
 import io.heddle.model.cluster.Generation;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.schema.FormatVersion;
@@ -91,6 +92,10 @@ class DeputyTest {
     public void disconnected(UUID from, Injector back) {
       deputies.remove(member);
     }
+  }
+
+  DeputyTest() {
+    Needs.openVswitch();
   }
 
   @BeforeEach

@@ -17,6 +17,7 @@ import io.heddle.flow.StatefulActions.BackendUse;
 import io.heddle.flow.StatefulActions.NatRule;
 import io.heddle.flow.Table;
 import io.heddle.flow.Translation;
+import io.heddle.model.Needs;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.plan.Unit;
 import java.nio.ByteBuffer;
@@ -50,6 +51,10 @@ class EndedConnectionsTest {
 
   private static IpAddress ip(int last) {
     return IpAddress.of(new byte[] {10, 0, 0, (byte) last});
+  }
+
+  EndedConnectionsTest() {
+    Needs.openVswitch();
   }
 
   @BeforeEach

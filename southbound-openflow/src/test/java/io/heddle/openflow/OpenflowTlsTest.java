@@ -6,6 +6,7 @@ import static io.heddle.openflow.SwitchUpdateTest.units;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Needs;
 import io.heddle.tls.Pki;
 import io.heddle.tls.Tls;
 import java.net.InetAddress;
@@ -25,6 +26,10 @@ class OpenflowTlsTest {
   @TempDir Path folder;
   private Pki pki;
   private OpenflowSide controller;
+
+  OpenflowTlsTest() {
+    Needs.program("openssl");
+  }
 
   @BeforeEach
   void start() throws Exception {

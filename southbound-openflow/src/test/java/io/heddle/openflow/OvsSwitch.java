@@ -1,6 +1,7 @@
 package io.heddle.openflow;
 
 import io.heddle.model.Eventually;
+import io.heddle.model.Needs;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Requests;
 import java.io.IOException;
@@ -44,7 +45,7 @@ final class OvsSwitch implements AutoCloseable {
     run("ovsdb-tool", "create", path("conf.db"), SCHEMA.toString());
     this.database =
         spawn(
-            "ovsdb-server",
+            Needs.program("ovsdb-server"),
             path("conf.db"),
             "--remote=punix:" + path("db.sock"),
             "--unixctl=" + path("db.ctl"),
@@ -69,6 +70,7 @@ final class OvsSwitch implements AutoCloseable {
    * @param number the datapath ID
    */
   static OvsSwitch start(long number) {
+    Needs.openVswitch();
     try {
       return new OvsSwitch(Files.createTempDirectory("ovs"), "%016x".formatted(number));
     } catch (IOException e) {
@@ -87,7 +89,7 @@ final class OvsSwitch implements AutoCloseable {
   void startVswitch() {
     vswitch =
         spawn(
-            "ovs-vswitchd",
+            Needs.program("ovs-vswitchd"),
             "unix:" + path("db.sock"),
             "--enable-dummy=override",
             "--disable-system",
@@ -102,7 +104,7 @@ final class OvsSwitch implements AutoCloseable {
 
   /** Pauses or resumes ovs-vswitchd, as if the host hung. */
   void freeze(boolean frozen) {
-    run("kill", frozen ? "-STOP" : "-CONT", String.valueOf(vswitch.pid()));
+    run("sh", "-c", "kill " + (frozen ? "-STOP " : "-CONT ") + vswitch.pid());
   }
 
   void connect(int... ports) {

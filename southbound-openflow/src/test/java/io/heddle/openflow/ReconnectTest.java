@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.flow.Table;
+import io.heddle.model.Needs;
 import io.heddle.openflow.message.Protocol;
 import java.nio.ByteBuffer;
 import java.util.UUID;
@@ -32,6 +33,10 @@ class ReconnectTest {
   private OpenflowSide controller;
   private ChangingRelay relay;
   private UUID chassis;
+
+  ReconnectTest() {
+    Needs.openVswitch();
+  }
 
   @BeforeEach
   void start() {

@@ -12,6 +12,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Table;
+import io.heddle.model.Needs;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.plan.Unit;
@@ -31,6 +32,10 @@ class RefusedFlowTest {
   private OvsSwitch host;
   private OpenflowSide controller;
   private UUID chassis;
+
+  RefusedFlowTest() {
+    Needs.openVswitch();
+  }
 
   @BeforeEach
   void start() {

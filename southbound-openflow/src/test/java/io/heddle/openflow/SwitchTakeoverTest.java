@@ -16,6 +16,7 @@ import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Needs;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
@@ -60,6 +61,10 @@ class SwitchTakeoverTest {
 
   private OvsSwitch host;
   private UUID chassis;
+
+  SwitchTakeoverTest() {
+    Needs.openVswitch();
+  }
 
   @BeforeEach
   void start() {

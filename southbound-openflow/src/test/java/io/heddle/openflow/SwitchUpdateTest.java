@@ -16,6 +16,7 @@ import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.model.Needs;
 import io.heddle.plan.Unit;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +38,10 @@ class SwitchUpdateTest {
   private OvsSwitch host;
   private OpenflowSide controller;
   private UUID chassis;
+
+  SwitchUpdateTest() {
+    Needs.openVswitch();
+  }
 
   @BeforeEach
   void start() {

@@ -13,6 +13,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Meter;
 import io.heddle.flow.Punt;
 import io.heddle.flow.Table;
+import io.heddle.model.Needs;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.plan.Unit;
 import java.nio.ByteBuffer;
@@ -40,6 +41,10 @@ class WithoutMetersTest {
 
   private OvsSwitch host;
   private OpenflowSide controller;
+
+  WithoutMetersTest() {
+    Needs.openVswitch();
+  }
 
   @BeforeEach
   void start() {

@@ -12,6 +12,7 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
+import io.heddle.model.Needs;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.openflow.message.Protocol;
@@ -37,6 +38,10 @@ class ZoneReuseTest {
   private OvsSwitch host;
   private OpenflowSide controller;
   private UUID chassis;
+
+  ZoneReuseTest() {
+    Needs.openVswitch();
+  }
 
   @BeforeEach
   void start() {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.net.InetAddresses;
+import io.heddle.model.Needs;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.store.Edit;
@@ -208,6 +209,7 @@ class HostJoinTest {
 
   @Test
   void joinsOverIpv6() {
+    Needs.address("::1");
     try (var six =
             new ControllerSide(
                 OvsdbSettings.defaults()

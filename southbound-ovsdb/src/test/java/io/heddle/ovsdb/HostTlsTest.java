@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.FreePort;
+import io.heddle.model.Needs;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.tls.Pki;
@@ -40,6 +41,11 @@ class HostTlsTest {
   private Tls own;
   private ControllerSide control;
   private OvsHost hv1;
+
+  HostTlsTest() {
+    Needs.openVswitch();
+    Needs.program("openssl");
+  }
 
   @BeforeEach
   void start() throws Exception {

@@ -1,6 +1,7 @@
 package io.heddle.ovsdb;
 
 import io.heddle.model.Eventually;
+import io.heddle.model.Needs;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
@@ -51,6 +52,8 @@ final class OvsHost implements AutoCloseable {
   }
 
   private static OvsHost start(String name, Path schema, String program, String... remotes) {
+    Needs.openVswitch();
+    Needs.file(schema);
     try {
       var host =
           new OvsHost(name, Files.createTempDirectory("ovs-" + name), List.of(remotes), program);
@@ -76,7 +79,7 @@ final class OvsHost implements AutoCloseable {
     var command =
         new ArrayList<>(
             List.of(
-                "ovsdb-server",
+                Needs.program("ovsdb-server"),
                 path("conf.db"),
                 "--remote=punix:" + path("db.sock"),
                 "--remote=db:Open_vSwitch,Open_vSwitch,manager_options",
@@ -96,7 +99,7 @@ final class OvsHost implements AutoCloseable {
         Optional.of(
             spawn(
                 List.of(
-                    program,
+                    Needs.program(program),
                     "unix:" + path("db.sock"),
                     "--enable-dummy=override",
                     "--disable-system",
@@ -120,7 +123,8 @@ final class OvsHost implements AutoCloseable {
 
   /** Pauses or resumes the database server's process, as if the host hung. */
   void freezeDatabase(boolean frozen) {
-    run("kill", frozen ? "-STOP" : "-CONT", String.valueOf(database.orElseThrow().pid()));
+    var signal = frozen ? "-STOP " : "-CONT ";
+    run("sh", "-c", "kill " + signal + database.orElseThrow().pid());
   }
 
   private static void kill(Optional<Process> process) {

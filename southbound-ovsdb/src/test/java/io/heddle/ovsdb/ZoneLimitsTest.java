@@ -51,7 +51,9 @@ class ZoneLimitsTest {
 
   @Test
   void anOlderHostHasAProblem() throws IOException {
-    assumeFalse(Files.readString(OvsHost.SCHEMA).contains("ct_zone_default_limit"));
+    assumeFalse(
+        Files.readString(OvsHost.SCHEMA).contains("ct_zone_default_limit"),
+        "applies only to Open vSwitch before 3.3");
     try (var old = OvsHost.start("old")) {
       join(old);
       control.commit(

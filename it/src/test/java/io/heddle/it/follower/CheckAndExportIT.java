@@ -213,7 +213,9 @@ class CheckAndExportIT extends FollowerTestBase {
     begin(Version.OVN_25_03);
     // Debian 13 has no OVN that is old enough.
     var old = JsonParser.parseString(Files.readString(Path.of(Version.INSTALLED.schema("ovn-nb"))));
-    assumeTrue(old.getAsJsonObject().get("version").getAsString().equals("7.0.0"));
+    assumeTrue(
+        old.getAsJsonObject().get("version").getAsString().equals("7.0.0"),
+        "applies only to OVN 23.03");
     ovn.run(
         """
         nb --tier=1 --name=tiered acl-add sw0 to-lport 7 ip6 drop -- --name=passing acl-add sw0 to-lport 8 udp pass

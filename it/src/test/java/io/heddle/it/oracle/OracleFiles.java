@@ -1,5 +1,6 @@
 package io.heddle.it.oracle;
 
+import io.heddle.model.Needs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -24,10 +25,6 @@ public final class OracleFiles {
   }
 
   private static String existing(String file) {
-    var path = FOLDER.resolve(file);
-    if (!Files.exists(path)) {
-      throw new IllegalStateException(path + " is missing; run it/setup test");
-    }
-    return path.toString();
+    return Needs.file(FOLDER.resolve(file)).toString();
   }
 }

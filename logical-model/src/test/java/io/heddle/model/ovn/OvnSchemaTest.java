@@ -7,6 +7,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.heddle.model.Needs;
 import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.model.ovn.southbound.Southbound;
 import io.heddle.model.relation.Atom;
@@ -103,9 +104,11 @@ class OvnSchemaTest {
   @CsvSource({"NORTHBOUND, ovn-nb.ovsschema, 30, 193", "SOUTHBOUND, ovn-sb.ovsschema, 34, 182"})
   void membersOfAnOlderVersionHaveTheSchemaOfOvn2303(
       OvnDatabase which, String file, int tables, int columns) throws IOException {
-    var installed = INSTALLED.resolve(file);
-    assumeTrue(Files.exists(installed), installed + " is missing: make setup installs ovn-common");
+    var installed = Needs.file(INSTALLED.resolve(file));
     var json = JsonParser.parseString(Files.readString(installed)).getAsJsonObject();
+    assumeTrue(
+        List.of("7.0.0", "20.27.0").contains(json.get("version").getAsString()),
+        "applies only to OVN 23.03");
     compare(json, former(which), tables, columns);
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Needs;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.FormatVersion;
@@ -63,6 +64,7 @@ class EnrolmentTest {
 
   @BeforeEach
   void create() throws Exception {
+    Needs.address("127.0.0.77");
     folder = ClusterFolder.in(top);
     folder.createAuthority();
     folder.configure("heddle", new TreeMap<>(Map.of("heddle", "127.0.0.77:6646")), Instant.now());
@@ -288,6 +290,7 @@ class EnrolmentTest {
   }
 
   private void shell(String command, String expected) throws Exception {
+    Needs.programs("curl", "openssl");
     var process =
         new ProcessBuilder("sh", "-c", command)
             .directory(top.toFile())

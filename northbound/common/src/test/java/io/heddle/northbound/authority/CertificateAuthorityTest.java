@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Needs;
 import io.heddle.northbound.authority.CertificateAuthority.Use;
 import io.heddle.tls.Pem;
 import io.heddle.tls.Tls;
@@ -25,7 +26,7 @@ class CertificateAuthorityTest {
 
   private int verify(String purpose, String name) throws Exception {
     return new ProcessBuilder(
-            "openssl",
+            Needs.program("openssl"),
             "verify",
             "-purpose",
             purpose,

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.heddle.model.Needs;
 import io.heddle.tls.Pki;
 import io.heddle.tls.Tls;
 import java.io.IOException;
@@ -101,6 +102,7 @@ class HttpListenerTest {
 
   @Test
   void stalledClientsLoseTheirOwnConnections() throws Exception {
+    Needs.address("127.0.0.2");
     listen(Optional.empty());
     var other = connect("127.0.0.1");
     var stalled = new ArrayList<Socket>();

@@ -3,6 +3,7 @@ package io.heddle.northbound.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Needs;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.access.BearerToken;
 import io.heddle.northbound.access.Role;
@@ -34,6 +35,10 @@ class ClientTlsTest {
   private TestServer served;
   private final BearerToken token = BearerToken.generate("ci");
   private int exitCode;
+
+  ClientTlsTest() {
+    Needs.program("openssl");
+  }
 
   @BeforeEach
   void serve() throws Exception {

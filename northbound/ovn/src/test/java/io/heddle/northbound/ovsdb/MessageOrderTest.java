@@ -3,6 +3,7 @@ package io.heddle.northbound.ovsdb;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.northbound.ovsdb.database.MemoryDatabase;
 import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
 import java.time.Duration;
@@ -26,7 +27,7 @@ class MessageOrderTest {
   void updatesPrecedeTheReplyToTheirTransaction() throws Exception {
     var late = CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS);
     var limits = OvsdbLimits.DEFAULT;
-    var schema = SchemaFile.read(SchemaFile.OVN_NORTHBOUND);
+    var schema = OvnSchema.database();
     var database = new MemoryDatabase(schema, limits.commits(), late);
     try (var server = TestOvsdbServers.open(0, limits, database);
         var peer = new JsonClient(server.address().getPort())) {
@@ -41,7 +42,7 @@ class MessageOrderTest {
   void clientThatIgnoresProbesGetsTheReplyToALongTransaction() throws Exception {
     var late = CompletableFuture.delayedExecutor(3, TimeUnit.SECONDS);
     var limits = OvsdbLimits.DEFAULT.withProbe(Duration.ofSeconds(1));
-    var schema = SchemaFile.read(SchemaFile.OVN_NORTHBOUND);
+    var schema = OvnSchema.database();
     var database = new MemoryDatabase(schema, limits.commits(), late);
     try (var server = TestOvsdbServers.open(0, limits, database);
         var peer = new JsonClient(server.address().getPort())) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Needs;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.northbound.raft.RaftStore;
@@ -35,6 +36,10 @@ class OvsdbTlsTest {
   private RaftStore store;
   private Pki pki;
   private OvsdbServer server;
+
+  OvsdbTlsTest() {
+    Needs.program("openssl");
+  }
 
   @BeforeEach
   void serve() throws Exception {

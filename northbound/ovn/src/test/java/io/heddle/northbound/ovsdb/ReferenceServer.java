@@ -1,6 +1,7 @@
 package io.heddle.northbound.ovsdb;
 
 import io.heddle.model.FreePort;
+import io.heddle.model.Needs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -19,7 +20,11 @@ final class ReferenceServer implements AutoCloseable {
     this.port = FreePort.next();
     var database = folder.resolve("reference.db").toString();
     var created =
-        new ProcessBuilder("ovsdb-tool", "create", database, SchemaFile.OVN_NORTHBOUND.toString())
+        new ProcessBuilder(
+                Needs.program("ovsdb-tool"),
+                "create",
+                database,
+                Needs.file(SchemaFile.OVN_NORTHBOUND).toString())
             .inheritIO()
             .start();
     if (created.waitFor() != 0) {
@@ -27,7 +32,7 @@ final class ReferenceServer implements AutoCloseable {
     }
     this.process =
         new ProcessBuilder(
-                "ovsdb-server",
+                Needs.program("ovsdb-server"),
                 "--no-chdir",
                 "--unixctl=" + folder.resolve("reference.ctl"),
                 "--remote=ptcp:" + port + ":127.0.0.1",

@@ -1,6 +1,7 @@
 package io.heddle.northbound.ovsdb;
 
 import com.google.gson.JsonParser;
+import io.heddle.model.Needs;
 import io.heddle.model.relation.DatabaseSchema;
 import io.heddle.northbound.ovsdb.json.SchemaReader;
 import java.io.IOException;
@@ -17,7 +18,7 @@ public final class SchemaFile {
 
   public static DatabaseSchema read(Path file) {
     try {
-      return SchemaReader.read(JsonParser.parseString(Files.readString(file)));
+      return SchemaReader.read(JsonParser.parseString(Files.readString(Needs.file(file))));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -8,6 +8,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.heddle.northbound.ovsdb.database.MemoryDatabase;
 import io.heddle.northbound.ovsdb.json.Json;
 import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
 import java.io.IOException;
@@ -54,8 +55,11 @@ class ScriptTest {
             .filter(line -> !line.isBlank() && !line.startsWith("#"))
             .toList();
     assertFalse(lines.isEmpty());
+    var database =
+        new MemoryDatabase(
+            SchemaFile.read(SchemaFile.OVN_NORTHBOUND), OvsdbLimits.DEFAULT.commits());
     try (var reference = new ReferenceServer(folder);
-        var server = TestOvsdbServers.open(0, OvsdbLimits.DEFAULT)) {
+        var server = TestOvsdbServers.open(0, OvsdbLimits.DEFAULT, database)) {
       assertEquals(
           String.join("\n", messages(reference.port(), lines)),
           String.join("\n", messages(server.address().getPort(), lines)));

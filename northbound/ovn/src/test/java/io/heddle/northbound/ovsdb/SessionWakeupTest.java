@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Clause;
 import io.heddle.model.relation.Datum;
@@ -29,10 +30,7 @@ class SessionWakeupTest {
   private Executor telling = Runnable::run;
 
   private final MemoryDatabase database =
-      new MemoryDatabase(
-          SchemaFile.read(SchemaFile.OVN_NORTHBOUND),
-          LIMITS.commits(),
-          task -> telling.execute(task));
+      new MemoryDatabase(OvnSchema.database(), LIMITS.commits(), task -> telling.execute(task));
   private final FastReader client = new FastReader();
   private final ClientSession session =
       client.session(database, new QueryExecutor(Runnable::run, LIMITS), LIMITS);

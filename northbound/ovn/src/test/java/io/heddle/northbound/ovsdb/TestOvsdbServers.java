@@ -2,6 +2,7 @@ package io.heddle.northbound.ovsdb;
 
 import io.heddle.model.SettableMembership;
 import io.heddle.model.cluster.Membership.View;
+import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.northbound.access.CannotListenException;
 import io.heddle.northbound.ovsdb.database.Database;
 import io.heddle.northbound.ovsdb.database.MemoryDatabase;
@@ -16,10 +17,7 @@ final class TestOvsdbServers {
   private TestOvsdbServers() {}
 
   static OvsdbServer open(int port, OvsdbLimits limits) throws CannotListenException {
-    return open(
-        port,
-        limits,
-        new MemoryDatabase(SchemaFile.read(SchemaFile.OVN_NORTHBOUND), limits.commits()));
+    return open(port, limits, new MemoryDatabase(OvnSchema.database(), limits.commits()));
   }
 
   static OvsdbServer open(int port, OvsdbLimits limits, Database database)

@@ -2,6 +2,7 @@ package io.heddle.northbound.ovsdb;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Datum;
 import io.heddle.model.relation.Operation;
@@ -26,9 +27,7 @@ class TransactionQueueTest {
   private static final int FEW = 5;
 
   private static MemoryDatabase database() {
-    var database =
-        new MemoryDatabase(
-            SchemaFile.read(SchemaFile.OVN_NORTHBOUND), OvsdbLimits.DEFAULT.commits());
+    var database = new MemoryDatabase(OvnSchema.database(), OvsdbLimits.DEFAULT.commits());
     var inserts = new ArrayList<Operation>();
     for (int i = 0; i < ROWS; i++) {
       HashMap<String, Datum> row = HashMap.of("name", Datum.of(Atom.of("s" + i)));

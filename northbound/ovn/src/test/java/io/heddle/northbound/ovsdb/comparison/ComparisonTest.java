@@ -1,8 +1,10 @@
 package io.heddle.northbound.ovsdb.comparison;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.heddle.model.Rotation;
+import io.heddle.northbound.ovsdb.SchemaFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +31,9 @@ class ComparisonTest {
 
   @Test
   void olderFormatVersionBehavesLikeOvsdbServerWithOvn2303() throws Exception {
-    compare(Comparison.schemas().get(2));
+    var installed = Comparison.schemas().get(2);
+    assumeTrue(SchemaFile.read(installed).version().equals("7.0.0"), "applies only to OVN 23.03");
+    compare(installed);
   }
 
   private static void compare(Path schema) throws Exception {

@@ -7,6 +7,7 @@ import com.google.gson.JsonParser;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
+import io.heddle.model.Needs;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.StandardProtocolFamily;
@@ -57,11 +58,11 @@ final class PrivateOvsdbServer implements AutoCloseable {
   static PrivateOvsdbServer start(Path schema) throws IOException, InterruptedException {
     // The length of Unix socket paths is limited, so they are relative to this folder.
     var folder = Files.createTempDirectory(Files.createDirectories(Path.of("target")), "ovsdb");
-    run(folder, "ovsdb-tool", "create", "db", schema.toAbsolutePath().toString());
+    run(folder, Needs.program("ovsdb-tool"), "create", "db", schema.toAbsolutePath().toString());
     var process =
         builder(
                 folder,
-                "ovsdb-server",
+                Needs.program("ovsdb-server"),
                 "--remote=punix:socket",
                 "--unixctl=" + folder.toAbsolutePath() + "/control",
                 "--log-file=log",

@@ -3,6 +3,7 @@ package io.heddle.northbound.ovsdb.database;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Clause;
 import io.heddle.model.relation.Clause.Comparison;
@@ -11,7 +12,6 @@ import io.heddle.model.relation.Datum;
 import io.heddle.model.relation.OvsdbRow;
 import io.heddle.model.relation.TableSchema;
 import io.heddle.model.relation.Where;
-import io.heddle.northbound.ovsdb.SchemaFile;
 import io.vavr.collection.HashMap;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 class ConditionsTest {
   private static final TableSchema PORTS =
-      SchemaFile.read(SchemaFile.OVN_NORTHBOUND).table("Logical_Switch_Port").orElseThrow();
+      OvnSchema.database().table("Logical_Switch_Port").orElseThrow();
   private static final List<Function> FUNCTIONS =
       List.of(Function.EQUAL, Function.NOT_EQUAL, Function.INCLUDES, Function.EXCLUDES);
 

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.SettableMembership;
 import io.heddle.model.cluster.Membership.View;
+import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Datum;
 import io.heddle.model.relation.OvsdbRow;
 import io.heddle.model.relation.RowChange.ColumnChange;
-import io.heddle.northbound.ovsdb.SchemaFile;
 import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
 import java.util.List;
 import java.util.Optional;
@@ -21,8 +21,7 @@ import org.junit.jupiter.api.Test;
 class ServerDatabaseTest {
   private static final TreeSet<String> ALL = new TreeSet<>(List.of("m1", "m2", "m3"));
 
-  private final MemoryDatabase database =
-      new MemoryDatabase(SchemaFile.read(SchemaFile.OVN_NORTHBOUND), 10);
+  private final MemoryDatabase database = new MemoryDatabase(OvnSchema.database(), 10);
   private final SettableMembership membership = new SettableMembership(seen("m2", 1));
   private long now;
   private final ServerDatabase server =

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.gson.JsonParser;
+import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Datum;
 import io.heddle.model.relation.Operation;
 import io.heddle.model.relation.OvsdbRow;
 import io.heddle.model.relation.Tables;
-import io.heddle.northbound.ovsdb.SchemaFile;
 import io.heddle.northbound.ovsdb.database.MemoryDatabase;
 import io.heddle.northbound.ovsdb.json.Chunks;
 import io.heddle.northbound.ovsdb.json.OvsdbErrorException;
@@ -38,8 +38,7 @@ class SharedContentsTest {
   private static final int ROWS = 2_000;
   private static final long PATIENCE_SECONDS = 60;
 
-  private final MemoryDatabase database =
-      new MemoryDatabase(SchemaFile.read(SchemaFile.OVN_NORTHBOUND), 10);
+  private final MemoryDatabase database = new MemoryDatabase(OvnSchema.database(), 10);
 
   @BeforeEach
   void fill() {

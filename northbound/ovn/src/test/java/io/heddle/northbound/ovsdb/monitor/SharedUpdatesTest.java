@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import com.google.gson.JsonParser;
+import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Datum;
 import io.heddle.model.relation.Operation;
-import io.heddle.northbound.ovsdb.SchemaFile;
 import io.heddle.northbound.ovsdb.database.Database.Commit;
 import io.heddle.northbound.ovsdb.database.MemoryDatabase;
 import io.heddle.northbound.ovsdb.json.Chunks;
@@ -25,7 +25,7 @@ class SharedUpdatesTest {
   private static final OvsdbLimits LIMITS = OvsdbLimits.DEFAULT;
 
   private final MemoryDatabase database =
-      new MemoryDatabase(SchemaFile.read(SchemaFile.OVN_NORTHBOUND), LIMITS.commits());
+      new MemoryDatabase(OvnSchema.database(), LIMITS.commits());
   private final SharedUpdates updates = new SharedUpdates(LIMITS);
 
   private MonitorSpec spec(String tables) throws OvsdbErrorException {
