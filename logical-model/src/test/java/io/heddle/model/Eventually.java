@@ -8,7 +8,14 @@ import org.junit.jupiter.api.Assertions;
 
 /** Waits until a condition holds, and otherwise fails with the last value. */
 public final class Eventually {
+  /** Ends a test that hangs. It is no bound on the product's speed. */
   public static final Duration PATIENCE = Duration.ofSeconds(120);
+
+  /** The same for sockets. */
+  public static final int PATIENCE_MILLIS = (int) PATIENCE.toMillis();
+
+  /** Turns off a time limit of the product that is not the subject of a test. */
+  public static final Duration NEVER = Duration.ofDays(1);
 
   private static final long SHORTEST_PAUSE = 20;
   private static final long LONGEST_PAUSE = 100;

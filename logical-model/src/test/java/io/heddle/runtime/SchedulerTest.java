@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The real and the virtual scheduler keep the same promises. */
+/** All schedulers keep the same promises. */
 class SchedulerTest {
   private static final Duration SOON = Duration.ofMillis(5);
   private static final Duration LONG = Duration.ofMinutes(2);
@@ -27,12 +27,12 @@ class SchedulerTest {
   private final List<Object> ran = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
-  static Stream<Scheduler> both() {
-    return Stream.of(Scheduler.system(), new VirtualTime(1).process());
+  static Stream<Scheduler> all() {
+    return Stream.of(Scheduler.system(), new StoppableTime(), new VirtualTime(1).process());
   }
 
   @ParameterizedTest
-  @MethodSource("both")
+  @MethodSource("all")
   void timersRunAfterTheirDelayUnlessCancelled(Scheduler scheduler) {
     try (var loop = scheduler.loop("test")) {
       long begun = scheduler.nanos();
@@ -50,7 +50,7 @@ class SchedulerTest {
   }
 
   @ParameterizedTest
-  @MethodSource("both")
+  @MethodSource("all")
   void aClosedLoopDropsQueuedTasks(Scheduler scheduler) {
     var loop = scheduler.loop("test");
     loop.every(
@@ -71,7 +71,7 @@ class SchedulerTest {
   }
 
   @ParameterizedTest
-  @MethodSource("both")
+  @MethodSource("all")
   void aFinishingLoopRunsQueuedTasksButNoTimers(Scheduler scheduler) {
     var loop = scheduler.loop("test");
     loop.execute(
@@ -87,7 +87,7 @@ class SchedulerTest {
   }
 
   @ParameterizedTest
-  @MethodSource("both")
+  @MethodSource("all")
   void aSerialExecutorKeepsItsOrderUntilThePoolHasFinished(Scheduler scheduler) {
     var pool = scheduler.pool("test", 4);
     var serial = pool.serial();
@@ -100,7 +100,7 @@ class SchedulerTest {
   }
 
   @ParameterizedTest
-  @MethodSource("both")
+  @MethodSource("all")
   void timeLimitsCompleteFutures(Scheduler scheduler) {
     var failing = scheduler.orTimeout(new CompletableFuture<String>(), SOON);
     var replaced = scheduler.completeOnTimeout(new CompletableFuture<>(), "late", SOON);
@@ -124,5 +124,14 @@ class SchedulerTest {
           });
       assertTrue(Scheduler.system().await(done, LONG));
     }
+  }
+
+  @Test
+  void noLimitExpiresWhileTheClockIsStopped() {
+    var time = StoppableTime.stopped();
+    var limited = time.completeOnTimeout(new CompletableFuture<String>(), "late", SOON);
+    assertFalse(Scheduler.system().await(limited, SOON.multipliedBy(10)));
+    time.pass(SOON);
+    assertTrue(Scheduler.system().await(limited, LONG));
   }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Assertions;
@@ -129,6 +130,12 @@ public final class VirtualTime {
   /** Like {@link Eventually#eventually}. */
   public void eventually(String what, BooleanSupplier holds) {
     Assertions.assertTrue(runUntil(holds, Eventually.PATIENCE), what);
+  }
+
+  /** Runs until the future is done, and returns its value. */
+  public <T> T join(CompletableFuture<T> future) {
+    eventually("the future completes", future::isDone);
+    return future.join();
   }
 
   /** Fails as soon as the condition stops holding within that time. */
