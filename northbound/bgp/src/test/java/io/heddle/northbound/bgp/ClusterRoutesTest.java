@@ -1,8 +1,5 @@
 package io.heddle.northbound.bgp;
 
-import static io.heddle.model.Eventually.becomes;
-import static io.heddle.model.Eventually.eventually;
-import static io.heddle.model.Eventually.stays;
 import static io.heddle.northbound.bgp.ScriptedPeer.PLAIN;
 import static io.heddle.northbound.bgp.SpeakerTestBase.END_OF_RIB;
 import static io.heddle.northbound.bgp.SpeakerTestBase.FIRST;
@@ -24,7 +21,7 @@ import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.collector.ClusterActivity;
-import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LearnedRoute;
 import io.heddle.v1.MemberActivity;
@@ -37,17 +34,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Members with one store and one peer, of which m1 leads at first. */
-@Timeout(300)
 class ClusterRoutesTest {
   private static final List<String> BOTH = List.of("10.1.0.0/16", "10.2.0.0/16");
   private static final Duration A_WHILE = Duration.ofMillis(600);
@@ -56,8 +51,8 @@ class ClusterRoutesTest {
   private final LocalMessenger messages = new LocalMessenger();
   private final Map<String, Member> members = new TreeMap<>();
 
-  /** Time that the members' clocks have skipped. */
-  private final AtomicLong skipped = new AtomicLong();
+  private final VirtualTime time = new VirtualTime(1);
+  private final VirtualPeers peers = new VirtualPeers(time);
 
   /** Each message with a multiple of this number is lost. */
   private volatile int losing = Integer.MAX_VALUE;
@@ -78,27 +73,24 @@ class ClusterRoutesTest {
      * @param shares false for an older version, which only answers questions about its sessions
      */
     Member(String name, boolean shares) throws IOException {
+      var scheduler = time.process();
       var announcements = new Announcements();
       membership = new SettableMembership(view(name));
-      speaker =
-          new Speaker(
-              store, membership, announcements, problems, PeerSockets::tcp, Scheduler.system());
+      speaker = new Speaker(store, membership, announcements, problems, peers::sockets, scheduler);
       activity =
           new ClusterActivity(
               MemberActivity::getDefaultInstance,
               speaker,
               membership,
               messages.of(name),
-              Scheduler.system());
+              scheduler);
       var links =
           new ClusterRoutes.Links(
-              shares ? lossy(messages.of(name)) : MemberMessenger.NONE,
-              activity,
-              () -> System.nanoTime() + skipped.get());
+              shares ? lossy(messages.of(name)) : MemberMessenger.NONE, activity, scheduler::nanos);
       learner =
           new RouteLearner(store, membership, speaker, problems, links, BgpLimits.LEARNED_ROUTES);
       announcements.replace(List.of(), store.snapshot().revision());
-      peer = listener.another();
+      peer = peers.another(listener);
       peer.accept(600, PLAIN + RESTART);
     }
 
@@ -127,7 +119,7 @@ class ClusterRoutesTest {
 
   @BeforeEach
   void build() throws IOException {
-    listener = new ScriptedPeer();
+    listener = peers.add();
     var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
     store.commit(Edit.observation(Edit.put(version))).join();
     store.commit(Edit.transaction(SpeakerTestBase.router("r", "198.51.100.1/24"))).join();
@@ -153,7 +145,7 @@ class ClusterRoutesTest {
     two.losePeer();
     becomes(List.of("degraded: members m1, m2 have no session"), one::problems);
     elect("m2");
-    stays("the same rows", A_WHILE, () -> store.snapshot().revision() == revision);
+    time.stays("the same rows", A_WHILE, () -> store.snapshot().revision() == revision);
     assertEquals(2, one.received());
 
     three.peer.send(update(FIRST, "", ""));
@@ -175,7 +167,7 @@ class ClusterRoutesTest {
 
     two.peer.hangUp();
     becomes(List.of("outage: members m1, m2 have no session"), one::problems);
-    stays("the last routes", A_WHILE, () -> learned().equals(List.of("10.2.0.0/16")));
+    time.stays("the last routes", A_WHILE, () -> learned().equals(List.of("10.2.0.0/16")));
   }
 
   @Test
@@ -186,16 +178,16 @@ class ClusterRoutesTest {
     one.losePeer();
     one.peer.acceptSilently();
     stop("m2");
-    skipped.addAndGet(BgpLimits.SILENCE.toNanos());
+    time.runFor(BgpLimits.SILENCE);
     var two = start("m2", true);
-    stays("the routes", A_WHILE, () -> learned().equals(BOTH));
+    time.stays("the routes", A_WHILE, () -> learned().equals(BOTH));
     two.peer.send(update("", USUAL, SECOND) + END_OF_RIB);
     becomes(List.of("10.2.0.0/16"), this::learned);
 
     stop("m2");
-    stays("the route", A_WHILE, () -> learned().size() == 1);
-    skipped.addAndGet(BgpLimits.LOST_MEMBER.toNanos());
-    eventually("no route", () -> learned().isEmpty());
+    time.stays("the route", A_WHILE, () -> learned().size() == 1);
+    time.runFor(BgpLimits.LOST_MEMBER);
+    becomes(true, () -> learned().isEmpty());
   }
 
   @Test
@@ -208,7 +200,7 @@ class ClusterRoutesTest {
     var one = start("m1", true);
     one.losePeer();
     becomes(true, one.speaker.received()::isComplete);
-    stays("the same rows", A_WHILE, () -> store.snapshot().revision() == revision);
+    time.stays("the same rows", A_WHILE, () -> store.snapshot().revision() == revision);
     two.peer.send(update(FIRST, "", ""));
     becomes(List.of("10.2.0.0/16"), this::learned);
   }
@@ -216,8 +208,8 @@ class ClusterRoutesTest {
   @Test
   void aNewLeaderKeepsTheRoutesOfANewPeerWhileItLoadsThem() throws IOException {
     start("m2", "");
-    try (var loading = new ScriptedPeer();
-        var loaded = loading.another()) {
+    try (var loading = peers.add();
+        var loaded = peers.another(loading)) {
       store.commit(Edit.transaction(Edit.put(loading.row("b").setHoldTime(600).build()))).join();
       loading.accept(600, PLAIN + RESTART);
       // The leader writes the routes, but none of its messages arrives.
@@ -228,7 +220,7 @@ class ClusterRoutesTest {
 
       leader = "m2";
       stop("m1");
-      stays("the routes", A_WHILE, () -> learned().equals(BOTH));
+      time.stays("the routes", A_WHILE, () -> learned().equals(BOTH));
       loading.send(update("", USUAL, SECOND) + END_OF_RIB);
       becomes(List.of("10.2.0.0/16"), this::learned);
     }
@@ -244,7 +236,7 @@ class ClusterRoutesTest {
     becomes(BOTH, this::learned);
     one.losePeer();
     becomes(List.of("degraded: member m1 has no session"), one::problems);
-    stays("the routes", A_WHILE, () -> learned().equals(BOTH));
+    time.stays("the routes", A_WHILE, () -> learned().equals(BOTH));
     old.losePeer();
     becomes(List.of(), this::learned);
   }
@@ -259,9 +251,9 @@ class ClusterRoutesTest {
     var alone = new TreeSet<>(Set.of("m1"));
     one.membership.set(new View("m1", view("m1").members(), alone, Optional.empty(), term));
     one.losePeer();
-    stays("the routes without a leader", A_WHILE, () -> learned().equals(BOTH));
+    time.stays("the routes without a leader", A_WHILE, () -> learned().equals(BOTH));
     elect("m1");
-    stays("the routes", A_WHILE, () -> learned().equals(BOTH));
+    time.stays("the routes", A_WHILE, () -> learned().equals(BOTH));
     unheard.losePeer();
     becomes(List.of(), this::learned);
   }
@@ -281,7 +273,7 @@ class ClusterRoutesTest {
     }
     becomes(BgpLimits.PEER_ROUTES, () -> one.speaker.received().destinations().size());
     two.losePeer();
-    eventually("no routes", () -> one.speaker.received().destinations().isEmpty());
+    becomes(true, () -> one.speaker.received().destinations().isEmpty());
   }
 
   private Member start(String name, String routes) throws IOException {
@@ -337,5 +329,10 @@ class ClusterRoutesTest {
         .map(row -> row.as(LearnedRoute.class).getIpPrefix())
         .sorted()
         .toList();
+  }
+
+  /** The limit is below the hold time and the stale times, which would also remove routes. */
+  private <T> void becomes(T expected, Supplier<T> actual) {
+    time.becomes(expected, actual, Duration.ofSeconds(30));
   }
 }

@@ -1,7 +1,5 @@
 package io.heddle.northbound.bgp;
 
-import static io.heddle.model.Eventually.becomes;
-import static io.heddle.model.Eventually.stays;
 import static io.heddle.northbound.bgp.ScriptedPeer.PLAIN;
 import static io.heddle.northbound.bgp.wire.Hex.USUAL;
 import static io.heddle.northbound.bgp.wire.Hex.message;
@@ -42,7 +40,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The rows that the routes of peers become. */
-class RouteLearnerTest extends SpeakerTestBase {
+class RouteLearnerTest extends VirtualSpeakerTestBase {
   @Test
   void rowsOutlastARestartOfTheMember() throws IOException {
     start(peer.row("a"));
@@ -55,7 +53,8 @@ class RouteLearnerTest extends SpeakerTestBase {
     long revision = store.snapshot().revision();
     peer.accept(90, PLAIN);
     peer.send(update("", USUAL.replace("c63364fe", "c63364fd"), SECOND));
-    stays("the same rows", Duration.ofMillis(300), () -> store.snapshot().revision() == revision);
+    time.stays(
+        "the same rows", Duration.ofMillis(300), () -> store.snapshot().revision() == revision);
     peer.send(END_OF_RIB);
     becomes(List.of("10.2.0.0/16"), this::learned);
   }
@@ -183,7 +182,7 @@ class RouteLearnerTest extends SpeakerTestBase {
     becomes(List.of("192.0.2.1 0"), this::places);
     // Between two hosts, the VM has no route.
     announcements.replace(List.of(), store.snapshot().revision());
-    stays("the row", Duration.ofMillis(200), () -> places().size() == 1);
+    time.stays("the row", Duration.ofMillis(200), () -> places().size() == 1);
     announcements.replace(List.of(machine(2, 1)), store.snapshot().revision());
     becomes(List.of("192.0.2.2 1"), this::places);
   }
@@ -219,7 +218,7 @@ class RouteLearnerTest extends SpeakerTestBase {
     peer.accept(90, PLAIN);
     peer.send(update("", USUAL, FIRST) + END_OF_RIB);
     becomes(1, () -> speaker.received().destinations().size());
-    stays("no rows", Duration.ofMillis(200), () -> learned().isEmpty());
+    time.stays("no rows", Duration.ofMillis(200), () -> learned().isEmpty());
     membership.set(new View("m1", all, all, Optional.of("m1"), 2));
     becomes(List.of("10.1.0.0/16"), this::learned);
   }
@@ -252,7 +251,7 @@ class RouteLearnerTest extends SpeakerTestBase {
     peer.accept(90, PLAIN);
     peer.send(END_OF_RIB);
     try (var commits = store.subscribe((after, changes) -> sizes.add(changes.size()))) {
-      long begun = System.nanoTime();
+      long begun = time.elapsed().toNanos();
       peer.send((update("", USUAL, FIRST) + update(FIRST, "", "")).repeat(20_000));
       for (int i = 0; i < 4; i++) {
         peer.send(update("", USUAL, networks(100 + i)));
@@ -260,14 +259,14 @@ class RouteLearnerTest extends SpeakerTestBase {
       becomes(1000, () -> learned().size());
       assertTrue(Collections.max(sizes) <= BgpLimits.ROUTES_AT_ONCE + 1, sizes::toString);
       assertTrue(
-          sizes.size() <= 1 + (System.nanoTime() - begun) / BgpLimits.WRITE_PAUSE.toNanos(),
+          sizes.size() <= 1 + (time.elapsed().toNanos() - begun) / BgpLimits.WRITE_PAUSE.toNanos(),
           sizes::toString);
     }
   }
 
   @Test
   void aSilentPeerDoesNotKeepNewRoutesFromBeingWithdrawn() throws IOException {
-    try (var silent = new ScriptedPeer()) {
+    try (var silent = newPeer()) {
       commit(Edit.put(silent.row("b").build()));
       start(peer.row("a"));
       silent.accept(90, PLAIN + RESTART);

@@ -2,44 +2,32 @@ package io.heddle.northbound.bgp;
 
 import io.heddle.northbound.bgp.wire.Hex;
 import io.heddle.v1.BgpPeer;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
-/** A peer on the loopback address that sends the bytes that a test gives it. */
-final class ScriptedPeer implements AutoCloseable {
+/** A peer that sends the bytes that a test gives it. */
+abstract class ScriptedPeer implements AutoCloseable {
   /** IPv4 unicast, and AS 65001 in four bytes. */
   static final String PLAIN = "01 04 00010001  41 04 0000fde9";
 
-  private static final int PATIENCE_MILLIS = 60_000;
-
-  private final ServerSocket listener;
-  private Socket socket = new Socket();
   private int keepalives;
 
-  ScriptedPeer() throws IOException {
-    this(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-  }
+  abstract int port();
 
-  private ScriptedPeer(ServerSocket listener) throws IOException {
-    this.listener = listener;
-    listener.setSoTimeout(PATIENCE_MILLIS);
-  }
+  /** Waits for the member's next connection. */
+  abstract void takeConnection() throws IOException;
 
-  /** The same peer, for the session of a further member. */
-  ScriptedPeer another() throws IOException {
-    return new ScriptedPeer(listener);
-  }
+  abstract void write(byte[] bytes) throws IOException;
+
+  /** Waits for so many bytes; returns fewer at the end of the connection. */
+  abstract byte[] read(int count) throws IOException;
 
   BgpPeer.Builder row(String name) {
     return BgpPeer.newBuilder()
         .setName(name)
         .setAddress("127.0.0.1")
-        .setPort(listener.getLocalPort())
+        .setPort(port())
         .setLocalAs(65000)
         .setPeerAs(65001)
         .setConnectRetry(1);
@@ -55,25 +43,24 @@ final class ScriptedPeer implements AutoCloseable {
 
   /** Accepts the next connection, and does not answer. */
   void acceptSilently() throws IOException {
-    socket.close();
-    socket = listener.accept();
-    socket.setSoTimeout(PATIENCE_MILLIS);
+    hangUp();
+    takeConnection();
     keepalives = 0;
   }
 
   void send(String hex) throws IOException {
-    socket.getOutputStream().write(Hex.bytes(hex));
+    write(Hex.bytes(hex));
   }
 
   /** The next message but a keepalive; empty at the end of the connection. */
   String next() throws IOException {
-    var in = new DataInputStream(socket.getInputStream());
+
     while (true) {
-      var header = in.readNBytes(19);
+      var header = read(19);
       if (header.length < 19) {
         return "";
       }
-      var body = in.readNBytes(ByteBuffer.wrap(header).getShort(16) - 19);
+      var body = read(ByteBuffer.wrap(header).getShort(16) - 19);
       if (header[18] != 4) {
         return HexFormat.of().formatHex(header) + HexFormat.of().formatHex(body);
       }
@@ -93,13 +80,10 @@ final class ScriptedPeer implements AutoCloseable {
   }
 
   /** Ends the connection without a notification. */
-  void hangUp() throws IOException {
-    socket.close();
-  }
+  abstract void hangUp() throws IOException;
 
   @Override
   public void close() throws IOException {
-    socket.close();
-    listener.close();
+    hangUp();
   }
 }

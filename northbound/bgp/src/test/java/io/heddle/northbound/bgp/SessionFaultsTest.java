@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.store.Edit;
+import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.StoppableTime;
 import io.heddle.v1.StaticRoute;
 import java.io.IOException;
 import java.net.NoRouteToHostException;
@@ -17,10 +19,40 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The causes that problems and the list of sessions name. */
+/** The causes that problems and the list of sessions name, with real sockets. */
 class SessionFaultsTest extends SpeakerTestBase {
   private static final String LIMIT =
       "the peer reported: maximum number of prefixes reached (6/1), with a limit of 10";
+
+  @Override
+  ScriptedPeer newPeer() throws IOException {
+    return new TcpPeer();
+  }
+
+  @Override
+  PeerSockets sockets() {
+    return PeerSockets.tcp();
+  }
+
+  @Override
+  Scheduler scheduler() {
+    return StoppableTime.stopped();
+  }
+
+  /** TCP splits so many updates at any byte. */
+  @Test
+  void aMalformedUpdateBehindManyRoutesGetsItsNotification() throws IOException {
+    start(peer.row("a").addLocalAddresses("127.0.0.1"));
+    peer.accept(90, PLAIN);
+    peer.send(
+        (update("", USUAL, FIRST) + update(FIRST, "", "")).repeat(5_000)
+            + update("", USUAL, SECOND)
+            + END_OF_RIB);
+    becomes(List.of("10.2.0.0/16"), this::learned);
+    peer.send(update("", USUAL, "21 0a00000000"));
+    assertEquals(message(3, "03 0a"), peer.afterUpdates());
+    assertEquals("", peer.next());
+  }
 
   @Test
   void laterAttemptsDoNotHideTheCause() throws IOException {

@@ -1,7 +1,5 @@
 package io.heddle.northbound.bgp;
 
-import static io.heddle.model.Eventually.becomes;
-import static io.heddle.model.Eventually.stays;
 import static io.heddle.northbound.bgp.ScriptedPeer.PLAIN;
 import static io.heddle.northbound.bgp.wire.Hex.USUAL;
 import static io.heddle.northbound.bgp.wire.Hex.message;
@@ -22,13 +20,13 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Sessions with a peer that misbehaves, or that is edited. */
-class SpeakerTest extends SpeakerTestBase {
+class SpeakerTest extends VirtualSpeakerTestBase {
   @Test
   void aStartingMemberWaitsForItsRoutesAndKeepsThemWhenItStops() throws IOException {
     commit(Edit.put(peer.row("a").addFamilies("ipv4").build()));
     start(BgpLimits.LEARNED_ROUTES);
     announcements.replace(List.of(), store.snapshot().revision() - 1);
-    stays("no session", Duration.ofMillis(300), () -> speaker.sessions().isEmpty());
+    time.stays("no session", Duration.ofMillis(300), () -> speaker.sessions().isEmpty());
     announcements.replace(
         List.of(
             route("203.0.113.0/24", 0x01010101, 1000), route("203.0.113.0/24", 0x02020202, 100)),
@@ -83,7 +81,7 @@ class SpeakerTest extends SpeakerTestBase {
 
   @Test
   void aMalformedUpdateEndsAtMostItsOwnSession() throws IOException {
-    try (var other = new ScriptedPeer()) {
+    try (var other = newPeer()) {
       commit(Edit.put(other.row("b").build()));
       start(peer.row("a"));
       peer.accept(90, PLAIN);
@@ -117,7 +115,7 @@ class SpeakerTest extends SpeakerTestBase {
     peer.hangUp();
     peer.accept(90, PLAIN + " 40 06 8001 00010180");
     peer.send(update("", USUAL, SECOND));
-    stays("both routes", Duration.ofMillis(300), () -> learned().equals(both));
+    time.stays("both routes", Duration.ofMillis(300), () -> learned().equals(both));
     peer.send(END_OF_RIB);
     becomes(List.of("10.2.0.0/16"), this::learned);
 
@@ -132,10 +130,10 @@ class SpeakerTest extends SpeakerTestBase {
     peer.accept(90, PLAIN);
     for (int seconds = 1; seconds <= 2; seconds++) {
       assertEquals(END_OF_RIB, peer.next());
-      long lost = System.nanoTime();
+      long lost = time.elapsed().toNanos();
       peer.hangUp();
       peer.accept(90, PLAIN);
-      assertTrue(System.nanoTime() - lost >= Duration.ofSeconds(seconds).toNanos());
+      assertTrue(time.elapsed().toNanos() - lost >= Duration.ofSeconds(seconds).toNanos());
     }
   }
 
@@ -164,12 +162,12 @@ class SpeakerTest extends SpeakerTestBase {
     start(peer.row("a"));
     peer.accept(90, PLAIN);
     assertEquals(END_OF_RIB, peer.next());
-    long edited = System.nanoTime();
+    long edited = time.elapsed().toNanos();
     commit(Edit.put(peer.row("a").setLocalAs(65002).build()));
     // An edit during the wait does not get lost.
     commit(Edit.put(peer.row("a").setLocalAs(65003).build()));
     assertEquals("", peer.next());
-    assertTrue(System.nanoTime() - edited >= BgpLimits.MEMBER_TURN.toNanos());
+    assertTrue(time.elapsed().toNanos() - edited >= BgpLimits.MEMBER_TURN.toNanos());
     assertTrue(peer.accept(90, PLAIN).startsWith("04fdeb", 38));
   }
 
@@ -211,12 +209,12 @@ class SpeakerTest extends SpeakerTestBase {
     becomes(both, this::learned);
     stop();
     start(row);
-    stays("both routes", Duration.ofSeconds(1), () -> learned().equals(both));
+    time.stays("both routes", Duration.ofSeconds(1), () -> learned().equals(both));
     // Graceful restart is not agreed on, so the peer need not mark the end of its routes.
     peer.accept(90, PLAIN + RESTART);
-    long begun = System.nanoTime();
+    long begun = time.elapsed().toNanos();
     peer.send(update("", USUAL, SECOND));
     becomes(List.of("10.2.0.0/16"), this::learned);
-    assertTrue(System.nanoTime() - begun < BgpLimits.FIRST_ROUTES.toNanos() / 2);
+    assertTrue(time.elapsed().toNanos() - begun < BgpLimits.FIRST_ROUTES.toNanos() / 2);
   }
 }

@@ -31,10 +31,8 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Timeout;
 
 /** A speaker and its learner, with a scripted peer and the router {@code r}. */
-@Timeout(200)
 abstract class SpeakerTestBase {
   static final String END_OF_RIB = update("", "", "");
   static final String REFRESH = " 02 00 ";
@@ -53,9 +51,15 @@ abstract class SpeakerTestBase {
   Speaker speaker;
   RouteLearner learner;
 
+  abstract ScriptedPeer newPeer() throws IOException;
+
+  abstract PeerSockets sockets();
+
+  abstract Scheduler scheduler();
+
   @BeforeEach
   void build() throws IOException {
-    peer = new ScriptedPeer();
+    peer = newPeer();
     store
         .commit(
             Edit.observation(
@@ -71,11 +75,10 @@ abstract class SpeakerTestBase {
   }
 
   void start(int limit) {
-    speaker =
-        new Speaker(
-            store, membership, announcements, problems, PeerSockets::tcp, Scheduler.system());
+    speaker = new Speaker(store, membership, announcements, problems, this::sockets, scheduler());
     var alone =
-        new ClusterRoutes.Links(MemberMessenger.NONE, ActivityReader.NOTHING, System::nanoTime);
+        new ClusterRoutes.Links(
+            MemberMessenger.NONE, ActivityReader.NOTHING, speaker.scheduler()::nanos);
     learner = new RouteLearner(store, membership, speaker, problems, alone, limit);
   }
 

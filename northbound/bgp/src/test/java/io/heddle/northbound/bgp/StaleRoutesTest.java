@@ -1,7 +1,5 @@
 package io.heddle.northbound.bgp;
 
-import static io.heddle.model.Eventually.becomes;
-import static io.heddle.model.Eventually.stays;
 import static io.heddle.northbound.bgp.ScriptedPeer.PLAIN;
 import static io.heddle.northbound.bgp.wire.Hex.USUAL;
 import static io.heddle.northbound.bgp.wire.Hex.message;
@@ -19,7 +17,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Routes of peers that are in maintenance (RFC 8326) or restart for long (RFC 9494). */
-class StaleRoutesTest extends SpeakerTestBase {
+class StaleRoutesTest extends VirtualSpeakerTestBase {
   private static final String SHUTDOWN = " c0 08 04 ffff0000";
   private static final String STALE = " c0 08 04 ffff0006";
 
@@ -32,7 +30,7 @@ class StaleRoutesTest extends SpeakerTestBase {
 
   @Test
   void markedRoutesAreTheLastResort() throws IOException {
-    try (var other = new ScriptedPeer()) {
+    try (var other = newPeer()) {
       commit(Edit.put(other.row("b").build()));
       start(peer.row("a"));
       peer.accept(90, PLAIN);
@@ -54,7 +52,7 @@ class StaleRoutesTest extends SpeakerTestBase {
 
   @Test
   void routesStayForThePeersStaleTimeAsTheLastResort() throws IOException {
-    try (var other = new ScriptedPeer()) {
+    try (var other = newPeer()) {
       commit(Edit.put(other.row("b").build()));
       start(peer.row("a"));
       other.accept(90, PLAIN);
@@ -74,7 +72,7 @@ class StaleRoutesTest extends SpeakerTestBase {
       assertEquals(END_OF_RIB, peer.next());
       peer.hangUp();
       peer.accept(90, PLAIN + LONG_LIVED);
-      stays("the stale route", Duration.ofMillis(300), () -> learned().size() == 1);
+      time.stays("the stale route", Duration.ofMillis(300), () -> learned().size() == 1);
       peer.send(END_OF_RIB);
       becomes(List.of(), this::learned);
     }
