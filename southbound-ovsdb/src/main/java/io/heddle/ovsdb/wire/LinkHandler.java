@@ -90,7 +90,7 @@ final class LinkHandler extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext context, Object message) {
     var json = (JsonNode) message;
     var method = json.path("method").asText();
-    if (json.hasNonNull("method")) {
+    if (json.path("method").isTextual()) {
       if (method.equals("echo")) {
         answerEcho(json);
       } else if (method.equals("update")) {
