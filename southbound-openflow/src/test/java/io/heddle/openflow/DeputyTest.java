@@ -2,6 +2,7 @@ package io.heddle.openflow;
 
 import static io.heddle.model.Eventually.becomes;
 import static io.heddle.model.Eventually.eventually;
+import static io.heddle.model.Eventually.stays;
 import static io.heddle.openflow.TablePlans.unit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,9 +26,11 @@ import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInReceiver;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.StoppableTime;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Controller;
 import io.heddle.v1.Division;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +40,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +56,10 @@ class DeputyTest {
   private final Map<Integer, List<String>> answers = new ConcurrentHashMap<>();
 
   private final Set<String> deputies = ConcurrentHashMap.newKeySet();
+
+  /** How often each member has found that switches need heartbeats. */
+  private final Map<String, Integer> ticks = new ConcurrentHashMap<>();
+
   private volatile boolean heartbeats;
   private OvsSwitch host;
   private UUID chassis;
@@ -80,7 +88,9 @@ class DeputyTest {
 
     @Override
     public boolean sendsHeartbeats() {
-      return heartbeats;
+      boolean sends = heartbeats;
+      ticks.merge(member, sends ? 1 : 0, Integer::sum);
+      return sends;
     }
 
     @Override
@@ -113,6 +123,7 @@ class DeputyTest {
           name,
           new OpenflowSide(store, plans, s -> Ownership.of(s, name, false), new Server(name)));
     }
+    clocks(StoppableTime::stop);
     chassis = members.get("m1").chassis("hv1", host);
     host.dummyPort("p1", 1);
     host.connect(members.values().stream().mapToInt(OpenflowSide::port).toArray());
@@ -135,6 +146,10 @@ class DeputyTest {
     stalled.values().forEach(stall -> stall.complete(null));
     members.values().forEach(OpenflowSide::close);
     host.close();
+  }
+
+  private void clocks(Consumer<StoppableTime> change) {
+    members.values().forEach(member -> change.accept(member.time));
   }
 
   /** Sends a question, and returns the members that answer it. */
@@ -160,15 +175,18 @@ class DeputyTest {
   }
 
   @Test
-  void onlyTheOwnerAnswersWhileItWorks() throws InterruptedException {
+  void onlyTheOwnerAnswersWhileItWorks() {
     var answered = ask();
-    Thread.sleep(Deputies.PATIENCE.plus(Deputies.NEXT.multipliedBy(2)).toMillis());
-    assertEquals(List.of("m1"), answered);
+    // The answer and its receipt.
+    becomes("2", () -> host.appctl("coverage/read-counter", "ofproto_packet_out").strip());
+    clocks(time -> time.pass(Deputies.PATIENCE.plus(Deputies.NEXT.multipliedBy(2))));
+    stays("one answer", Duration.ofSeconds(1), () -> answered.equals(List.of("m1")));
   }
 
   /** The division stays as it is, as without a majority. */
   @Test
   void theLastMemberAnswersWithoutANewDivision() {
+    clocks(StoppableTime::resume);
     var flows = host.born().keySet();
     members.remove("m1").close();
     var deputy = ask().get(0);
@@ -182,6 +200,7 @@ class DeputyTest {
 
   @Test
   void aDeputyIsASlaveAgainWhenTheOwnerRecovers() {
+    clocks(StoppableTime::resume);
     stalled.put("m1", new CompletableFuture<>());
     var answered = ask();
     assertTrue(!answered.contains("m1"), answered::toString);
@@ -190,13 +209,18 @@ class DeputyTest {
     var roles = new TreeMap<Integer, String>();
     members.forEach((name, m) -> roles.put(m.port(), name.equals("m1") ? "master" : "slave"));
     becomes(roles, host::roles);
+    clocks(StoppableTime::stop);
     assertEquals("m1", ask().get(0));
   }
 
   @Test
   void aDeputySendsTheHeartbeatsOfAnOwnerThatIsGone() {
-    heartbeats = true;
     members.remove("m1").close();
+    heartbeats = true;
+    eventually(
+        "both expect heartbeats",
+        () -> members.keySet().stream().allMatch(name -> ticks.getOrDefault(name, 0) > 1));
+    clocks(time -> time.pass(Deputies.SILENCE));
     becomes(1, deputies::size);
   }
 }

@@ -60,7 +60,10 @@ class EndedConnectionsTest {
   @BeforeEach
   void start() {
     host = OvsSwitch.start(0x2b01);
+    host.keepConnections(OWN, OTHER);
     controller = new OpenflowSide();
+    // Each deletion is repeated after a pause, which only some tests let pass.
+    controller.time.stop();
     chassis = controller.chassis("hv1", host);
     host.dummyPort("p1", 1);
     host.connect(controller.port());
@@ -130,6 +133,7 @@ class EndedConnectionsTest {
     controller.install(chassis, plan(use(1, 90)));
     controller.install(chassis, plan());
     ZoneReuseTest.track(host);
+    controller.time.resume();
     becomes(Set.of(OTHER), () -> ZoneReuseTest.zones(host));
   }
 
@@ -176,6 +180,7 @@ class EndedConnectionsTest {
     restart(plan(rule(1, BACKEND), rule(2, ip(4))));
     assertEquals(Set.of(OTHER), ZoneReuseTest.zones(host));
     ZoneReuseTest.track(host);
+    controller.time.resume();
     becomes(Set.of(OTHER), () -> ZoneReuseTest.zones(host));
   }
 
@@ -214,6 +219,7 @@ class EndedConnectionsTest {
   /** The switch has its new flows, which do not show that connections remain. */
   @Test
   void theyEndIfTheSwitchWasDisconnectedBefore() {
+    controller.time.resume();
     host.vsctl("del-controller", "br-int");
     var disconnects = new AtomicBoolean(true);
     try (var relay =

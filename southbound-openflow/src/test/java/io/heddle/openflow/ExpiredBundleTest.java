@@ -4,7 +4,6 @@ import static io.heddle.model.Eventually.becomes;
 import static io.heddle.openflow.SwitchUpdateTest.keys;
 import static io.heddle.openflow.SwitchUpdateTest.units;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.openflow.message.MessageBuffer;
 import io.heddle.openflow.message.Protocol;
@@ -40,9 +39,12 @@ class ExpiredBundleTest {
       host.vsctl("set", "Open_vSwitch", ".", "other_config:bundle-idle-timeout=1");
       link.hold(bytes, TIMEOUT);
       long revision = controller.plans.plan(chassis, units(5, FLOWS));
+      becomes(true, link::held);
+      // The next bundle must not expire on a slow machine.
+      host.vsctl("set", "Open_vSwitch", ".", OvsSwitch.LASTING_BUNDLES);
       becomes(OptionalLong.of(revision), () -> controller.progress.installed(chassis));
       assertEquals(keys(units(5, FLOWS)), host.born().keySet());
-      assertTrue(link.held());
+
       becomes(List.of(), controller.problems::list);
     }
   }

@@ -2,6 +2,7 @@ package io.heddle.openflow;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Eventually;
 import io.heddle.openflow.message.MessageBuffer;
 import io.heddle.openflow.message.Protocol;
 import java.io.IOException;
@@ -14,7 +15,7 @@ final class FakeSwitch {
 
   static Socket dial(OpenflowSide controller) throws IOException {
     var socket = new Socket(InetAddress.getLoopbackAddress(), controller.port());
-    socket.setSoTimeout(20_000);
+    socket.setSoTimeout(Eventually.PATIENCE_MILLIS);
     return socket;
   }
 

@@ -2,7 +2,7 @@ package io.heddle.openflow;
 
 import static io.heddle.model.Eventually.becomes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
@@ -17,11 +17,11 @@ import io.heddle.plan.Decision;
 import io.heddle.plan.Layer;
 import io.heddle.plan.Unit;
 import io.heddle.plan.UnitKey;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,6 +44,7 @@ class FlowCountersTest {
   @BeforeEach
   void start() {
     controller = new OpenflowSide();
+    controller.time.stop();
     hv1 = controller.chassis("hv1", first);
     hv2 = controller.chassis("hv2", second);
     for (var host : Set.of(first, second)) {
@@ -97,6 +98,12 @@ class FlowCountersTest {
     assertEquals(RowCount.NONE, controller.count(DNS).of(WEB), "it was not asked for");
   }
 
+  private CounterReport expired(CompletableFuture<CounterReport> reading) {
+    controller.time.pass(CounterLimits.SWITCH_TIME);
+    becomes(true, reading::isDone);
+    return reading.join();
+  }
+
   private CounterReport read() {
     return controller.count(WEB, DNS);
   }
@@ -122,14 +129,15 @@ class FlowCountersTest {
     send(first, 2, 3);
     becomes(packets(3), () -> read().of(WEB));
     second.freeze(true);
-    long began = System.nanoTime();
-    var report = read();
-    var took = Duration.ofNanos(System.nanoTime() - began);
+    var reading = controller.counting(WEB, DNS);
+    // A switch answers in order, so the first one has counted when it confirms this plan.
+    controller.install(hv1, deciding(mac(2), Decision.of(WEB)), deciding(mac(3), Decision.of(DNS)));
+    assertFalse(reading.isDone());
+    var report = expired(reading);
     second.freeze(false);
     assertEquals(Set.of(hv1), report.chassis());
     assertEquals(packets(3), report.of(WEB));
-    // Long before the connection to the silent switch ends.
-    assertTrue(took.compareTo(CounterLimits.SWITCH_TIME.multipliedBy(5)) < 0, took::toString);
+
     becomes(Set.of(hv1, hv2), () -> read().chassis());
   }
 
@@ -152,7 +160,7 @@ class FlowCountersTest {
     assertEquals(State.ANSWERED, SingleFlow.state(hv1, controller.count(state, here)));
     assertEquals(State.UNKNOWN, SingleFlow.state(hv2, controller.count(state, here)));
     first.freeze(true);
-    var late = controller.count(state, here);
+    var late = expired(controller.counting(state, here));
     first.freeze(false);
     assertEquals(State.LATE, SingleFlow.state(hv1, late));
   }

@@ -1,5 +1,6 @@
 package io.heddle.openflow;
 
+import static io.heddle.model.Eventually.NEVER;
 import static io.heddle.model.Eventually.becomes;
 import static io.heddle.model.Eventually.eventually;
 import static io.heddle.openflow.FakeSwitch.assertClosed;
@@ -8,7 +9,6 @@ import static io.heddle.openflow.FakeSwitch.dial;
 import static io.heddle.openflow.FakeSwitch.introduce;
 import static io.heddle.openflow.SwitchUpdateTest.units;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.store.Edit;
 import io.heddle.openflow.message.MessageBuffer;
@@ -40,10 +40,22 @@ class MisbehavingSwitchTest {
     controller.close();
   }
 
+  private void limit(OpenflowSettings settings) {
+    controller.close();
+    controller = new OpenflowSide(settings);
+  }
+
   @Test
-  void dropsASwitchThatSendsNothing() throws IOException {
-    try (var silent = dial(controller)) {
+  void dropsASwitchThatSendsNoCompleteMessage() throws IOException {
+    limit(OpenflowSide.QUICK.withHandshakeLimit(Duration.ofSeconds(2)));
+    controller.time.stop();
+    try (var silent = dial(controller);
+        var web = dial(controller)) {
+      // As OpenFlow, this is the start of a long message.
+      web.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+      controller.time.resume();
       assertClosed(silent);
+      assertClosed(web);
     }
     eventually(
         "it is told",
@@ -57,9 +69,12 @@ class MisbehavingSwitchTest {
 
   @Test
   void dropsASwitchThatStopsSending() throws IOException {
+    limit(OpenflowSide.QUICK.withSilenceLimit(Duration.ofSeconds(4)));
+    controller.time.stop();
     var chassis = controller.chassis("hv1", "%016x".formatted(0x2006));
     try (var silent = introduce(controller, 0x2006)) {
       eventually("it is taken", () -> controller.state(chassis).isPresent());
+      controller.time.resume();
       assertClosed(silent);
     }
     eventually(
@@ -81,7 +96,6 @@ class MisbehavingSwitchTest {
               bytes(9, 5, 0, 8, 0, 0, 0, 0),
               bytes(4, 6, 0, 8, 0, 0, 0, 0),
               bytes(4, 0, 0, 12, 0, 0, 0, 0, 0, 1, 0, 0),
-              "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8),
               bytes(4, 0, 0, 8, 0, 0, 0, 0, 4, 6, 0, 9, 0, 0, 0, 0, 0),
               bytes(4, 0, 0, 8, 0, 0, 0, 0, 4, 1, 0, 8, 0, 0, 0, 0));
       for (var bytes : nonsense) {
@@ -140,14 +154,17 @@ class MisbehavingSwitchTest {
    */
   @Test
   void repeatsTheRoleRequestWithALaterEpoch() throws Exception {
-    try (var patient = new OpenflowSide(OpenflowSide.QUICK.withRetry(Duration.ofMinutes(1)))) {
+    try (var patient = new OpenflowSide(OpenflowSide.QUICK.withRetry(NEVER))) {
       patient.chassis("hv1", "%016x".formatted(0x200a));
       try (var behind = introduce(patient, 0x200a)) {
         var first = awaitRoleRequest(behind);
         patient.generation.set(first.generation() + 1);
         patient.store.commit(Edit.observation(Edit.put(Division.getDefaultInstance()))).join();
-        // Nothing shows when the member has seen the new epoch, so give it some time.
-        Thread.sleep(300);
+        // The member handles this row after it has told the connection of the epoch.
+        var other = patient.chassis("hv2", "%016x".formatted(0x200b));
+        try (var later = introduce(patient, 0x200b)) {
+          eventually("the member has seen the epoch", () -> patient.state(other).isPresent());
+        }
         behind
             .getOutputStream()
             .write(
@@ -195,6 +212,9 @@ class MisbehavingSwitchTest {
 
   @Test
   void aHangingSwitchDoesNotDelayOthers() {
+    limit(OpenflowSide.QUICK.withSilenceLimit(Duration.ofSeconds(4)));
+    // With the clock stopped, any wait for the hanging switch would last forever.
+    controller.time.stop();
     try (var slow = OvsSwitch.start(0x2010);
         var other = OvsSwitch.start(0x2011)) {
       var slowOne = controller.chassis("slow", slow);
@@ -208,12 +228,12 @@ class MisbehavingSwitchTest {
       try {
         controller.plans.plan(slowOne, many);
         for (int i = 0; i < 20; i++) {
-          long began = System.nanoTime();
+
           controller.install(otherOne, units(0, 10 + i));
-          var took = Duration.ofNanos(System.nanoTime() - began);
-          assertTrue(took.toMillis() < 2_000, "it took " + took);
         }
+        controller.time.resume();
         eventually("it is given up", () -> controller.progress.installed(slowOne).isEmpty());
+        controller.time.stop();
       } finally {
         slow.freeze(false);
       }

@@ -1,5 +1,6 @@
 package io.heddle.openflow;
 
+import static io.heddle.model.Eventually.NEVER;
 import static io.heddle.model.Eventually.eventually;
 
 import io.heddle.model.Eventually;
@@ -16,37 +17,42 @@ import io.heddle.openflow.wire.ListenException;
 import io.heddle.openflow.wire.SwitchSockets;
 import io.heddle.plan.Unit;
 import io.heddle.punt.PacketInReceiver;
-import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.StoppableTime;
 import io.heddle.v1.Chassis;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.Assertions;
 
 /** The OpenFlow side of a controller, with an in-memory store and with plans that a test sets. */
 final class OpenflowSide implements AutoCloseable {
+  /** Short pauses, and no limit that ends the connection of a slow switch. */
   static final OpenflowSettings QUICK =
       new OpenflowSettings(
           new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
           Optional.empty(),
           Duration.ofSeconds(1),
-          Duration.ofSeconds(4),
-          Duration.ofSeconds(2),
-          Duration.ofSeconds(10),
+          NEVER,
+          NEVER,
+          NEVER,
           Duration.ofMillis(500),
-          Duration.ofSeconds(30),
+          NEVER,
           Duration.ofMillis(500),
           Duration.ZERO,
           Duration.ofSeconds(2),
           8);
 
+  final StoppableTime time = new StoppableTime();
   final MemoryStore store;
   final TablePlans plans;
   final Progress progress = new Progress();
@@ -56,6 +62,9 @@ final class OpenflowSide implements AutoCloseable {
   private final PacketInReceiver packetInReceiver;
   private final OpenflowSettings settings;
   private OpenflowSouthbound southbound;
+
+  /** Switches that would still leave a controller that pauses for five seconds. */
+  private final Map<UUID, OvsSwitch> probing = new HashMap<>();
 
   OpenflowSide() {
     this(QUICK);
@@ -107,7 +116,7 @@ final class OpenflowSide implements AutoCloseable {
             ownership,
             with,
             SwitchSockets.tcp(),
-            Scheduler.system());
+            time);
     eventually("its port is free", () -> starts(made));
     return made;
   }
@@ -145,7 +154,9 @@ final class OpenflowSide implements AutoCloseable {
   }
 
   UUID chassis(String name, OvsSwitch host) {
-    return chassis(name, host.datapathId());
+    var chassis = chassis(name, host.datapathId());
+    probing.put(chassis, host);
+    return chassis;
   }
 
   UUID chassis(String name, String datapathId) {
@@ -167,6 +178,7 @@ final class OpenflowSide implements AutoCloseable {
   void install(UUID chassis, List<Unit> units) {
     long revision = plans.plan(chassis, units);
     Eventually.becomes(OptionalLong.of(revision), () -> progress.installed(chassis));
+    Optional.ofNullable(probing.remove(chassis)).ifPresent(OvsSwitch::endProbes);
   }
 
   /** Returns whether the switch has confirmed the newest plan. */
@@ -190,7 +202,11 @@ final class OpenflowSide implements AutoCloseable {
 
   /** Reads what all switches have counted for rows. */
   CounterReport count(UUID... rows) {
-    return southbound.read(Set.of(rows)).join();
+    return counting(rows).join();
+  }
+
+  CompletableFuture<CounterReport> counting(UUID... rows) {
+    return southbound.read(Set.of(rows));
   }
 
   boolean hasProblem(String name, String part) {

@@ -6,12 +6,14 @@ import static io.heddle.openflow.SwitchUpdateTest.units;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Eventually;
 import io.heddle.model.Needs;
 import io.heddle.tls.Pki;
 import io.heddle.tls.Tls;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
@@ -115,8 +117,11 @@ class OpenflowTlsTest {
 
   @Test
   void limitsTheTimeOfTheHandshake() throws Exception {
+    controller.close();
+    var settings = OpenflowSide.QUICK.withTls(Optional.of(new Tls(pki.files("heddle"))));
+    controller = new OpenflowSide(settings.withHandshakeLimit(Duration.ofSeconds(2)));
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), controller.port())) {
-      socket.setSoTimeout(20_000);
+      socket.setSoTimeout(Eventually.PATIENCE_MILLIS);
       // Before the end of the stream there may be only a TLS alert.
       assertTrue(socket.getInputStream().readAllBytes().length < 16);
     }

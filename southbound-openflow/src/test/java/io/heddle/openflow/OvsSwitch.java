@@ -18,7 +18,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -33,6 +32,9 @@ final class OvsSwitch implements AutoCloseable {
 
   /** Open vSwitch's NETDEV_DUMMY_MAX_QUEUE; its queue to a controller holds as many. */
   static final int PORT_HOLDS = 100;
+
+  /** By default, the switch discards the bundle of a controller that pauses for ten seconds. */
+  static final String LASTING_BUNDLES = "other_config:bundle-idle-timeout=3600";
 
   private final Path folder;
   private final String datapathId;
@@ -63,7 +65,12 @@ final class OvsSwitch implements AutoCloseable {
         "datapath_type=dummy",
         "fail_mode=secure",
         "protocols=OpenFlow13",
-        "other_config:datapath-id=" + datapathId);
+        "other_config:datapath-id=" + datapathId,
+        "--",
+        "set",
+        "Open_vSwitch",
+        ".",
+        LASTING_BUNDLES);
   }
 
   /**
@@ -119,10 +126,27 @@ final class OvsSwitch implements AutoCloseable {
       var name = "@c" + names.size();
       names.add(name);
       command.addAll(List.of("--id=" + name, "create", "Controller", "target=\"" + target + "\""));
-      command.addAll(List.of("max_backoff=1000", "inactivity_probe=5000", "--"));
+      // As Heddle sets it: Open vSwitch abandons a handshake after this time.
+      int backoff = target.startsWith("ssl:") ? 8_000 : 1_000;
+      command.addAll(List.of("max_backoff=" + backoff, "inactivity_probe=0", "--"));
     }
     command.addAll(List.of("set", "Bridge", "br-int", "controller=" + names));
     vsctl(command.toArray(String[]::new));
+  }
+
+  /** Open vSwitch 3.1 applies inactivity_probe only at the first change after it has connected. */
+  void endProbes() {
+    vsctl("set", "Open_vSwitch", ".", "external_ids:reconfigured=true");
+  }
+
+  /** Keeps UDP connections in these zones for an hour instead of a minute. */
+  void keepConnections(int... zones) {
+    vsctl(
+        "--id=@d create Datapath datapath_version=0 -- set Open_vSwitch . datapaths:dummy=@d"
+            .split(" "));
+    for (int zone : zones) {
+      vsctl("add-zone-tp", "dummy", "zone=" + zone, "udp_first=3600", "udp_single=3600");
+    }
   }
 
   /** The role of each controller by its port: "master", "slave" or "other". */
@@ -368,12 +392,7 @@ final class OvsSwitch implements AutoCloseable {
   }
 
   private static void kill(Process process) {
-    process.destroyForcibly();
-    try {
-      process.waitFor(5, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      throw new AssertionError(e);
-    }
+    process.destroyForcibly().onExit().join();
   }
 
   @Override

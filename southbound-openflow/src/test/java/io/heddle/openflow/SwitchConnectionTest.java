@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.FreePort;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.store.Edit;
 import io.heddle.openflow.wire.ListenException;
@@ -131,7 +132,7 @@ class SwitchConnectionTest {
 
   @Test
   void reportsAPortThatIsInUse() throws IOException {
-    try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+    try (var taken = new ServerSocket(FreePort.next(), 1, InetAddress.getLoopbackAddress())) {
       var settings =
           OpenflowSide.QUICK.withListen(
               new InetSocketAddress(InetAddress.getLoopbackAddress(), taken.getLocalPort()));
@@ -183,6 +184,7 @@ class SwitchConnectionTest {
 
   @Test
   void anAbsentSwitchBecomesAProblem() {
+    controller.time.stop();
     UUID chassis;
     try (var host = OvsSwitch.start(0x2013)) {
       chassis = controller.chassis("hv1", host);
@@ -195,6 +197,7 @@ class SwitchConnectionTest {
     assertFalse(installed());
     controller.restart();
     assertFalse(installed(), "who has just started does not know either");
+    controller.time.resume();
     eventually("nobody waits any more", this::installed);
     eventually("it is told", () -> controller.hasProblem("hv1", "is not connected over OpenFlow"));
   }

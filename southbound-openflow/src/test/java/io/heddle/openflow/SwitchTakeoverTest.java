@@ -169,6 +169,7 @@ class SwitchTakeoverTest {
 
   @Test
   void connectionsSurviveATakeover() {
+    host.keepConnections(5);
     host.dummyPort("p1", 1);
     plans.plan(chassis, ZoneReuseTest.tracking(1, 7, 5));
     awaitInstalled("m1");

@@ -48,6 +48,7 @@ class ZoneReuseTest {
     host = OvsSwitch.start(0x2a01);
     controller = new OpenflowSide();
     chassis = controller.chassis("hv1", host);
+    host.keepConnections(5, 40, 41);
     host.dummyPort("p1", 1);
   }
 

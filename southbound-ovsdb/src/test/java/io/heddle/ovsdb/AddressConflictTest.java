@@ -99,6 +99,7 @@ class AddressConflictTest {
 
   @Test
   void aChassisWithATargetLosesItsAddressAndKeepsItsRow() {
+    control.time.stop();
     control.commit(
         Edit.put(Chassis.newBuilder().setName("dialled").setTarget("tcp:127.0.0.1:1").build()));
     control
@@ -114,6 +115,7 @@ class AddressConflictTest {
         .join();
     hv2.join(control.port(), "geneve", "192.0.2.2");
     eventually("it is told", () -> control.hasProblem("hv2", "that of chassis \"dialled\""));
+    control.time.resume();
     becomes(SECOND, () -> control.encaps("hv2"));
     assertEquals(List.of("dialled", "hv1", "hv2"), chassis());
     assertEquals(

@@ -1,5 +1,6 @@
 package io.heddle.ovsdb;
 
+import static io.heddle.model.Eventually.NEVER;
 import static io.heddle.model.Eventually.becomes;
 import static io.heddle.model.Eventually.eventually;
 import static io.heddle.model.Eventually.stays;
@@ -9,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.heddle.model.Eventually;
-import io.heddle.ovsdb.OvsdbSettings.Timing;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,6 +38,8 @@ class BadHostTest {
        "where": [["name", "==", "br-int"]], "row": {"fail_mode": ["set", []]}}]}
       """
           .getBytes(StandardCharsets.UTF_8);
+
+  private static final Duration LIMIT = Duration.ofSeconds(2);
 
   private final ControllerSide control =
       new ControllerSide(
@@ -64,6 +67,13 @@ class BadHostTest {
     }
   }
 
+  /** Turns time limits on. The clock is stopped afterwards, so that hosts can join first. */
+  private void limit(Duration handshake, Duration deadAfter, Duration takeover) {
+    control.time.stop();
+    control.restart(ControllerSide.limits(handshake, deadAfter, takeover));
+    eventually("hv1 is back", () -> control.southbound().connected("hv1").isPresent());
+  }
+
   private OvsHost host(String name) {
     var host = OvsHost.start(name);
     others.add(host);
@@ -72,7 +82,7 @@ class BadHostTest {
 
   private Socket connect() throws IOException {
     var socket = new Socket(InetAddress.getLoopbackAddress(), control.port());
-    socket.setSoTimeout(10_000);
+    socket.setSoTimeout(Eventually.PATIENCE_MILLIS);
     sockets.add(socket);
     return socket;
   }
@@ -126,6 +136,7 @@ class BadHostTest {
 
   @Test
   void malformedMessagesEndTheirConnection() throws IOException {
+
     var deep = "{\"a\":".repeat(200);
     var long1 = "{\"a\":\"" + "x".repeat(2 << 20);
     for (var nonsense :
@@ -195,6 +206,8 @@ class BadHostTest {
 
   @Test
   void dropsASilentConnection() throws IOException {
+    limit(LIMIT, NEVER, NEVER);
+    control.time.resume();
     var socket = connect();
     assertTrue(isClosed(socket));
     eventually(
@@ -207,6 +220,8 @@ class BadHostTest {
 
   @Test
   void dropsAConnectionThatNeverCompletesAMessage() throws Exception {
+    limit(LIMIT, NEVER, NEVER);
+    control.time.resume();
     var socket = connect();
     int drops = 0;
     try {
@@ -224,29 +239,20 @@ class BadHostTest {
 
   @Test
   void stopsReadingFromAHostThatReadsNoReplies() throws IOException {
-    var patient =
-        new Timing(
-            Duration.ofMinutes(1),
-            Duration.ofMinutes(1),
-            Duration.ofMinutes(1),
-            ControllerSide.QUICK.takeover(),
-            ControllerSide.QUICK.settling(),
-            ControllerSide.QUICK.reconnectMin(),
-            ControllerSide.QUICK.reconnectMax(),
-            ControllerSide.QUICK.absence());
-    try (var calm = new ControllerSide(ControllerSide.loopback().withTiming(patient));
+
+    try (var calm = new ControllerSide();
         var socket = new Socket(InetAddress.getLoopbackAddress(), calm.port())) {
       var echo = "{\"id\":1,\"method\":\"echo\",\"params\":[\"" + "x".repeat(100_000) + "\"]}";
       var sent = new AtomicLong();
       var writer = new Thread(() -> flood(socket, echo.getBytes(StandardCharsets.UTF_8), sent));
       writer.start();
+      eventually("it sends", () -> sent.get() > 0);
       long before = -1;
-      for (int second = 0; second < 15 && before != sent.get(); second++) {
+      while (before != sent.get() && before < 64 << 20) {
         before = sent.get();
-        Eventually.stays("it is open", Duration.ofSeconds(1), writer::isAlive);
+        stays("it is open", Duration.ofSeconds(1), writer::isAlive);
       }
-      assertEquals(before, sent.get(), "it is stuck and not read any further");
-      assertTrue(before > 0 && before < 64 << 20, before + " bytes were taken in");
+      assertTrue(before < 64 << 20, before + " bytes were taken in");
     }
   }
 
@@ -263,6 +269,7 @@ class BadHostTest {
 
   @Test
   void moreConnectionsThanAllowedAreRefused() throws IOException {
+    limit(LIMIT, NEVER, NEVER);
     var crowd = new ArrayList<Socket>();
     for (int i = 0; i < 12; i++) {
       crowd.add(connect());
@@ -270,6 +277,7 @@ class BadHostTest {
     eventually(
         "it is said", () -> control.hasProblem("127.0.0.1", "a connection was refused: all"));
     hv1Works();
+    control.time.resume();
     for (var socket : crowd) {
       assertTrue(isClosed(socket));
     }
@@ -301,6 +309,8 @@ class BadHostTest {
 
   @Test
   void aReconnectingHostReplacesItsHalfOpenConnection() {
+    limit(NEVER, NEVER, LIMIT);
+    control.time.resume();
     hv1.freezeDatabase(true);
     var reborn = host("hv1");
     reborn.join(control.port(), "geneve", "192.0.2.1");
@@ -312,19 +322,26 @@ class BadHostTest {
 
   @Test
   void aHangingHostIsDroppedAndDelaysNoOther() {
+    limit(NEVER, LIMIT, NEVER);
     var hv2 = host("hv2");
     hv2.join(control.port(), "geneve", "192.0.2.2");
     eventually("hv2 has joined", () -> control.southbound().connected("hv2").isPresent());
+    hv2.freezeDatabase(true);
+    control.time.resume();
+    eventually("hv2 is given up", () -> control.southbound().connected("hv2").isEmpty());
+    eventually(
+        "and it is said",
+        () -> control.hasProblem("hv2", " s; check the host and the network to it"));
+    control.time.stop();
+    hv2.freezeDatabase(false);
+    eventually("hv2 is back", () -> control.southbound().connected("hv2").isPresent());
+
     hv2.freezeDatabase(true);
     var hv3 = host("hv3");
     hv3.join(control.port(), "geneve", "192.0.2.3");
     eventually(
         "hv1 has a tunnel to hv3 meanwhile", () -> hv1.ports("br-int").contains("ovn-hv3-0"));
     hv1Works();
-    eventually("hv2 is given up", () -> control.southbound().connected("hv2").isEmpty());
-    eventually(
-        "and it is said",
-        () -> control.hasProblem("hv2", " s; check the host and the network to it"));
     hv2.freezeDatabase(false);
     becomes(Optional.of(2), () -> control.southbound().connected("hv2").map(OvsdbHost::tunnels));
   }
@@ -363,13 +380,15 @@ class BadHostTest {
 
   @Test
   void limitsRepairsOfAHostThatRevertsThem() {
-    var stop = new boolean[1];
+    // The limit is a rate, which a slow machine would not reach.
+    control.time.stop();
+    var stop = new AtomicBoolean();
     var foe =
         new Thread(
             () -> {
               try (var database = hv1.database()) {
                 var answer = ByteBuffer.allocate(4096);
-                while (!stop[0]) {
+                while (!stop.get()) {
                   database.write(ByteBuffer.wrap(WITHOUT_FAIL_MODE));
                   database.read(answer.clear());
                 }
@@ -381,7 +400,8 @@ class BadHostTest {
     try {
       eventually("it is said", () -> control.hasProblem("hv1", "keeps changing"));
     } finally {
-      stop[0] = true;
+      stop.set(true);
+      control.time.resume();
     }
     becomes("secure", () -> hv1.vsctl("get-fail-mode", "br-int").strip());
     eventually("it is over", () -> control.problems.list().isEmpty());

@@ -1,5 +1,6 @@
 package io.heddle.ovsdb;
 
+import static io.heddle.model.Eventually.NEVER;
 import static io.heddle.model.Eventually.eventually;
 
 import io.heddle.model.FreePort;
@@ -16,7 +17,7 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.OvsdbSettings.Timing;
 import io.heddle.ovsdb.wire.HostSockets;
-import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.StoppableTime;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.Operation;
@@ -30,22 +31,15 @@ import org.junit.jupiter.api.Assertions;
 
 /** A controller's OVSDB side on a store in memory, listening on a free port of loopback. */
 final class ControllerSide implements AutoCloseable {
-  static final Timing QUICK =
-      new Timing(
-          Duration.ofSeconds(2),
-          Duration.ofSeconds(1),
-          Duration.ofSeconds(4),
-          Duration.ofMillis(1500),
-          Duration.ofSeconds(1),
-          Duration.ofMillis(100),
-          Duration.ofSeconds(1),
-          Duration.ofSeconds(2));
+  /** Short pauses, and no limit that ends the connection of a slow host. */
+  static final Timing QUICK = limits(NEVER, NEVER, NEVER);
 
+  final StoppableTime time = new StoppableTime();
   final MemoryStore store;
   final Progress progress = new Progress();
   final Problems problems = new Problems();
   private final Function<Snapshot, Ownership> ownership;
-  private final OvsdbSettings settings;
+  private OvsdbSettings settings;
   private OvsdbSouthbound southbound;
 
   ControllerSide() {
@@ -68,15 +62,34 @@ final class ControllerSide implements AutoCloseable {
             problems,
             ownership,
             settings,
-            new Observations(Scheduler.system().clock(), () -> 0),
+            new Observations(time.clock(), () -> 0),
             HostSockets.tcp(),
-            Scheduler.system());
+            time);
     southbound.start();
     this.settings = settings.withListen(southbound.address());
   }
 
   static OvsdbSettings loopback() {
     return OvsdbSettings.defaults().withListen(FreePort.loopback());
+  }
+
+  static Timing limits(Duration handshake, Duration deadAfter, Duration takeover) {
+    var second = Duration.ofSeconds(1);
+    return new Timing(
+        handshake,
+        second,
+        deadAfter,
+        takeover,
+        second,
+        Duration.ofMillis(100),
+        second,
+        Duration.ofSeconds(2));
+  }
+
+  void restart(Timing timing) {
+    stop();
+    settings = settings.withTiming(timing);
+    start();
   }
 
   void stop() {
@@ -96,9 +109,9 @@ final class ControllerSide implements AutoCloseable {
             problems,
             ownership,
             settings,
-            new Observations(Scheduler.system().clock(), () -> 0),
+            new Observations(time.clock(), () -> 0),
             HostSockets.tcp(),
-            Scheduler.system());
+            time);
     eventually("its port is free", () -> starts(southbound));
   }
 

@@ -50,6 +50,9 @@ class HostJoinTest {
     assertEquals("secure", hv1.get("Bridge", "br-int", "fail_mode"));
     assertEquals("[OpenFlow10, OpenFlow13, OpenFlow15]", hv1.get("Bridge", "br-int", "protocols"));
     assertEquals("\"true\"", hv1.get("Bridge", "br-int", "other_config:disable-in-band"));
+    eventually(
+        "ovs-vswitchd has the bridge",
+        () -> !hv1.get("Bridge", "br-int", "datapath_id").equals("[]"));
     becomes(
         Optional.of(hv1.get("Bridge", "br-int", "datapath_id").replace("\"", "")),
         () -> control.chassis("hv1").map(Chassis::getDatapathId));
@@ -232,9 +235,9 @@ class HostJoinTest {
     try (var told =
         new ControllerSide(
             ControllerSide.loopback()
-                .with(s -> s.openFlowAddress(Optional.of("198.51.100.7")).openFlowPort(16653)))) {
+                .with(s -> s.openFlowAddress(Optional.of("127.0.0.7")).openFlowPort(16653)))) {
       hv1.join(told.port(), "geneve", "192.0.2.1");
-      becomes(List.of("tcp:198.51.100.7:16653"), () -> hv1.controllers("br-int"));
+      becomes(List.of("tcp:127.0.0.7:16653"), () -> hv1.controllers("br-int"));
     }
     assertThrows(
         IllegalArgumentException.class,
@@ -245,6 +248,7 @@ class HostJoinTest {
   void nothingIsWrittenTwice() {
     hv1.join(control.port(), "geneve,vxlan", "192.0.2.1");
     eventually("there is a bridge", () -> !hv1.get("Bridge", "br-int", "datapath_id").isEmpty());
+    eventually("it has a controller", () -> !hv1.controllers("br-int").isEmpty());
     stays(
         "one transaction for the bridge, one for its controller",
         Duration.ofSeconds(2),

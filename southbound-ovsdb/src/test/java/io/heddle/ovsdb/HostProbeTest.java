@@ -1,5 +1,6 @@
 package io.heddle.ovsdb;
 
+import static io.heddle.model.Eventually.NEVER;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 class HostProbeTest {
   @Test
   void aMemberDoesNotCountItsOwnDelayAgainstAHost() throws Exception {
-    var timing = ControllerSide.QUICK;
+    var timing = ControllerSide.limits(NEVER, Duration.ofSeconds(2), NEVER);
     var settings = ControllerSide.loopback().withTiming(timing);
     var timer = Scheduler.system().loop("timer");
     var progress = new Progress();

@@ -107,7 +107,7 @@ class HostTakeoverTest {
     awaitTold();
     awaitOwner("m3");
     stays("nobody writes more", Duration.ofSeconds(2), () -> hv1.log().size() <= 5);
-    members.values().forEach(m -> assertEquals(List.of(), m.problems.list()));
+    members.values().forEach(m -> becomes(List.of(), m.problems::list));
   }
 
   /** Otherwise a member that is quick enough undoes {@code ovs-vsctl del-manager}. */

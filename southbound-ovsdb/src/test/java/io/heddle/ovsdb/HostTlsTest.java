@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Eventually;
 import io.heddle.model.FreePort;
 import io.heddle.model.Needs;
 import io.heddle.model.schema.FormatVersion;
@@ -190,6 +191,8 @@ class HostTlsTest {
     Pki.replace(pki.key("hv1"), pki.key("hv1"));
     becomes(
         List.of("geneve 192.0.2.1 {csum=true, tunnel_ports=shared}"), () -> control.encaps("hv1"));
+    control.time.stop();
+    control.time.pass(DroppedConnections.TOLD);
     becomes(List.of(), () -> control.problems.list());
   }
 
@@ -297,7 +300,7 @@ class HostTlsTest {
       eventually(
           "it is told",
           () -> control.hasProblem("127.0.0.1", "from this address are still joining"));
-      sockets.get(sockets.size() - 1).setSoTimeout(5_000);
+      sockets.get(sockets.size() - 1).setSoTimeout(Eventually.PATIENCE_MILLIS);
       assertEquals(-1, sockets.get(sockets.size() - 1).getInputStream().read());
     } finally {
       for (var socket : sockets) {

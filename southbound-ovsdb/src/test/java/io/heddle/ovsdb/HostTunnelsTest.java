@@ -62,6 +62,7 @@ class HostTunnelsTest {
         "{csum=\"true\", key=flow, local_ip=\"192.0.2.1\", remote_ip=\"192.0.2.2\"}",
         hv1.get("Interface", "ovn-hv2-0", "options"));
     assertEquals("\"hv2@192.0.2.2\"", hv1.get("Port", "ovn-hv2-0", "external_ids:ovn-chassis-id"));
+    becomes(List.of(), control.problems::list);
     stays("nothing is a problem", Duration.ofSeconds(2), () -> control.problems.list().isEmpty());
   }
 

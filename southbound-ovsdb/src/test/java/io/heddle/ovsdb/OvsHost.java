@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A real ovsdb-server and ovs-vswitchd in a folder of their own. The datapath is a dummy, so no
@@ -128,15 +127,7 @@ final class OvsHost implements AutoCloseable {
   }
 
   private static void kill(Optional<Process> process) {
-    process.ifPresent(
-        p -> {
-          p.destroyForcibly();
-          try {
-            p.waitFor(5, TimeUnit.SECONDS);
-          } catch (InterruptedException e) {
-            throw new AssertionError(e);
-          }
-        });
+    process.ifPresent(p -> p.destroyForcibly().onExit().join());
   }
 
   private Process spawn(List<String> command) {

@@ -1,9 +1,10 @@
 package io.heddle.ovsdb.ipfix;
 
+import static io.heddle.model.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.FreePort;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.observation.ConnectionFilter;
 import io.heddle.model.observation.Observations;
@@ -20,7 +21,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -77,13 +77,7 @@ class CollectorTest {
               message(11, target.token()))) {
         host.send(new DatagramPacket(bytes, bytes.length, LOOPBACK, target.port()));
       }
-      assertTimeoutPreemptively(
-          Duration.ofSeconds(30),
-          () -> {
-            while (report().getSampling().getRecords() < 2) {
-              Thread.sleep(10);
-            }
-          });
+      eventually("both records are read", () -> report().getSampling().getRecords() >= 2);
       assertEquals(3, report().getSampling().getLost());
       assertEquals(2, report().getSampling().getRefused());
       var sum = report().getConnections(0);
@@ -115,7 +109,7 @@ class CollectorTest {
 
   @Test
   void aPortInUseIsAProblemUntilItIsFree() throws IOException {
-    var other = new DatagramSocket(0, LOOPBACK);
+    var other = new DatagramSocket(FreePort.next(), LOOPBACK);
     try (other;
         var collector = collector(other.getLocalPort())) {
       assertEquals(Optional.empty(), collector.target(HOST));
@@ -126,7 +120,8 @@ class CollectorTest {
       assertEquals("IPFIX", problems.list().get(0).kind());
 
       other.close();
-      assertTrue(collector.retry());
+      // A program that another test starts has all sockets of this process for a moment.
+      eventually("the port is free", collector::retry);
       assertEquals(List.of(), problems.list());
       assertTrue(collector.target(HOST).isPresent());
 
