@@ -118,6 +118,7 @@ public final class OvsdbServer implements AutoCloseable {
             new QueryExecutor(queryThread, limits),
             limits);
     listening.add(self::close);
+    tls.ifPresent(ClientHandshake::warmUp);
     try {
       this.listener = listen(settings.address());
     } catch (CannotListenException e) {
@@ -167,7 +168,8 @@ public final class OvsdbServer implements AutoCloseable {
     return bound.channel();
   }
 
-  private void accept(Channel channel) {
+  /** Serves a new connection. */
+  void accept(Channel channel) {
     var unusedToo = channel.closeFuture().addListener(closed -> connections.decrementAndGet());
     if (connections.incrementAndGet() > limits.connections()) {
       LOG.warn(

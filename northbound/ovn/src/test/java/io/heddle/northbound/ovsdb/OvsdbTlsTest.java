@@ -1,9 +1,12 @@
 package io.heddle.northbound.ovsdb;
 
+import static io.heddle.model.Eventually.becomes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Eventually;
 import io.heddle.model.Needs;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
@@ -11,14 +14,16 @@ import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.tls.Pki;
 import io.heddle.tls.Tls;
+import io.heddle.tls.TlsFiles;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Origin;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -28,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** ovn-nbctl over TLS. */
 class OvsdbTlsTest {
-  private static final int ATTEMPTS = 10;
 
   @TempDir Path folder;
   private Path file;
@@ -77,35 +81,18 @@ class OvsdbTlsTest {
   private static final String MONITOR =
       "[\"OVN_Northbound\",null,{\"Logical_Switch\":{\"columns\":[\"name\"]}}]";
 
-  private void nbctl(Pki by, String name, String... command) {
-    var line =
-        new ArrayList<>(
-            List.of(
-                "ovn-nbctl",
-                "--timeout=20",
-                "--db=ssl:127.0.0.1:" + server.address().getPort(),
-                "--private-key=" + by.key(name),
-                "--certificate=" + by.certificate(name),
-                "--ca-cert=" + pki.authority()));
-    line.addAll(List.of(command));
-    Pki.run(line);
-  }
-
-  /**
-   * Retries, because ovn-nbctl gives up after a second, and a handshake on a busy machine may take
-   * longer.
-   */
-  private void patientNbctl(String... command) {
-    for (int attempt = 0; ; attempt++) {
-      try {
-        nbctl(pki, "operator", command);
-        return;
-      } catch (IllegalStateException e) {
-        if (attempt == ATTEMPTS || !e.getMessage().contains("connection failed")) {
-          throw e;
-        }
-      }
-    }
+  /** Has the TLS code of ovn-nbctl, but no limit of one second. TlsIT runs ovn-nbctl itself. */
+  private void insert(Pki by, String name, String protocol) {
+    Pki.run(
+        List.of(
+            "ovsdb-client",
+            "--timeout=" + Eventually.PATIENCE.toSeconds(),
+            "--private-key=" + by.key(name),
+            "--certificate=" + by.certificate(name),
+            "--ca-cert=" + pki.authority(),
+            "transact",
+            protocol + ":127.0.0.1:" + server.address().getPort(),
+            INSERT));
   }
 
   private int switches() {
@@ -113,23 +100,28 @@ class OvsdbTlsTest {
   }
 
   @Test
-  void ovnNbctlConnectsWithTls() {
-    patientNbctl("ls-add", "blue");
+  void ovsdbClientConnectsWithTls() {
+    insert(pki, "operator", "ssl");
     assertEquals(1, switches());
-    patientNbctl("ls-del", "blue");
-    assertEquals(0, switches());
+  }
+
+  @Test
+  void theWarmUpRunsAHandshakeAndToleratesASeparateAuthorityOfClients() throws Exception {
+    assertTrue(ClientHandshake.warmUp(new Tls(pki.files("heddle"))));
+    var clients = new Pki(folder, "clients").authority();
+    assertFalse(
+        ClientHandshake.warmUp(
+            new Tls(TlsFiles.of(pki.certificate("heddle"), pki.key("heddle"), clients))));
   }
 
   @Test
   void unknownClientsAreRefused() {
-    patientNbctl("show");
+    insert(pki, "operator", "ssl");
     var other = new Pki(folder, "other").issue("fake");
-    assertThrows(
-        IllegalStateException.class, () -> nbctl(other, "fake", "--timeout=2", "ls-add", "blue"));
-    var plain = "ovn-nbctl --timeout=2 --db=tcp:127.0.0.1:" + server.address().getPort();
-    assertThrows(IllegalStateException.class, () -> Pki.run(plain + " ls-add blue"));
-    assertEquals(0, switches());
-    assertTrue(server.connections() <= 1);
+    assertThrows(IllegalStateException.class, () -> insert(other, "fake", "ssl"));
+    assertThrows(IllegalStateException.class, () -> insert(pki, "operator", "tcp"));
+    assertEquals(1, switches());
+    becomes(0, server::connections);
   }
 
   /** The errors are those of ovsdb-server for a Connection row with read_only set. */
@@ -184,16 +176,21 @@ class OvsdbTlsTest {
       // Replaces the file atomically: a partly written one could be read, and would grant nothing.
       var next = Files.writeString(folder.resolve("next"), "write certificate operator\n");
       Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+      becomes(false, () -> mayRead(reader));
       var refused = reader.ask("list_dbs", "[]");
-      for (int i = 0;
-          i < 1_000 && (!refused.has("error") || refused.get("error").isJsonNull());
-          i++) {
-        Thread.sleep(10);
-        refused = reader.ask("list_dbs", "[]");
-      }
+
       assertEquals("permission error", refused.getAsJsonObject("error").get("error").getAsString());
       assertEquals(3, writer.result("transact", INSERT).getAsJsonArray().size());
       assertTrue(reader.isClosed());
+    }
+  }
+
+  private static boolean mayRead(JsonClient client) {
+    try {
+      var error = client.ask("list_dbs", "[]").get("error");
+      return error == null || error.isJsonNull();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 }
