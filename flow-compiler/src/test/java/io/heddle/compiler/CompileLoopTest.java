@@ -24,7 +24,7 @@ import io.heddle.plan.Plans;
 import io.heddle.plan.Plans.PlanChange;
 import io.heddle.plan.Unit;
 import io.heddle.plan.UnitKey;
-import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Division;
@@ -32,31 +32,32 @@ import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import io.heddle.v1.Transaction;
 import io.vavr.collection.TreeSet;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class CompileLoopTest {
+  private final VirtualTime time = new VirtualTime(1);
   private final MemoryStore store = new MemoryStore();
   private final Progress progress = new Progress();
   private final Problems problems = new Problems();
   private final CompileLoop loop =
-      new CompileLoop(
-          store, Features.ALL, progress, problems, new Announcements(), Scheduler.system());
+      new CompileLoop(store, Features.ALL, progress, problems, new Announcements(), time.process());
 
   @AfterEach
   void stop() {
@@ -77,12 +78,12 @@ class CompileLoopTest {
   }
 
   /** Applies plan changes as a switch would. */
-  private static final class Follower implements Plans.Follower {
+  private final class Follower implements Plans.Follower {
     final Map<UnitKey, Unit> units = new HashMap<>();
-    final BlockingQueue<PlanChange> changes = new LinkedBlockingQueue<>();
+    final Queue<PlanChange> changes = new ArrayDeque<>();
 
     @Override
-    public synchronized void planned(PlanChange change) {
+    public void planned(PlanChange change) {
       if (change.whole()) {
         units.clear();
       }
@@ -91,17 +92,17 @@ class CompileLoopTest {
       changes.add(change);
     }
 
-    PlanChange await(long revision) throws InterruptedException {
+    PlanChange await(long revision) {
       while (true) {
-        var change = changes.poll(120, TimeUnit.SECONDS);
-        assertTrue(change != null, "nothing was planned for revision " + revision);
+        time.eventually("a plan for revision " + revision, () -> !changes.isEmpty());
+        var change = changes.remove();
         if (change.revision() >= revision) {
           return change;
         }
       }
     }
 
-    synchronized Set<Flow> flows() {
+    Set<Flow> flows() {
       var flows = new HashSet<Flow>();
       units.values().forEach(u -> flows.addAll(u.flows()));
       return flows;
@@ -117,12 +118,12 @@ class CompileLoopTest {
   }
 
   @Test
-  void followersReceiveEveryChangeOfThePlan() throws Exception {
+  void followersReceiveEveryChangeOfThePlan() {
     chassis("hv1", 1);
     chassis("hv2", 2);
     // Otherwise the follower could get the plan of revision 1 first, and then only the changes of
     // revision 2.
-    progress.whenCompiled(2).get(120, TimeUnit.SECONDS);
+    time.join(progress.whenCompiled(2));
     var follower = new Follower();
     loop.follow(uuid("hv1"), follower);
     assertTrue(follower.await(2).whole());
@@ -139,19 +140,19 @@ class CompileLoopTest {
     commit(Edit.transaction(Edit.delete(LogicalSwitchPort.class, "p1")));
     follower.await(4);
     assertEquals(compiled(uuid("hv1")), follower.flows());
-    progress.whenCompiled(4).get(120, TimeUnit.SECONDS);
+    time.join(progress.whenCompiled(4));
   }
 
   @Test
-  void anUnknownChassisHasNoPlan() throws Exception {
+  void anUnknownChassisHasNoPlan() {
     chassis("hv1", 1);
-    progress.whenCompiled(1).get(120, TimeUnit.SECONDS);
+    time.join(progress.whenCompiled(1));
     var hv2 = Edit.put(UUID.randomUUID(), Chassis.newBuilder().setName("hv2").build());
     var follower = new Follower();
     loop.follow(UUID.fromString(hv2.getPut().getUuid()), follower);
     commit(Edit.transaction(TestNetwork.logicalSwitch("s1")));
-    progress.whenCompiled(2).get(120, TimeUnit.SECONDS);
-    loop.read(Network::chassis).get(120, TimeUnit.SECONDS);
+    time.join(progress.whenCompiled(2));
+    time.join(loop.read(Network::chassis));
     assertTrue(follower.changes.isEmpty(), "an empty plan would wipe the switch");
     commit(Edit.transaction(hv2));
     var first = follower.await(3);
@@ -160,7 +161,7 @@ class CompileLoopTest {
   }
 
   @Test
-  void aSwitchHasRevisionsWithoutChangesAtOnce() throws Exception {
+  void aSwitchHasRevisionsWithoutChangesAtOnce() {
     chassis("hv1", 1);
     var follower = new Follower();
     var following = loop.follow(uuid("hv1"), follower);
@@ -183,10 +184,10 @@ class CompileLoopTest {
     assertEquals(OptionalLong.of(4), progress.installed(uuid("hv1")), "nothing follows the plan");
   }
 
-  private void compile(Transaction transaction) throws Exception {
+  private void compile(Transaction transaction) {
     commit(transaction);
-    progress.whenCompiled(store.snapshot().revision()).get(120, TimeUnit.SECONDS);
-    loop.read(Network::chassis).get(120, TimeUnit.SECONDS);
+    time.join(progress.whenCompiled(store.snapshot().revision()));
+    time.join(loop.read(Network::chassis));
   }
 
   /**
@@ -203,7 +204,7 @@ class CompileLoopTest {
   }
 
   @Test
-  void reportsInvalidRowsAndDoesNotCompileThem() throws Exception {
+  void reportsInvalidRowsAndDoesNotCompileThem() {
     chassis("hv1", 1);
     var follower = new Follower();
     loop.follow(uuid("hv1"), follower);
@@ -239,7 +240,7 @@ class CompileLoopTest {
   }
 
   @Test
-  void reportsInterfacesWithoutAPort() throws Exception {
+  void reportsInterfacesWithoutAPort() {
     chassis("hv1", 1);
     compile(Edit.observation(TestNetwork.bind("p1", "hv1", 1)));
     var problem = problems.list().get(0);
@@ -250,7 +251,7 @@ class CompileLoopTest {
   }
 
   @Test
-  void aFailingFollowerDoesNotAffectOthers() throws Exception {
+  void aFailingFollowerDoesNotAffectOthers() {
     chassis("hv1", 1);
     loop.follow(
         uuid("hv1"),
@@ -277,7 +278,7 @@ class CompileLoopTest {
   }
 
   @Test
-  void aMemberCompilesItsOwnChassisAfterEachChangeOfTheDivision() throws Exception {
+  void aMemberCompilesItsOwnChassisAfterEachChangeOfTheDivision() {
     var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION);
     commit(Edit.observation(Edit.put(version.build())));
     IntStream.range(0, 12).forEach(n -> chassis("hv" + n, n));
@@ -290,7 +291,7 @@ class CompileLoopTest {
             new Problems(),
             new Announcements(),
             snapshot -> Ownership.of(snapshot, "m1", false),
-            Scheduler.system())) {
+            time.process())) {
       for (var row : List.of(even, even.toBuilder().putDiscounts("m2", 90).build())) {
         commit(Edit.observation(Edit.put(Ownership.ROW, row)));
         var own =
@@ -300,20 +301,20 @@ class CompileLoopTest {
                 .map(this::uuid)
                 .collect(Collectors.toSet());
         var plans = member.read(store.snapshot().revision(), Network::hashes);
-        assertEquals(own, plans.get(120, TimeUnit.SECONDS).chassis().keySet());
+        assertEquals(own, time.join(plans).chassis().keySet());
       }
     }
   }
 
   @Test
-  void aPortIsUpOnceItsChassisHasConfirmed() throws Exception {
+  void aPortIsUpOnceItsChassisHasConfirmed() {
     try (var status =
         new PortStatus(
             store,
             progress,
             snapshot -> Ownership.sole("m1", 1),
             (host, revision) -> CompletableFuture.completedFuture(null),
-            Scheduler.system())) {
+            time.process())) {
       chassis("hv1", 1);
       chassis("hv2", 2);
       progress.connected(uuid("hv1"));
@@ -329,7 +330,7 @@ class CompileLoopTest {
       long bound = binding.created();
       await(false);
       progress.installed(uuid("hv1"), bound - 1);
-      Thread.sleep(100);
+      time.runFor(Duration.ofSeconds(1));
       await(false);
       progress.installed(uuid("hv1"), bound);
       await(true);
@@ -348,7 +349,7 @@ class CompileLoopTest {
   }
 
   @Test
-  void routerPortsAndAllPortsOfALargeNetworkComeUp() throws InterruptedException {
+  void routerPortsAndAllPortsOfALargeNetworkComeUp() {
     chassis("hv1", 1);
     progress.connected(uuid("hv1"));
     int ports = 2_500;
@@ -368,7 +369,7 @@ class CompileLoopTest {
             progress,
             snapshot -> Ownership.sole("m1", 1),
             (host, revision) -> CompletableFuture.completedFuture(null),
-            Scheduler.system())) {
+            time.process())) {
       await("to-r", true);
       for (int i = 1; i <= ports; i++) {
         await("p" + i, true);
@@ -378,7 +379,7 @@ class CompileLoopTest {
 
   /** Writing the status of every new port would double the number of commits. */
   @Test
-  void writesNoStatusOfNewPortsThatAreDown() throws Exception {
+  void writesNoStatusOfNewPortsThatAreDown() {
     var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION);
     commit(Edit.observation(Edit.put(version.build()), TestNetwork.logicalSwitch("s1")));
     try (var status =
@@ -387,7 +388,7 @@ class CompileLoopTest {
             progress,
             snapshot -> Ownership.sole("m1", 1),
             (host, revision) -> CompletableFuture.completedFuture(null),
-            Scheduler.system())) {
+            time.process())) {
       for (int i = 1; i <= 30; i++) {
         commit(Edit.transaction(TestNetwork.port("p" + i, "s1", TestNetwork.address(i))));
       }
@@ -402,7 +403,7 @@ class CompileLoopTest {
 
   /** The port's initial status is down, although its interface existed before. */
   @Test
-  void aNewPortWithAnExistingInterfaceComesUp() throws Exception {
+  void aNewPortWithAnExistingInterfaceComesUp() {
     chassis("hv1", 1);
     var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION);
     commit(Edit.observation(Edit.put(version.build()), TestNetwork.logicalSwitch("s1")));
@@ -412,7 +413,7 @@ class CompileLoopTest {
             progress,
             snapshot -> Ownership.sole("m1", 1),
             (host, revision) -> CompletableFuture.completedFuture(null),
-            Scheduler.system())) {
+            time.process())) {
       progress.connected(uuid("hv1"));
       var toRouter =
           LogicalSwitchPort.newBuilder().setName("to-r").setLogicalSwitch("s1").setType("router");
@@ -428,7 +429,7 @@ class CompileLoopTest {
    * Without a chassis, a port has no owner that could report its status, so one member must do it.
    */
   @Test
-  void oneMemberWritesTheStatusOfUnboundPorts() throws Exception {
+  void oneMemberWritesTheStatusOfUnboundPorts() {
     var shares = Map.of("m1", 100, "m2", 100);
     commit(Edit.observation(TestNetwork.logicalSwitch("s1")));
     try (var m1 =
@@ -437,14 +438,14 @@ class CompileLoopTest {
                 progress,
                 s -> Ownership.divided("m1", 1, shares),
                 (host, revision) -> CompletableFuture.completedFuture(null),
-                Scheduler.system());
+                time.process());
         var m2 =
             new PortStatus(
                 store,
                 progress,
                 s -> Ownership.divided("m2", 1, shares),
                 (host, revision) -> CompletableFuture.completedFuture(null),
-                Scheduler.system())) {
+                time.process())) {
       for (int i = 1; i <= 5; i++) {
         commit(Edit.observation(TestNetwork.port("p" + i, "s1", TestNetwork.address(i))));
       }
@@ -454,21 +455,20 @@ class CompileLoopTest {
     }
   }
 
-  private void await(boolean up) throws InterruptedException {
+  private void await(boolean up) {
     await("p1", up);
   }
 
-  private void await(String name, boolean up) throws InterruptedException {
+  private void await(String name, boolean up) {
     var port =
         store.snapshot().named(Schema.rows().kind(LogicalSwitchPort.class), name).iterator().next();
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(120);
-    while (true) {
-      var row = store.snapshot().get(LogicalSwitchPort.class, port).orElseThrow();
-      if (row.hasUp() && row.getUp() == up) {
-        return;
-      }
-      assertTrue(System.nanoTime() < deadline, "the port is not " + (up ? "up" : "down"));
-      Thread.sleep(5);
-    }
+    time.becomes(
+        Optional.of(up),
+        () ->
+            store
+                .snapshot()
+                .get(LogicalSwitchPort.class, port)
+                .filter(LogicalSwitchPort::hasUp)
+                .map(LogicalSwitchPort::getUp));
   }
 }

@@ -25,6 +25,7 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.reach.Analyzer;
+import io.heddle.reach.UntimedAnalysis;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;
 import io.heddle.v1.ChangePlan;
@@ -60,7 +61,7 @@ class RandomPlansTest {
   private final CompileLoop compiler =
       new CompileLoop(
           store, Features.ALL, progress, problems, new Announcements(), Scheduler.system());
-  private final Analyzer analyzer = new Analyzer(Scheduler.system());
+  private final Analyzer analyzer = UntimedAnalysis.analyzer();
 
   @AfterEach
   void close() {

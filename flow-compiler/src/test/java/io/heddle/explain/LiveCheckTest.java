@@ -12,7 +12,7 @@ import io.heddle.model.counter.LivePath;
 import io.heddle.model.counter.RowCount;
 import io.heddle.model.counter.SingleFlow;
 import io.heddle.packets.TestScene;
-import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,9 +92,10 @@ class LiveCheckTest {
   }
 
   private LivePath watch(Duration time) {
-    return LiveCheck.of(scene.fabric(), PING, explanation)
-        .by(new Watch(switches(), time), Scheduler.system())
-        .join();
+    var clock = new VirtualTime(1);
+    return clock.join(
+        LiveCheck.of(scene.fabric(), PING, explanation)
+            .by(new Watch(switches(), time), clock.process()));
   }
 
   private void finds(boolean works, String sentence) {

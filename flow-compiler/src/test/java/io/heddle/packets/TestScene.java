@@ -18,7 +18,7 @@ import io.heddle.packet.WordReader;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInReceiver;
 import io.heddle.punt.PuntedPacket;
-import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.StoppableTime;
 import io.heddle.topology.Addressing;
 import io.heddle.trace.Failures;
 import io.heddle.trace.LearnedState;
@@ -161,7 +161,7 @@ public final class TestScene {
   public TestScene(Store store, Witness witness) {
     this.store = store.valid();
     this.witness = witness;
-    this.replies = Features.replies(store, Scheduler.system());
+    this.replies = Features.replies(store, StoppableTime.stopped());
     this.store.subscribe((after, changes) -> step(after, changes));
     network.update(snapshot, List.of());
   }

@@ -48,7 +48,7 @@ final class AccessTrial {
 
   final AccessPlan plan;
   final TestScene scene = new TestScene(new MemoryStore(), TestScene.Witness.NOBODY);
-  final AccessModel model = new AccessModel();
+  final AccessModel model = UntimedAnalysis.model();
   final Multiset<Verdict> verdicts = HashMultiset.create();
 
   AccessTrial(long seed) {

@@ -3,13 +3,13 @@ package io.heddle.reach;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Eventually;
 import io.heddle.model.state.Snapshot;
 import io.heddle.reach.network.AnalysisLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +36,7 @@ class AnalysisLimitsTest extends GuardedNetwork {
   private List<String> objecting(Snapshot before) {
     return analyzer
         .objections(before, store.snapshot())
-        .orTimeout(30, TimeUnit.SECONDS)
+        .orTimeout(Eventually.PATIENCE.toSeconds(), TimeUnit.SECONDS)
         .join()
         .stream()
         .map(result -> result.getGuard() + ": " + result.getReason())
@@ -89,7 +89,7 @@ class AnalysisLimitsTest extends GuardedNetwork {
         };
     var plan = analyzer.compare(before, store.snapshot());
     started.join();
-    time = UnaryOperator.identity();
+    time = limit -> Eventually.NEVER;
     assertEquals(List.of(), objecting(before));
     resume();
     assertTrue(plan.join().getTruncated());

@@ -2,6 +2,7 @@ package io.heddle.reach;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.model.Eventually;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.schema.Schema;
 import io.heddle.packets.TestScene;
@@ -60,7 +61,7 @@ abstract class GuardedNetwork {
 
   final MemoryStore store = new MemoryStore();
   final TestScene scene = new TestScene(store, TestScene.Witness.NOBODY);
-  volatile UnaryOperator<Duration> time = UnaryOperator.identity();
+  volatile UnaryOperator<Duration> time = limit -> Eventually.NEVER;
   final Analyzer analyzer = new Analyzer(limit -> time.apply(limit), Scheduler.system());
 
   @BeforeEach

@@ -8,7 +8,6 @@ import io.heddle.model.apply.StateMachine;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
-import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Guard;
 import io.heddle.v1.GuardResult;
 import io.heddle.v1.GuardResult.Verdict;
@@ -64,7 +63,7 @@ public final class OrdinaryGuards {
         IntStream.range(0, guards.size())
             .mapToObj(i -> guards.get(i).setName("g" + i).build())
             .toList();
-    try (var analyzer = new Analyzer(Scheduler.system())) {
+    try (var analyzer = UntimedAnalysis.analyzer()) {
       var results = judge(analyzer, snapshot, named);
       var verdicts = HashMultiset.create(results.stream().map(GuardResult::getVerdict).toList());
       var report =

@@ -71,7 +71,7 @@ class PacketFileAccessTest {
   }
 
   private static final class Contradictions implements TestScene.Witness {
-    private final AccessModel model = new AccessModel();
+    private final AccessModel model = UntimedAnalysis.model();
     private final String file;
     private final List<String> faults;
     private int checked;

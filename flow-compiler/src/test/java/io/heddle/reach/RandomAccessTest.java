@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.HashMultiset;
 import io.heddle.model.Seeds;
-import io.heddle.reach.network.AccessModel;
 import io.heddle.reach.network.AccessModel.Purpose;
 import io.heddle.v1.GuardResult.Verdict;
 import java.util.List;
@@ -29,7 +28,7 @@ class RandomAccessTest {
     for (int i = 0; i < 2; i++) {
       trial.checkChange();
     }
-    var fresh = new AccessModel();
+    var fresh = UntimedAnalysis.model();
     for (var guard : guards) {
       var query = new Judgement.Of(guard);
       assertEquals(

@@ -35,8 +35,8 @@ import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.TestCluster;
 import io.heddle.northbound.rowfile.RowFile;
-import io.heddle.reach.Analyzer;
 import io.heddle.reach.GuardWatch;
+import io.heddle.reach.UntimedAnalysis;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;
 import io.heddle.v1.AddressSet;
@@ -56,6 +56,7 @@ import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -118,7 +119,7 @@ class GuardedCommitsTest {
         cluster.stores.values().stream()
             .sorted(Comparator.comparing(one -> !one.membership().view().leads()))
             .toList()) {
-      var analyzer = part(new Analyzer(Scheduler.system()));
+      var analyzer = part(UntimedAnalysis.analyzer());
       analysis = AccessAnalysis.of(analyzer);
       members.add(part(new GuardedStore(store, analysis, store.messenger(), Scheduler.system())));
       part(new GuardWatch(store, analyzer, members.size() == 3 ? problems : new Problems()));
@@ -393,19 +394,25 @@ class GuardedCommitsTest {
 
   @Test
   void aBusyLeaderDoesNotStarveAFollower() throws Exception {
-    var stream = new ArrayList<CompletableFuture<Outcome>>();
-    for (int i = 0; i < 300; i++) {
-      stream.add(
-          members
-              .get(0)
-              .commit(
-                  Edit.transaction(Edit.put(AddressSet.newBuilder().setName("s" + i).build()))));
+    var stream = new ArrayDeque<CompletableFuture<Outcome>>();
+    int sets = 0;
+    while (sets < 10) {
+      stream.add(addSet(sets++));
     }
-    var outcome = members.get(2).commit(rows("- {kind: LogicalSwitch, name: red}")).join();
-    var last = assertInstanceOf(Outcome.Committed.class, stream.get(stream.size() - 1).join());
-    assertTrue(
-        assertInstanceOf(Outcome.Committed.class, outcome).receipt().getRevision()
-            < last.receipt().getRevision());
+    // The stream lasts until this commit succeeds, or has lost too often.
+    var outcome = members.get(2).commit(rows("- {kind: LogicalSwitch, name: red}"));
+    while (!stream.isEmpty()) {
+      assertInstanceOf(Outcome.Committed.class, stream.remove().join());
+      if (!outcome.isDone()) {
+        stream.add(addSet(sets++));
+      }
+    }
+    assertInstanceOf(Outcome.Committed.class, outcome.join());
+  }
+
+  private CompletableFuture<Outcome> addSet(int number) {
+    var set = AddressSet.newBuilder().setName("s" + number).build();
+    return members.get(0).commit(Edit.transaction(Edit.put(set)));
   }
 
   @Test

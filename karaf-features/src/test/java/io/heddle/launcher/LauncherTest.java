@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.FreePort;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -82,12 +83,11 @@ class LauncherTest {
     try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       var text = new StringBuilder();
       for (var use : PortCheck.USES) {
-        try (var free = new ServerSocket(0)) {
-          text.append(use.prefix()).append(".address = 127.0.0.1\n");
-          text.append(use.prefix()).append(".port = ");
-          text.append(use.prefix().equals("ovsdb") ? taken.getLocalPort() : free.getLocalPort());
-          text.append("\n");
-        }
+
+        text.append(use.prefix()).append(".address = 127.0.0.1\n");
+        text.append(use.prefix()).append(".port = ");
+        text.append(use.prefix().equals("ovsdb") ? taken.getLocalPort() : FreePort.next());
+        text.append("\n");
       }
       var settings = settings(Map.of(), text.toString());
       var message = assertThrows(StartFailure.class, () -> PortCheck.check(settings)).getMessage();

@@ -2,12 +2,14 @@ package io.heddle.readiness;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.model.FreePort;
 import io.heddle.model.Needs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.StandardSocketOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +22,8 @@ class OpenPortsTest {
 
   @Test
   void openedAndClosedPortsAreDetected() throws IOException {
-    var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-    var everywhere = new ServerSocket(0);
+    var socket = listen(FreePort.next());
+    var everywhere = new ServerSocket(FreePort.next());
     int one = socket.getLocalPort();
     int other = everywhere.getLocalPort();
     var ports = new OpenPorts(Map.of("one", one, "the other", other));
@@ -30,15 +32,21 @@ class OpenPortsTest {
     assertEquals(1, ports.searches(), "what was found is not searched for again");
     socket.close();
     assertEquals(List.of("one does not listen on port " + one), ports.check());
-    try (var again = new ServerSocket()) {
-      again.setReuseAddress(true);
-      again.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), one));
+    try (var again = listen(one)) {
       assertEquals(List.of(), ports.check());
     }
     everywhere.close();
     assertEquals(
         List.of("one does not listen on port " + one, "the other does not listen on port " + other),
         ports.check());
+  }
+
+  /** A program that another test starts keeps a closed socket of this process for a moment. */
+  private static ServerSocket listen(int port) throws IOException {
+    var socket = new ServerSocket();
+    socket.setOption(StandardSocketOptions.SO_REUSEPORT, true);
+    socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    return socket;
   }
 
   /** The local port of an outgoing connection is not a listening port. */

@@ -1,17 +1,16 @@
 package io.heddle.readiness;
 
+import static io.heddle.model.Eventually.becomes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.FreePort;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.v1.LogicalSwitch;
-import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -90,20 +90,20 @@ class StoreCheckTest {
   private List<RaftStore> open(List<StoreSettings> settings) {
     var opening =
         settings.stream()
-            .map(each -> CompletableFuture.supplyAsync(() -> RaftStore.open(each)))
+            .map(
+                each ->
+                    CompletableFuture.supplyAsync(
+                        () -> RaftStore.open(each), task -> new Thread(task).start()))
             .toList();
     var stores = opening.stream().map(CompletableFuture::join).toList();
     open.addAll(stores);
     return stores;
   }
 
-  private List<StoreSettings> three() throws IOException {
+  private List<StoreSettings> three() {
     Map<String, InetSocketAddress> members = new HashMap<>();
     for (var name : List.of("a", "b", "c")) {
-      try (var socket = new ServerSocket(0)) {
-        members.put(
-            name, new InetSocketAddress(InetAddress.getLoopbackAddress(), socket.getLocalPort()));
-      }
+      members.put(name, FreePort.loopback());
     }
     var settings = new ArrayList<StoreSettings>();
     for (var name : List.of("a", "b", "c")) {
@@ -122,17 +122,13 @@ class StoreCheckTest {
   }
 
   private List<String> await(Store store, Predicate<List<String>> wanted) {
-    long deadline = System.nanoTime() + DEADLINE.toNanos();
-    var found = check.check(Optional.of(store));
-    while (!wanted.test(found)) {
-      assertTrue(System.nanoTime() < deadline, "still " + found);
-      try {
-        Thread.sleep(20);
-      } catch (InterruptedException e) {
-        throw new AssertionError(e);
-      }
-      found = check.check(Optional.of(store));
-    }
-    return found;
+    var found = new AtomicReference<List<String>>();
+    becomes(
+        "as wanted",
+        () -> {
+          found.set(check.check(Optional.of(store)));
+          return wanted.test(found.get()) ? "as wanted" : found.toString();
+        });
+    return found.get();
   }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Does the cryptography of incoming handshakes, apart from the threads that serve established
@@ -26,13 +27,16 @@ public final class Handshakes {
 
   private final ThreadPoolExecutor threads;
   private final Duration limit;
+  private final LongSupplier clock;
   private final AtomicLong arrivals = new AtomicLong();
 
   /**
    * @param count number of threads; they end while there is no work
    * @param limit time for a peer to send its next message
+   * @param clock as {@link System#nanoTime}
    */
-  Handshakes(int count, Duration limit) {
+  Handshakes(int count, Duration limit, LongSupplier clock) {
+    this.clock = clock;
     this.limit = limit;
     this.threads =
         new ThreadPoolExecutor(
@@ -83,7 +87,7 @@ public final class Handshakes {
     private final Consumer<String> abort;
 
     // Guarded by this.
-    private long askedAt = System.nanoTime();
+    private long askedAt = clock.getAsLong();
     private int waiting;
     private Optional<Step> queued = Optional.empty();
     private long bytes;
@@ -115,7 +119,7 @@ public final class Handshakes {
         synchronized (this) {
           waiting--;
           queued = queued.filter(step -> waiting > 0);
-          askedAt = System.nanoTime();
+          askedAt = clock.getAsLong();
         }
       }
     }
@@ -129,7 +133,7 @@ public final class Handshakes {
      * present time while the peer waits for this end.
      */
     public synchronized long askedAt() {
-      return waiting > 0 ? System.nanoTime() : askedAt;
+      return waiting > 0 ? clock.getAsLong() : askedAt;
     }
 
     /** Counts bytes from the peer, and aborts the handshake if there are too many. */
@@ -162,7 +166,7 @@ public final class Handshakes {
           return;
         }
       }
-      long left = askedAt() + limit.toNanos() - System.nanoTime();
+      long left = askedAt() + limit.toNanos() - clock.getAsLong();
       if (left > 0) {
         CompletableFuture.delayedExecutor(left, TimeUnit.NANOSECONDS, Runnable::run)
             .execute(this::watch);

@@ -36,7 +36,8 @@ public final class Tls implements AutoCloseable {
 
   /** Half of the processors at most, so that a flood of connections leaves time for other work. */
   private final Handshakes handshakes =
-      new Handshakes(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), HANDSHAKE);
+      new Handshakes(
+          Math.max(1, Runtime.getRuntime().availableProcessors() / 2), HANDSHAKE, System::nanoTime);
 
   private final PeerAdmission hosts = new PeerAdmission();
   private final PeerAdmission members = new PeerAdmission();

@@ -1,5 +1,6 @@
 package io.heddle.tls;
 
+import static io.heddle.model.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -285,10 +286,7 @@ class TlsTest {
       var hv9 = new Tls(TlsFiles.of(other.certificate("hv9"), other.key("hv9"), pki.authority()));
       var before = tls.context();
       Pki.replace(both, other.authority());
-      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(120);
-      while (tls.context() == before && System.nanoTime() < deadline) {
-        TimeUnit.MILLISECONDS.sleep(5);
-      }
+      eventually("the new files are in use", () -> tls.context() != before);
       assertTrue(connect(tls, hv9).is("hv9"));
       // hv1 was accepted before, but must not be able to resume its TLS session.
       assertThrows(Exception.class, () -> connect(tls, hv1));

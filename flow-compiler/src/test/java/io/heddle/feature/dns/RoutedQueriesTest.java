@@ -8,7 +8,7 @@ import io.heddle.packet.Datagram;
 import io.heddle.packet.Packet;
 import io.heddle.packets.TestScene;
 import io.heddle.punt.PuntedPacket;
-import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.StoppableTime;
 import io.heddle.trace.LearnedState;
 import io.heddle.trace.Trace;
 import io.heddle.trace.Tracer;
@@ -36,7 +36,7 @@ class RoutedQueriesTest {
 
   private final MemoryStore store = new MemoryStore();
   private final TestScene scene = new TestScene(store, TestScene.Witness.NOBODY);
-  private final DnsReplies controller = new DnsReplies(store, Scheduler.system());
+  private final DnsReplies controller = new DnsReplies(store, StoppableTime.stopped());
   private LearnedState learned = LearnedState.NOTHING;
 
   @BeforeEach

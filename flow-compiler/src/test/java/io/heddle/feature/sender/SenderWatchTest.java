@@ -13,7 +13,7 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.packet.Packet;
 import io.heddle.punt.PuntedPacket;
-import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
@@ -31,7 +31,7 @@ class SenderWatchTest {
   private static final String WRONG = "0a:00:00:00:00:99";
 
   private final MemoryStore store = new MemoryStore();
-  private final SenderWatch watch = new SenderWatch(store, Scheduler.system());
+  private final SenderWatch watch = new SenderWatch(store, new VirtualTime(1).process());
   private UUID chassis;
 
   @BeforeEach

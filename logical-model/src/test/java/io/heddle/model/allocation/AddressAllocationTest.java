@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.TestRows;
+import io.heddle.model.Work;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
@@ -359,12 +360,8 @@ class AddressAllocationTest {
         "LogicalSwitchPort p1 addresses[0]: 10.0.0.7 cannot be allocated from subnet 10.1.0.0/24");
   }
 
-  /**
-   * The limit leaves a wide margin for busy machines; a linear search through the ports takes
-   * minutes.
-   */
   @Test
-  void allocationTimeDoesNotGrowWithTheNumberOfPorts() {
+  void allocationWorkDoesNotGrowWithTheNumberOfPorts() {
     int ports = 25_000;
     rows.commit(giving("s", "subnet", "10.0.0.0/16", "ipv6_prefix", "fd00::"));
     for (int i = 0; i < ports; i += 1_000) {
@@ -379,12 +376,16 @@ class AddressAllocationTest {
         .values()
         .forEach(row -> given.add(row.as(LogicalSwitchPort.class).getDynamicAddresses()));
     assertEquals(ports, given.size());
-    long start = System.nanoTime();
-    for (int i = 0; i < 1_000; i++) {
-      rows.commit(delete(LogicalSwitchPort.class, "p" + i));
-      rows.commit(port("q" + i, "dynamic"));
-    }
-    long each = (System.nanoTime() - start) / 1_000_000 / 1_000;
-    assertTrue(each < 10, "a port took " + each + " ms");
+    var few = new TestRows();
+    few.commit(giving("s", "subnet", "10.0.0.0/16", "ipv6_prefix", "fd00::"));
+    few.commit(IntStream.range(0, 500).mapToObj(i -> port("p" + i, "dynamic")).toList());
+    Work.assertLocal("a port", n -> replace(few, 500 - n), n -> replace(rows, ports - n));
+  }
+
+  private static long replace(TestRows rows, int port) {
+    var work = new Work();
+    work.run(() -> rows.commit(delete(LogicalSwitchPort.class, "p" + port)));
+    work.run(() -> rows.commit(port("q" + port, "dynamic")));
+    return work.take();
   }
 }

@@ -17,7 +17,7 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
 import io.heddle.reach.Analyzer;
-import io.heddle.runtime.Scheduler;
+import io.heddle.reach.UntimedAnalysis;
 import io.heddle.v1.Acl;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Guard;
@@ -39,7 +39,7 @@ class GuardRefusalsTest {
   /** Checks commits against the guards, as the store of a controller does. */
   private static final class CheckingStore implements Store {
     private final MemoryStore store = new MemoryStore();
-    private final Analyzer analyzer = new Analyzer(Scheduler.system());
+    private final Analyzer analyzer = UntimedAnalysis.analyzer();
     private boolean namesRows = true;
 
     @Override

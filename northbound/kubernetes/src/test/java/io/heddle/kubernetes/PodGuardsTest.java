@@ -13,7 +13,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.reach.Analyzer;
 import io.heddle.reach.OrdinaryGuards;
-import io.heddle.runtime.Scheduler;
+import io.heddle.reach.UntimedAnalysis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Guard;
 import io.heddle.v1.GuardResult.Verdict;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class PodGuardsTest {
   private final MemoryStore store = new MemoryStore();
   private final TestCluster cluster = new TestCluster(store);
-  private final Analyzer analyzer = new Analyzer(Scheduler.system());
+  private final Analyzer analyzer = UntimedAnalysis.analyzer();
 
   @BeforeEach
   void start() {

@@ -19,7 +19,7 @@ import io.heddle.northbound.ovsdb.OvsdbServer;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.StoreSettings;
-import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.StoppableTime;
 import io.heddle.v1.AccessReport;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Guard;
@@ -66,7 +66,7 @@ class AbandonedCommitsTest {
     var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
     raft.commit(Edit.observation(Edit.put(version))).join();
     var analysis = AccessAnalysis.of(new SlowAnalysis());
-    guarded = new GuardedStore(raft, analysis, MemberMessenger.NONE, Scheduler.system());
+    guarded = new GuardedStore(raft, analysis, MemberMessenger.NONE, StoppableTime.stopped());
   }
 
   @AfterEach

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.FreePort;
 import io.heddle.model.Needs;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
@@ -31,7 +32,6 @@ import io.heddle.v1.Identity;
 import io.heddle.v1.api.InviteRequest;
 import io.heddle.v1.api.InviteResponse;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,9 +68,7 @@ class EnrolmentTest {
     folder = ClusterFolder.in(top);
     folder.createAuthority();
     folder.configure("heddle", new TreeMap<>(Map.of("heddle", "127.0.0.77:6646")), Instant.now());
-    try (var socket = new ServerSocket(0)) {
-      port = socket.getLocalPort();
-    }
+    port = FreePort.next();
     start("store");
   }
 

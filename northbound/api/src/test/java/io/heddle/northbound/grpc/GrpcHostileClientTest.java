@@ -18,6 +18,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.stub.StreamObserver;
+import io.heddle.model.Eventually;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.Transaction;
 import io.heddle.v1.api.BackupPiece;
@@ -62,7 +63,7 @@ class GrpcHostileClientTest {
 
   private static Socket connect(TestServer served) throws IOException {
     var socket = new Socket(InetAddress.getLoopbackAddress(), served.server.port());
-    socket.setSoTimeout(20_000);
+    socket.setSoTimeout(Eventually.PATIENCE_MILLIS);
     return socket;
   }
 
@@ -159,14 +160,15 @@ class GrpcHostileClientTest {
       int endless = client.call(NorthboundGrpc.getCommitMethod());
       client.message(endless, Transaction.getDefaultInstance());
       assertEquals(Code.DEADLINE_EXCEEDED, client.end(endless));
-      serves(served);
+      // The short limit applies to this client too.
+      eventually("calls are answered", () -> answers(served));
     }
   }
 
   @Test
-  void incompleteMessagesAreBoundedAndTimeOut() throws Exception {
+  void incompleteMessagesAreBounded() throws Exception {
     var limits = TestLimits.by("incomingBytes", 100_000L);
-    limits = TestLimits.by(limits, "requestTime", Duration.ofMillis(2_000));
+    limits = TestLimits.by(limits, "requestTime", Eventually.NEVER);
     try (var served = new TestServer(limits, 10);
         var client = new FrameClient(served.server.port())) {
       var streams = new ArrayList<Integer>();
@@ -179,9 +181,18 @@ class GrpcHostileClientTest {
       }
       assertEquals(Code.RESOURCE_EXHAUSTED, client.end(streams.get(2)));
       serves(served);
-      assertEquals(Code.DEADLINE_EXCEEDED, client.end(streams.get(0)));
-      assertEquals(Code.DEADLINE_EXCEEDED, client.end(streams.get(1)));
-      serves(served);
+    }
+  }
+
+  @Test
+  void incompleteLaterMessageOfAStreamTimesOut() throws Exception {
+    try (var served = new TestServer(TestLimits.by("requestTime", Duration.ofSeconds(1)), 10);
+        var client = new FrameClient(served.server.port())) {
+      int stream = client.call(ServerReflectionGrpc.getServerReflectionInfoMethod());
+      client.message(stream, ServerReflectionRequest.newBuilder().setListServices("").build());
+      client.part(stream, 50_000, 40_000, 10_000);
+      assertEquals(Code.DEADLINE_EXCEEDED, client.end(stream));
+      eventually("calls are answered", () -> answers(served));
     }
   }
 

@@ -100,7 +100,7 @@ class WaitForTest {
       call.cancel(true);
     }
     waiting(0);
-    assertEquals(0, served.progress.waiting());
+    eventually("nothing waits for the compiler", () -> served.progress.waiting() == 0);
   }
 
   @Test
@@ -115,7 +115,7 @@ class WaitForTest {
                     .waitFor(request(1, Stage.INSTALLED)));
     assertEquals(Code.DEADLINE_EXCEEDED, refused.getStatus().getCode());
     waiting(0);
-    assertEquals(0, served.progress.waiting());
+    eventually("nothing waits for the compiler", () -> served.progress.waiting() == 0);
   }
 
   @Test

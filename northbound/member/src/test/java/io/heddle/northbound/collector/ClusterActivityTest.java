@@ -7,7 +7,7 @@ import io.heddle.model.SettableMembership;
 import io.heddle.model.activity.ActivityReport;
 import io.heddle.model.bgp.BgpState;
 import io.heddle.model.cluster.Membership;
-import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.MemberActivity;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Each member reports its own hosts, and any member can be asked about all. */
 class ClusterActivityTest {
+  private final VirtualTime time = new VirtualTime(1);
   private final LocalMessenger messages = new LocalMessenger();
 
   private ClusterActivity member(String name, String... live) {
@@ -26,7 +27,7 @@ class ClusterActivityTest {
         BgpState.NONE,
         new SettableMembership(view),
         messages.of(name),
-        Scheduler.system());
+        time.process());
   }
 
   private static MemberActivity activity(String member) {
@@ -40,7 +41,7 @@ class ClusterActivityTest {
         var m3 = member("m3", "m1", "m2", "m3")) {
       var all = List.of(activity("m1"), activity("m2"), activity("m3"));
       for (var member : List.of(m1, m2, m3)) {
-        assertEquals(new ActivityReport(all, List.of()), member.read().join());
+        assertEquals(new ActivityReport(all, List.of()), time.join(member.read()));
       }
     }
   }
@@ -50,8 +51,9 @@ class ClusterActivityTest {
     try (var m1 = member("m1", "m1", "m2");
         var m2 = member("m2", "m1", "m2", "m3")) {
       var known = List.of(activity("m1"), activity("m2"));
-      assertEquals(new ActivityReport(known, List.of("m3")), m1.read().join(), "m3 is not live");
-      assertEquals(new ActivityReport(known, List.of("m3")), m2.read().join(), "m3 is late");
+      assertEquals(
+          new ActivityReport(known, List.of("m3")), time.join(m1.read()), "m3 is not live");
+      assertEquals(new ActivityReport(known, List.of("m3")), time.join(m2.read()), "m3 is late");
     }
   }
 }

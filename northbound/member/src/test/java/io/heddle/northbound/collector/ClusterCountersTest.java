@@ -8,7 +8,7 @@ import io.heddle.model.cluster.Membership;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.counter.CounterReport;
 import io.heddle.model.counter.RowCount;
-import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.VirtualTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Each member knows the counters of its own switches; their sum is the same at all members. */
 class ClusterCountersTest {
+  private final VirtualTime time = new VirtualTime(1);
   private static final UUID RULE = new UUID(0, 7);
   private static final UUID OTHER = new UUID(-1, -7);
 
@@ -31,7 +32,7 @@ class ClusterCountersTest {
     var all = new TreeSet<>(List.of("m1", "m2", "m3"));
     var view = new Membership.View(name, all, all, Optional.of("m1"), 1);
     return new ClusterCounters(
-        own, new SettableMembership(view), messages.of(name), Scheduler.system());
+        own, new SettableMembership(view), messages.of(name), time.process());
   }
 
   /** Counts this for each row that is asked for. */
@@ -52,7 +53,7 @@ class ClusterCountersTest {
       var hosts = Set.of(new UUID(0, 1), new UUID(0, 2), new UUID(0, 3));
       var expected = new CounterReport(hosts, Map.of(RULE, sum, OTHER, sum));
       for (var member : List.of(m1, m2, m3)) {
-        assertEquals(expected, member.read(Set.of(RULE, OTHER)).join());
+        assertEquals(expected, time.join(member.read(Set.of(RULE, OTHER))));
       }
     }
   }
@@ -61,10 +62,10 @@ class ClusterCountersTest {
   void aSilentMemberCostsOnlyItsHosts() {
     try (var m1 = member("m1", counting(1, new RowCount(1, 60, 0, 0)));
         var m2 = member("m2", counting(2, new RowCount(10, 600, 3, 180)))) {
-      var report = m1.read(Set.of(RULE)).join();
+      var report = time.join(m1.read(Set.of(RULE)));
       assertEquals(Set.of(new UUID(0, 1), new UUID(0, 2)), report.chassis());
       assertEquals(new RowCount(11, 660, 3, 180), report.of(RULE));
-      assertEquals(report, m2.read(Set.of(RULE)).join());
+      assertEquals(report, time.join(m2.read(Set.of(RULE))));
     }
   }
 
@@ -75,7 +76,7 @@ class ClusterCountersTest {
         var m2 = member("m2", counting(1, count));
         var m3 = member("m3", counting(3, count))) {
       for (var member : List.of(m1, m2, m3)) {
-        assertEquals(new RowCount(10, 600, 0, 0), member.read(Set.of(RULE)).join().of(RULE));
+        assertEquals(new RowCount(10, 600, 0, 0), time.join(member.read(Set.of(RULE))).of(RULE));
       }
     }
   }

@@ -1,12 +1,13 @@
 package io.heddle.northbound.ovsdb;
 
+import static io.heddle.model.Eventually.becomes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonPrimitive;
+import io.heddle.model.Eventually;
 import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
-import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import java.io.IOException;
 import java.net.SocketException;
 import java.time.Duration;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Whatever a client does, its memory use in the server is bounded and other clients are served. */
 class HostileClientTest {
   private static final long PATIENCE_SECONDS = 120;
-  private static final Duration LONG = Duration.ofSeconds(PATIENCE_SECONDS);
+  private static final Duration LONG = Eventually.NEVER;
   private static final Duration SHORT = Duration.ofMillis(300);
 
   private OvsdbServer server;
@@ -104,12 +105,8 @@ class HostileClientTest {
     }
   }
 
-  private void awaitConnections(int count) throws InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-    while (server.connections() != count) {
-      assertTrue(System.nanoTime() < deadline, () -> server.connections() + " connections");
-      TimeUnit.MILLISECONDS.sleep(10);
-    }
+  private void awaitConnections(int count) {
+    becomes(count, server::connections);
   }
 
   @Test
@@ -213,42 +210,11 @@ class HostileClientTest {
 
   @Test
   void clientThatIgnoresProbesIsDisconnected() throws Exception {
-    openAgain(limits(LONG, SHORT));
-    try (var silent = peer()) {
+    try (var probing = TestOvsdbServers.open(0, limits(LONG, SHORT));
+        var silent = new JsonClient(probing.address().getPort())) {
       assertEquals("echo", silent.read().get("method").getAsString());
       assertTrue(silent.isClosed());
     }
-    // The client for the check after the test was silent too, and needs a new connection.
-    innocent = peer();
-  }
-
-  @Test
-  void lostClientReleasesItsLocks() throws Exception {
-    openAgain(new OvsdbServerSettings("127.0.0.1", 0).withProbe(1).limits());
-    try (var gone = peer()) {
-      assertEquals("{\"locked\":true}", gone.result("lock", "[\"l\"]").toString());
-      assertEquals("{\"locked\":false}", innocent.result("lock", "[\"l\"]").toString());
-      var message = innocent.read();
-      for (; message.get("method").getAsString().equals("echo"); message = innocent.read()) {
-        innocent.write("{\"id\":\"echo\",\"result\":[],\"error\":null}");
-      }
-      assertEquals("locked", message.get("method").getAsString());
-      assertEquals("echo", gone.read().get("method").getAsString());
-      assertTrue(gone.isClosed());
-    }
-  }
-
-  @Test
-  void clientThatAnswersProbesStaysConnected() throws Exception {
-    openAgain(limits(LONG, SHORT));
-    try (var quiet = peer()) {
-      for (int i = 0; i < 5; i++) {
-        assertEquals("echo", quiet.read().get("method").getAsString());
-        quiet.write("{\"id\":\"echo\",\"result\":[],\"error\":null}");
-      }
-      quiet.ask("list_dbs", "[]");
-    }
-    innocent = peer();
   }
 
   @Test

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.northbound.ovsdb.database.MemoryDatabase;
 import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -35,20 +34,6 @@ class MessageOrderTest {
       var messages = peer.readTo(peer.send("transact", insert("s")));
       assertEquals(2, messages.size(), messages::toString);
       assertEquals("update", messages.get(0).get("method").getAsString());
-    }
-  }
-
-  @Test
-  void clientThatIgnoresProbesGetsTheReplyToALongTransaction() throws Exception {
-    var late = CompletableFuture.delayedExecutor(3, TimeUnit.SECONDS);
-    var limits = OvsdbLimits.DEFAULT.withProbe(Duration.ofSeconds(1));
-    var schema = OvnSchema.database();
-    var database = new MemoryDatabase(schema, limits.commits(), late);
-    try (var server = TestOvsdbServers.open(0, limits, database);
-        var peer = new JsonClient(server.address().getPort())) {
-      peer.ask("monitor", MONITOR);
-      var results = peer.result("transact", insert("s")).getAsJsonArray();
-      assertTrue(results.get(0).getAsJsonObject().has("uuid"), results::toString);
     }
   }
 

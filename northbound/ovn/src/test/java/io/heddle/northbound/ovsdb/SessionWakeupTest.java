@@ -162,11 +162,12 @@ class SessionWakeupTest {
     int woken = 0;
     for (int i = 0; i < 2 * LIMITS.commits(); i++) {
       add("Logical_Router", "r" + i);
-      woken += client.runAll();
+      // The number of turns for one wakeup depends on the speed of the machine.
+      woken += Math.min(1, client.runAll());
     }
-    // On a busy machine it occasionally takes more than one turn.
+
     int expected = 2 * LIMITS.commits() / 100;
-    assertTrue(woken >= expected && woken < 2 * expected, woken + " times");
+    assertEquals(expected, woken);
     add("Logical_Switch", "s1");
     client.runAll();
     assertTrue(client.taken().contains("s1"));
