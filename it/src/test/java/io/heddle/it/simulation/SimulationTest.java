@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code -Dsimulation.lines=N} prints more of a failed one.
  */
 class SimulationTest {
-  private static final int SEEDS = 200;
+  /** {@link SimulationIT} runs the following seeds. */
+  static final int SEEDS = 40;
 
   static LongStream seeds() {
     long first = Long.getLong("simulation.seed", 1);

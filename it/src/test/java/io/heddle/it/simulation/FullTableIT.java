@@ -18,14 +18,12 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Three members learn 100,000 routes from a peer and install them, while a client adds ports for
  * the same switch. Tasks take no virtual time, so the test also counts what a port waits for.
  */
-@Isolated("the simulated log keeps every snapshot, which takes much of the heap")
-class FullTableTest {
+class FullTableIT {
 
   private static final int ROUTES = 100_000;
   private static final int ROUTES_PER_UPDATE = 800;
