@@ -122,7 +122,8 @@ class RolesTest {
   @AfterEach
   void close() {
     channels.forEach(ManagedChannel::shutdownNow);
-    served.close();
+    // A skipped test has no server.
+    Optional.ofNullable(served).ifPresent(TestServer::close);
     access.close();
   }
 

@@ -1,5 +1,7 @@
 package io.heddle.northbound.bgp;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.heddle.northbound.bgp.wire.Hex;
 import io.heddle.v1.BgpPeer;
 import java.io.IOException;
@@ -65,6 +67,7 @@ abstract class ScriptedPeer implements AutoCloseable {
         return HexFormat.of().formatHex(header) + HexFormat.of().formatHex(body);
       }
       keepalives++;
+      assertTrue(keepalives < 100, "the member sends only keepalives");
     }
   }
 
