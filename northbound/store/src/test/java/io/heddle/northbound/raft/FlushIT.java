@@ -3,6 +3,7 @@ package io.heddle.northbound.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Needs;
 import io.heddle.model.state.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -40,6 +41,7 @@ class FlushIT {
 
   private static List<String> strace(Path trace) {
     var calls = "trace=fsync,fdatasync,msync,write";
+    Needs.program("strace");
     return List.of("strace", "-f", "--seccomp-bpf", "-y", "-e", calls, "-o", trace.toString());
   }
 
