@@ -21,13 +21,14 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Replaces all rows by those of a backup, in one commit. Its revision is higher than the newest
- * revision of both the store and the backup, so no row has a newer version.
+ * Replaces the configuration by that of a backup, in one commit. Its revision is higher than the
+ * newest revision of both the store and the backup, so no row has a newer version.
  *
- * <p>Rows about the operation of the cluster stay: its members, their addresses for hosts, the
- * distribution of the chassis, and the format version. The receipts of answered requests stay as
- * well, so a repeated request is not executed again. Receipts in the backup are ignored: they may
- * come from another cluster, where the same request ID meant something else.
+ * <p>Facts stay, and so do the rows about the operation of the cluster: its members, their
+ * addresses for hosts, the distribution of the chassis, and the format version. The receipts of
+ * answered requests stay as well, so a repeated request is not executed again. Receipts in the
+ * backup are ignored: they may come from another cluster, where the same request ID meant something
+ * else.
  */
 public final class Restoration {
   private Restoration() {}

@@ -180,6 +180,9 @@ public record FormatVersion(int version, String schema) {
   /** The first version that has {@link io.heddle.v1.DomainSet} rows. */
   public static final int DOMAIN_SETS = 8;
 
+  /** From this version on, a restore keeps the facts of the running cluster. */
+  public static final int RESTORE_KEEPS_FACTS = 9;
+
   /** From this version on, snapshots and checkpoints contain a running hash of the history. */
   public static final int HISTORY_HASHES = 9;
 

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -118,6 +119,16 @@ public final class SnapshotFile {
     if (new DataInputStream(from).readLong() != expected) {
       throw new IOException("the snapshot has a wrong checksum");
     }
+    return loading.snapshot(revision);
+  }
+
+  /** Builds a snapshot as if a file had these records. */
+  static Snapshot assemble(
+      long revision, Collection<Row> rows, Map<String, Integer> cursors, Receipts receipts) {
+    var loading = new Loading();
+    loading.rows.addAll(rows);
+    loading.cursors.putAll(cursors);
+    loading.receipts = receipts;
     return loading.snapshot(revision);
   }
 

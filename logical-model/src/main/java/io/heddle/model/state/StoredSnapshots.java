@@ -1,9 +1,14 @@
 package io.heddle.model.state;
 
+import io.heddle.model.allocation.NumberAllocation;
 import io.heddle.model.allocation.UsedAddresses;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowIdentity;
 import io.heddle.model.schema.Schema;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.Receipt;
+import java.util.Comparator;
 import java.util.List;
 
 /** Makes snapshots from rows that were stored before, which need no checks and no allocation. */
@@ -34,9 +39,35 @@ public final class StoredSnapshots {
   /**
    * Returns the rows of a backup together with the running cluster's rows about itself. These get
    * the new revision as their version, because their versions must grow, whichever of the two
-   * snapshots was ahead.
+   * snapshots was ahead. From {@link FormatVersion#RESTORE_KEEPS_FACTS} on, its facts stay too.
    */
   public static Snapshot restore(Snapshot saved, Snapshot running, long revision) {
+    return FormatVersion.of(running) >= FormatVersion.RESTORE_KEEPS_FACTS
+        ? numbered(RestoredRows.of(saved, running, revision))
+        : withOldFacts(saved, running, revision);
+  }
+
+  /** Gives new numbers to the hosts and facts that have lost theirs. */
+  private static Snapshot numbered(Snapshot merged) {
+    var draft = Draft.rereading(merged);
+    Schema.rows().kinds().stream()
+        .filter(kind -> kind.observed() || kind.type() == Chassis.class)
+        .flatMap(kind -> merged.rows(kind).values().stream())
+        .filter(
+            row ->
+                row.kind().allocated().stream()
+                    .anyMatch(column -> NumberAllocation.isMissing(column, row)))
+        .sorted(Comparator.comparing(Row::uuid))
+        .forEach(row -> draft.touch(new RowIdentity(row.kind(), row.uuid())));
+    var violations = draft.settle();
+    if (!violations.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the backup does not fit the present hosts: " + violations);
+    }
+    return draft.seal(merged.revision(), "", Receipt.getDefaultInstance());
+  }
+
+  private static Snapshot withOldFacts(Snapshot saved, Snapshot running, long revision) {
     var rows = new PendingRows(saved);
     for (var kind : Schema.rows().kinds()) {
       if (kind.options().getOfTheCluster()) {
