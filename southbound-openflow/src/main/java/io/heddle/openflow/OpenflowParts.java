@@ -18,7 +18,7 @@ public final class OpenflowParts implements SwitchAnswers, AutoCloseable {
   private final OpenflowSouthbound southbound;
 
   /**
-   * Opens the port. The start of the member must be in the store by now ({@link Generation}),
+   * Opens the port. The start of the member must be announced by now ({@link Generation#announce}),
    * because the generation IDs of role requests follow from it.
    */
   public OpenflowParts(

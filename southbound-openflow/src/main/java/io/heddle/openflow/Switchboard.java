@@ -55,6 +55,7 @@ final class Switchboard {
 
   private final OwnedChassis own;
   private long appliedEpoch;
+  private boolean hadOwners;
   private final ConnectionProblems connectionProblems;
 
   Switchboard(
@@ -139,6 +140,7 @@ final class Switchboard {
   private void divided() {
     var now = directory.ownership();
     appliedEpoch = now.epoch();
+    hadOwners = now.agreed();
     shared.packets().deputies().update();
     own.divided(directory.network(), now, assigned.keySet(), scheduler.nanos());
     assigned.forEach(
@@ -347,6 +349,10 @@ final class Switchboard {
     shared.forgetOld();
     executor.execute(
         () -> {
+          // A member that diverges loses its chassis without a commit.
+          if (hadOwners && !directory.ownership().agreed()) {
+            divided();
+          }
           connectionProblems.forgetOld();
           checkAbsent();
         });

@@ -1,6 +1,7 @@
 package io.heddle.readiness.osgi;
 
 import io.heddle.model.activity.Readiness;
+import io.heddle.model.cluster.Membership;
 import io.heddle.model.store.Store;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.readiness.OpenPorts;
@@ -37,7 +38,8 @@ import org.slf4j.LoggerFactory;
  * <p>During the start it prints a message when everything works. If a component fails or the start
  * stands still, it prints the reason and ends the process, because a partly working controller is
  * worse than none. After the start the process continues, because failed parts may recover and
- * switches keep forwarding in the meantime.
+ * switches keep forwarding in the meantime. A member that lacks only a majority continues too,
+ * because it answers VMs and stale reads.
  */
 @Component(
     service = {},
@@ -54,6 +56,9 @@ public final class ReadinessWatch {
 
   /** The exit status if the start fails. */
   private static final int FAILED = 1;
+
+  /** Members that start together find each other within this time. */
+  private static final Duration MAJORITY_WAIT = Duration.ofSeconds(10);
 
   /** The settings that the start message contains. */
   @interface Config {
@@ -96,6 +101,11 @@ public final class ReadinessWatch {
   private final StartDeadline deadline;
   private final ScheduledExecutorService clock;
   private boolean started;
+  private boolean announced;
+
+  /** When the start last lacked more than a majority, as {@link System#nanoTime}. */
+  private long incompleteAt = System.nanoTime();
+
   private boolean reportedNotReady;
 
   @Activate
@@ -165,24 +175,37 @@ public final class ReadinessWatch {
       log.debug("cannot check all components", e);
       report = new Report(0, List.of("components are starting or stopping"), List.of());
     }
-    return report.and(ports.check()).and(storeCheck.check(store()));
+    return report.and(ports.check());
   }
 
-  private Optional<Store> store() {
-    return Optional.ofNullable(context.getServiceReference(Store.class)).map(context::getService);
+  private <T> Optional<T> service(Class<T> type) {
+    return Optional.ofNullable(context.getServiceReference(type)).map(context::getService);
   }
 
-  private void judge(Report report) {
+  private void judge(Report withoutStore) {
+    var report = withoutStore.and(storeCheck.check(service(Store.class)));
+    boolean waits =
+        withoutStore.ready()
+            && service(Membership.class).filter(members -> !members.isCurrent()).isPresent();
+    if (!waits) {
+      incompleteAt = System.nanoTime();
+    }
     readiness.replace(report.lacking());
     if (started && isStopping()) {
       return;
     }
-    if (started) {
-      logChange(report);
-    } else if (report.ready()) {
+    if (report.ready() && !announced) {
       started = true;
+      announced = true;
+      reportedNotReady = false;
       writeConsoleAddress();
       announce();
+    } else if (started) {
+      logChange(report);
+    } else if (waits) {
+      if (System.nanoTime() - incompleteAt > MAJORITY_WAIT.toNanos()) {
+        startWithoutMajority(report);
+      }
     } else if (!report.failed().isEmpty()) {
       exit(report.failed());
     } else if (deadline.passed(report.working(), System.nanoTime())) {
@@ -191,6 +214,16 @@ public final class ReadinessWatch {
               "no progress for %d s (start.timeout): %s"
                   .formatted(config.start_timeout(), String.join("; ", report.missing()))));
     }
+  }
+
+  /** The service counts as started, because "systemctl start" would otherwise never return. */
+  private void startWithoutMajority(Report report) {
+    started = true;
+    reportedNotReady = true;
+    writeConsoleAddress();
+    var status = "Heddle answers only VMs and stale reads: " + String.join("; ", report.lacking());
+    log.warn("{}", status);
+    systemd.ready(status);
   }
 
   /** Whether the container is shutting down. Missing parts are normal then. */

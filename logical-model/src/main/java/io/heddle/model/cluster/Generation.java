@@ -3,6 +3,8 @@ package io.heddle.model.cluster;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
+import io.heddle.runtime.BackgroundTasks;
+import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Controller;
 import java.time.Duration;
@@ -21,6 +23,39 @@ public final class Generation {
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   private Generation() {}
+
+  /**
+   * Like {@link #begin}, but a member that has started without a majority does not wait. It owns no
+   * chassis meanwhile, and records its start when the store accepts that.
+   *
+   * @return ends the attempts when it is closed
+   */
+  public static Loop announce(
+      Store store, Membership membership, Controller controller, Scheduler scheduler) {
+    boolean current = membership.isCurrent();
+    if (current) {
+      begin(store, controller, scheduler);
+    }
+    var attempts = scheduler.loop("heddle-start");
+    if (!current) {
+      repeat(store, incarnate(controller, scheduler), attempts);
+    }
+    return attempts;
+  }
+
+  private static void repeat(Store store, Controller row, Loop attempts) {
+    BackgroundTasks.whenComplete(
+        store.commit(Edit.observation(Edit.put(row))),
+        (outcome, failure) -> {
+          if (!(outcome instanceof Outcome.Committed)) {
+            attempts.after(PAUSE, () -> repeat(store, row, attempts));
+          }
+        });
+  }
+
+  private static Controller incarnate(Controller row, Scheduler scheduler) {
+    return row.toBuilder().setIncarnation(scheduler.uuid().toString()).build();
+  }
 
   /**
    * Like {@link #record}, but waits for the revision.
@@ -53,7 +88,7 @@ public final class Generation {
    */
   public static CompletableFuture<Long> record(
       Store store, Controller controller, Scheduler scheduler) {
-    var row = controller.toBuilder().setIncarnation(scheduler.uuid().toString()).build();
+    var row = incarnate(controller, scheduler);
     return write(store, row, scheduler, scheduler.nanos() + PATIENCE.toNanos())
         .thenApply(outcome -> revision(row, outcome));
   }

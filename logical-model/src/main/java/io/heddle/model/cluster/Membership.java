@@ -21,6 +21,14 @@ public interface Membership {
   /** Returns the current view of this member. */
   View view();
 
+  /**
+   * Returns false from a start without a majority until this member has caught up, and after its
+   * history has diverged.
+   */
+  default boolean isCurrent() {
+    return true;
+  }
+
   /** Returns whether a member has answered before, and is not known to have ended since. */
   default boolean mayBePaused(String member) {
     return false;

@@ -113,9 +113,16 @@ public final class Ownership {
     return of(snapshot, view.self(), view.members().equals(Set.of(view.self())));
   }
 
-  /** Returns the assignment in each snapshot, by the member's view at the time of the call. */
+  /**
+   * Returns the assignment in each snapshot, by the member's view at the time of the call. No
+   * chassis has an owner for a member that is not {@linkplain Membership#isCurrent current},
+   * because hosts may have newer flows than its rows.
+   */
   public static Function<Snapshot, Ownership> of(Membership membership) {
-    return snapshot -> of(snapshot, membership.view());
+    return snapshot -> {
+      var known = of(snapshot, membership.view());
+      return membership.isCurrent() ? known : divided(known.self, known.epoch, Map.of());
+    };
   }
 
   private static Optional<Row> start(Snapshot snapshot, String self) {

@@ -75,7 +75,9 @@ public final class Switches {
         OpenflowSettings.defaults()
             .withListen(new InetSocketAddress(config.openflow_address(), config.openflow_port()))
             .withTls(listenerTls.door("openflow.tls", config.openflow_tls()));
-    Generation.begin(store, row(membership.view().self(), config), Scheduler.system());
+    running.add(
+        Generation.announce(
+            store, membership, row(membership.view().self(), config), Scheduler.system()));
     var parts =
         new OpenflowParts(
             boards,
