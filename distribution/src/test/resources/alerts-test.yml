@@ -19,6 +19,20 @@ tests:
               summary: "Tunnels of host hv3 lose all packets"
               description: "heddlectl problems names the other hosts, and what to check between them."
 
+  - name: a member that has diverged
+    interval: 1m
+    input_series:
+      - {series: 'heddle_raft_member_diverged{instance="m1",member="m2"}', values: "0x3"}
+      - {series: 'heddle_raft_member_diverged{instance="m1",member="m3"}', values: "0 1 1 1"}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: HeddleMemberDiverged
+        exp_alerts:
+          - exp_labels: {severity: critical, member: m3}
+            exp_annotations:
+              summary: "The history of member m3 differs from that of the cluster"
+              description: "Run heddle resync there. See docs/disaster-recovery.md."
+
   - name: a host without changes
     interval: 1m
     input_series:

@@ -16,6 +16,12 @@ groups:
         annotations:
           summary: "Member {{ $labels.member }} does not answer the others"
           description: "See docs/cluster.md for how to replace a member."
+      - alert: HeddleMemberDiverged
+        expr: max by (member) (heddle_raft_member_diverged) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The history of member {{ $labels.member }} differs from that of the cluster"
+          description: "Run heddle resync there. See docs/disaster-recovery.md."
       - alert: HeddleHostDisconnected
         expr: max by (host, protocol) (heddle_host_connected) == 0
         for: 2m

@@ -12,6 +12,7 @@ final class MemberMetrics implements Topic {
   private final Series up;
   private final Series leader;
   private final Series lag;
+  private final Series diverged;
 
   MemberMetrics(Sources sources, MeterRegistry registry) {
     this.sources = sources;
@@ -20,6 +21,11 @@ final class MemberMetrics implements Topic {
     this.leader = gauge(registry, "member.leader", "Whether the member is the leader");
     this.lag =
         gauge(registry, "member.lag.revisions", "Revisions that the member has not yet applied");
+    this.diverged =
+        gauge(
+            registry,
+            "member.diverged",
+            "Whether the member's history differs, so that it needs heddle resync");
   }
 
   private static Series gauge(MeterRegistry registry, String name, String description) {
@@ -33,10 +39,13 @@ final class MemberMetrics implements Topic {
     Map<Tags, Double> live = new HashMap<>();
     Map<Tags, Double> leading = new HashMap<>();
     Map<Tags, Double> behind = new HashMap<>();
+    Map<Tags, Double> differing = new HashMap<>();
+    var names = cluster.diverged();
     for (var member : cluster.members()) {
       var labels = Tags.of("member", member.name());
       live.put(labels, member.live() ? 1.0 : 0.0);
       leading.put(labels, member.leads() ? 1.0 : 0.0);
+      differing.put(labels, names.contains(member.name()) ? 1.0 : 0.0);
       member
           .told()
           .ifPresent(told -> behind.put(labels, (double) Math.max(0, revision - told.revision())));
@@ -45,5 +54,6 @@ final class MemberMetrics implements Topic {
     up.replace(live);
     leader.replace(leading);
     lag.replace(behind);
+    diverged.replace(differing);
   }
 }

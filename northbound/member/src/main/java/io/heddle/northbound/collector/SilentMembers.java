@@ -14,7 +14,10 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports members of the cluster that do not answer this one, as problems and in the log. */
+/**
+ * Reports members of the cluster that do not answer this one or have diverged, as problems and in
+ * the log.
+ */
 public final class SilentMembers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SilentMembers.class);
   private static final String SOURCE = "cluster/silent";
@@ -43,15 +46,16 @@ public final class SilentMembers implements AutoCloseable {
 
   private void check(long now) {
     var members = new TreeMap<String, Cluster.Member>();
+    var diverged = cluster.diverged();
     // This member reports its own failure with the cause.
     cluster.members().stream()
-        .filter(m -> !m.live() && !m.name().equals(cluster.self()))
+        .filter(m -> (!m.live() || diverged.contains(m.name())) && !m.name().equals(cluster.self()))
         .forEach(m -> members.put(m.name(), m));
     silent.keySet().retainAll(members.keySet());
     members.keySet().forEach(name -> silent.putIfAbsent(name, now));
     boolean changed = reported.keySet().removeIf(name -> hasRecovered(name, members));
     for (var member : members.values()) {
-      var problem = problem(member);
+      var problem = diverged.contains(member.name()) ? divergence(member) : problem(member);
       if (now - silent.get(member.name()) >= GRACE.toNanos()
           && !problem.equals(reported.put(member.name(), problem))) {
         LOG.warn("{}: {}", member.name(), problem.message());
@@ -71,6 +75,14 @@ public final class SilentMembers implements AutoCloseable {
     return recovered;
   }
 
+  private static Problem divergence(Cluster.Member member) {
+    return new Problem(
+        Impact.OUTAGE,
+        "Controller",
+        member.name(),
+        "its history has diverged from that of the cluster, so it takes no part; run \"heddle resync\" there, which keeps its files");
+  }
+
   private Problem problem(Cluster.Member member) {
     var at = member.address().map(address -> " at " + address).orElse("");
     var message =
@@ -85,7 +97,7 @@ public final class SilentMembers implements AutoCloseable {
             .orElse(
                 "this member of the cluster does not answer"
                     + at
-                    + "; start it, or check the network between. If it runs, see its log: after a full disk it needs a restart");
+                    + "; start it, or check the network between. If it runs, run heddlectl doctor there");
     return new Problem(Impact.OUTAGE, "Controller", member.name(), message);
   }
 
