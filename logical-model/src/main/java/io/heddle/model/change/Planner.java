@@ -8,6 +8,7 @@ import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
+import io.heddle.v1.AccessReport;
 import io.heddle.v1.ChangePlan;
 import io.heddle.v1.PlannedProblem;
 import io.heddle.v1.Precondition;
@@ -90,12 +91,14 @@ public record Planner(Reachability compiler, AccessAnalysis analysis) {
     var access = analysis.compare(before, result.snapshot());
     var named = receipt.getRowsList().stream().map(RowId::getUuid).collect(Collectors.toSet());
     var rows = new Differences(before, result.changes());
+    boolean restores = !transaction.getBackup().isEmpty();
     var plan =
         ChangePlan.newBuilder()
             .setRevision(before.revision())
             .setConfigurationRevision(before.history.newest())
             .setOwner(transaction.getOwner())
-            .setDifference(rows.whole(change -> !named.contains(change.uuid().toString())))
+            .setDifference(
+                rows.whole(change -> !restores && !named.contains(change.uuid().toString())))
             .addAllHosts(forecast.hosts())
             .setRoutes(forecast.routes());
     addProblems(forecast, plan);
@@ -106,7 +109,18 @@ public record Planner(Reachability compiler, AccessAnalysis analysis) {
       }
     }
     return access.thenApply(
-        report -> new Planned(plan.setAccess(report).build(), transaction, receipt));
+        report ->
+            new Planned(
+                plan.setAccess(restores ? unguarded(report) : report).build(),
+                transaction,
+                receipt));
+  }
+
+  /** No guard refuses a restore. */
+  private static AccessReport unguarded(AccessReport report) {
+    var shown = report.toBuilder();
+    shown.getGuardsBuilderList().forEach(guard -> guard.clearRefuses());
+    return shown.build();
   }
 
   private static void addProblems(Forecast forecast, ChangePlan.Builder plan) {

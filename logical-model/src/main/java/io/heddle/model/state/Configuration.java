@@ -39,6 +39,16 @@ public final class Configuration {
     return COLUMNS.get(kind);
   }
 
+  /**
+   * Returns the number of rows of the configuration, except those that an empty network has too.
+   */
+  public static long size(Snapshot snapshot) {
+    return Schema.rows().kinds().stream()
+        .filter(kind -> !kind.observed() && kind.type() != NbGlobal.class)
+        .mapToLong(kind -> snapshot.rows(kind).size())
+        .sum();
+  }
+
   /** Returns the changes that affect the configuration. */
   public static List<Change> changes(List<Change> all) {
     var changes = new ArrayList<Change>(all.size());

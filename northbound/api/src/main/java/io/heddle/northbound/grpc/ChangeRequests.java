@@ -8,7 +8,9 @@ import io.heddle.model.store.Store;
 import io.heddle.northbound.access.EndpointClient;
 import io.heddle.northbound.access.Role;
 import io.heddle.runtime.BackgroundTasks;
+import io.heddle.v1.ChangePlan;
 import io.heddle.v1.Difference;
+import io.heddle.v1.Transaction;
 import io.heddle.v1.api.DiffRequest;
 import io.heddle.v1.api.ListHistoryRequest;
 import io.heddle.v1.api.ListHistoryResponse;
@@ -23,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/** Answers Plan, ListHistory and Diff. */
+/** Answers Plan, PlanRestore, ListHistory and Diff. */
 final class ChangeRequests {
   private static final long IDLE_SECONDS = 10;
 
@@ -94,6 +96,11 @@ final class ChangeRequests {
     } catch (CompletionException failure) {
       throw GrpcErrors.unavailable(failure);
     }
+  }
+
+  CompletableFuture<ChangePlan> planRestore(Transaction backup) {
+    var request = PlanRequest.newBuilder().setTransaction(backup).build();
+    return answer(planning, past -> plan(request, true, past.snapshot().revision()).getPlan());
   }
 
   CompletableFuture<ListHistoryResponse> history(

@@ -8,10 +8,13 @@ import io.grpc.stub.StreamObserver;
 import io.heddle.model.activity.LogLevels;
 import io.heddle.model.cluster.Cluster;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.BackgroundTasks;
+import io.heddle.v1.ChangePlan;
+import io.heddle.v1.Transaction;
 import io.heddle.v1.api.BackupPiece;
 import io.heddle.v1.api.BackupRequest;
 import io.heddle.v1.api.ClusterGrpc;
@@ -30,6 +33,7 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +43,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
   private final Store store;
   private final Cluster cluster;
+  private final ChangeRequests changes;
   private final LogLevels logLevels;
   private final Optional<LogFile> log;
   private final GrpcErrors refusals;
@@ -52,6 +57,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   ClusterService(
       Store store,
       Cluster cluster,
+      ChangeRequests changes,
       LogLevels logLevels,
       Optional<LogFile> log,
       GrpcErrors refusals,
@@ -59,6 +65,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     this.refusals = refusals;
     this.store = store;
     this.cluster = cluster;
+    this.changes = changes;
     this.logLevels = logLevels;
     this.log = log;
     this.limits = limits;
@@ -182,12 +189,36 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
   @Override
   public StreamObserver<BackupPiece> restore(StreamObserver<RestoreResponse> client) {
-    var call = (ServerCallStreamObserver<RestoreResponse>) client;
+    return receive(
+        client,
+        backup -> {
+          var commit = store.commit(backup);
+          return BackgroundTasks.cancelling(commit.thenApply(this::restored), commit);
+        });
+  }
+
+  private RestoreResponse restored(Outcome outcome) {
+    if (outcome instanceof Outcome.Refused refusal) {
+      throw refusals.of(refusal, Transaction.getDefaultInstance());
+    }
+    return RestoreResponse.newBuilder()
+        .setRevision(((Outcome.Committed) outcome).receipt().getRevision())
+        .build();
+  }
+
+  @Override
+  public StreamObserver<BackupPiece> planRestore(StreamObserver<ChangePlan> client) {
+    return receive(client, changes::planRestore);
+  }
+
+  private <T> StreamObserver<BackupPiece> receive(
+      StreamObserver<T> client, Function<Transaction, CompletableFuture<T>> action) {
+    var call = (ServerCallStreamObserver<T>) client;
     if (!restores.tryAcquire()) {
       client.onError(GrpcErrors.exhausted("restores", limits.restores()));
       return new RestoreRequest.Ignored();
     }
-    return new RestoreRequest(store, refusals, limits, call, restores::release);
+    return new RestoreRequest<>(action, limits, call, restores::release);
   }
 
   /** Sends a backup piece by piece, as fast as the client takes it. */

@@ -149,12 +149,13 @@ public final class GrpcServer implements AutoCloseable {
     var threads = new CallThreads(executor);
     var commits = new CommitRequests(store, language, limits, refusals);
     var planner = new Planner(reachability, analysis);
+    var changes = new ChangeRequests(store, planner, commits, executor, limits, refusals);
     var service =
         new NorthboundService(
             store,
             threads,
             commits,
-            new ChangeRequests(store, planner, commits, executor, limits, refusals),
+            changes,
             reads,
             lists,
             new CounterRequests(store, counters, reads, lists, refusals),
@@ -173,6 +174,7 @@ public final class GrpcServer implements AutoCloseable {
                 new ClusterService(
                     store,
                     c,
+                    changes,
                     logLevels,
                     settings
                         .program()

@@ -55,6 +55,7 @@ final class MethodRoles {
               ClusterGrpc.getRemoveMemberMethod(),
               ClusterGrpc.getBackupMethod(),
               ClusterGrpc.getRestoreMethod(),
+              ClusterGrpc.getPlanRestoreMethod(),
               ClusterGrpc.getSetLogLevelMethod(),
               ClusterGrpc.getReadLogMethod(),
               OvnMigrationGrpc.getStartMigrationMethod(),

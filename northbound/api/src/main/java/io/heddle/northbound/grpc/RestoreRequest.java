@@ -1,23 +1,22 @@
 package io.heddle.northbound.grpc;
 
 import io.grpc.Context;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.heddle.model.apply.Restoration;
 import io.heddle.model.schema.ModelLimits;
-import io.heddle.model.state.Outcome;
-import io.heddle.model.store.Store;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.Transaction;
 import io.heddle.v1.api.BackupPiece;
-import io.heddle.v1.api.RestoreResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
-/** Collects the pieces of a backup and commits them as one transaction. */
-final class RestoreRequest implements StreamObserver<BackupPiece> {
-  private final Store store;
-  private final GrpcErrors refusals;
+/** Collects the pieces of a backup as one transaction, to commit or to plan it. */
+final class RestoreRequest<T> implements StreamObserver<BackupPiece> {
+  private final Function<Transaction, CompletableFuture<T>> action;
   private final ApiLimits limits;
-  private final StreamObserver<RestoreResponse> client;
+  private final StreamObserver<T> client;
   private final Runnable done;
   private final Restoration.Gathering backup = new Restoration.Gathering();
   private final long start = System.nanoTime();
@@ -25,16 +24,15 @@ final class RestoreRequest implements StreamObserver<BackupPiece> {
   private boolean committing;
 
   /**
+   * @param action fails with the error for the client; is cancelled if the client gives up
    * @param done runs once, when the backup is no longer in memory
    */
   RestoreRequest(
-      Store store,
-      GrpcErrors refusals,
+      Function<Transaction, CompletableFuture<T>> action,
       ApiLimits limits,
-      ServerCallStreamObserver<RestoreResponse> client,
+      ServerCallStreamObserver<T> client,
       Runnable done) {
-    this.store = store;
-    this.refusals = refusals;
+    this.action = action;
     this.limits = limits;
     this.client = client;
     this.done = done;
@@ -79,7 +77,7 @@ final class RestoreRequest implements StreamObserver<BackupPiece> {
     if (!refused) {
       var restoration = backup.transaction().toBuilder().setOrigin(Caller.current().origin());
       committing = true;
-      var commit = store.commit(restoration.build());
+      var commit = action.apply(restoration.build());
       Context.current().addListener(ended -> commit.cancel(false), Runnable::run);
       BackgroundTasks.whenComplete(
           commit,
@@ -92,13 +90,12 @@ final class RestoreRequest implements StreamObserver<BackupPiece> {
     }
   }
 
-  private void answer(Outcome outcome, Throwable failure) {
-    if (outcome instanceof Outcome.Committed committed) {
-      long revision = committed.receipt().getRevision();
-      client.onNext(RestoreResponse.newBuilder().setRevision(revision).build());
+  private void answer(T response, Throwable failure) {
+    if (failure == null) {
+      client.onNext(response);
       client.onCompleted();
-    } else if (outcome instanceof Outcome.Refused refusal) {
-      client.onError(refusals.of(refusal, Transaction.getDefaultInstance()));
+    } else if (failure.getCause() instanceof StatusRuntimeException error) {
+      client.onError(error);
     } else {
       client.onError(GrpcErrors.unavailable(failure));
     }

@@ -82,6 +82,7 @@ class RolesTest {
           Map.entry("heddle.v1.Cluster/RemoveMember", "admin"),
           Map.entry("heddle.v1.Cluster/Backup", "admin"),
           Map.entry("heddle.v1.Cluster/Restore", "admin"),
+          Map.entry("heddle.v1.Cluster/PlanRestore", "admin"),
           Map.entry("heddle.v1.Cluster/SetLogLevel", "admin"),
           Map.entry("heddle.v1.Cluster/ReadLog", "admin"),
           Map.entry("heddle.v1.Audit/ListCommits", "admin"),

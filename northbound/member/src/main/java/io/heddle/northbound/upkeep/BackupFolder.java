@@ -37,7 +37,7 @@ final class BackupFolder {
   BackupFolder(Path folder, String member) {
     this.folder = folder;
     this.member = member;
-    this.names = Pattern.compile(Pattern.quote(member) + "-(\\d{8}T\\d{6}Z)-r\\d+\\.backup");
+    this.names = Pattern.compile(Pattern.quote(member) + "-(\\d{8}T\\d{6}Z)-r\\d{1,18}\\.backup");
   }
 
   /** Returns the backups by the times in their names, which copying does not change. */
@@ -80,6 +80,11 @@ final class BackupFolder {
     for (var file : others.skip(keep - 1L).toList()) {
       Files.deleteIfExists(file);
     }
+  }
+
+  /** Returns the revision in the name of one of the {@link #backups}. */
+  static long revision(Path file) {
+    return Long.parseLong(file.getFileName().toString().replaceFirst(".*-r(\\d+)\\.backup", "$1"));
   }
 
   private void deleteAbandoned(Instant now) throws IOException {

@@ -3,6 +3,7 @@ package io.heddle.northbound.upkeep;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.state.Configuration;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
 import io.heddle.northbound.rowfile.UnusableFile;
@@ -10,11 +11,15 @@ import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Installation;
+import io.heddle.v1.NbGlobal;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,13 +27,23 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes a backup whenever the newest one is older than the interval. So restarts neither delay
  * backups nor replace the older ones. Each member writes its own, which survive the other machines.
+ *
+ * <p>A network that has more than doubled gets an early backup, because a new cluster would
+ * otherwise have only an empty one for a day. It replaces no file but the early one before it.
  */
 final class ScheduledBackups implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackups.class);
   private static final String SOURCE = "backups";
 
-  /** The time between two looks at the clock, and so between attempts after a failure. */
-  private static final Duration TICK = Duration.ofSeconds(15);
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  /** The time between attempts after a failure. */
+  private static final Duration RETRY = Duration.ofSeconds(15);
+
+  /**
+   * @param rows the size of its configuration
+   */
+  private record Written(Instant time, long revision, long rows) {}
 
   private final BackupSchedule schedule;
   private final BackupFolder folder;
@@ -38,9 +53,15 @@ final class ScheduledBackups implements AutoCloseable {
   private final Loop thread;
 
   /** Remembered, because other programs may move the files away. */
-  private volatile Optional<Instant> newest = Optional.empty();
+  private volatile Optional<Written> newest = Optional.empty();
 
   private volatile String fault = "";
+
+  /** When the newest backup last had most rows, as {@link Scheduler#nanos}. */
+  private volatile long sufficedAt;
+
+  private long nextAttempt;
+  private Optional<Path> early = Optional.empty();
 
   ScheduledBackups(
       BackupSchedule schedule, String member, Store store, Problems problems, Scheduler scheduler) {
@@ -49,36 +70,55 @@ final class ScheduledBackups implements AutoCloseable {
     this.store = store;
     this.problems = problems;
     this.scheduler = scheduler;
+    this.sufficedAt = scheduler.nanos();
+    this.nextAttempt = sufficedAt;
     this.thread = scheduler.loop("heddle-backups");
     thread.repeat(Duration.ZERO, TICK, this::check);
   }
 
   Installation.Backups state() {
-    return Installation.Backups.newBuilder()
+    var state = Installation.Backups.newBuilder();
+    newest.ifPresent(
+        last ->
+            state
+                .setNewest(last.time().getEpochSecond())
+                .setRevision(last.revision())
+                .setMissingCommits(store.snapshot().history.since(last.revision()).size()));
+    return state
         .setIntervalSeconds(schedule.interval().toSeconds())
         .setFolder(schedule.folder().toString())
-        .setNewest(newest.map(Instant::getEpochSecond).orElse(0L))
+        .setLacksMost(
+            isOutgrown() && (!fault.isEmpty() || scheduler.nanos() - sufficedAt > RETRY.toNanos()))
         .setFailing(!fault.isEmpty())
         .build();
   }
 
   private void check() {
+    if (!isOutgrown()) {
+      sufficedAt = scheduler.nanos();
+    }
+    if (scheduler.nanos() - nextAttempt < 0) {
+      return;
+    }
     try {
       if (newest.isEmpty()) {
-        newest = Optional.ofNullable(folder.backups().floorKey(scheduler.clock().instant()));
+        newest =
+            Optional.ofNullable(folder.backups().floorEntry(scheduler.clock().instant()))
+                .map(this::found);
         newest.ifPresent(found -> report(""));
       }
     } catch (IOException e) {
       report(unusable(e));
       return;
     }
-    if (isDue()) {
+    if (isDue() || isOutgrown()) {
+      nextAttempt = scheduler.nanos() + RETRY.toNanos();
       BackgroundTasks.whenComplete(
           store.fresh(),
           (snapshot, failure) ->
               thread.execute(
                   () -> {
-                    if (!isDue()) {
+                    if (!isDue() && !isOutgrown()) {
                       return;
                     }
                     report(
@@ -89,10 +129,32 @@ final class ScheduledBackups implements AutoCloseable {
     }
   }
 
+  /**
+   * Estimates the rows of a file without reading it. One with a later revision is of another store.
+   */
+  private Written found(Map.Entry<Instant, Path> file) {
+    var now = store.snapshot();
+    long revision = BackupFolder.revision(file.getValue());
+    long rows =
+        now.allRows().values().stream()
+            .flatMap(ofKind -> ofKind.values().stream())
+            .filter(
+                row ->
+                    !row.kind().observed()
+                        && !(row.value() instanceof NbGlobal)
+                        && row.created() <= revision)
+            .count();
+    return new Written(file.getKey(), revision, revision > now.revision() ? 0 : rows);
+  }
+
+  private boolean isOutgrown() {
+    return Configuration.size(store.snapshot()) > 2 * newest.map(Written::rows).orElse(0L);
+  }
+
   private boolean isDue() {
     var now = scheduler.clock().instant();
     return newest
-        .map(time -> Duration.between(time, now).abs().compareTo(schedule.interval()) >= 0)
+        .map(last -> Duration.between(last.time(), now).abs().compareTo(schedule.interval()) >= 0)
         .orElse(true);
   }
 
@@ -101,9 +163,17 @@ final class ScheduledBackups implements AutoCloseable {
     var now = scheduler.clock().instant();
     try {
       var file = folder.write(snapshot, now);
-      newest = Optional.of(now);
+      boolean regular = isDue();
+      newest = Optional.of(new Written(now, snapshot.revision(), Configuration.size(snapshot)));
+      nextAttempt = scheduler.nanos();
+      sufficedAt = nextAttempt;
       LOG.info("Wrote the backup {}", file);
-      folder.prune(file, schedule.keep());
+      if (regular) {
+        folder.prune(file, schedule.keep());
+      } else if (early.isPresent()) {
+        Files.deleteIfExists(early.get());
+      }
+      early = regular ? Optional.empty() : Optional.of(file);
       return "";
     } catch (IOException e) {
       return unusable(e);

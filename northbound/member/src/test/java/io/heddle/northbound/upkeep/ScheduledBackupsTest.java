@@ -1,16 +1,19 @@
 package io.heddle.northbound.upkeep;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.MemoryStore;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.SnapshotFile;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.VirtualScheduler;
 import io.heddle.runtime.VirtualTime;
+import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,6 +79,42 @@ class ScheduledBackupsTest {
     assertEquals(
         List.of("m1-20260101T02", "m1-20260101T03", "m1-by-hand.backup", "m2-20250101T00"),
         files());
+  }
+
+  private void addSwitches(int count) {
+    for (int i = 0; i < count; i++) {
+      store
+          .commit(
+              Edit.transaction(
+                  Edit.put(
+                      LogicalSwitch.newBuilder()
+                          .setName("s" + store.snapshot().revision())
+                          .build())))
+          .join();
+      time.runFor(Duration.ofSeconds(2));
+    }
+  }
+
+  @Test
+  void aGrowingNetworkGetsEarlyBackupsThatReplaceOnlyEachOther() throws IOException {
+    store
+        .commit(
+            Edit.observation(
+                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
+        .join();
+    try (var backups = start("1")) {
+      addSwitches(10);
+      assertEquals(8, backups.state().getRevision());
+      assertEquals(3, backups.state().getMissingCommits());
+      assertEquals(2, files().size());
+    }
+    var restarted = start("1");
+    assertEquals(8, restarted.state().getRevision());
+    assertFalse(restarted.state().getLacksMost());
+    Files.move(data.resolve("backups"), data.resolve("moved"));
+    Files.createFile(data.resolve("backups"));
+    addSwitches(5);
+    assertTrue(restarted.state().getLacksMost());
   }
 
   @Test

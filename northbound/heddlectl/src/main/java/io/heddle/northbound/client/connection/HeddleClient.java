@@ -15,8 +15,10 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.StreamObserver;
 import io.heddle.tls.Tls;
 import io.heddle.v1.BgpPaths;
+import io.heddle.v1.ChangePlan;
 import io.heddle.v1.ConnectionQuery;
 import io.heddle.v1.ConnectionReport;
 import io.heddle.v1.Difference;
@@ -78,6 +80,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -252,12 +255,20 @@ public final class HeddleClient implements AutoCloseable {
 
   /** All matching rows of the kind, at a single revision and sorted by name. */
   public List<RowMessage> list(String kind, List<Filter> filters) {
-    return allPages(ListRequest.newBuilder().setKind(kind).addAllFilters(filters));
+    return list(kind, filters, false);
+  }
+
+  /**
+   * @param staleOk accepts the rows of the contacted member, which needs no majority
+   */
+  public List<RowMessage> list(String kind, List<Filter> filters, boolean staleOk) {
+    return allPages(
+        ListRequest.newBuilder().setKind(kind).addAllFilters(filters).setStaleOk(staleOk));
   }
 
   /** All rows of the kind as the contacted member knows them, which needs no majority. */
   public List<RowMessage> listStale(String kind) {
-    return allPages(ListRequest.newBuilder().setKind(kind).setStaleOk(true));
+    return list(kind, List.of(), true);
   }
 
   private List<RowMessage> allPages(ListRequest.Builder request) {
@@ -355,6 +366,11 @@ public final class HeddleClient implements AutoCloseable {
     return ask(CALL_TIME, api -> api.getStatus(GetStatusRequest.getDefaultInstance()));
   }
 
+  /** The address of the server that has answered last. */
+  public String server() {
+    return servers.address();
+  }
+
   public MigrationClient migration() {
     return new MigrationClient(servers);
   }
@@ -421,17 +437,28 @@ public final class HeddleClient implements AutoCloseable {
   }
 
   /**
-   * Replaces all rows with those of a backup file, and returns the new revision. If a server fails
-   * meanwhile, the next one is asked; restoring twice has the same result.
+   * Replaces the configuration with that of a backup file, and returns the new revision. If a
+   * server fails meanwhile, the next one is asked; restoring twice has the same result.
    */
   public long restore(byte[] file) {
+    return this.<RestoreResponse>upload(file, ClusterGrpc.ClusterStub::restore).getRevision();
+  }
+
+  /** Asks what {@link #restore} would do. */
+  public ChangePlan planRestore(byte[] file) {
+    return upload(file, ClusterGrpc.ClusterStub::planRestore);
+  }
+
+  private <T> T upload(
+      byte[] file,
+      BiFunction<ClusterGrpc.ClusterStub, StreamObserver<T>, StreamObserver<BackupPiece>> call) {
     return servers.ask(
         channel -> {
-          var restored = new CompletableFuture<RestoreResponse>();
-          var pieces =
+          var restored = new CompletableFuture<T>();
+          var stub =
               ClusterGrpc.newStub(channel)
-                  .withDeadlineAfter(RESTORE_TIME.toMillis(), TimeUnit.MILLISECONDS)
-                  .restore(new SingleResponse<>(restored));
+                  .withDeadlineAfter(RESTORE_TIME.toMillis(), TimeUnit.MILLISECONDS);
+          var pieces = call.apply(stub, new SingleResponse<>(restored));
           for (int from = 0; from < file.length && !restored.isDone(); from += PIECE_BYTES) {
             int length = Math.min(PIECE_BYTES, file.length - from);
             pieces.onNext(
@@ -439,7 +466,7 @@ public final class HeddleClient implements AutoCloseable {
           }
           pieces.onCompleted();
           try {
-            return restored.join().getRevision();
+            return restored.join();
           } catch (CompletionException e) {
             throw e.getCause() instanceof StatusRuntimeException refused ? refused : e;
           }

@@ -125,6 +125,10 @@ final class Servers implements AutoCloseable {
     }
   }
 
+  String address() {
+    return addresses.get(current);
+  }
+
   int size() {
     return channels.size();
   }

@@ -18,17 +18,26 @@ record ClusterChecks(Evidence evidence) {
   Result majority() {
     var members = evidence.cluster().getMembersList();
     var voters = members.stream().filter(MemberStatus::getVotes).toList();
-    long live = voters.stream().filter(this::answers).count();
+    long live = voters.stream().filter(evidence::answers).count();
     var leader =
         members.stream().filter(MemberStatus::getLeads).map(MemberStatus::getName).findFirst();
     var count = live + " of " + voters.size() + " members answer";
     var findings = new ArrayList<Finding>();
-    if (2 * live <= voters.size()) {
+    var self = evidence.cluster().getSelf();
+    if (!evidence.hasMajority()
+        && voters.size() > 1
+        && (live == 0 || evidence.hasOutage("Controller", self))) {
+      findings.add(
+          new Finding(
+              self,
+              "takes no part in the cluster, and no other member has confirmed a majority",
+              "repair this member, and run heddlectl doctor on the others, which may work"));
+    } else if (!evidence.hasMajority()) {
       findings.add(
           new Finding(
               "cluster",
               "only " + count + ", which is no majority, so nothing can be changed",
-              "start the others, or check the network to them. If they are gone for good, restore a backup into a new cluster"));
+              "start the others, or check the network to them. Only if they are gone for good, follow disaster-recovery.md in the manual, which keeps this member's rows"));
     } else if (leader.isEmpty()) {
       findings.add(
           new Finding(
@@ -45,7 +54,7 @@ record ClusterChecks(Evidence evidence) {
       }
     }
     for (var member : members) {
-      if (!answers(member) && !evidence.hasOutage(Check.MAJORITY, member.getName())) {
+      if (!evidence.answers(member) && !evidence.hasOutage("Controller", member.getName())) {
         findings.add(
             new Finding(
                 member.getName(),
@@ -127,13 +136,12 @@ record ClusterChecks(Evidence evidence) {
     var own =
         evidence.status().getChassisList().stream().filter(host -> !host.getRemote()).toList();
     var remedy =
-        evidence.activity().getSilentMembersCount() > 0
+        !evidence.cluster().getMembersList().stream().allMatch(evidence::answers)
             ? "bring the missing members back first"
-            : "start Open vSwitch there, and check its connections with ovs-vsctl show. If it is gone for good, delete its Chassis row";
+            : "start Open vSwitch there, and check its connections with ovs-vsctl show. Its Chassis row must stay while it has VMs";
     var findings =
         own.stream()
-            .filter(
-                host -> !host.getConnected() && !evidence.hasOutage(Check.HOSTS, host.getName()))
+            .filter(host -> !host.getConnected() && !evidence.hasOutage("Chassis", host.getName()))
             .map(
                 host ->
                     new Finding(
@@ -163,11 +171,6 @@ record ClusterChecks(Evidence evidence) {
                             .formatted(host.getMtu(), usual.getName(), usual.getMtu()),
                         "give the hosts the same MTU, ovn-encap-mtu and ovn-encap-type"));
     return new Result("VMs can use " + evidence.status().getMtu(), findings.toList());
-  }
-
-  private boolean answers(MemberStatus member) {
-    return member.getLive()
-        && !evidence.activity().getSilentMembersList().contains(member.getName());
   }
 
   /** Compares only the numbers, because bundles write a suffix such as "-dev" in another way. */

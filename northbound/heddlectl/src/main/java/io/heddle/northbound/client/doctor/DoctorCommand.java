@@ -36,7 +36,7 @@ public final class DoctorCommand implements Callable<Integer> {
   public Integer call() {
     var line = spec.commandLine();
     try (var client = Connector.of(line).connect(line)) {
-      var diagnosis = Diagnosis.of(Evidence.collect(client, spec), skipped);
+      var diagnosis = Diagnosis.of(Inquiry.of(client, line), skipped);
       line.getOut().print(json ? diagnosis.json() : diagnosis.text());
       return diagnosis.count() == 0 ? 0 : ErrorMessages.FINDINGS;
     }

@@ -6,13 +6,17 @@ import io.heddle.v1.Installation;
 import io.heddle.v1.MemberActivity;
 import io.heddle.v1.api.Activity;
 import io.heddle.v1.api.GetMembersResponse;
+import io.heddle.v1.api.MemberStatus;
 import io.heddle.v1.api.ProblemMessage;
 import io.heddle.v1.api.SystemStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
@@ -42,6 +46,46 @@ record Evidence(
     return new Evidence(status, cluster, activity, client.problems(), asked, took, version);
   }
 
+  /** Whether a member takes part in the cluster. */
+  boolean answers(MemberStatus member) {
+    return member.getLive() && !activity.getSilentMembersList().contains(member.getName());
+  }
+
+  boolean hasMajority() {
+    var voters = cluster.getMembersList().stream().filter(MemberStatus::getVotes).toList();
+    return 2 * voters.stream().filter(this::answers).count() > voters.size();
+  }
+
+  /** Adds what a member that takes no part reports about itself. Its cause replaces the symptom. */
+  Evidence with(Evidence other) {
+    var name = other.cluster.getSelf();
+    Predicate<ProblemMessage> about =
+        problem -> problem.getKind().equals("Controller") && problem.getName().equals(name);
+    var causes = other.problems.stream().filter(about).toList();
+    var known = problems.stream().filter(problem -> causes.isEmpty() || !about.test(problem));
+    var all = activity.toBuilder();
+    for (var member : other.activity.getMembersList()) {
+      if (member.getMember().equals(name)
+          && member.hasInstallation()
+          && !installations().containsKey(name)) {
+        long clock =
+            member.getInstallation().getClockMilliseconds()
+                - Duration.between(asked, other.asked).toMillis();
+        var own = member.toBuilder().clearHosts();
+        own.getInstallationBuilder().setClockMilliseconds(clock);
+        all.addMembers(own);
+      }
+    }
+    return new Evidence(
+        status,
+        cluster,
+        all.build(),
+        Stream.concat(known, causes.stream()).toList(),
+        asked,
+        took.plus(other.took),
+        ownVersion);
+  }
+
   /** Returns the installations by member, without silent members and those of older versions. */
   SortedMap<String, Installation> installations() {
     var all = new TreeMap<String, Installation>();
@@ -58,11 +102,12 @@ record Evidence(
   }
 
   /** Whether a problem already reports the cause for which a member or a host is missing. */
-  boolean hasOutage(Check check, String name) {
+  boolean hasOutage(String kind, String name) {
     return problems.stream()
         .anyMatch(
             problem ->
-                Check.of(problem) == check
+                problem.getKind().equals(kind)
+                    && !Set.of(Check.MTU, Check.TUNNELS).contains(Check.of(problem))
                     && problem.getName().equals(name)
                     && problem.getImpact() == ProblemMessage.Impact.OUTAGE);
   }

@@ -5,6 +5,7 @@ import io.heddle.v1.Installation;
 import io.heddle.v1.MemberActivity;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
@@ -122,12 +123,34 @@ record MemberChecks(Evidence evidence) {
                         + " answers, and see heddlectl log"));
           }
         });
-    long newest = values(installation -> installation.getBackups().getNewest()).max().orElse(0);
-    return new Result(
-        newest == 0
-            ? "the first one is being written"
-            : "the newest is from " + Instant.ofEpochSecond(newest),
-        findings);
+    var all = scheduled.values().stream().map(Installation::getBackups).toList();
+    var best =
+        all.stream()
+            .filter(backups -> backups.getNewest() != 0)
+            .max(
+                Comparator.comparingLong(Installation.Backups::getRevision)
+                    .thenComparingLong(Installation.Backups::getNewest))
+            .map(MemberChecks::describe);
+    if (!all.isEmpty() && all.stream().allMatch(Installation.Backups::getLacksMost)) {
+      findings.add(
+          new Finding(
+              "cluster",
+              "most rows are in no scheduled backup" + best.map(text -> ": " + text).orElse(""),
+              "run heddlectl backup --stale-ok FILE now, and copy the file to another machine"));
+    }
+    return new Result(best.orElse("the first one is being written"), findings);
+  }
+
+  private static String describe(Installation.Backups backups) {
+    var time = "the newest is from " + Instant.ofEpochSecond(backups.getNewest());
+    int missing = backups.getMissingCommits();
+    return backups.hasRevision()
+        ? "%s, has revision %d and lacks %s"
+            .formatted(
+                time,
+                backups.getRevision(),
+                missing == 0 ? "no commit" : missing == 1 ? "1 commit" : missing + " commits")
+        : time;
   }
 
   Result heap() {

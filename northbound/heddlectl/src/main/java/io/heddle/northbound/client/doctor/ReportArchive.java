@@ -119,11 +119,7 @@ final class ReportArchive {
     add(
         "audit.json",
         () -> client.commits(ListCommitsRequest.newBuilder().setStaleOk(true).build()));
-    var evidence =
-        ask(
-            "doctor.txt",
-            connector.server(),
-            () -> Evidence.collect(client, line.getCommandSpec()));
+    var evidence = ask("doctor.txt", connector.server(), () -> Inquiry.of(client, line));
     if (evidence.isPresent()) {
       addText("doctor.txt", Diagnosis.of(evidence.get(), List.of()).text());
     }

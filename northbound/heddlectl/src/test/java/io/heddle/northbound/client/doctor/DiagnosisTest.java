@@ -99,6 +99,28 @@ class DiagnosisTest {
   }
 
   @Test
+  void recentBackupsThatAllLackMostRows() {
+    member(1).getBackupsBuilder().setLacksMost(true);
+    member(2).getBackupsBuilder().setLacksMost(true);
+    assertFindings();
+    member(3).getBackupsBuilder().setLacksMost(true);
+    assertFindings("backups cluster");
+  }
+
+  @Test
+  void aFailedMemberDoesNotJudgeTheCluster() {
+    cluster.getMembersBuilderList().forEach(member -> member.setLive(false));
+    problems.add(
+        ProblemMessage.newBuilder()
+            .setKind("Controller")
+            .setName("m1")
+            .setImpact(ProblemMessage.Impact.OUTAGE)
+            .setMessage("the disk is full; free space")
+            .build());
+    assertFindings("majority m1", "majority m2", "majority m3", "disk m1");
+  }
+
+  @Test
   void versions() {
     member(1).setVersion("0.10.0");
     activity.getMembersBuilder(2).clearInstallation().getHostsBuilder(0).setOpenVswitch("2.17.9");
