@@ -62,8 +62,9 @@
     </dependency>
     <dependency>
       <groupId>io.heddle</groupId>
+      <!-- For "heddle backup" and "heddle recover". -->
       <artifactId>northbound-store</artifactId>
-      <scope>test</scope>
+      <scope>runtime</scope>
     </dependency>
   </dependencies>
 

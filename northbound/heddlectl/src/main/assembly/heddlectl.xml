@@ -40,6 +40,9 @@
           <exclude>org/bouncycastle/math/**</exclude>
           <exclude>org/bouncycastle/pqc/**</exclude>
           <exclude>org/bouncycastle/*/provider/**</exclude>
+          <!-- Reading a stopped store needs neither the transport of Atomix nor its statistics. -->
+          <exclude>io/netty/**</exclude>
+          <exclude>org/apache/commons/math3/**</exclude>
         </excludes>
       </unpackOptions>
     </dependencySet>

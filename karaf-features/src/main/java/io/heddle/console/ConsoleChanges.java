@@ -45,9 +45,6 @@ final class ConsoleChanges {
   }
 
   static Planner.Planned plan(HeddleCommand command, Transaction transaction) {
-    if (transaction.hasOvsdb() || !transaction.getBackup().isEmpty()) {
-      throw new IllegalArgumentException("only the operations of a transaction can be planned");
-    }
     long revision = past(command).snapshot().revision();
     var planner =
         new Planner(command.service(Reachability.class), command.service(AccessAnalysis.class));

@@ -51,6 +51,9 @@ record LocalController(HeddleCommand command, Session session) implements Contro
 
   @Override
   public ChangePlan plan(RowFile rows, Optional<Consumer<Transaction>> saved) {
+    if (rows.transaction().hasOvsdb() || !rows.transaction().getBackup().isEmpty()) {
+      throw new IllegalArgumentException("only the operations of a transaction can be planned");
+    }
     var planned = ConsoleChanges.plan(command, rows.transaction());
     saved.ifPresent(file -> file.accept(planned.saved()));
     return planned.plan();
@@ -69,6 +72,11 @@ record LocalController(HeddleCommand command, Session session) implements Contro
   @Override
   public long restore(byte[] backup) throws Exception {
     return commit(new RowFile(List.of(), Restoration.of(backup))).getRevision();
+  }
+
+  @Override
+  public ChangePlan planRestore(byte[] backup) {
+    return ConsoleChanges.plan(command, Restoration.of(backup)).plan();
   }
 
   /**

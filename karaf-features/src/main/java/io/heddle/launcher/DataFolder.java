@@ -1,6 +1,7 @@
 package io.heddle.launcher;
 
 import io.heddle.northbound.authority.ClusterFolder;
+import io.heddle.northbound.recovery.StoreSeed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -188,6 +189,9 @@ final class DataFolder implements AutoCloseable {
             "the data folder %s has the format \"%s\", but this Heddle uses \"%s\""
                 .formatted(path, version, VERSION));
       }
+      return;
+    }
+    if (Files.exists(path.resolve("store").resolve(StoreSeed.FILE))) {
       return;
     }
     try (var files = Files.list(path)) {

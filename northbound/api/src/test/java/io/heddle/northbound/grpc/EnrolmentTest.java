@@ -244,6 +244,8 @@ class EnrolmentTest {
     eventually("the member has its row", () -> !store.snapshot().rows(Identity.class).isEmpty());
     assertNotEquals("", refusal(good));
     eventually("a problem", () -> problems.list().toString().contains("heddlectl restore"));
+    assertTrue(refusal(good).contains("leave the host as it is"), refusal(good));
+    assertNotEquals("", refusal(host("hv3")), "an invited host would get the empty network");
     store.commit(Edit.observation(Edit.put(Chassis.newBuilder().setName("hv1").build()))).join();
     eventually("the host is admitted", () -> refusal(good).isEmpty());
     assertNotEquals("", refusal(bad));

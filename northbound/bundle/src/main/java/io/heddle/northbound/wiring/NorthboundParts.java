@@ -20,7 +20,9 @@ import io.heddle.northbound.migration.follower.OvnFollower;
 import io.heddle.northbound.ovsdb.OvsdbServer;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.northbound.raft.RaftStore;
+import io.heddle.northbound.raft.settings.StoreOpenException;
 import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.northbound.recovery.StoreSeed;
 import io.heddle.northbound.upkeep.Upkeep;
 import io.heddle.runtime.Assembly;
 import io.heddle.runtime.Scheduler;
@@ -99,7 +101,7 @@ public final class NorthboundParts implements AutoCloseable {
       throws CannotListenException {
     try {
       var access = parts.add(settings.grpc().access());
-      store = parts.add(RaftStore.open(settings.store()));
+      store = open(settings.store(), scheduler);
       var log =
           new Replication(
               store, store.membership(), store.messenger(), store.cluster(), store::fault);
@@ -154,6 +156,27 @@ public final class NorthboundParts implements AutoCloseable {
   public void close() {
     stopServing();
     parts.close();
+  }
+
+  private RaftStore open(StoreSettings settings, Scheduler scheduler) {
+    var seed = new StoreSeed(settings.data());
+    if (seed.exists() && !settings.peers().isEmpty()) {
+      throw new StoreOpenException(
+          StoreOpenException.Reason.CONFIGURATION,
+          "After \"heddle recover\", cluster.members must list only this member.");
+    }
+    var opened = parts.add(RaftStore.open(settings));
+    try {
+      if (seed.exists()) {
+        seed.commitTo(opened, scheduler);
+      }
+      return opened;
+    } catch (IOException e) {
+      throw new StoreOpenException(
+          StoreOpenException.Reason.DAMAGED,
+          "The recovered rows in " + settings.data() + " cannot be used: " + e,
+          e);
+    }
   }
 
   private Enrolment enrol(

@@ -3,6 +3,7 @@ package io.heddle.northbound.authority;
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 import com.google.common.net.HostAndPort;
+import io.heddle.northbound.access.Role;
 import io.heddle.northbound.rowfile.PrivateFile;
 import io.heddle.tls.Enrolled;
 import io.heddle.tls.Pem;
@@ -34,9 +35,12 @@ public record ClusterFolder(Path path) {
   public static final String NAME = "cluster";
   public static final String SETTINGS = "settings";
 
+  /** The files that a new machine needs. It creates its own key. */
+  public static final List<String> BACKED_UP = List.of("ca.pem", "ca-key.pem", SETTINGS);
+
   private static final int HTTP_PORT = 9655;
-  private static final String MEMBER = "HEDDLE_CLUSTER_MEMBER";
-  private static final String MEMBERS = "HEDDLE_CLUSTER_MEMBERS";
+  public static final String MEMBER = "HEDDLE_CLUSTER_MEMBER";
+  public static final String MEMBERS = "HEDDLE_CLUSTER_MEMBERS";
 
   /** A member renews its certificate at this age. */
   private static final Duration RENEWAL = Duration.ofDays(30);
@@ -65,9 +69,18 @@ public record ClusterFolder(Path path) {
   }
 
   /** Keeps the authority of the cluster that this member joins. */
-  void copyAuthority(String certificates, String key) throws IOException {
+  public void copyAuthority(String certificates, String key) throws IOException {
     PrivateFile.write(path.resolve("ca.pem"), certificates);
     PrivateFile.write(path.resolve("ca-key.pem"), key);
+  }
+
+  /** Returns the files {@link #BACKED_UP}, by name. */
+  public Map<String, String> backUp() throws IOException {
+    var files = new TreeMap<String, String>();
+    for (var name : BACKED_UP) {
+      files.put(name, Files.readString(path.resolve(name)));
+    }
+    return files;
   }
 
   /** Returns the member's public key, after creating the pair if there is none. */
@@ -148,9 +161,10 @@ public record ClusterFolder(Path path) {
     return members(settings().getProperty(MEMBERS, ""));
   }
 
-  static SortedMap<String, String> members(String list) {
+  /** Reads "NAME=HOST:PORT" of each member. Commas or spaces separate them. */
+  public static SortedMap<String, String> members(String list) {
     return new TreeMap<>(
-        Splitter.on(',').trimResults().omitEmptyStrings().withKeyValueSeparator('=').split(list));
+        Splitter.onPattern("[\\s,]+").omitEmptyStrings().withKeyValueSeparator('=').split(list));
   }
 
   static String list(SortedMap<String, String> members) {
@@ -197,9 +211,9 @@ public record ClusterFolder(Path path) {
                 now.plus(EnrolmentLimits.CERTIFICATE)));
   }
 
-  /** Makes this member the only one, and keeps the identities for its new store. */
+  /** Makes this member the only one, and keeps the identities for an empty store. */
   public void recover() throws IOException {
-    if (!Files.exists(path.resolve("recovered"))) {
+    if (!isRecovering()) {
       Files.copy(path.resolve("identities"), path.resolve("recovered"));
       Files.copy(
           path.resolve(SETTINGS),
@@ -209,7 +223,7 @@ public record ClusterFolder(Path path) {
     replaceMembers(new TreeMap<>(Map.of(member(), members().get(member()))));
   }
 
-  void endRecovery() throws IOException {
+  public void endRecovery() throws IOException {
     Files.deleteIfExists(path.resolve("recovered"));
   }
 
@@ -218,7 +232,30 @@ public record ClusterFolder(Path path) {
    * revocation.
    */
   List<Identity> recovered() throws IOException {
-    var file = path.resolve("recovered");
+    return identities(path.resolve("recovered"));
+  }
+
+  /** The identities as this member has seen them last. They survive the loss of its store. */
+  public List<Identity> identities() throws IOException {
+    return identities(path.resolve(isRecovering() ? "recovered" : "identities"));
+  }
+
+  /** Whether the store waits for a restore after {@link #recover}. */
+  public boolean isRecovering() {
+    return Files.exists(path.resolve("recovered"));
+  }
+
+  /** Returns the row of this member. */
+  Identity own() throws IOException, GeneralSecurityException {
+    return Identity.newBuilder()
+        .setName(member())
+        .setType(Enrolled.Type.MEMBER.toString())
+        .setRole(Role.ADMIN.toString())
+        .setKey(Enrolled.fingerprint(key().getEncoded()))
+        .build();
+  }
+
+  private static List<Identity> identities(Path file) throws IOException {
     var identities = new ArrayList<Identity>();
     if (Files.exists(file)) {
       var in = new ByteArrayInputStream(Files.readAllBytes(file));

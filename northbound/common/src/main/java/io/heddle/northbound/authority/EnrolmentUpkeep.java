@@ -66,13 +66,7 @@ public final class EnrolmentUpkeep implements AutoCloseable {
     this.tls = tls;
     this.problems = problems;
     this.clock = scheduler.clock();
-    this.own =
-        Identity.newBuilder()
-            .setName(folder.member())
-            .setType(Enrolled.Type.MEMBER.toString())
-            .setRole(Role.ADMIN.toString())
-            .setKey(Enrolled.fingerprint(folder.key().getEncoded()))
-            .build();
+    this.own = folder.own();
     // The first member is used before it has its row.
     access.enrol(peer -> isOwn(peer) ? Optional.of(Role.ADMIN) : identities().role(peer));
     checkPeers();
@@ -90,8 +84,22 @@ public final class EnrolmentUpkeep implements AutoCloseable {
   }
 
   private void checkPeers() {
-    tls.hosts().follow(peer -> identities().refusedHost(peer));
+    tls.hosts().follow(this::refusedHost);
     tls.members().follow(peer -> identities().refusedMember(peer));
+  }
+
+  /** An empty network would delete a host's flows, also if the host is invited again. */
+  private Optional<String> refusedHost(TlsPeer peer) {
+    var identities = identities();
+    boolean waits =
+        identities.snapshot().rows(Chassis.class).isEmpty()
+            || identities.named(peer.toString()).isEmpty();
+    return waits && folder.isRecovering()
+        ? Optional.of(
+            "the recovered store lacks the networks of "
+                + peer
+                + "; leave the host as it is, and run \"heddlectl restore\"")
+        : identities.refusedHost(peer);
   }
 
   private void check() {
@@ -112,7 +120,7 @@ public final class EnrolmentUpkeep implements AutoCloseable {
       if (folder.renew(clock.instant())) {
         LOG.info("Renewed the certificate of this member");
       }
-      if (!all.equals(saved)) {
+      if (!all.equals(saved) && log.membership().isCurrent()) {
         folder.replaceIdentities(all);
         saved = all;
       }
@@ -200,11 +208,13 @@ public final class EnrolmentUpkeep implements AutoCloseable {
                         ? Identities.withoutKey(old).setRevoked(true).build()
                         : old)
             .toList();
-    if (missing.isEmpty()) {
+    boolean restored =
+        !identities.snapshot().rows(Chassis.class).isEmpty()
+            || folder.recovered().stream().noneMatch(old -> isHost(old) && !old.getKey().isEmpty());
+    if (missing.isEmpty() && restored) {
       folder.endRecovery();
       return Optional.empty();
     }
-    boolean restored = !identities.snapshot().rows(Chassis.class).isEmpty();
     var due =
         missing.stream()
             .filter(old -> restored || !isHost(old) || old.getKey().isEmpty())

@@ -58,7 +58,7 @@ record Identities(Snapshot snapshot) {
             enrolled ->
                 named(peer.toString())
                     .filter(row -> row.getFormerKeysList().contains(enrolled.key())))
-        .map(row -> "it is a former member " + peer + "; stop it and delete its data");
+        .map(row -> "it is a former member " + peer + "; stop it");
   }
 
   /** Returns the row without its key, role and token. */

@@ -6,6 +6,7 @@ import io.heddle.northbound.view.PlanView;
 import io.heddle.northbound.view.ReceiptView;
 import io.heddle.northbound.view.RowJson;
 import io.heddle.northbound.view.Terminal;
+import io.heddle.v1.ChangePlan;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.RowRef;
 import io.heddle.v1.Transaction;
@@ -41,9 +42,12 @@ public record ChangeCommands(
    * @param save the file for a later {@link #apply} of exactly this plan
    */
   public PlanView plan(RowFile rows, Optional<Path> save) {
-    var plan =
+    return shown(
         controller.plan(
-            rows, save.map(file -> saved -> CommandFiles.write(file, RowJson.file(saved))));
+            rows, save.map(file -> saved -> CommandFiles.write(file, RowJson.file(saved)))));
+  }
+
+  private PlanView shown(ChangePlan plan) {
     var view = new PlanView(plan);
     print(plan, () -> view.text(terminal));
     return view;
@@ -78,8 +82,12 @@ public record ChangeCommands(
     return commit(new RowFile(labels, transaction.build()), Optional.empty(), ReceiptView::deleted);
   }
 
-  public void restore(Path backup) throws Exception {
-    out.accept("Restored; revision " + controller.restore(CommandFiles.read(backup)) + ".\n");
+  public void restore(BackupFile backup) throws Exception {
+    out.accept("Restored; revision " + controller.restore(backup.rows().toByteArray()) + ".\n");
+  }
+
+  public PlanView planRestore(BackupFile backup) {
+    return shown(controller.planRestore(backup.rows().toByteArray()));
   }
 
   private Receipt commit(

@@ -31,6 +31,9 @@ public interface Controller {
   /** Returns the rows of kind UnconfirmedCommit. */
   Stream<Row> unconfirmed();
 
-  /** Replaces all rows, and returns the new revision. */
+  /** Replaces the configuration, and returns the new revision. */
   long restore(byte[] backup) throws Exception;
+
+  /** Describes what {@link #restore} would do. */
+  ChangePlan planRestore(byte[] backup);
 }

@@ -74,6 +74,11 @@ record ApiController(Heddlectl heddlectl, HeddleClient client) implements Contro
     return client.restore(backup);
   }
 
+  @Override
+  public ChangePlan planRestore(byte[] backup) {
+    return client.planRestore(backup);
+  }
+
   private Heddlectl.FailedException failed(StatusRuntimeException e, RowFile rows) {
     var failure =
         new Heddlectl.FailedException(

@@ -1,12 +1,13 @@
 package io.heddle.northbound.client;
 
-import io.heddle.northbound.command.CommandFiles;
-import java.nio.file.Path;
+import com.google.protobuf.UnsafeByteOperations;
+import io.heddle.northbound.client.argument.BackupOptions;
+import io.heddle.northbound.client.argument.JoinedCluster;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
@@ -19,8 +20,7 @@ final class BackupCommand implements Callable<Integer> {
   @ParentCommand private Heddlectl heddlectl;
   @Spec private CommandSpec spec;
 
-  @Parameters(paramLabel = "FILE", description = "the file; an existing one is replaced")
-  private Path file;
+  @Mixin private BackupOptions options = new BackupOptions();
 
   @Option(
       names = "--stale-ok",
@@ -29,13 +29,12 @@ final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    CommandFiles.refuseFolder(file.toAbsolutePath().toString());
-    byte[] rows;
     try (var client = heddlectl.connect(spec.commandLine())) {
-      rows = client.backup(staleOk);
+      options.write(
+          JoinedCluster.folderFor(heddlectl.server()),
+          () -> UnsafeByteOperations.unsafeWrap(client.backup(staleOk)),
+          spec.commandLine().getOut());
     }
-    CommandFiles.write(file, out -> out.write(rows));
-    spec.commandLine().getOut().printf("Wrote %,d bytes to %s.%n", rows.length, file);
     return 0;
   }
 }

@@ -42,6 +42,11 @@ final class GetCommand implements Callable<Integer> {
   @Option(names = "--json", description = "print as JSON, which apply can read")
   private boolean json;
 
+  @Option(
+      names = "--stale-ok",
+      description = "read from one member, even if it cannot reach the others")
+  private boolean staleOk;
+
   @Override
   public Integer call() {
     var out = spec.commandLine().getOut();
@@ -70,7 +75,8 @@ final class GetCommand implements Callable<Integer> {
 
   private RowMessage row(HeddleClient client) {
     try {
-      return client.get(KindParameter.row(kind, name));
+      var row = KindParameter.row(kind, name);
+      return staleOk ? client.getStale(row) : client.get(row);
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() != Code.NOT_FOUND) {
         throw e;

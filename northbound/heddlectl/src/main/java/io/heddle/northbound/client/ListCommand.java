@@ -50,12 +50,17 @@ final class ListCommand implements Callable<Integer> {
   @Option(names = "--json", description = "print as JSON, which apply can read")
   private boolean json;
 
+  @Option(
+      names = "--stale-ok",
+      description = "read from one member, even if it cannot reach the others")
+  private boolean staleOk;
+
   @Override
   public Integer call() {
     var filters = where.stream().map(this::filter).toList();
     var out = spec.commandLine().getOut();
     try (var client = heddlectl.connect(spec.commandLine())) {
-      var rows = client.list(kind.name(), filters);
+      var rows = client.list(kind.name(), filters, staleOk);
       if (json) {
         var array = new JsonArray();
         rows.forEach(row -> array.add(RowJson.of(RowText.row(row))));
@@ -105,7 +110,7 @@ final class ListCommand implements Callable<Integer> {
     kind.columns().stream()
         .flatMap(column -> column.references().stream())
         .distinct()
-        .flatMap(to -> client.list(to, List.of()).stream())
+        .flatMap(to -> client.list(to, List.of(), staleOk).stream())
         .forEach(row -> names.put(row.getUuid(), RowText.name(row)));
     return names;
   }

@@ -34,6 +34,13 @@ public record JoinedCluster(List<String> members, TlsFiles tls) {
     }
   }
 
+  /** Returns the folder of the member on this machine, if a value of --server names its cluster. */
+  public static Optional<ClusterFolder> folderFor(String servers) {
+    return find()
+        .filter(joined -> joined.hasMember(servers))
+        .map(joined -> ClusterFolder.in(Path.of(System.getProperty(DATA))));
+  }
+
   public static JoinedCluster ofMember(ClusterFolder folder) throws IOException {
     var port = folder.apiPort().map(number -> ":" + number).orElse("");
     var all = folder.members();

@@ -2,13 +2,17 @@ package io.heddle.northbound.client.enrolment;
 
 import io.grpc.StatusRuntimeException;
 import io.heddle.model.schema.Schema;
+import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.authority.ClusterFolder;
 import io.heddle.northbound.client.argument.JoinedCluster;
 import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.recovery.StoreSeed;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsException;
+import io.heddle.v1.api.MemberStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.StringReader;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -22,6 +26,7 @@ import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 
 /** The controller on this machine: its data folder, and its service if systemd runs it. */
 record Installation(Path data, boolean service) {
@@ -32,7 +37,17 @@ record Installation(Path data, boolean service) {
     void run() throws IOException, GeneralSecurityException;
   }
 
+  /** For the commands that set a cluster up. */
   static Installation of(Path named) throws IOException {
+    return of(named, "DATA|CLUSTER_MEMBERS?|TLS_\\w+");
+  }
+
+  /** Also accepts a cluster that was set up by hand. */
+  static Installation existing(Path named) throws IOException {
+    return ClusterFolder.in(named).exists() ? of(named) : of(named, "DATA");
+  }
+
+  private static Installation of(Path named, String refusedVariables) throws IOException {
     var data =
         Files.isSymbolicLink(named) && !named.equals(SERVICE_DATA)
             ? named.resolveSibling(Files.readSymbolicLink(named))
@@ -42,7 +57,7 @@ record Installation(Path data, boolean service) {
         data.equals(SERVICE_DATA) && Files.isDirectory(Path.of("/run/systemd/system"));
     if (service && Files.exists(VARIABLES)) {
       for (var line : Files.readAllLines(VARIABLES, StandardCharsets.ISO_8859_1)) {
-        if (line.matches("\\s*HEDDLE_(DATA|CLUSTER_MEMBERS?|TLS_\\w+)=.+")) {
+        if (line.matches("\\s*HEDDLE_(" + refusedVariables + ")=.+")) {
           throw new IllegalArgumentException(
               VARIABLES
                   + " would override the cluster's settings; remove its line "
@@ -61,6 +76,25 @@ record Installation(Path data, boolean service) {
 
   ClusterFolder folder() {
     return ClusterFolder.in(data);
+  }
+
+  Path store() {
+    return data.resolve("store");
+  }
+
+  /** Returns the variables that name this member and the others. */
+  Properties settings() throws IOException {
+    if (folder().exists()) {
+      return folder().settings();
+    }
+    var variables = new Properties();
+    if (service && Files.exists(VARIABLES)) {
+      variables.load(
+          new StringReader(
+              Files.readString(VARIABLES, StandardCharsets.ISO_8859_1).replaceAll("[\"']", "")));
+    }
+    variables.putAll(System.getenv());
+    return variables;
   }
 
   /** The name of the member that the store belongs to; empty without a store. */
@@ -102,13 +136,51 @@ record Installation(Path data, boolean service) {
     }
   }
 
+  /** Whether the other members are a majority, and answer a read. */
+  boolean othersHaveMajority() throws IOException {
+    var cluster = JoinedCluster.ofMember(folder());
+    var self = folder().member();
+    for (var server : cluster.members().subList(1, cluster.members().size())) {
+      try (var client = new HeddleClient(server, new Tls(cluster.tls()), Optional.empty())) {
+        var voters =
+            client.members().getMembersList().stream().filter(MemberStatus::getVotes).toList();
+        long others =
+            voters.stream().filter(one -> one.getLive() && !one.getName().equals(self)).count();
+        if (2 * others > voters.size() && !client.list("Identity", List.of()).isEmpty()) {
+          return true;
+        }
+      } catch (StatusRuntimeException | TlsException e) {
+        // The next member may answer.
+      }
+    }
+    return false;
+  }
+
   /** Renames the store, so that a mistake loses nothing. */
   void putStoreAside(PrintWriter out) throws IOException {
-    if (Files.exists(data.resolve("store"))) {
-      var old =
-          Files.move(
-              data.resolve("store"), data.resolve("store.old-" + Instant.now().getEpochSecond()));
-      out.println("The former data is in " + old + ".");
+    if (Files.exists(store())) {
+      long number = Instant.now().getEpochSecond();
+      while (Files.exists(data.resolve("store.old-" + number))) {
+        number++;
+      }
+      out.println(
+          "The former data is in "
+              + Files.move(store(), data.resolve("store.old-" + number))
+              + ".");
+    }
+  }
+
+  /**
+   * Replaces the store by one that begins with these rows. The old one stays if the disk is full.
+   */
+  void seedStore(Snapshot rows, PrintWriter out) throws IOException {
+    var next = Files.createDirectories(data.resolve("store.new"));
+    new StoreSeed(next).write(rows);
+    handOver(next);
+    putStoreAside(out);
+    Files.move(next, store());
+    try (var entries = FileChannel.open(data)) {
+      entries.force(true);
     }
   }
 
@@ -137,9 +209,16 @@ record Installation(Path data, boolean service) {
         handOver(lock);
         handOver(folder().path());
       }
-    } finally {
-      systemctl("start");
+    } catch (IOException | GeneralSecurityException | RuntimeException failure) {
+      // A damaged store does not start, and that must not hide this failure.
+      try {
+        systemctl("start");
+      } catch (IllegalArgumentException e) {
+        failure.addSuppressed(e);
+      }
+      throw failure;
     }
+    systemctl("start");
   }
 
   /** Gives files to the owner of the data folder. */
@@ -154,6 +233,7 @@ record Installation(Path data, boolean service) {
   }
 
   private void systemctl(String verb) throws IOException, InterruptedException {
+
     if (service
         && new ProcessBuilder("systemctl", verb, "heddle").inheritIO().start().waitFor() != 0) {
       throw new IllegalArgumentException(

@@ -1,19 +1,14 @@
 package io.heddle.northbound.client.enrolment;
 
-import com.google.common.net.HostAndPort;
-import com.google.common.net.InetAddresses;
 import io.heddle.northbound.authority.ClusterFolder;
 import io.heddle.northbound.authority.JoinToken;
 import io.heddle.northbound.authority.MemberJoin;
+import io.heddle.northbound.client.argument.BackupOptions;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.RowText;
+import io.heddle.northbound.command.BackupFile;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -31,17 +26,18 @@ import java.util.TreeMap;
 import javax.net.ssl.SSLException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 
 /**
  * The commands of {@code heddle} that make this machine a member of a cluster with its own
- * authority.
+ * authority, and that repair it after a loss.
  */
 @Command(name = "heddle", scope = ScopeType.INHERIT, mixinStandardHelpOptions = true)
 public final class MemberSetup {
-  private static final int CLUSTER_PORT = 6646;
+
   private static final String DISCARD = "put the present networks aside";
 
   private final Path data;
@@ -105,7 +101,7 @@ public final class MemberSetup {
     }
     var installation = unjoined(keep || discard, "--keep-data or --discard-data");
     var member = JoinToken.validName((keep ? installation.storeMember() : name).orElse("m1"));
-    var members = new TreeMap<>(Map.of(member, own(address)));
+    var members = new TreeMap<>(Map.of(member, OwnAddress.endpoint(address)));
     installation.change(
         () -> {
           installation.folder().createAuthority();
@@ -131,7 +127,9 @@ public final class MemberSetup {
       throws IOException, GeneralSecurityException, InterruptedException {
     var token = JoinToken.parse(text);
     var installation = unjoined(discard, "--discard-data");
-    var own = own(address.isPresent() ? address.get() : towards(token.server()));
+    var own =
+        OwnAddress.endpoint(
+            address.isPresent() ? address.get() : OwnAddress.towards(token.server()));
     installation.change(
         () -> {
           SortedMap<String, String> members;
@@ -155,25 +153,45 @@ public final class MemberSetup {
 
   @Command(
       name = "recover",
-      description = "Makes this member the only one, with the same authority and an empty store.")
-  void recover() throws IOException, GeneralSecurityException, InterruptedException {
-    var installation = Installation.of(data);
-    if (!installation.folder().exists()) {
+      description = "Makes this member the only one, with the rows of its store or of a backup.")
+  void recover(@Mixin Recovery recovery)
+      throws IOException, GeneralSecurityException, InterruptedException {
+    var installation = Installation.existing(data);
+    done(installation, recovery.run(installation, out));
+  }
+
+  @Command(
+      name = "resync",
+      description = "Puts this member's store aside, so that it copies that of the others.")
+  void resync() throws IOException, GeneralSecurityException, InterruptedException {
+    var installation = Installation.existing(data);
+    var members = ListedMembers.of(installation.settings());
+    if (members.all().size() < 2) {
       throw new IllegalArgumentException(
-          "this machine was not set up by \"heddle create\" or \"heddle join\"");
+          ClusterFolder.MEMBERS
+              + " names no other member to copy from; a single controller needs \"heddle recover --from BACKUP\"");
     }
-    if (installation.hasMajority()) {
-      throw new IllegalArgumentException("the cluster has a majority, and needs no recovery");
+    // Without the cluster's own authority, this command has no certificate for the API.
+    if (installation.folder().exists()
+        ? !installation.othersHaveMajority()
+        : members.runningOthers().isEmpty()) {
+      throw new IllegalArgumentException(
+          "the other members have no majority, so this store may be needed; start them, or see disaster-recovery.md in the manual");
     }
-    installation.change(
+    installation.change(() -> installation.putStoreAside(out));
+    done(installation, members.self() + " takes its rows from the other members.");
+  }
+
+  @Command(name = "backup", description = "Writes the rows of a stopped store to a file.")
+  void backup(@Mixin BackupOptions options) {
+    options.write(
+        Optional.of(ClusterFolder.in(data)),
         () -> {
-          installation.folder().recover();
-          installation.folder().renew(Instant.now());
-          installation.putStoreAside(out);
-        });
-    done(
-        installation,
-        "Hosts are refused until \"heddlectl restore\" has brought the networks back.");
+          var rows = Recovery.rowsOf(data.resolve("store"));
+          out.println("The store has revision " + rows.revision() + ".");
+          return BackupFile.encode(rows);
+        },
+        out);
   }
 
   /** For the start script. */
@@ -187,7 +205,7 @@ public final class MemberSetup {
     var folder = installation.folder();
     if (folder.exists()) {
       throw new IllegalArgumentException(
-          "this machine is the member %s already; to begin anew, stop Heddle and delete %s"
+          "this machine is the member %s already; to begin anew, stop Heddle and rename %s"
               .formatted(folder.member(), folder.path()));
     }
     if (!decided && installation.mayHaveNetworks()) {
@@ -201,38 +219,6 @@ public final class MemberSetup {
     out.println(message);
     if (!installation.service()) {
       out.println("Start it with \"heddle run\".");
-    }
-  }
-
-  /** Returns the endpoint for other members. */
-  private static String own(String text) {
-    var endpoint = HostAndPort.fromString(text.strip());
-    if (!InetAddresses.isInetAddress(endpoint.getHost())) {
-      throw new IllegalArgumentException("\"" + text + "\" is not an IP address");
-    }
-    var address = InetAddresses.forString(endpoint.getHost());
-    if (address.isAnyLocalAddress() || !isOwn(address)) {
-      throw new IllegalArgumentException(endpoint.getHost() + " is not an address of this machine");
-    }
-    return InetAddresses.toUriString(address) + ":" + endpoint.getPortOrDefault(CLUSTER_PORT);
-  }
-
-  private static boolean isOwn(InetAddress address) {
-    try (var socket = new ServerSocket(0, 1, address)) {
-      return socket.isBound();
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
-  /** Asks the routing table; sends nothing. */
-  private static String towards(String server) throws IOException {
-    var endpoint = HostAndPort.fromString(server);
-    try (var socket = new DatagramSocket()) {
-      socket.connect(new InetSocketAddress(endpoint.getHost(), endpoint.getPort()));
-      return InetAddresses.toAddrString(socket.getLocalAddress());
-    } catch (IOException | UncheckedIOException e) {
-      throw new IOException("there is no route to " + endpoint.getHost(), e);
     }
   }
 }

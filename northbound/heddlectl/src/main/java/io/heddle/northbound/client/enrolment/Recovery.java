@@ -1,0 +1,276 @@
+package io.heddle.northbound.client.enrolment;
+
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Configuration;
+import io.heddle.model.state.Snapshot;
+import io.heddle.model.state.SnapshotFile;
+import io.heddle.model.store.StoreReader;
+import io.heddle.northbound.authority.ClusterFolder;
+import io.heddle.northbound.authority.RecoveredIdentities;
+import io.heddle.northbound.client.argument.PassphraseOption;
+import io.heddle.northbound.command.BackupFile;
+import io.heddle.northbound.recovery.StoreSeed;
+import io.heddle.v1.Identity;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.ServiceLoader;
+import java.util.TreeMap;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * The command {@code heddle recover}. Its result is a new cluster of one member, which the former
+ * members cannot join with their stores. It changes no file before all checks have passed.
+ */
+final class Recovery {
+  @Option(
+      names = "--from",
+      paramLabel = "BACKUP",
+      description = "take the rows from this backup file or store folder")
+  private Optional<Path> from = Optional.empty();
+
+  @Option(
+      names = "--keys",
+      paramLabel = "BACKUP",
+      description = "take the authority from this backup instead")
+  private Optional<Path> keys = Optional.empty();
+
+  @Option(
+      names = "--address",
+      paramLabel = "ADDRESS",
+      description = "the IP address of this machine, if no former member had it")
+  private Optional<String> address = Optional.empty();
+
+  @Option(
+      names = "--discard-data",
+      description = "put a store aside although it is newer than the backup")
+  private boolean discard;
+
+  @Mixin private PassphraseOption passphrase = new PassphraseOption();
+
+  private record Backup(Snapshot rows, Map<String, String> keys) {}
+
+  /** Returns the rows in the folder of a store that does not run. */
+  static Snapshot rowsOf(Path store) throws IOException {
+    var seed = new StoreSeed(store);
+    if (seed.exists()) {
+      return seed.read();
+    }
+    if (!Files.isDirectory(store.resolve("raft"))) {
+      throw new IOException("there is no store in " + store);
+    }
+    return ServiceLoader.load(StoreReader.class).findFirst().orElseThrow().rows(store);
+  }
+
+  /** Returns the message for the user. */
+  String run(Installation installation, PrintWriter out)
+      throws IOException, GeneralSecurityException, InterruptedException {
+    if (from.isEmpty() && (keys.isPresent() || discard)) {
+      throw new IllegalArgumentException("--keys and --discard-data need --from");
+    }
+    var secret = passphrase.read();
+    var backup = from.map(file -> read(file, secret));
+    var authority =
+        keys.map(file -> read(file, secret)).or(() -> backup).filter(one -> !one.keys().isEmpty());
+    var folder = installation.folder();
+    var members = members(installation, authority);
+    if (folder.exists() && installation.hasMajority()) {
+      throw new IllegalArgumentException(
+          "the cluster has a majority, and needs no recovery; \"heddle resync\" repairs one member, and \"heddlectl restore\" brings a backup back");
+    }
+    var running = members.runningOthers();
+    if (!running.isEmpty()) {
+      throw stillRunning(String.join(" and ", running));
+    }
+    boolean created = folder.exists() || authority.isPresent();
+    if (!created) {
+      checkWithoutAuthority(installation, members, backup);
+    }
+    var endpoint =
+        created
+            ? Optional.of(address.map(OwnAddress::endpoint).orElseGet(members::endpointHere))
+            : Optional.<String>empty();
+    var message = new StringBuilder();
+    installation.change(
+        () -> {
+          if (created && members.runs(members.self())) {
+            throw stillRunning(members.self());
+          }
+          var rows =
+              backup.isPresent()
+                  ? Optional.of(newer(backup.get().rows(), installation))
+                  : own(installation);
+          if (rows.isEmpty()) {
+            folder.recover();
+            folder.configure(
+                members.self(),
+                new TreeMap<>(Map.of(members.self(), endpoint.orElseThrow())),
+                Instant.now());
+            installation.putStoreAside(out);
+            message.append(
+                "This member had no rows. Hosts are refused until \"heddlectl restore\" has brought the networks back.");
+            return;
+          }
+          if (created) {
+            seedMember(rows.get(), installation, authority, members, endpoint.orElseThrow(), out);
+          } else {
+            installation.seedStore(rows.get(), out);
+          }
+          message.append(
+              "This is the only member now, with the rows of revision "
+                  + rows.get().revision()
+                  + ".");
+        });
+    return message.toString();
+  }
+
+  private static Backup read(Path file, Optional<String> secret) {
+    try {
+      if (Files.isDirectory(file)) {
+        return new Backup(rowsOf(file), Map.of());
+      }
+      var content = BackupFile.read(file, secret);
+      var rows = SnapshotFile.read(content.rows().newInput());
+      var refusal = FormatVersion.OWN.refuses(FormatVersion.of(rows));
+      if (refusal.isPresent()) {
+        throw new IOException(refusal.get());
+      }
+      return new Backup(rows, content.keys());
+    } catch (IOException e) {
+      throw new IllegalArgumentException(
+          file
+              + " cannot be read: "
+              + (e instanceof EOFException ? "it is incomplete" : e.getMessage()),
+          e);
+    }
+  }
+
+  private static ListedMembers members(Installation installation, Optional<Backup> authority)
+      throws IOException {
+    var folder = installation.folder();
+    if (authority.isPresent() && !folder.exists()) {
+      var settings = new Properties();
+      settings.load(new StringReader(authority.get().keys().get(ClusterFolder.SETTINGS)));
+      return ListedMembers.of(settings);
+    }
+    if (authority.isPresent()
+        && !authority
+            .get()
+            .keys()
+            .get("ca.pem")
+            .strip()
+            .equals(folder.backUp().get("ca.pem").strip())) {
+      throw new IllegalArgumentException(
+          "this machine is a member of another cluster than that of the backup; stop Heddle and rename "
+              + folder.path());
+    }
+    return ListedMembers.of(installation.settings());
+  }
+
+  private static IllegalArgumentException stillRunning(String names) {
+    return new IllegalArgumentException(
+        "Heddle still runs on "
+            + names
+            + "; stop it there, and recover on the member with the newest revision");
+  }
+
+  private void checkWithoutAuthority(
+      Installation installation, ListedMembers members, Optional<Backup> backup)
+      throws IOException {
+    if (keys.isPresent() || backup.filter(one -> !identities(one.rows()).isEmpty()).isPresent()) {
+      throw new IllegalArgumentException(
+          "the backup lacks the cluster's authority; add --keys with a file of \"heddlectl backup --with-keys\"");
+    }
+    if (members.all().size() > 1 || address.isPresent()) {
+      throw new IllegalArgumentException(
+          "this member was set up by hand; first reduce "
+              + ClusterFolder.MEMBERS
+              + " to its own name and address");
+    }
+    if (backup.isEmpty()
+        && members.all().isEmpty()
+        && installation.storeMember().orElse("heddle").equals("heddle")) {
+      throw new IllegalArgumentException(
+          "this machine is no member of a cluster; name a backup with --from");
+    }
+  }
+
+  /** Returns the rows of a backup, unless they would replace newer ones. */
+  private Snapshot newer(Snapshot backup, Installation installation) {
+    Snapshot present;
+    try {
+      present = rowsOf(installation.store());
+    } catch (IOException missingOrDamaged) {
+      return backup;
+    }
+    if (!discard && present.revision() > backup.revision() && Configuration.size(present) > 0) {
+      throw new IllegalArgumentException(
+          "the store has revision %d, and the backup only %d; leave out --from, or add --discard-data"
+              .formatted(present.revision(), backup.revision()));
+    }
+    return backup;
+  }
+
+  /**
+   * Empty if only the folder "cluster" has survived. The package starts an empty store by itself.
+   */
+  private static Optional<Snapshot> own(Installation installation) throws IOException {
+    boolean created = installation.folder().exists();
+    if (created && !Files.exists(installation.store())) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(rowsOf(installation.store()))
+          .filter(
+              rows ->
+                  !created
+                      || Configuration.size(rows) > 0
+                      || (!identities(rows).isEmpty() && !installation.folder().isRecovering()));
+    } catch (IOException e) {
+      throw new IOException(
+          e.getMessage() + "; recover on another member, or name a backup with --from", e);
+    }
+  }
+
+  /** Completes the folder, and gives the rows the newest identities that are known. */
+  private void seedMember(
+      Snapshot rows,
+      Installation installation,
+      Optional<Backup> authority,
+      ListedMembers members,
+      String endpoint,
+      PrintWriter out)
+      throws IOException, GeneralSecurityException {
+    var folder = installation.folder();
+    List<Identity> later;
+    if (folder.exists()) {
+      later = from.isPresent() || folder.isRecovering() ? folder.identities() : List.of();
+    } else {
+      var saved = authority.orElseThrow();
+      later = saved.rows().revision() > rows.revision() ? identities(saved.rows()) : List.of();
+      folder.copyAuthority(saved.keys().get("ca.pem"), saved.keys().get("ca-key.pem"));
+    }
+    // The others stay listed until the new store exists, so that a failure leaves a member that can
+    // rejoin them.
+    var listed = new TreeMap<>(members.all());
+    listed.put(members.self(), endpoint);
+    folder.configure(members.self(), listed, Instant.now());
+    installation.seedStore(RecoveredIdentities.of(rows, later, folder), out);
+    folder.replaceMembers(new TreeMap<>(Map.of(members.self(), endpoint)));
+    folder.endRecovery();
+  }
+
+  private static List<Identity> identities(Snapshot rows) {
+    return rows.rows(Identity.class).values().stream().map(row -> row.as(Identity.class)).toList();
+  }
+}
