@@ -66,6 +66,7 @@ nav:
       - connections.md
       - metrics.md
       - doctor.md
+      - disaster-recovery.md
       - troubleshooting.md
   - Look up:
       - api.md

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads the steps of a page that users follow. A step is a fenced block whose first line names its
@@ -58,8 +59,22 @@ final class Guide {
 
   /** The steps of this page of the manual, in its order. */
   static List<Step> steps(String page) throws IOException {
+    return parse(page, Files.readString(PAGES.resolve(page)));
+  }
+
+  /** The steps between this heading and the next one. */
+  static List<Step> steps(String page, String heading) throws IOException {
+    return Stream.of(Files.readString(PAGES.resolve(page)).split("(?m)^##+ ", -1))
+        .filter(section -> section.startsWith(heading + "\n"))
+        .map(section -> parse(page, section))
+        .filter(steps -> !steps.isEmpty())
+        .findFirst()
+        .orElseThrow(() -> new AssertionError(page + " has no steps under " + heading));
+  }
+
+  private static List<Step> parse(String page, String text) {
     var steps = new ArrayList<Step>();
-    for (var block : BLOCK.matcher(Files.readString(PAGES.resolve(page))).results().toList()) {
+    for (var block : BLOCK.matcher(text).results().toList()) {
       var lines = block.group(2).split("\n", 2);
       var head = HEAD.matcher(lines[0]);
       if (!head.matches()) {

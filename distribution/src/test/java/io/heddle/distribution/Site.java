@@ -51,9 +51,14 @@ final class Site implements AutoCloseable {
 
   /** Adds the machine "controller". */
   void controller(String address) throws Exception {
+    controller("controller", address);
+  }
+
+  /** Adds a machine like "controller", for a member of a cluster. */
+  void controller(String name, String address) throws Exception {
     var debian = DebianPackage.get();
-    connect("controller", address);
-    var shell = open("controller", CONTROLLER, debian.installed(), DebianPackage.SCRIPTS);
+    connect(name, address);
+    var shell = open(name, CONTROLLER, debian.installed(), DebianPackage.SCRIPTS);
     shell.succeed(
         """
             apt-get() { [ "$*" = 'install -y ./%s' ] && systemctl start heddle; }
@@ -79,6 +84,10 @@ final class Site implements AutoCloseable {
             ovs-vsctl add-br br-ex -- set Bridge br-ex datapath_type=netdev
             """
                 .formatted(name));
+  }
+
+  LabHosts lab() {
+    return lab;
   }
 
   Shell on(String machine) {
@@ -125,7 +134,7 @@ final class Site implements AutoCloseable {
                     step.commands(),
                     step.excerpt().orElseThrow(),
                     output,
-                    on("controller").run("heddlectl problems").output()));
+                    shells.values().iterator().next().run("heddlectl problems").output()));
       }
       Thread.sleep(500);
     }
