@@ -19,6 +19,7 @@ import io.heddle.model.Needs;
 import io.heddle.model.cluster.Generation;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.openflow.SwitchState.Role;
 import io.heddle.punt.Injection;
@@ -61,6 +62,7 @@ class DeputyTest {
   private final Map<String, Integer> ticks = new ConcurrentHashMap<>();
 
   private volatile boolean heartbeats;
+  private volatile boolean current = true;
   private OvsSwitch host;
   private UUID chassis;
   private int questions;
@@ -119,9 +121,7 @@ class DeputyTest {
         .join();
     for (var name : List.of("m1", "m2", "m3")) {
       Generation.begin(store, Controller.newBuilder().setName(name).build(), Scheduler.system());
-      members.put(
-          name,
-          new OpenflowSide(store, plans, s -> Ownership.of(s, name, false), new Server(name)));
+      members.put(name, new OpenflowSide(store, plans, s -> ownership(s, name), new Server(name)));
     }
     clocks(StoppableTime::stop);
     chassis = members.get("m1").chassis("hv1", host);
@@ -139,6 +139,11 @@ class DeputyTest {
                 Flow.of(Table.SWITCH_IN_LOOKUP, 1, Match.ALL)));
     becomes(Role.SLAVE, () -> members.get("m2").role(chassis));
     becomes(Role.SLAVE, () -> members.get("m3").role(chassis));
+  }
+
+  private Ownership ownership(Snapshot snapshot, String member) {
+    var known = Ownership.of(snapshot, member, false);
+    return current ? known : Ownership.divided(member, known.epoch(), Map.of());
   }
 
   @AfterEach
@@ -196,6 +201,17 @@ class DeputyTest {
     assertEquals(List.copyOf(members.keySet()), ask());
     eventually("the switch accepts the next answer", () -> accepted() > before);
     assertEquals(flows, host.born().keySet());
+  }
+
+  /** As after a divergence, which no commit announces. */
+  @Test
+  void anOwnerThatIsNoLongerCurrentGivesUpTheSwitchAndStillAnswers() {
+    members.remove("m2").close();
+    members.remove("m3").close();
+    current = false;
+    becomes(Role.SLAVE, () -> members.get("m1").role(chassis));
+    assertEquals(List.of("m1"), ask());
+    eventually("the switch accepts the answer", () -> accepted() > 0);
   }
 
   @Test
