@@ -40,9 +40,6 @@
           <exclude>org/bouncycastle/math/**</exclude>
           <exclude>org/bouncycastle/pqc/**</exclude>
           <exclude>org/bouncycastle/*/provider/**</exclude>
-          <!-- Reading a stopped store needs neither the transport of Atomix nor its statistics. -->
-          <exclude>io/netty/**</exclude>
-          <exclude>org/apache/commons/math3/**</exclude>
         </excludes>
       </unpackOptions>
     </dependencySet>

@@ -7,6 +7,7 @@ import io.heddle.northbound.authority.ClusterFolder;
 import io.heddle.northbound.client.argument.JoinedCluster;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.recovery.StoreSeed;
+import io.heddle.northbound.rowfile.UnusableFile;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsException;
 import io.heddle.v1.api.MemberStatus;
@@ -175,7 +176,11 @@ record Installation(Path data, boolean service) {
    */
   void seedStore(Snapshot rows, PrintWriter out) throws IOException {
     var next = Files.createDirectories(data.resolve("store.new"));
-    new StoreSeed(next).write(rows);
+    try {
+      new StoreSeed(next).write(rows);
+    } catch (IOException e) {
+      throw new IOException(UnusableFile.unwritable(next, e), e);
+    }
     handOver(next);
     putStoreAside(out);
     Files.move(next, store());

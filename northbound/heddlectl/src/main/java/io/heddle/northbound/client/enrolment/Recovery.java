@@ -15,6 +15,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringReader;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -69,7 +70,21 @@ final class Recovery {
     if (!Files.isDirectory(store.resolve("raft"))) {
       throw new IOException("there is no store in " + store);
     }
-    return ServiceLoader.load(StoreReader.class).findFirst().orElseThrow().rows(store);
+    try {
+      return ServiceLoader.load(StoreReader.class).findFirst().orElseThrow().rows(store);
+    } catch (IOException e) {
+      if (e instanceof FileSystemException
+          || e.getCause() instanceof IOException
+          || String.valueOf(e.getMessage()).contains("No space left")) {
+        // The store may be sound, so no caller may fall back on an older backup.
+        throw new IllegalArgumentException(
+            "the store cannot be copied for reading: "
+                + e.getMessage()
+                + "; check that file, and the free space in TMPDIR or /tmp",
+            e);
+      }
+      throw e;
+    }
   }
 
   /** Returns the message for the user. */
@@ -207,13 +222,16 @@ final class Recovery {
 
   /** Returns the rows of a backup, unless they would replace newer ones. */
   private Snapshot newer(Snapshot backup, Installation installation) {
+    if (discard) {
+      return backup;
+    }
     Snapshot present;
     try {
       present = rowsOf(installation.store());
     } catch (IOException missingOrDamaged) {
       return backup;
     }
-    if (!discard && present.revision() > backup.revision() && Configuration.size(present) > 0) {
+    if (present.revision() > backup.revision() && Configuration.size(present) > 0) {
       throw new IllegalArgumentException(
           "the store has revision %d, and the backup only %d; leave out --from, or add --discard-data"
               .formatted(present.revision(), backup.revision()));

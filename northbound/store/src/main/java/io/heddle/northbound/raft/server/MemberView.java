@@ -74,6 +74,7 @@ public final class MemberView implements Membership {
     failureDetector.onLoss(member -> thread.execute(() -> memberLost(member)));
   }
 
+  @Override
   public boolean isCurrent() {
     return current;
   }
