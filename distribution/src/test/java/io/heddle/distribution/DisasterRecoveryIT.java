@@ -69,6 +69,7 @@ class DisasterRecoveryIT {
     refused("m1", "heddle resync", "no majority");
     follow("A majority is lost");
     on("m1", "heddlectl get LogicalSwitch latest");
+    await("m1", "heddlectl doctor", "ok backups …lacks no commit");
     assertHostsFollow("m1");
 
     replaceMachine("m1");
@@ -246,6 +247,7 @@ class DisasterRecoveryIT {
     for (var host : HOSTS) {
       await(host, "ovs-ofctl -O OpenFlow13 dump-flows br-int | grep -o " + mac, mac);
     }
+    on(member, "if grep 'background task failed' /run/output; then false; fi");
     assertLeases();
     traffic.orElseThrow().assertNoLoss("the return of the hosts");
   }

@@ -25,7 +25,8 @@ final class HistoryUpdate {
       return applied;
     }
     var history = before.history;
-    if (FormatVersion.of(before) < FormatVersion.HISTORY) {
+    boolean recovery = transaction.getObservation() && !transaction.getBackup().isEmpty();
+    if (FormatVersion.of(before) < FormatVersion.HISTORY || recovery) {
       history = History.after(after.revision());
     } else if (!transaction.getObservation()) {
       history = next(history, after, transaction, Configuration.changes(applied.changes()));

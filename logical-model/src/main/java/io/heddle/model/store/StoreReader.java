@@ -9,7 +9,22 @@ public interface StoreReader {
   /**
    * Returns the newest rows in the store's folder, and changes no file.
    *
-   * @throws IOException if the store runs, is damaged or is incomplete
+   * @throws LostException if the store is damaged or incomplete
+   * @throws IOException if it may be sound, but runs or cannot be read now
    */
   Snapshot rows(Path folder) throws IOException;
+
+  /** Whether the store has stopped because its history differs from that of the majority. */
+  boolean hasDiverged(Path folder);
+
+  /** The rows are not in this folder, so a backup may take their place. */
+  final class LostException extends IOException {
+    public LostException(String message) {
+      super(message);
+    }
+
+    public LostException(String message, Throwable cause) {
+      super(message, cause);
+    }
+  }
 }

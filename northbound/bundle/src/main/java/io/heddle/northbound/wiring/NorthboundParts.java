@@ -160,13 +160,14 @@ public final class NorthboundParts implements AutoCloseable {
 
   private RaftStore open(StoreSettings settings, Scheduler scheduler) {
     var seed = new StoreSeed(settings.data());
-    if (seed.exists() && !settings.peers().isEmpty()) {
-      throw new StoreOpenException(
-          StoreOpenException.Reason.CONFIGURATION,
-          "After \"heddle recover\", cluster.members must list only this member.");
-    }
-    var opened = parts.add(RaftStore.open(settings));
     try {
+      seed.settle();
+      if (seed.exists() && !settings.peers().isEmpty()) {
+        throw new StoreOpenException(
+            StoreOpenException.Reason.CONFIGURATION,
+            "After \"heddle recover\", cluster.members must list only this member.");
+      }
+      var opened = parts.add(RaftStore.open(settings));
       if (seed.exists()) {
         seed.commitTo(opened, scheduler);
       }

@@ -13,7 +13,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.PublicKey;
 import java.time.Duration;
@@ -214,13 +213,19 @@ public record ClusterFolder(Path path) {
   /** Makes this member the only one, and keeps the identities for an empty store. */
   public void recover() throws IOException {
     if (!isRecovering()) {
+      if (!Files.exists(path.resolve("identities"))) {
+        throw new IOException(
+            "this member has neither rows nor identities; name a backup with --from");
+      }
       Files.copy(path.resolve("identities"), path.resolve("recovered"));
-      Files.copy(
-          path.resolve(SETTINGS),
-          path.resolve(SETTINGS + ".old"),
-          StandardCopyOption.REPLACE_EXISTING);
+      keepSettings();
     }
     replaceMembers(new TreeMap<>(Map.of(member(), members().get(member()))));
+  }
+
+  /** Copies the settings, which name the former members. */
+  public void keepSettings() throws IOException {
+    PrivateFile.write(path.resolve(SETTINGS + ".old"), Files.readString(path.resolve(SETTINGS)));
   }
 
   public void endRecovery() throws IOException {
@@ -236,7 +241,7 @@ public record ClusterFolder(Path path) {
   }
 
   /** The identities as this member has seen them last. They survive the loss of its store. */
-  public List<Identity> identities() throws IOException {
+  List<Identity> identities() throws IOException {
     return identities(path.resolve(isRecovering() ? "recovered" : "identities"));
   }
 
@@ -266,7 +271,15 @@ public record ClusterFolder(Path path) {
     return identities;
   }
 
-  void replaceIdentities(List<Identity> identities) throws IOException {
+  /** The revision at which the store had the {@link #identities}, if it is known. */
+  Optional<Long> identitiesRevision() throws IOException {
+    var file = path.resolve("identities-revision");
+    return Files.exists(file) && !isRecovering()
+        ? Optional.of(Long.parseLong(Files.readString(file).strip()))
+        : Optional.empty();
+  }
+
+  void replaceIdentities(List<Identity> identities, long revision) throws IOException {
     PrivateFile.write(
         path.resolve("identities"),
         out -> {
@@ -274,5 +287,6 @@ public record ClusterFolder(Path path) {
             identity.writeDelimitedTo(out);
           }
         });
+    PrivateFile.write(path.resolve("identities-revision"), "" + revision);
   }
 }

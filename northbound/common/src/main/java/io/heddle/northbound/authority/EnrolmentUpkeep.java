@@ -121,7 +121,7 @@ public final class EnrolmentUpkeep implements AutoCloseable {
         LOG.info("Renewed the certificate of this member");
       }
       if (!all.equals(saved) && log.membership().isCurrent()) {
-        folder.replaceIdentities(all);
+        folder.replaceIdentities(all, identities.snapshot().revision());
         saved = all;
       }
     } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {

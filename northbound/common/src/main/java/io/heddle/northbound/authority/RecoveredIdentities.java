@@ -1,30 +1,68 @@
 package io.heddle.northbound.authority;
 
-import com.google.common.collect.Iterables;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Identity;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /** The identities of a cluster that continues with one member. */
 public final class RecoveredIdentities {
-  private RecoveredIdentities() {}
+  private final Snapshot rows;
+  private final Map<String, Identity> all = new TreeMap<>();
+
+  /** That of the newest identities so far. */
+  private long revision = -1;
+
+  public RecoveredIdentities(Snapshot rows) {
+    this.rows = rows;
+    consider(rows);
+  }
+
+  /** Takes the identities of other rows if these are newer. */
+  public void consider(Snapshot other) {
+    take(other.revision(), new Identities(other).all());
+  }
+
+  /**
+   * The same for those that a member has noted. Older versions have noted no revision; then the
+   * folder's count, but undo no revocation.
+   *
+   * @return the names whose newest key or role is not known
+   */
+  public List<String> consider(ClusterFolder folder) throws IOException {
+    var noted = folder.identitiesRevision();
+    if (noted.isPresent()) {
+      take(noted.get(), folder.identities());
+      return List.of();
+    }
+    var unclear = new ArrayList<String>();
+    for (var identity : folder.identities()) {
+      var old = all.getOrDefault(identity.getName(), identity);
+      all.put(identity.getName(), old.getRevoked() ? old : identity);
+      if (!old.getKey().equals(identity.getKey()) || !old.getRole().equals(identity.getRole())) {
+        unclear.add(identity.getName());
+      }
+    }
+    return unclear;
+  }
+
+  private void take(long at, List<Identity> identities) {
+    if (at > revision) {
+      revision = at;
+      identities.forEach(identity -> all.put(identity.getName(), identity));
+    }
+  }
 
   /**
    * Returns the rows in which the folder's member has its present key, and the others are revoked.
-   *
-   * @param later identities that are probably newer than the rows; they undo no revocation there
    */
-  public static Snapshot of(Snapshot rows, List<Identity> later, ClusterFolder folder)
-      throws IOException, GeneralSecurityException {
-    var all = new TreeMap<String, Identity>();
-    for (var identity : Iterables.concat(new Identities(rows).all(), later)) {
-      all.merge(identity.getName(), identity, (old, next) -> old.getRevoked() ? old : next);
-    }
+  public Snapshot rowsFor(ClusterFolder folder) throws IOException, GeneralSecurityException {
     var own = folder.own();
     all.replaceAll(
         (name, old) ->

@@ -35,6 +35,21 @@ public record StoreSeed(Path folder) {
     return Files.exists(folder.resolve(FILE));
   }
 
+  /** The seed while it is written, beside the store that it will replace. */
+  public StoreSeed next() {
+    return new StoreSeed(folder.resolveSibling(folder.getFileName() + ".new"));
+  }
+
+  /** Moves {@link #next} here if the former store is gone, also after a crash in between. */
+  public void settle() throws IOException {
+    if (next().exists() && Files.notExists(folder)) {
+      Files.move(next().folder, folder);
+      flush(folder.toAbsolutePath().getParent());
+    } else if (next().exists()) {
+      Files.delete(next().folder.resolve(FILE));
+    }
+  }
+
   public Snapshot read() throws IOException {
     try (var in = new BufferedInputStream(Files.newInputStream(folder.resolve(FILE)))) {
       return SnapshotFile.read(in);
@@ -43,7 +58,7 @@ public record StoreSeed(Path folder) {
 
   public void write(Snapshot rows) throws IOException {
     PrivateFile.write(folder.resolve(FILE), out -> SnapshotFile.write(rows, out));
-    flush();
+    flush(folder);
   }
 
   /** Commits the rows, and deletes the file. After a crash, the next call completes that. */
@@ -51,7 +66,7 @@ public record StoreSeed(Path folder) {
     var rows = read();
     copy(ClusterVersion.class, rows, store, scheduler);
     if (store.snapshot().revision() <= rows.revision()) {
-      // An observation is not in the history, where a rollback would delete all networks.
+      // The history begins after this observation, so no rollback can delete all networks.
       commit(
           Restoration.of(Files.readAllBytes(folder.resolve(FILE))).toBuilder()
               .setObservation(true)
@@ -61,7 +76,7 @@ public record StoreSeed(Path folder) {
     }
     copy(Identity.class, rows, store, scheduler);
     Files.delete(folder.resolve(FILE));
-    flush();
+    flush(folder);
   }
 
   /** For the kinds that a restore leaves out. */
@@ -86,7 +101,7 @@ public record StoreSeed(Path folder) {
     }
   }
 
-  private void flush() throws IOException {
+  private static void flush(Path folder) throws IOException {
     try (var entries = FileChannel.open(folder)) {
       entries.force(true);
     }

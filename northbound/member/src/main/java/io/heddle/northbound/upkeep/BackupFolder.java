@@ -74,9 +74,14 @@ final class BackupFolder {
     return file;
   }
 
-  /** Deletes the oldest backups. The one just written stays, even if the clock has gone back. */
+  /**
+   * Deletes the oldest backups. The one just written stays, even if the clock has gone back. So do
+   * those with a later revision, because this store may have lost their rows.
+   */
   void prune(Path written, int keep) throws IOException {
-    var others = backups().descendingMap().values().stream().filter(file -> !file.equals(written));
+    var others =
+        backups().descendingMap().values().stream()
+            .filter(file -> !file.equals(written) && revision(file) <= revision(written));
     for (var file : others.skip(keep - 1L).toList()) {
       Files.deleteIfExists(file);
     }

@@ -3,6 +3,7 @@ package io.heddle.northbound.upkeep;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Configuration;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
@@ -130,21 +131,22 @@ final class ScheduledBackups implements AutoCloseable {
   }
 
   /**
-   * Estimates the rows of a file without reading it. One with a later revision is of another store.
+   * Estimates the rows of a file without reading it. One outside the history counts as empty: it is
+   * from before a recovery, or of another store.
    */
   private Written found(Map.Entry<Instant, Path> file) {
     var now = store.snapshot();
     long revision = BackupFolder.revision(file.getValue());
     long rows =
-        now.allRows().values().stream()
-            .flatMap(ofKind -> ofKind.values().stream())
-            .filter(
-                row ->
-                    !row.kind().observed()
-                        && !(row.value() instanceof NbGlobal)
-                        && row.created() <= revision)
+        Schema.rows().kinds().stream()
+            .filter(kind -> !kind.observed() && kind.type() != NbGlobal.class)
+            .flatMap(kind -> now.rows(kind).values().stream())
+            .filter(row -> row.created() <= revision)
             .count();
-    return new Written(file.getKey(), revision, revision > now.revision() ? 0 : rows);
+    return new Written(
+        file.getKey(),
+        revision,
+        revision > now.revision() || revision < now.history.completeAfter() ? 0 : rows);
   }
 
   private boolean isOutgrown() {

@@ -118,6 +118,15 @@ class ScheduledBackupsTest {
   }
 
   @Test
+  void anEmptyStoreDeletesNoBackupOfTheLostOne() throws IOException {
+    Files.createFile(
+        Files.createDirectory(data.resolve("backups")).resolve("m1-20250101T000000Z-r900.backup"));
+    start("1");
+    time.runFor(Duration.ofMinutes(90));
+    assertEquals(List.of("m1-20250101T00", "m1-20260101T01"), files());
+  }
+
+  @Test
   void restartsNeitherAddNorDelayBackups() {
     for (int i = 0; i < 4; i++) {
       try (var backups = start("7")) {

@@ -7,6 +7,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.StoreReader;
 import io.heddle.northbound.raft.cluster.ClusterIdentity;
+import io.heddle.northbound.raft.cluster.Divergence;
 import io.heddle.northbound.raft.cluster.MemberLinks;
 import io.heddle.northbound.raft.cluster.StoreFolder;
 import io.heddle.northbound.raft.log.LogCheck;
@@ -37,18 +38,25 @@ public final class StoppedStore implements StoreReader {
     return read(folder);
   }
 
+  @Override
+  public boolean hasDiverged(Path folder) {
+    return Files.exists(folder.resolve(StoreFolder.RAFT).resolve(Divergence.FILE));
+  }
+
   /**
    * @throws IOException if the store runs, is damaged or is incomplete; the message names the cause
    */
   public static Snapshot read(Path folder) throws IOException {
     var raft = folder.resolve(StoreFolder.RAFT);
     var copy = Files.createTempDirectory("heddle-store");
-    try (var lock = FileChannel.open(folder.resolve("lock"))) {
-      if (lock.tryLock(0, Long.MAX_VALUE, true) == null) {
+    // A copy of a folder may lack this file.
+    var lockFile = folder.resolve("lock");
+    try (var lock = Files.exists(lockFile) ? FileChannel.open(lockFile) : null) {
+      if (lock != null && lock.tryLock(0, Long.MAX_VALUE, true) == null) {
         throw new OverlappingFileLockException();
       }
       if (ClusterIdentity.read(folder).filter(identity -> !identity.founded()).isPresent()) {
-        throw new IOException("the store in " + folder + " has not finished joining its cluster");
+        throw new LostException("the store in " + folder + " has not finished joining its cluster");
       }
       copy(raft, copy);
       var rows = replay(copy);
@@ -62,8 +70,9 @@ public final class StoppedStore implements StoreReader {
     } catch (RuntimeException e) {
       var cause = Throwables.getRootCause(e);
       var why = String.valueOf(cause.getMessage()).replace(copy.toString(), raft.toString());
-      var state = cause instanceof IOException ? " cannot be read: " : " is damaged: ";
-      throw new IOException("the store in " + folder + state + why, e);
+      throw cause instanceof IOException
+          ? new IOException("the store in " + folder + " cannot be read: " + why, e)
+          : new LostException("the store in " + folder + " is damaged: " + why, e);
     } finally {
       MoreFiles.deleteRecursively(copy, RecursiveDeleteOption.ALLOW_INSECURE);
     }

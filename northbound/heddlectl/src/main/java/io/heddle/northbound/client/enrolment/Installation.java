@@ -157,6 +157,15 @@ record Installation(Path data, boolean service) {
     return false;
   }
 
+  List<Path> formerStores() throws IOException {
+    try (var files = Files.list(data)) {
+      return files
+          .filter(file -> file.getFileName().toString().startsWith("store.old-"))
+          .sorted()
+          .toList();
+    }
+  }
+
   /** Renames the store, so that a mistake loses nothing. */
   void putStoreAside(PrintWriter out) throws IOException {
     if (Files.exists(store())) {
@@ -175,7 +184,7 @@ record Installation(Path data, boolean service) {
    * Replaces the store by one that begins with these rows. The old one stays if the disk is full.
    */
   void seedStore(Snapshot rows, PrintWriter out) throws IOException {
-    var next = Files.createDirectories(data.resolve("store.new"));
+    var next = Files.createDirectories(new StoreSeed(store()).next().folder());
     try {
       new StoreSeed(next).write(rows);
     } catch (IOException e) {
@@ -183,10 +192,7 @@ record Installation(Path data, boolean service) {
     }
     handOver(next);
     putStoreAside(out);
-    Files.move(next, store());
-    try (var entries = FileChannel.open(data)) {
-      entries.force(true);
-    }
+    new StoreSeed(store()).settle();
   }
 
   /** Stops the service for the change, and starts it again also after a failure. */
@@ -208,6 +214,7 @@ record Installation(Path data, boolean service) {
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
       try {
         folder().clearIfIncomplete();
+        new StoreSeed(store()).settle();
         change.run();
       } finally {
         folder().clearIfIncomplete();

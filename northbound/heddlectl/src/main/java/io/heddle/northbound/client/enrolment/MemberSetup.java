@@ -174,9 +174,9 @@ public final class MemberSetup {
     // Without the cluster's own authority, this command has no certificate for the API.
     if (installation.folder().exists()
         ? !installation.othersHaveMajority()
-        : members.runningOthers().isEmpty()) {
+        : 2 * members.runningOthers().size() <= members.all().size()) {
       throw new IllegalArgumentException(
-          "the other members have no majority, so this store may be needed; start them, or see disaster-recovery.md in the manual");
+          "the other members have no majority, so this store may be needed; start the missing ones. If there are none, run \"heddle recover\" on a sound member");
     }
     installation.change(() -> installation.putStoreAside(out));
     done(installation, members.self() + " takes its rows from the other members.");
@@ -187,7 +187,12 @@ public final class MemberSetup {
     options.write(
         Optional.of(ClusterFolder.in(data)),
         () -> {
-          var rows = Recovery.rowsOf(data.resolve("store"));
+          var store = new SavedStore(data.resolve("store"));
+          var rows = store.read();
+          if (store.hasDiverged()) {
+            out.println(
+                "Warning: this store has diverged from its cluster; prefer that of another member.");
+          }
           out.println("The store has revision " + rows.revision() + ".");
           return BackupFile.encode(rows);
         },

@@ -9,13 +9,12 @@ import io.heddle.northbound.authority.ClusterFolder;
 import io.heddle.northbound.authority.RecoveredIdentities;
 import io.heddle.northbound.client.argument.PassphraseOption;
 import io.heddle.northbound.command.BackupFile;
-import io.heddle.northbound.recovery.StoreSeed;
 import io.heddle.v1.Identity;
+import io.heddle.v1.UnconfirmedCommit;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringReader;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -24,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.ServiceLoader;
 import java.util.TreeMap;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -54,38 +52,12 @@ final class Recovery {
 
   @Option(
       names = "--discard-data",
-      description = "put a store aside although it is newer than the backup")
+      description = "accept a backup that is empty, or older than the store")
   private boolean discard;
 
   @Mixin private PassphraseOption passphrase = new PassphraseOption();
 
   private record Backup(Snapshot rows, Map<String, String> keys) {}
-
-  /** Returns the rows in the folder of a store that does not run. */
-  static Snapshot rowsOf(Path store) throws IOException {
-    var seed = new StoreSeed(store);
-    if (seed.exists()) {
-      return seed.read();
-    }
-    if (!Files.isDirectory(store.resolve("raft"))) {
-      throw new IOException("there is no store in " + store);
-    }
-    try {
-      return ServiceLoader.load(StoreReader.class).findFirst().orElseThrow().rows(store);
-    } catch (IOException e) {
-      if (e instanceof FileSystemException
-          || e.getCause() instanceof IOException
-          || String.valueOf(e.getMessage()).contains("No space left")) {
-        // The store may be sound, so no caller may fall back on an older backup.
-        throw new IllegalArgumentException(
-            "the store cannot be copied for reading: "
-                + e.getMessage()
-                + "; check that file, and the free space in TMPDIR or /tmp",
-            e);
-      }
-      throw e;
-    }
-  }
 
   /** Returns the message for the user. */
   String run(Installation installation, PrintWriter out)
@@ -123,7 +95,7 @@ final class Recovery {
           }
           var rows =
               backup.isPresent()
-                  ? Optional.of(newer(backup.get().rows(), installation))
+                  ? Optional.of(newer(backup.get().rows(), installation, out))
                   : own(installation);
           if (rows.isEmpty()) {
             folder.recover();
@@ -141,6 +113,12 @@ final class Recovery {
           } else {
             installation.seedStore(rows.get(), out);
           }
+          for (var row : rows.get().rows(UnconfirmedCommit.class).values()) {
+            out.println(
+                "Revision "
+                    + row.as(UnconfirmedCommit.class).getRevision()
+                    + " now counts as confirmed.");
+          }
           message.append(
               "This is the only member now, with the rows of revision "
                   + rows.get().revision()
@@ -152,7 +130,7 @@ final class Recovery {
   private static Backup read(Path file, Optional<String> secret) {
     try {
       if (Files.isDirectory(file)) {
-        return new Backup(rowsOf(file), Map.of());
+        return new Backup(new SavedStore(file).read(), Map.of());
       }
       var content = BackupFile.read(file, secret);
       var rows = SnapshotFile.read(content.rows().newInput());
@@ -221,14 +199,20 @@ final class Recovery {
   }
 
   /** Returns the rows of a backup, unless they would replace newer ones. */
-  private Snapshot newer(Snapshot backup, Installation installation) {
+  private Snapshot newer(Snapshot backup, Installation installation, PrintWriter out)
+      throws IOException {
     if (discard) {
       return backup;
     }
+    if (Configuration.size(backup) == 0) {
+      throw new IllegalArgumentException(
+          "the backup has no networks, so hosts would lose their flows; name another one, or add --discard-data");
+    }
     Snapshot present;
     try {
-      present = rowsOf(installation.store());
-    } catch (IOException missingOrDamaged) {
+      present = new SavedStore(installation.store()).read();
+    } catch (StoreReader.LostException e) {
+      out.println("The backup is needed: " + e.getMessage() + ".");
       return backup;
     }
     if (present.revision() > backup.revision() && Configuration.size(present) > 0) {
@@ -244,17 +228,29 @@ final class Recovery {
    */
   private static Optional<Snapshot> own(Installation installation) throws IOException {
     boolean created = installation.folder().exists();
-    if (created && !Files.exists(installation.store())) {
+    var store = new SavedStore(installation.store());
+    if (created && !Files.exists(store.folder())) {
+      var former = installation.formerStores();
+      if (!former.isEmpty() && !installation.folder().isRecovering()) {
+        throw new IllegalArgumentException(
+            "the store was put aside; name one of " + former + " or a backup with --from");
+      }
       return Optional.empty();
     }
+    if (store.hasDiverged()) {
+      throw new IllegalArgumentException(
+          "this store has diverged from its cluster; recover on another member, or name a backup or "
+              + store.folder()
+              + " with --from");
+    }
     try {
-      return Optional.of(rowsOf(installation.store()))
+      return Optional.of(store.read())
           .filter(
               rows ->
                   !created
                       || Configuration.size(rows) > 0
                       || (!identities(rows).isEmpty() && !installation.folder().isRecovering()));
-    } catch (IOException e) {
+    } catch (StoreReader.LostException e) {
       throw new IOException(
           e.getMessage() + "; recover on another member, or name a backup with --from", e);
     }
@@ -270,12 +266,20 @@ final class Recovery {
       PrintWriter out)
       throws IOException, GeneralSecurityException {
     var folder = installation.folder();
-    List<Identity> later;
+    var known = new RecoveredIdentities(rows);
+    authority.ifPresent(saved -> known.consider(saved.rows()));
     if (folder.exists()) {
-      later = from.isPresent() || folder.isRecovering() ? folder.identities() : List.of();
+      for (var name : known.consider(folder)) {
+        out.println(
+            "The rows and "
+                + folder.path()
+                + " disagree about "
+                + name
+                + "; invite or revoke it again.");
+      }
+      folder.keepSettings();
     } else {
       var saved = authority.orElseThrow();
-      later = saved.rows().revision() > rows.revision() ? identities(saved.rows()) : List.of();
       folder.copyAuthority(saved.keys().get("ca.pem"), saved.keys().get("ca-key.pem"));
     }
     // The others stay listed until the new store exists, so that a failure leaves a member that can
@@ -283,7 +287,7 @@ final class Recovery {
     var listed = new TreeMap<>(members.all());
     listed.put(members.self(), endpoint);
     folder.configure(members.self(), listed, Instant.now());
-    installation.seedStore(RecoveredIdentities.of(rows, later, folder), out);
+    installation.seedStore(known.rowsFor(folder), out);
     folder.replaceMembers(new TreeMap<>(Map.of(members.self(), endpoint)));
     folder.endRecovery();
   }

@@ -36,6 +36,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commands {@code heddle backup}, {@code recover} and {@code resync} with real stores. */
 class RecoveryTest {
@@ -71,6 +73,7 @@ class RecoveryTest {
     assertEquals("third", known(rows, "hv1").getKey());
     assertTrue(known(rows, "m2").getRevoked());
     assertFalse(known(rows, "m1").getRevoked());
+    assertTrue(rows.history.completeAfter() > 2, "earlier backups are outside the history");
     assertEquals(0, rows.history.newestFirst().count(), "no rollback can undo the recovery");
     assertEquals(rows.revision(), commit("old").revision(), "the next start commits nothing");
   }
@@ -110,8 +113,12 @@ class RecoveryTest {
     heddle(0, "third", "recover --from @old/store --keys @keys", "rows of revision 3");
   }
 
-  @Test
-  void anOldBackupUndoesNoRevocationThatTheMemberHasSeen() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"1, third", "3, ''", ", ''"})
+  void theNewerIdentitiesOfBackupAndFolderCount(String noted, String key) throws Exception {
+    if (noted != null) {
+      Files.writeString(top.resolve("old/cluster/identities-revision"), noted);
+    }
     try (var out = Files.newOutputStream(top.resolve("old/cluster/identities"))) {
       Identity.newBuilder()
           .setName("hv1")
@@ -121,7 +128,28 @@ class RecoveryTest {
           .writeDelimitedTo(out);
     }
     heddle(0, "old", "recover --from @keys", "only member");
-    assertEquals("", known(commit("old"), "hv1").getKey());
+    assertEquals(key, known(commit("old"), "hv1").getKey());
+  }
+
+  @Test
+  void aCrashBetweenTheRenamesLosesNothing() throws Exception {
+    heddle(0, "old", "recover", "only member");
+    Files.move(top.resolve("old/store"), top.resolve("old/store.new"));
+    heddle(0, "old", "recover", "only member");
+    assertEquals(List.of("web"), networks(commit("old")));
+  }
+
+  @Test
+  void doubtfulRowsMustBeNamed() throws Exception {
+    commit("empty");
+    heddle(1, "old", "recover --from @empty/store", "has no networks");
+    Files.writeString(top.resolve("old/store/raft/diverged"), "its history differs");
+    heddle(0, "old", "backup @rows", "has diverged");
+    heddle(1, "old", "recover", "has diverged");
+    Files.delete(top.resolve("old/store/lock"));
+    Files.move(top.resolve("old/store"), top.resolve("old/store.old-1"));
+    heddle(1, "old", "recover", "store.old-1");
+    heddle(0, "old", "recover --from @old/store.old-1", "rows of revision 2");
   }
 
   @Test

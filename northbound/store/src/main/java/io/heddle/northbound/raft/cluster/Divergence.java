@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Divergence {
   private static final Logger LOG = LoggerFactory.getLogger(Divergence.class);
-  private static final String FILE = "diverged";
+  public static final String FILE = "diverged";
 
   private final Path file;
   private final HistoryHashes hashes;
