@@ -200,7 +200,7 @@ class DisasterRecoveryIT {
       if (step.excerpt().isPresent()) {
         site.awaitOutput(step);
       } else {
-        var token = output.replaceFirst("(?s).*heddle join ('\\S+').*", "$1");
+        var token = output.replaceFirst("(?s)^.*heddle join ('\\S+').*", "$1");
         output =
             on(
                 step.machine(),
