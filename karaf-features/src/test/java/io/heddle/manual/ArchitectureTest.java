@@ -517,12 +517,17 @@ class ArchitectureTest {
     assertEquals(Map.of(), calls);
   }
 
-  /** A part with a default would escape virtual time without notice. */
+  /**
+   * A part with a default would escape virtual time without notice. {@code RaftStore.open} and
+   * {@code StoppedStore} block on real sockets and files, so they cannot run there.
+   */
   @Test
   void onlyComponentsChooseTheScheduler() {
     noClasses()
         .that()
         .resideOutsideOfPackage("..osgi")
+        .and()
+        .haveNameNotMatching(".*\\.raft\\.(Raft|Stopped)Store")
         .should()
         .callMethod("io.heddle.runtime.Scheduler", "system")
         .check(CLASSES);

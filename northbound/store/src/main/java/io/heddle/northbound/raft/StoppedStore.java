@@ -12,6 +12,7 @@ import io.heddle.northbound.raft.cluster.MemberLinks;
 import io.heddle.northbound.raft.cluster.StoreFolder;
 import io.heddle.northbound.raft.log.LogCheck;
 import io.heddle.northbound.raft.server.OpenLog;
+import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.northbound.raft.state.Checkpoint;
 import io.heddle.northbound.raft.state.Checkpoints;
@@ -95,7 +96,8 @@ public final class StoppedStore implements StoreReader {
 
   private static Snapshot replay(Path raft) {
     var start = Checkpoint.read(raft);
-    var unwritten = new Checkpoints(raft, start);
+    var unwritten =
+        new Checkpoints(raft, start, RaftLimits.CHECKPOINT_LOG_BYTES, Scheduler.system());
     unwritten.close();
     var replica =
         new Replica(start, unwritten, (batch, rows) -> Optional.empty(), (batch, outcomes) -> {});

@@ -111,6 +111,10 @@ final class RaftRequestGuard extends RaftServerCommunicator {
   @Override
   public CompletableFuture<AppendResponse> append(MemberId member, AppendRequest request) {
     var raft = server.join();
+    if (raft.getCluster().getMemberState(member) == null) {
+      // With its own uncommitted removal in the longest log, a member could neither lead nor vote.
+      return CompletableFuture.failedFuture(new IOException(member + " is removed"));
+    }
     raft.commitIndexSender().sent(member, request);
     var reply = unlessRefused(super.append(member, request));
     var corrected =

@@ -1,6 +1,5 @@
 package io.heddle.northbound.raft.state;
 
-import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import java.io.IOException;
@@ -38,10 +37,6 @@ public final class Checkpoints implements AutoCloseable {
   /**
    * @param start the state to which log entries are applied from now on
    */
-  public Checkpoints(Path folder, Checkpoint start) {
-    this(folder, start, RaftLimits.CHECKPOINT_LOG_BYTES, Scheduler.system());
-  }
-
   public Checkpoints(Path folder, Checkpoint start, int smallestLogBytes, Scheduler scheduler) {
     this.smallestLogBytes = smallestLogBytes;
     this.dueLogBytes = smallestLogBytes;

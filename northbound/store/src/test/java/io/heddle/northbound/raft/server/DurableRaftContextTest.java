@@ -25,6 +25,7 @@ import io.atomix.protocols.raft.storage.system.Configuration;
 import io.atomix.utils.time.WallClockTimestamp;
 import io.heddle.northbound.raft.cluster.MemberLinks;
 import io.heddle.northbound.raft.log.LogSegment;
+import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.northbound.raft.state.Checkpoint;
 import io.heddle.northbound.raft.state.Checkpoints;
@@ -85,7 +86,7 @@ class DurableRaftContextTest {
     links.messaging().start().get(120, TimeUnit.SECONDS);
     var data = Files.createDirectories(folder.resolve("raft"));
     var start = Checkpoint.read(data);
-    checkpoints = new Checkpoints(data, start);
+    checkpoints = new Checkpoints(data, start, RaftLimits.CHECKPOINT_LOG_BYTES, Scheduler.system());
     raftRequestGuard =
         new RaftRequestGuard(
             links.communication(), Duration.ofHours(1), gone::contains, Scheduler.system());

@@ -171,4 +171,14 @@ class MembershipRulesTest extends ThreeMembers {
     assertEquals(2, voters(leader));
     assertEquals(Optional.empty(), restart(other).refusal());
   }
+
+  /** 4.2.2: such a member would have to be a candidate without counting its own vote. */
+  @Test
+  void noMemberGetsItsOwnRemoval() {
+    begin();
+    leader.appendUnused(5);
+    cluster.await(leader.remove(other.name));
+    cluster.pass(100);
+    assertEquals(3, voters(other));
+  }
 }

@@ -34,7 +34,7 @@ class ReplicaTest {
   /** Clients of this member may wait for a revision that another member has returned. */
   @Test
   void listenersReceiveASnapshotWithEqualRows() {
-    try (var checkpoints = new Checkpoints(folder, Checkpoint.NOTHING)) {
+    try (var checkpoints = TestCheckpoints.in(folder)) {
       var ahead = replica(checkpoints);
       ahead.apply(1, batch("one"));
       var delete = Edit.transaction(Edit.delete(LogicalSwitch.class, "one")).toByteArray();
@@ -58,7 +58,7 @@ class ReplicaTest {
    */
   @Test
   void replicaWithAMissingEntryCannotBeSavedOrRead() {
-    try (var checkpoints = new Checkpoints(folder, Checkpoint.NOTHING)) {
+    try (var checkpoints = TestCheckpoints.in(folder)) {
       var replica = replica(checkpoints);
       replica.apply(1, batch("one"));
       assertEquals(1, replica.newest());

@@ -80,7 +80,7 @@ class SpeculativeExecutionTest {
 
   @Test
   void stateDeltaIsAppliedOnlyToItsRevision() {
-    try (var checkpoints = new Checkpoints(folder, Checkpoint.NOTHING)) {
+    try (var checkpoints = TestCheckpoints.in(folder)) {
       var one = replica(checkpoints);
       var other = replica(checkpoints);
       var speculativeExecution = new SpeculativeExecution(SOURCE, one::snapshot, () -> true);
@@ -101,7 +101,7 @@ class SpeculativeExecutionTest {
 
   @Test
   void ownBatchIsExecutedOnce() {
-    try (var checkpoints = new Checkpoints(folder, Checkpoint.NOTHING)) {
+    try (var checkpoints = TestCheckpoints.in(folder)) {
       var replica = replica(checkpoints);
       var speculativeExecution = new SpeculativeExecution(SOURCE, replica::snapshot, () -> true);
       var before = replica.snapshot();
@@ -123,7 +123,7 @@ class SpeculativeExecutionTest {
 
   @Test
   void parsedTransactionIsNotParsedAgain() {
-    try (var checkpoints = new Checkpoints(folder, Checkpoint.NOTHING)) {
+    try (var checkpoints = TestCheckpoints.in(folder)) {
       var replica = replica(checkpoints);
       var speculativeExecution = new SpeculativeExecution(SOURCE, replica::snapshot, () -> true);
       var other = put("other");
@@ -141,8 +141,8 @@ class SpeculativeExecutionTest {
     var quick = Files.createDirectory(folder.resolve("quick"));
     var slow = Files.createDirectory(folder.resolve("slow"));
     int half = RaftLimits.CHECKPOINT_LOG_BYTES * 3 / 5;
-    try (var late = new Checkpoints(quick, Checkpoint.NOTHING);
-        var early = new Checkpoints(slow, Checkpoint.NOTHING)) {
+    try (var late = TestCheckpoints.in(quick);
+        var early = TestCheckpoints.in(slow)) {
       var withDeltas = replica(late);
       var withoutDeltas = replica(early);
       var speculativeExecution = new SpeculativeExecution(SOURCE, withDeltas::snapshot, () -> true);
@@ -182,7 +182,7 @@ class SpeculativeExecutionTest {
    */
   @Test
   void repeatedRequestIsNotExecuted() {
-    try (var checkpoints = new Checkpoints(folder, Checkpoint.NOTHING)) {
+    try (var checkpoints = TestCheckpoints.in(folder)) {
       var replica = replica(checkpoints);
       var seen =
           on(
@@ -198,7 +198,7 @@ class SpeculativeExecutionTest {
   /** A client waits for the outcome, which the state delta does not contain. */
   @Test
   void ownBatchIsExecutedAgainInAnotherState() {
-    try (var checkpoints = new Checkpoints(folder, Checkpoint.NOTHING)) {
+    try (var checkpoints = TestCheckpoints.in(folder)) {
       var known = new AtomicReference<SpeculativeExecution>();
       var replica =
           new Replica(
@@ -224,7 +224,7 @@ class SpeculativeExecutionTest {
   /** Nor is a state delta sent if no other member would use it. */
   @Test
   void smallChangeOfALargeRowHasNoStateDelta() {
-    try (var checkpoints = new Checkpoints(folder, Checkpoint.NOTHING)) {
+    try (var checkpoints = TestCheckpoints.in(folder)) {
       var replica = replica(checkpoints);
       var addresses = IntStream.range(0, 5_000).mapToObj(i -> "10.0." + i / 250 + "." + i % 250);
       var set = AddressSet.newBuilder().setName("set").addAllAddresses(addresses.toList());
