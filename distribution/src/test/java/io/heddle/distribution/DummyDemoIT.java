@@ -19,8 +19,20 @@ class DummyDemoIT {
     environment.put("HEDDLE_JAVA_OPTS", QuickStart.JAVA_OPTIONS);
     environment.put("DEMO_FOLDER", "" + folder.resolve("demo"));
     var denied = "-sys_admin,-net_admin,-net_raw";
-    var output = DebianPackage.run(environment, "setpriv", "--bounding-set=" + denied, "--inh-caps=" + denied, "../it/demo/demo", "--once");
-    for (var text : List.of("because this machine does not allow network namespaces", "> 192.0.2.2.6081", "10.0.0.2 > 10.0.0.1: ICMP echo reply", "PASS: on the dummy datapath")) {
+    var output =
+        DebianPackage.run(
+            environment,
+            "setpriv",
+            "--bounding-set=" + denied,
+            "--inh-caps=" + denied,
+            "../it/demo/demo",
+            "--once");
+    for (var text :
+        List.of(
+            "because this machine does not allow network namespaces",
+            "> 192.0.2.2.6081",
+            "10.0.0.2 > 10.0.0.1: ICMP echo reply",
+            "PASS: on the dummy datapath")) {
       assertTrue(output.contains(text), () -> text + " is missing in " + output);
     }
   }
