@@ -89,7 +89,7 @@ class ReadinessIT {
     assertServes(heddle);
   }
 
-  /** Heddle recovers only by a restart with free disk space, and reports the failure until then. */
+  /** Heddle reports the failure until the disk has room. */
   private void whenTheDiskIsFull(Instance heddle) throws Exception {
     try (var filler = Files.newOutputStream(store.resolve("filler"))) {
       byte[] page = new byte[4096];

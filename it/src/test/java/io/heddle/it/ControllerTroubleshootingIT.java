@@ -81,8 +81,6 @@ class ControllerTroubleshootingIT {
       }
       operator.awaitReport("Commits fail, but reads work");
       Files.delete(disk.resolve("filler"));
-      controller.kill();
-      controller.start();
       operator.awaitEnd("Commits fail, but reads work");
     }
   }

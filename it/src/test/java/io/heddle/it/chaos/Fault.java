@@ -133,8 +133,8 @@ sealed interface Fault {
   }
 
   /**
-   * Leaves this many bytes free on the member's disk. The member is restarted once there is space
-   * again.
+   * Leaves this many bytes free on the member's disk. The member continues by itself once there is
+   * space again.
    */
   record FullDisk(String member, int left) implements Fault {
     @Override
@@ -145,9 +145,6 @@ sealed interface Fault {
     @Override
     public void end(LabCluster cluster) {
       cluster.machine(member).freeDisk();
-      var restart = new Kill(List.of(member));
-      restart.begin(cluster);
-      restart.end(cluster);
     }
   }
 

@@ -157,17 +157,13 @@ record Fault(String what, Duration least, Runnable begin, Runnable end) {
         member + what, SHORT, () -> cluster.end(member, signal), () -> cluster.launch(member));
   }
 
-  /** A member that could not write its log needs a restart, as docs/cluster.md says. */
+  /** A member that could not write its log continues by itself, as docs/cluster.md says. */
   private static Fault fullDisk(PackagedCluster cluster, String member, int left) {
     return new Fault(
         "the disk of " + member + " is full",
         SHORT,
         () -> cluster.machine(member).fillDisk(left),
-        () -> {
-          cluster.machine(member).freeDisk();
-          cluster.end(member, "TERM");
-          cluster.launch(member);
-        });
+        () -> cluster.machine(member).freeDisk());
   }
 
   private static Fault cut(Machine member, List<String> from, Direction direction, Duration least) {
