@@ -63,7 +63,7 @@ public final class RaftStore implements Store {
   private final LinearizableReads linearizableReads;
   private final CompletableFuture<Void> opened;
   private volatile boolean lastAppendFailed;
-  private boolean closed;
+  private volatile boolean closed;
 
   /** No thread starts before the last statement, so a failure leaves none. */
   private RaftStore(StoreSettings settings, StoreFolder folder, MemberLinks peers)
@@ -198,7 +198,7 @@ public final class RaftStore implements Store {
   @Override
   public CompletableFuture<Outcome> commit(Transaction transaction, Executor answering) {
     var lacking = node.members().lacking();
-    return lacking.isPresent()
+    return lacking.isPresent() && !closed
         ? CompletableFuture.failedFuture(UnavailableException.untouched(lacking.get()))
         : groupCommit.submit(transaction, answering);
   }

@@ -273,6 +273,7 @@ public final class RaftNode implements AutoCloseable {
           open -> scheduler.await(open.leadershipTransfer().transfer(others), CLOSING));
     }
     scheduler.await(failureDetector.leave(), settings.heartbeat());
+    refuse("the store is closed");
     if (running.isPresent() && !scheduler.await(running.get().stop(), CLOSING)) {
       LOG.warn("The Raft server did not stop in time");
     }
