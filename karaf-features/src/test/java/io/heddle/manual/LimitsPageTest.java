@@ -33,7 +33,8 @@ class LimitsPageTest {
   private static final Pattern VALUE = Pattern.compile("\\{(?:(bytes) )?([^}]+)}");
   private static final Pattern NAME = Pattern.compile("\\w+(\\.\\w+)+");
   private static final List<String> COLUMNS = List.of("limit", "value", "beyond it", "setting");
-  private static final Set<String> FOR_DEVELOPERS = Set.of("decisions.md", "tables.md");
+  private static final Set<String> FOR_DEVELOPERS =
+      Set.of("testing.md", "decisions.md", "tables.md");
 
   /** Limits that are not constants: defaults of settings, meters, and the sizes of key pools. */
   private static final Map<String, Object> OTHER_LIMITS = new HashMap<>();

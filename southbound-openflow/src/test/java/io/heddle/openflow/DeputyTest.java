@@ -206,6 +206,7 @@ class DeputyTest {
   /** As after a divergence, which no commit announces. */
   @Test
   void anOwnerThatIsNoLongerCurrentGivesUpTheSwitchAndStillAnswers() {
+    clocks(StoppableTime::resume);
     members.remove("m2").close();
     members.remove("m3").close();
     current = false;
