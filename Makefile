@@ -7,7 +7,7 @@ SHELL := /bin/bash
 # Records that all packet files have passed; see PlayedFiles.
 list_played = cd flow-compiler/src/test/resources/packets && sha256sum -- *.packets >'$(CURDIR)/it/src/test/resources/$(1).sha256'
 
-set_up_unit_tests = it/setup $(if $(filter-out 0,$(HEDDLE_ALL_TESTS) $(ALL)),test,unit) || \
+set_up_unit_tests = it/setup $(if $(filter-out 0,$(SKIP_NO_TESTS) $(ALL)),test,unit) || \
   { it/setup build && echo 'Tests that need these packages do not run.'; }
 
 help: ## this list

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Assumptions;
 
 /**
  * Skips a test, with the reason, if the machine lacks something that the test needs. With {@code
- * HEDDLE_ALL_TESTS=1} in the environment, the test fails instead.
+ * SKIP_NO_TESTS=1} in the environment, the test fails instead.
  *
  * <p>Call it from the helper that starts the program. If an {@code @AfterEach} method relies on a
  * complete setup, also call it from the test's constructor. A static initializer cannot skip.
@@ -87,8 +87,8 @@ public final class Needs {
     if (present) {
       return;
     }
-    if ("1".equals(environment.get("HEDDLE_ALL_TESTS"))) {
-      Assertions.fail("needs " + what + ", and HEDDLE_ALL_TESTS=1 allows no skipped test");
+    if ("1".equals(environment.get("SKIP_NO_TESTS"))) {
+      Assertions.fail("needs " + what + ", and SKIP_NO_TESTS=1 allows no skipped test");
     }
     Assumptions.abort("needs " + what);
   }

@@ -15,7 +15,7 @@ class NeedsTest {
     var skipped =
         assertThrows(TestAbortedException.class, () -> Needs.that(false, "root", Map.of()));
     assertEquals("needs root", skipped.getMessage());
-    var all = Map.of("HEDDLE_ALL_TESTS", "1");
+    var all = Map.of("SKIP_NO_TESTS", "1");
     assertThrows(AssertionError.class, () -> Needs.that(false, "root", all));
     assertDoesNotThrow(() -> Needs.that(true, "root", all));
   }
