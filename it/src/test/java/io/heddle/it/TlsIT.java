@@ -9,6 +9,7 @@ import io.grpc.StatusRuntimeException;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import io.heddle.it.lab.Vm;
+import io.heddle.it.oracle.Repeats;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsFiles;
 import io.heddle.tls.TlsPeer;
@@ -118,7 +119,11 @@ class TlsIT {
     }
   }
 
-  private void nbctl(String... command) throws Exception {
+  /**
+   * Retries, because ovn-nbctl gives up after a second, and the first handshake on a busy machine
+   * may take longer.
+   */
+  private void nbctl(String... command) {
     var files = files("operator", "controllerca");
     var line =
         new ArrayList<>(
@@ -130,7 +135,21 @@ class TlsIT {
                 "--certificate=" + files.certificate().file(),
                 "--ca-cert=" + files.authorities().file()));
     line.addAll(List.of(command));
-    run(line);
+    var failures = new ArrayList<Exception>();
+    eventually(
+        "ovn-nbctl " + List.of(command),
+        () -> {
+          try {
+            run(line);
+            return true;
+          } catch (Exception e) {
+            failures.add(e);
+            return false;
+          }
+        });
+    if (!failures.isEmpty()) {
+      Repeats.report("TlsIT, ovn-nbctl " + command[0], failures.get(0).toString());
+    }
   }
 
   @Test
