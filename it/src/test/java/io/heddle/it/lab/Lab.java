@@ -1,6 +1,5 @@
 package io.heddle.it.lab;
 
-import io.heddle.model.Needs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -45,7 +44,6 @@ public final class Lab implements AutoCloseable {
    * Creates an empty lab whose hosts connect to the controller's OVSDB listener on this TCP port.
    */
   public static Lab up(int ovsdbPort) {
-    Needs.lab();
     String prefix = "t" + Integer.toString(RANDOM.nextInt(1 << 30), 36);
     Map<String, String> environment =
         Map.of("LAB_PREFIX", prefix, "LAB_OWNER", Long.toString(ProcessHandle.current().pid()));
