@@ -28,9 +28,7 @@ final class RestoreCommand implements Callable<Integer> {
   @Parameters(paramLabel = "FILE", description = "a file that \"heddlectl backup\" has written")
   private Path file;
 
-  @Option(
-      names = {"--plan", "--dry-run"},
-      description = "only show what would change, with the exit code of plan")
+  @Option(names = "--plan", description = "only show what would change, with the exit code of plan")
   private boolean plan;
 
   @Mixin private PassphraseOption passphrase = new PassphraseOption();
