@@ -121,7 +121,7 @@ record AssumedHosts(Snapshot snapshot, TracedNetwork fabric, List<String> places
       var after = result.snapshot().valid();
       var changes = snapshot.validChanges(result.snapshot(), result.changes());
       return new AssumedHosts(
-          after, TracedNetwork.of(after, Trial.plans(network, after, changes)), places);
+          after, TracedNetwork.of(after, network.tryOut(after, changes)::plan), places);
     }
 
     /** A host that has the port's switch already. */

@@ -1,15 +1,14 @@
 package io.heddle.compiler;
 
+import io.heddle.model.analysis.Forecast;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.bgp.Announcements;
-import io.heddle.model.cluster.Ownership;
 import io.heddle.model.problem.DifferentMacs;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.problem.RowProblems;
 import io.heddle.model.problem.UnmatchedInterfaces;
 import io.heddle.model.progress.Progress;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
@@ -26,7 +25,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -46,18 +44,12 @@ public final class CompileLoop implements Plans, AutoCloseable {
   private static final Set<Class<?>> LEARNED =
       Set.of(LearnedRoute.class, LearnedNextHops.class, EvpnRoute.class);
 
-  /**
-   * The longest time that a member keeps the plans of other members' chassis that it has needed.
-   */
-  public static final Duration LOAN = Duration.ofMinutes(1);
-
   private final List<Feature> features;
   private final Progress progress;
   private final Problems problems;
   private final Announcements announcements;
   private final Scheduler scheduler;
   private final Loop thread;
-  private final Function<Snapshot, Ownership> ownership;
   private final PlanFollowers followers;
   private final Store.Subscription subscription;
   private final Object arrivals = new Object();
@@ -79,13 +71,6 @@ public final class CompileLoop implements Plans, AutoCloseable {
   /** Whether {@link #announcements} has the routes of {@link #network}. */
   private boolean announced;
 
-  /** The assignment by which {@link #network} owns chassis; empty if it owns all. */
-  private Optional<Ownership> divided = Optional.empty();
-
-  /** Whether {@link #returnLoans} is scheduled. */
-  private boolean returning;
-
-  /** Creates the compiler of a single controller. */
   public CompileLoop(
       Store store,
       List<Feature> features,
@@ -93,26 +78,6 @@ public final class CompileLoop implements Plans, AutoCloseable {
       Problems problems,
       Announcements announcements,
       Scheduler scheduler) {
-    this(
-        store,
-        features,
-        progress,
-        problems,
-        announcements,
-        any -> Ownership.sole("", 0),
-        scheduler);
-  }
-
-  /** Creates a compiler for the plans of the member's own chassis, and of those with followers. */
-  public CompileLoop(
-      Store store,
-      List<Feature> features,
-      Progress progress,
-      Problems problems,
-      Announcements announcements,
-      Function<Snapshot, Ownership> ownership,
-      Scheduler scheduler) {
-    this.ownership = ownership;
     this.followers = new PlanFollowers(progress);
     this.scheduler = scheduler;
     this.thread = scheduler.loop("heddle-compiler");
@@ -120,7 +85,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
     this.features = List.copyOf(features);
     this.progress = progress;
     this.problems = problems;
-    this.network = new Network(this.features, followers.chassis());
+    this.network = new Network(this.features);
 
     synchronized (arrivals) {
       this.subscription = store.subscribe(this::arrived);
@@ -162,7 +127,6 @@ public final class CompileLoop implements Plans, AutoCloseable {
     }
     var valid = snapshot.valid();
     var validChanges = compiled.validChanges(snapshot, changes);
-    divide(snapshot);
     var step = step(valid, validChanges);
     long commits = snapshot.revision() - compiled.revision();
     compiled = snapshot;
@@ -182,22 +146,6 @@ public final class CompileLoop implements Plans, AutoCloseable {
     announce(step, snapshot.revision());
     int learned = (int) changes.stream().filter(one -> LEARNED.contains(one.kind().type())).count();
     pace.ran(begun, scheduler.nanos(), commits, changes.size() - learned, learned);
-  }
-
-  private void divide(Snapshot snapshot) {
-    // Older members do not answer the questions of ClusterPlans.
-    var now =
-        Optional.of(ownership.apply(snapshot))
-            .filter(any -> FormatVersion.of(snapshot) >= FormatVersion.SHARED_COMPILING);
-    if (!now.map(Ownership::shares).equals(divided.map(Ownership::shares))
-        || !now.map(Ownership::epoch).equals(divided.map(Ownership::epoch))) {
-      divided = now;
-      network.share(owned());
-    }
-  }
-
-  private Ownership owned() {
-    return divided.orElseGet(() -> Ownership.sole("", 0));
   }
 
   private void announce(Network.Step step, long revision) {
@@ -233,9 +181,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
         "an update failed at revision {}; compiling the whole network again",
         snapshot.revision(),
         fault);
-    var replacement = new Network(features, followers.chassis());
-    replacement.share(owned());
-
+    var replacement = new Network(features);
     replacement.update(snapshot, Network.all(snapshot));
     network = replacement;
     announced = false;
@@ -244,35 +190,8 @@ public final class CompileLoop implements Plans, AutoCloseable {
 
   @Override
   public Following follow(UUID chassis, Follower follower) {
-    thread.execute(() -> reshare(() -> followers.add(network, chassis, follower)));
-    return () -> thread.execute(() -> unfollow(chassis, follower));
-  }
-
-  private void unfollow(UUID chassis, Follower follower) {
-    followers.remove(chassis, follower);
-    returnLater();
-  }
-
-  /** Runs a task that may borrow plans or drop them. */
-  private void reshare(Runnable change) {
-    try {
-      change.run();
-    } catch (RuntimeException fault) {
-      replaceEngine(network.snapshot(), fault);
-    }
-  }
-
-  /** Drops the borrowed plans without followers. Until then, further traces find them. */
-  private void returnLater() {
-    if (!returning) {
-      returning = true;
-      thread.after(LOAN, this::returnLoans);
-    }
-  }
-
-  private void returnLoans() {
-    returning = false;
-    reshare(network::endLoans);
+    thread.execute(() -> followers.add(network, chassis, follower));
+    return () -> thread.execute(() -> followers.remove(chassis, follower));
   }
 
   /** Runs a function on the compiler's thread, where the rows do not change meanwhile. */
@@ -286,7 +205,6 @@ public final class CompileLoop implements Plans, AutoCloseable {
   }
 
   private <T> T readNow(Function<Network, T> reading) {
-    long updates = network.updates();
     try {
       return reading.apply(network);
     } catch (RuntimeException fault) {
@@ -294,24 +212,14 @@ public final class CompileLoop implements Plans, AutoCloseable {
         replaceEngine(network.snapshot(), fault);
       }
       throw fault;
-    } finally {
-      if (network.updates() != updates) {
-        returnLater();
-      }
     }
   }
 
-  /**
-   * Tells what a transaction would do, once the revision is compiled. Commits wait meanwhile.
-   *
-   * @param also chassis whose flows are counted even if they are foreign
-   */
-  CompletableFuture<PartialForecast> forecast(
-      Transaction transaction, long revision, Set<UUID> also) {
+  /** Tells what a transaction would do, once the revision is compiled. Commits wait meanwhile. */
+  CompletableFuture<Forecast> forecast(Transaction transaction, long revision) {
     return read(
         revision,
         now -> {
-          now.borrow(also);
           var result = StateMachine.preview(compiled, transaction);
           var changes = compiled.validChanges(result.snapshot(), result.changes());
           return now.tryOut(result.snapshot().valid(), changes).forecast(compiled, result);

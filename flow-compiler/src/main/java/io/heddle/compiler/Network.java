@@ -5,7 +5,6 @@ import io.heddle.engine.Engine.Changed;
 import io.heddle.engine.Query;
 import io.heddle.model.bgp.Announcement;
 import io.heddle.model.bgp.Announcements;
-import io.heddle.model.cluster.Ownership;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.progress.PlanHashes;
 import io.heddle.model.schema.Schema;
@@ -31,13 +30,11 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The compiled network: the layers of every chassis, all problems and routes, and the units of the
- * chassis in its {@link Share}. Follows the store's snapshots step by step and returns what each
- * step changed. Not thread-safe.
+ * The compiled network: the layers of every chassis, their units, and all problems and routes.
+ * Follows the store's snapshots step by step and returns what each step changed. Not thread-safe.
  */
 public final class Network {
   /**
@@ -66,26 +63,18 @@ public final class Network {
     }
   }
 
-  private final Share share;
   private final Engine engine;
   private final Map<Layer, Units> units = new HashMap<>();
   private final Map<UUID, Set<Layer>> placements = new ConcurrentHashMap<>();
   private final PacketOrigins origins = new PacketOrigins();
   private volatile boolean compiled;
   private boolean astray;
-  private long updates;
   private final Map<Query<?>, List<Problem>> problems = new LinkedHashMap<>();
   private final Map<Query<?>, List<Announcement>> announcements = new HashMap<>();
   private Snapshot snapshot = Snapshot.empty();
 
   public Network(List<Feature> features) {
-    this(features, Set.of());
-  }
-
-  /** Creates a network in which the chassis of a view never become foreign. */
-  Network(List<Feature> features, Set<UUID> followed) {
-    this.share = new Share(followed);
-    this.engine = NetworkEngine.of(features, share);
+    this.engine = NetworkEngine.of(features);
   }
 
   /** Compiles a whole snapshot. */
@@ -113,7 +102,6 @@ public final class Network {
   public Step update(Snapshot next, Collection<Change> changes) {
     snapshot = next;
     var stepUnits = new LinkedHashMap<Layer, UnitChanges>();
-    share.decide(next, changes, engine::invalidate);
     var answers = engine.update(next, changes);
     var replaced = LayerChanges.of(answers);
     replaced.forEach(this::place);
@@ -124,46 +112,7 @@ public final class Network {
       announce(changed, routes);
     }
     compiled = true;
-    updates++;
     return new Step(stepUnits, replaced, reported, routes);
-  }
-
-  /** Compiles only the plans of the chassis with these names, from the next update on. */
-  public void own(Predicate<String> names) {
-    share.own(names, snapshot);
-  }
-
-  /** The same for a member's chassis, also before there are any. An update must follow at once. */
-  void share(Ownership assignment) {
-    own(assignment::owns);
-    if (!assignment.others().isEmpty()) {
-      share.divide(engine::invalidate);
-    }
-  }
-
-  /** Compiles the plans of further chassis, until {@link #endLoans}. No other plan changes. */
-  void borrow(Collection<UUID> chassis) {
-    if (share.borrow(chassis)) {
-      reshare();
-    }
-  }
-
-  /** Drops the borrowed plans, unless they are followed. No other plan changes. */
-  void endLoans() {
-    if (share.endLoans(snapshot)) {
-      reshare();
-    }
-  }
-
-  private void reshare() {
-    astray = true;
-    update(snapshot, List.of());
-    astray = false;
-  }
-
-  /** Whether the chassis' plan is not compiled. */
-  boolean isForeign(UUID chassis) {
-    return share.isForeign(chassis);
   }
 
   /**
@@ -178,7 +127,7 @@ public final class Network {
     return new Trial(this, problems, changed);
   }
 
-  /** Whether the engine has failed in {@link #tryOut} or with a borrowed plan. */
+  /** Whether the engine has failed in {@link #tryOut}. */
   boolean isAstray() {
     return astray;
   }
@@ -306,35 +255,25 @@ public final class Network {
     return Collections.unmodifiableSet(placements.getOrDefault(chassis, Set.of()));
   }
 
-  /**
-   * Units of a layer; possibly none unless a compiled plan has it. The caller must not change them.
-   */
+  /** Units of a layer. The caller must not change them. */
   public Units units(Layer layer) {
     return units.getOrDefault(layer, new Units());
   }
 
-  /**
-   * The whole plan of a chassis; empty if the chassis does not exist. A foreign plan is borrowed.
-   */
+  /** The whole plan of a chassis; empty if the chassis does not exist. */
   public Stream<Unit> plan(UUID chassis) {
-    if (isForeign(chassis)) {
-      borrow(List.of(chassis));
-    }
     return layers(chassis).stream().flatMap(layer -> units(layer).stream());
   }
 
   /**
-   * Hashes of the compiled plans. Only layers that have changed since the last call are hashed,
-   * each once for all chassis.
+   * Hashes of all plans. Only layers that have changed since the last call are hashed, each once
+   * for all chassis.
    */
   public PlanHashes hashes() {
     var hashes = new HashMap<UUID, Long>();
     placements.forEach(
-        (chassis, layers) -> {
-          if (!isForeign(chassis)) {
-            hashes.put(chassis, layers.stream().mapToLong(l -> units(l).hash()).sum());
-          }
-        });
+        (chassis, layers) ->
+            hashes.put(chassis, layers.stream().mapToLong(l -> units(l).hash()).sum()));
     return new PlanHashes(snapshot.revision(), hashes);
   }
 
@@ -345,11 +284,6 @@ public final class Network {
 
   public List<Problem> problems() {
     return problems.values().stream().flatMap(List::stream).toList();
-  }
-
-  /** Number of updates so far, including those for borrowed plans. */
-  long updates() {
-    return updates;
   }
 
   /** Number of queries run so far. */

@@ -16,30 +16,29 @@ import java.util.stream.Stream;
 final class NetworkEngine {
   private NetworkEngine() {}
 
-  static Engine of(List<Feature> features, Share share) {
+  static Engine of(List<Feature> features) {
     var roots = new ArrayList<Roots<?, ?>>();
     var finishers = features.stream().flatMap(feature -> feature.finishers().stream()).toList();
     for (var feature : features) {
       int number = 0;
       for (var rule : feature.rules()) {
-        roots.add(EmissionQuery.roots(feature.name(), number++, rule.finishedBy(finishers), share));
+        roots.add(EmissionQuery.roots(feature.name(), number++, rule.finishedBy(finishers)));
       }
     }
     roots.addAll(Placement.ROOTS);
     roots.addAll(PacketOrigins.ROOTS);
-    return new Engine(relations(features, share), Relations.PARTITIONS, roots);
+    return new Engine(relations(features), Relations.PARTITIONS, roots);
   }
 
   /** All relations, each after those that it reads. Features may share relations. */
-  private static List<Relation<?, ?>> relations(List<Feature> features, Share share) {
+  private static List<Relation<?, ?>> relations(List<Feature> features) {
     var exported = new ArrayList<>(List.of(Relations.ALL));
     features.forEach(feature -> exported.add(feature.exports()));
     Relations.UNIONS.forEach(union -> exported.add(List.of(union)));
     exported.add(Presence.RELATIONS);
     var own = features.stream().<Relation<?, ?>>flatMap(feature -> feature.relations().stream());
     var all = Stream.concat(RelationOrder.of(exported).stream(), own).distinct().toList();
-    // Adds the unions of the features' own relations, and the relations of the share, which only
-    // rules can read.
-    return RelationOrder.of(List.of(Relation.all(all, share.relations())));
+    // Adds the unions of the features' own relations.
+    return RelationOrder.of(List.of(all));
   }
 }

@@ -64,11 +64,7 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
     return new Layers(ImmutableSet.copyOf(layers), network.ask(new Unreachable(chassis)));
   }
 
-  /**
-   * Adds the layers of tunnels. No query may ask a root for them, or the engine would miss its
-   * change.
-   */
-  static void addTunnels(UUID chassis, Reads network, List<Layer> layers) {
+  private static void addTunnels(UUID chassis, Reads network, List<Layer> layers) {
     var tunnels = new ArrayList<Layer>();
     network.ask(new Encapsulations(chassis)).forEach(type -> tunnels.add(new Layer.Tunnels(type)));
     tunnels.addAll(Underlay.ownLayers(chassis, network));

@@ -28,11 +28,6 @@ final class PlanFollowers {
     this.progress = progress;
   }
 
-  /** A view of the chassis with followers. */
-  Set<UUID> chassis() {
-    return Collections.unmodifiableSet(followers.keySet());
-  }
-
   void add(Network network, UUID chassis, Follower follower) {
     followers.computeIfAbsent(chassis, c -> new HashSet<>()).add(follower);
     if (network.placed(chassis)) {

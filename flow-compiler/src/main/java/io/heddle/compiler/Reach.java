@@ -10,7 +10,6 @@ import io.heddle.model.analysis.Forecast;
 import io.heddle.model.analysis.Reachability;
 import io.heddle.model.analysis.Reachability.Answer;
 import io.heddle.model.analysis.Reachability.Watch;
-import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.counter.LivePath;
 import io.heddle.packet.Packet;
 import io.heddle.topology.Addressing;
@@ -20,23 +19,15 @@ import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Transaction;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /** Answers with the newest compiled flows whether a port reaches another one. */
 public final class Reach implements Reachability.Source {
   private final CompileLoop compiler;
-  private final ClusterPlans plans;
 
-  /** Answers without other members. */
   public Reach(CompileLoop compiler) {
-    this(compiler, new ClusterPlans(compiler, Set::of, MemberMessenger.NONE));
-  }
-
-  public Reach(CompileLoop compiler, ClusterPlans plans) {
     this.compiler = compiler;
-    this.plans = plans;
   }
 
   /**
@@ -82,7 +73,7 @@ public final class Reach implements Reachability.Source {
 
   @Override
   public CompletableFuture<Forecast> forecast(Transaction transaction, long revision) {
-    return plans.forecast(transaction, revision);
+    return compiler.forecast(transaction, revision);
   }
 
   private static Found find(Network network, Question question) {

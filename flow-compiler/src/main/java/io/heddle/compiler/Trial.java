@@ -10,8 +10,6 @@ import io.heddle.model.bgp.Destination;
 import io.heddle.model.change.ChangeLimits;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.schema.Row;
-import io.heddle.model.state.Change;
-import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.TransactionResult;
 import io.heddle.plan.Emission;
@@ -22,6 +20,7 @@ import io.heddle.v1.Chassis;
 import io.heddle.v1.HostFlows;
 import io.heddle.v1.PlannedRoutes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -30,7 +29,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -98,21 +96,7 @@ final class Trial {
     counts.merge(cookie, more, (one, other) -> one + other == 0 ? null : one + other);
   }
 
-  /** Returns the plans that chassis would have in another snapshot. Foreign ones are borrowed. */
-  static Function<UUID, List<Unit>> plans(Network network, Snapshot other, List<Change> changes) {
-    // By the number of updates, because a loan outdates a trial.
-    var trials = new HashMap<Long, Trial>();
-    return chassis -> {
-      if (network.isForeign(chassis)) {
-        network.borrow(List.of(chassis));
-      }
-      return trials
-          .computeIfAbsent(network.updates(), now -> network.tryOut(other, changes))
-          .plan(chassis);
-    };
-  }
-
-  /** The plan that a chassis would have, unless it is foreign. */
+  /** The plan that a chassis would have. */
   List<Unit> plan(UUID chassis) {
     var layers =
         placements.getOrDefault(chassis, LayerChanges.NONE).appliedTo(network.layers(chassis));
@@ -142,24 +126,20 @@ final class Trial {
         .toList();
   }
 
-  PartialForecast forecast(Snapshot before, TransactionResult result) {
+  Forecast forecast(Snapshot before, TransactionResult result) {
     var all = new HashSet<>(network.chassis());
     all.addAll(placements.keySet());
     var counts = new HashMap<Exposure, Count>();
     var hosts = new ArrayList<HostFlows>();
-    var foreign = new HashMap<String, UUID>();
-    // A refused transaction has no counts, so another member does not take it for a harmless one.
-    for (var chassis : result.outcome() instanceof Outcome.Refused ? Set.<UUID>of() : all) {
+    for (var chassis : all) {
       var row =
           result
               .snapshot()
               .row(Chassis.class, chassis)
               .or(() -> before.row(Chassis.class, chassis));
       var name = row.map(Row::name).orElseGet(chassis::toString);
-      if (network.isForeign(chassis)) {
-        foreign.put(name, chassis);
-      } else {
-        var count = counts.computeIfAbsent(exposure(chassis), this::count);
+      var count = counts.computeIfAbsent(exposure(chassis), this::count);
+      if (count.added() + count.removed() > 0) {
         hosts.add(
             HostFlows.newBuilder()
                 .setChassis(name)
@@ -169,15 +149,14 @@ final class Trial {
       }
     }
     var after = problems.values().stream().flatMap(List::stream).toList();
-    var rest =
-        new Forecast(
-            before,
-            result,
-            Problem.planned(network.problems()),
-            Problem.planned(after),
-            List.of(),
-            routes());
-    return new PartialForecast(rest, hosts, foreign);
+    hosts.sort(Comparator.comparing(HostFlows::getChassis));
+    return new Forecast(
+        before,
+        result,
+        Problem.planned(network.problems()),
+        Problem.planned(after),
+        hosts,
+        routes());
   }
 
   private PlannedRoutes routes() {

@@ -137,11 +137,6 @@ public final class Engine {
     return (V) memo.held();
   }
 
-  /** Lets a query run again in the next update, because it reads something else than rows. */
-  public void invalidate(Query<?> query) {
-    graph.invalidate(query);
-  }
-
   /** Lets the next update drop the answer of {@link #ask}, and all that only this query read. */
   public void release(Query<?> query) {
     graph.abandon(query);

@@ -115,10 +115,6 @@ final class Graph implements Reads {
     orphans.add(cell);
   }
 
-  void invalidate(Query<?> query) {
-    cells.find(query).ifPresent(memo -> ((Memo) memo).dirty());
-  }
-
   Set<String> indexesRead(Kind kind) {
     return indexesRead.getOrDefault(kind, Set.of());
   }

@@ -96,9 +96,6 @@ public final class Conjunctions {
     return Rule.forEach(
         Domain.keys(parts),
         (part, network, out) -> {
-          if (!out.wants(part.layer())) {
-            return;
-          }
           var conjunctions = new ArrayList<Action.Conjunction>();
           network
               .related(parts, part)

@@ -28,8 +28,6 @@ public record Emission(
   /** Initial capacity; most outputs have one or two flows. */
   private static final int FEW = 2;
 
-  private static final Layer PIPELINE = new Layer.Pipeline();
-
   public static final Emission NOTHING = new Emission(Map.of(), Map.of(), List.of(), List.of());
 
   /** Collects the output of a feature. */
@@ -46,79 +44,27 @@ public record Emission(
     private List<Announcement> announcements = List.of();
     private List<Problem> problems = List.of();
 
-    private final NeededLayers needed;
-
-    // Both are null outside a query.
+    /** Null outside a query. */
     private Object key;
-    private Reads network;
-
-    /** The layer of the last question, because most flows are in the layer of the flow before. */
-    private Layer asked = PIPELINE;
-
-    private boolean wanted = true;
-
-    /** Creates a sink that wants all layers. */
-    public Sink() {
-      this((layer, reads) -> true);
-    }
-
-    Sink(NeededLayers needed) {
-      this.needed = needed;
-    }
 
     /** Returns the output for one key. The sink is as new afterwards, also after an exception. */
     <K> Emission collect(Feature.Emitter<K> emitter, K of, Reads reads) {
       key = of;
-      network = reads;
       try {
         emitter.emit(of, reads, this);
         return emission();
       } finally {
         key = null;
-        network = null;
         flows = List.of();
         layers = List.of();
         decisions = Map.of();
         announcements = List.of();
         problems = List.of();
-        asked = PIPELINE;
-        wanted = true;
       }
-    }
-
-    /**
-     * Whether this member needs the flows of a layer. The sink drops all others, so a feature asks
-     * only to save the work for them. Its problems, its routes and its flows in other layers must
-     * not depend on the answer.
-     */
-    public boolean wants(Layer layer) {
-      if (!layer.equals(asked)) {
-        asked = layer;
-        wanted = needed.includes(layer, network);
-      }
-      return wanted;
-    }
-
-    /** Whether this member {@link #wants} the layer {@code Host} of a chassis. */
-    public boolean wantsHost(UUID chassis) {
-      return wants(new Layer.Host(chassis));
-    }
-
-    /** Whether this member {@link #wants} any of the layers. */
-    public boolean wantsAny(List<Layer> some) {
-      for (int i = 0; i < some.size(); i++) {
-        if (wants(some.get(i))) {
-          return true;
-        }
-      }
-      return false;
     }
 
     public void flow(Layer layer, Flow flow) {
       flow.checkShared();
-      if (!wants(layer)) {
-        return;
-      }
       if (flows.isEmpty()) {
         flows = new ArrayList<>(FEW);
         layers = new ArrayList<>(FEW);
@@ -129,9 +75,6 @@ public record Emission(
 
     /** Adds a flow of which traces and counters show what it decides. */
     public void flow(Layer layer, Flow flow, Decision decision) {
-      if (!wants(layer)) {
-        return;
-      }
       flow(layer, flow);
       if (decisions.isEmpty()) {
         decisions = new HashMap<>(FEW);

@@ -19,9 +19,8 @@ public record EmissionQuery<K>(Source<K> source, K key) implements Query<Emissio
   public record Source<K>(
       String feature, int number, Feature.Emitter<K> emitter, Emission.Sink sink) {}
 
-  public static <K> Roots<K, Emission> roots(
-      String feature, int number, Feature.Rule<K> rule, NeededLayers needed) {
-    var source = new Source<>(feature, number, rule.emitter(), new Emission.Sink(needed));
+  public static <K> Roots<K, Emission> roots(String feature, int number, Feature.Rule<K> rule) {
+    var source = new Source<>(feature, number, rule.emitter(), new Emission.Sink());
     return new Roots<>(rule.domain(), key -> new EmissionQuery<>(source, key));
   }
 

@@ -5,8 +5,6 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.punt.PacketIns;
 import java.util.List;
-import java.util.UUID;
-import java.util.function.Function;
 
 /**
  * One function of the network, expressed as flows. A feature consists of pure functions from the
@@ -58,21 +56,6 @@ public interface Feature {
   record Rule<K>(Domain<K> domain, Emitter<K> emitter) {
     public static <K> Rule<K> forEach(Domain<K> domain, Emitter<K> emitter) {
       return new Rule<>(domain, emitter);
-    }
-
-    /**
-     * Returns a rule whose only output is flows in the layer {@code Host} of one chassis. A member
-     * runs it only if it {@link Emission.Sink#wants} that layer.
-     */
-    public static <K> Rule<K> atHost(
-        Domain<K> domain, Function<K, UUID> chassis, Emitter<K> emitter) {
-      return new Rule<>(
-          domain,
-          (key, network, out) -> {
-            if (out.wantsHost(chassis.apply(key))) {
-              emitter.emit(key, network, out);
-            }
-          });
     }
 
     /** Returns a rule that hands this rule's output to the finishers. */

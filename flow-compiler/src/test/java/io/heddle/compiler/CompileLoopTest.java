@@ -27,7 +27,6 @@ import io.heddle.plan.UnitKey;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
-import io.heddle.v1.Division;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import io.heddle.v1.Transaction;
@@ -46,8 +45,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -275,35 +272,6 @@ class CompileLoopTest {
     loop.close();
     following.close();
     commit(Edit.transaction(TestNetwork.logicalSwitch("s1")));
-  }
-
-  @Test
-  void aMemberCompilesItsOwnChassisAfterEachChangeOfTheDivision() {
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION);
-    commit(Edit.observation(Edit.put(version.build())));
-    IntStream.range(0, 12).forEach(n -> chassis("hv" + n, n));
-    var even = Division.newBuilder().putShares("m1", 100).putShares("m2", 100).build();
-    try (var member =
-        new CompileLoop(
-            store,
-            Features.ALL,
-            new Progress(),
-            new Problems(),
-            new Announcements(),
-            snapshot -> Ownership.of(snapshot, "m1", false),
-            time.process())) {
-      for (var row : List.of(even, even.toBuilder().putDiscounts("m2", 90).build())) {
-        commit(Edit.observation(Edit.put(Ownership.ROW, row)));
-        var own =
-            IntStream.range(0, 12)
-                .mapToObj(n -> "hv" + n)
-                .filter(Ownership.divided("m1", 0, row)::owns)
-                .map(this::uuid)
-                .collect(Collectors.toSet());
-        var plans = member.read(store.snapshot().revision(), Network::hashes);
-        assertEquals(own, time.join(plans).chassis().keySet());
-      }
-    }
   }
 
   @Test

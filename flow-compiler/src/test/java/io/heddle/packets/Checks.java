@@ -1,6 +1,5 @@
 package io.heddle.packets;
 
-import com.google.common.collect.Lists;
 import io.heddle.compiler.Network;
 import io.heddle.feature.Features;
 import io.heddle.flow.Action;
@@ -11,7 +10,6 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.plan.Layer;
-import io.heddle.v1.Chassis;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -46,9 +44,6 @@ final class Checks implements TestScene.Witness {
       return of;
     }
   }
-
-  /** Limits the work for the few scenes with many chassis. */
-  private static final int MOST_SHARES = 8;
 
   private final Liveness liveness;
 
@@ -100,7 +95,11 @@ final class Checks implements TestScene.Witness {
     same("undoing the changes does not restore what was", old, View.of(network));
     network.update(next, again);
     same("making the changes again makes something else", after, View.of(network));
-    same("compiled from nothing, and in shares, it is something else", inShares(network), after);
+    var fresh = Network.of(Features.ALL, next);
+    same("compiled from nothing, it is something else", View.of(fresh), after);
+    if (!Set.copyOf(fresh.announcements()).equals(Set.copyOf(network.announcements()))) {
+      throw new AssertionError("compiled from nothing, it announces " + fresh.announcements());
+    }
     distinct(network);
     network.chassis().stream()
         .flatMap(network::plan)
@@ -116,38 +115,6 @@ final class Checks implements TestScene.Witness {
             });
     before = next;
     last = Optional.of(after);
-  }
-
-  /**
-   * Compiles a network again, as a member does that owns no chassis and then each in turn. This
-   * finds features that skip more than the flows of the layers that {@link
-   * io.heddle.plan.Emission.Sink#wants} refuses.
-   */
-  private static View inShares(Network whole) {
-    var snapshot = whole.snapshot();
-    var member = new Network(Features.ALL);
-    member.own(name -> false);
-    member.update(snapshot, Network.all(snapshot));
-    var problems = Set.copyOf(member.problems());
-    if (!Set.copyOf(member.announcements()).equals(Set.copyOf(whole.announcements()))) {
-      throw new AssertionError("a member without chassis announces " + member.announcements());
-    }
-    var flows = new HashMap<UUID, Set<Flow>>();
-    var layers = new HashMap<UUID, Set<Layer>>();
-    var all = member.chassis().stream().sorted().toList();
-    for (var share : Lists.partition(all, 1 + all.size() / MOST_SHARES)) {
-      var names =
-          share.stream()
-              .map(uuid -> snapshot.row(Chassis.class, uuid).orElseThrow().name())
-              .toList();
-      member.own(names::contains);
-      member.update(snapshot, List.of());
-      for (var chassis : share) {
-        flows.put(chassis, View.flows(member, chassis));
-        layers.put(chassis, Set.copyOf(member.layers(chassis)));
-      }
-    }
-    return new View(flows, layers, problems);
   }
 
   private static Change undone(Change change) {

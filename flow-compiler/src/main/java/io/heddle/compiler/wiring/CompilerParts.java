@@ -1,10 +1,10 @@
 package io.heddle.compiler.wiring;
 
-import com.google.common.collect.Sets;
 import io.heddle.compiler.CheckedPacketIns;
-import io.heddle.compiler.ClusterPlans;
 import io.heddle.compiler.CompileLoop;
 import io.heddle.compiler.EncapsulationChange;
+import io.heddle.compiler.Network;
+import io.heddle.compiler.OlderMembers;
 import io.heddle.compiler.PortStatus;
 import io.heddle.compiler.Reach;
 import io.heddle.expression.Expression;
@@ -26,14 +26,12 @@ import io.heddle.reach.GuardWatch;
 import io.heddle.reach.WarmUp;
 import io.heddle.runtime.Assembly;
 import io.heddle.runtime.Scheduler;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** The compiler of a member, its analysis of all packets and its packet-in handlers. */
 public final class CompilerParts implements CompilerAnswers, AutoCloseable {
   private final Assembly parts = new Assembly();
   private final CompileLoop loop;
-  private final ClusterPlans plans;
   private final Reach reach;
   private final Analyzer analyzer;
   private final PacketInReceiver packetIns;
@@ -52,15 +50,9 @@ public final class CompilerParts implements CompilerAnswers, AutoCloseable {
       loop =
           parts.add(
               new CompileLoop(
-                  store,
-                  Features.ALL,
-                  progress,
-                  problems,
-                  boards.announcements(),
-                  ownership,
-                  scheduler));
-      plans = parts.add(new ClusterPlans(loop, () -> others(membership.view()), messenger));
-      reach = new Reach(loop, plans);
+                  store, Features.ALL, progress, problems, boards.announcements(), scheduler));
+      parts.add(new OlderMembers(loop, ownership, messenger));
+      reach = new Reach(loop);
       analyzer = parts.add(new Analyzer(scheduler));
       parts.add(new GuardWatch(store, analyzer, problems));
       parts.add(new WarmUp(store, progress, analyzer));
@@ -83,10 +75,6 @@ public final class CompilerParts implements CompilerAnswers, AutoCloseable {
       parts.close();
       throw fault;
     }
-  }
-
-  private static Set<String> others(Membership.View view) {
-    return Sets.difference(view.live(), Set.of(view.self()));
   }
 
   public CompileLoop loop() {
@@ -114,7 +102,7 @@ public final class CompilerParts implements CompilerAnswers, AutoCloseable {
 
   @Override
   public CompletableFuture<PlanHashes> plans() {
-    return plans.hashes();
+    return loop.read(Network::hashes);
   }
 
   @Override

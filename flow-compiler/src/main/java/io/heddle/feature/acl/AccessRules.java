@@ -115,9 +115,6 @@ public final class AccessRules implements Feature {
   private static void emit(Applied applied, Reads network, Emission.Sink out) {
     var meaning = network.ask(new MeaningOf(applied.acl()));
     var layer = Acls.layer(applied, network);
-    if (!out.wants(layer)) {
-      return;
-    }
     var matches = Acls.matches(applied, network);
     for (var table : meaning.tables()) {
       for (var match : matches) {
@@ -177,9 +174,6 @@ public final class AccessRules implements Feature {
   private static void emitStored(Stored rule, Reads network, Emission.Sink out) {
     var here = Acls.here(rule.scope(), network);
     var layer = RulePlaces.layer(rule.chassis(), Acls.layer(rule.scope(), network));
-    if (!out.wants(layer)) {
-      return;
-    }
     var row = decider(rule, network);
     Sessions.emitRule(here, rule, row, network.ask(new MeaningOf(row)).label(), layer, out);
     Samples.related(rule, here, network.related(Acls.STORED, rule), network)

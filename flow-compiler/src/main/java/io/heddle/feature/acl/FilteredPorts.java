@@ -97,17 +97,15 @@ final class FilteredPorts {
     for (var uuid : network.related(BoundPorts.PORTS_AT, site)) {
       var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
       var port = placed.port();
-      if (out.wantsHost(site.chassis())) {
-        var here =
-            placed.each().stream().filter(one -> one.binding().chassis().equals(site.chassis()));
-        var zone =
-            filter.has(Need.TRACKING)
-                ? here.findFirst().flatMap(one -> Zones.at(one, network))
-                : Optional.<Action.ZoneOwner>empty();
-        emitOwn(port, filter, ExitBands.PORTS, zone, site.chassis(), out);
-        if (port.ofFunction() && zone.isPresent()) {
-          Functions.emitReplies(port, new Layer.Host(site.chassis()), out);
-        }
+      var here =
+          placed.each().stream().filter(one -> one.binding().chassis().equals(site.chassis()));
+      var zone =
+          filter.has(Need.TRACKING)
+              ? here.findFirst().flatMap(one -> Zones.at(one, network))
+              : Optional.<Action.ZoneOwner>empty();
+      emitOwn(port, filter, ExitBands.PORTS, zone, site.chassis(), out);
+      if (port.ofFunction() && zone.isPresent()) {
+        Functions.emitReplies(port, new Layer.Host(site.chassis()), out);
       }
       if (placed.binding().chassis().equals(site.chassis())) {
         emitSender(port, filter, new Layer.Datapath(port.logicalSwitch()), network, out);
@@ -199,7 +197,7 @@ final class FilteredPorts {
   private static void emitSender(
       Port port, Filter filter, Layer layer, Reads network, Emission.Sink out) {
     // Frames of a function skip rules, so no other frame may be taken for one of them.
-    if (filter.has(Need.SENDERS) && !port.ofFunction() && out.wants(layer)) {
+    if (filter.has(Need.SENDERS) && !port.ofFunction()) {
       Addressing.macs(port, network)
           .map(
               mac ->

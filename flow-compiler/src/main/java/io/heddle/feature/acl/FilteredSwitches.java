@@ -110,9 +110,6 @@ public final class FilteredSwitches implements Feature {
 
   private static void emit(UUID logicalSwitch, Reads network, Emission.Sink out) {
     var layer = ConnectedDatapaths.ofFrames(logicalSwitch, network);
-    if (!out.wants(layer)) {
-      return;
-    }
     var filter = network.ask(new FilterOf(logicalSwitch));
     int datapath = network.ask(new DatapathKey(logicalSwitch));
     var here = Match.of(Field.DATAPATH, datapath);

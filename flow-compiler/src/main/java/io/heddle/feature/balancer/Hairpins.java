@@ -104,9 +104,7 @@ final class Hairpins {
   /** Emits the flows of a VM that is a back end of services in its own switch. */
   static void emit(UUID uuid, Reads network, Emission.Sink out) {
     for (var placed : network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow().each()) {
-      if (out.wantsHost(placed.binding().chassis())) {
-        emit(uuid, placed, network, out);
-      }
+      emit(uuid, placed, network, out);
     }
   }
 

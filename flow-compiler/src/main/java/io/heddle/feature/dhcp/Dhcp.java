@@ -116,10 +116,8 @@ public final class Dhcp implements Feature {
     var row = network.get(LogicalSwitchPort.class, uuid).orElseThrow();
     if (row.hasDhcpv4Options() || row.hasDhcpv6Options()) {
       for (var placed : network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow().each()) {
-        if (out.wantsHost(placed.binding().chassis())) {
-          var vm = client(uuid, placed.binding().chassis(), network);
-          ClientAddresses.macs(row).forEach(mac -> emit(vm.with(mac), row, network, out));
-        }
+        var vm = client(uuid, placed.binding().chassis(), network);
+        ClientAddresses.macs(row).forEach(mac -> emit(vm.with(mac), row, network, out));
       }
       if (!isPlainClient(uuid, row, network)) {
         reportAddresses(row, network, out);

@@ -115,9 +115,6 @@ public final class DnsQueries implements Feature {
 
   private static void emitPort(UUID uuid, Reads network, Emission.Sink out) {
     var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
-    if (!out.wantsAny(placed.hosts())) {
-      return;
-    }
     var port = placed.port();
     var from = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
     int share = network.ask(new PortShare(uuid));

@@ -169,7 +169,7 @@ public final class DomainAnswers implements Feature {
                     && tracks(placed.port().logicalSwitch(), network))
         .stream()
         .flatMap(placed -> placed.each().stream())
-        .filter(one -> !one.binding().waiting() && out.wantsHost(one.binding().chassis()))
+        .filter(one -> !one.binding().waiting())
         .forEach(one -> emitAnswers(one, network, out));
   }
 

@@ -38,7 +38,7 @@ public final class EscapedMacs implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(new Domain.Once(), (once, network, out) -> emit(out)),
-        Rule.atHost(Domain.rows(Chassis.class), chassis -> chassis, EscapedMacs::emitOwn));
+        Rule.forEach(Domain.rows(Chassis.class), EscapedMacs::emitOwn));
   }
 
   private static void emit(Emission.Sink out) {

@@ -78,18 +78,13 @@ public final class Ports implements Feature {
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
     var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
     for (var one : placed.each()) {
-      if (!one.binding().waiting()
-          && !one.port().requested().remote()
-          && out.wantsHost(one.binding().chassis())) {
+      if (!one.binding().waiting() && !one.port().requested().remote()) {
         emitEntrance(one, network, out);
         emitExit(one, network, out);
         emitOwnQueue(one, network, out);
       }
     }
     var layer = new Layer.Datapath(placed.port().logicalSwitch());
-    if (!out.wants(layer)) {
-      return;
-    }
     out.flow(
         layer,
         Flow.of(

@@ -70,9 +70,7 @@ public final class SharedTunnels implements Feature {
     for (var protocol : used) {
       for (var address : addresses) {
         var layer = layer(protocol, address);
-        if (out.wants(layer)) {
-          out.flow(layer, received(protocol, address, key));
-        }
+        out.flow(layer, received(protocol, address, key));
       }
     }
     var ways = network.ask(new Underlay.WaysTo(chassis));

@@ -50,7 +50,7 @@ public final class Tunnels implements Feature {
         Rule.forEach(
             new Domain.Once(),
             (once, network, out) -> out.flow(new Layer.Pipeline(), TunnelHeader.answers())),
-        Rule.atHost(Domain.rows(Chassis.class), chassis -> chassis, Tunnels::emitOwn),
+        Rule.forEach(Domain.rows(Chassis.class), Tunnels::emitOwn),
         Rule.forEach(Domain.rows(Encap.class), Tunnels::emitTunnel));
   }
 
@@ -67,7 +67,7 @@ public final class Tunnels implements Feature {
     var chassis = UUID.fromString(encap.getChassis());
     int key = network.ask(new ChassisKey(chassis));
     for (var way : network.ask(new Underlay.OwnWaysTo(chassis))) {
-      if (way.type() != TunnelType.required(encap.getType()) || !out.wants(way.layer())) {
+      if (way.type() != TunnelType.required(encap.getType())) {
         continue;
       }
       var band = way.type() == TunnelType.GENEVE ? TunnelOutBands.GENEVE : TunnelOutBands.VXLAN;

@@ -149,9 +149,6 @@ public final class GatewayPorts implements Feature {
     }
     for (int i = 0; i < gateways.size(); i++) {
       var layer = new Layer.Host(gateways.get(i));
-      if (!out.wants(layer)) {
-        continue;
-      }
       if (gateways.size() > 1) {
         var chosen = new ArrayList<>(active(i, gateways, port.uuid(), network));
         if (i < gateways.size() - 1 && !Remotes.among(gateways, network)) {

@@ -121,7 +121,6 @@ public final class PortAnnouncements implements Feature {
     var frames = new ArrayList<Pair<Batch, Frame>>();
     SharedPorts.forEachSeat(
         uuid,
-        any -> true,
         network,
         (port, at, seat) -> {
           var gateway = seat.gateways().get(seat.own());
@@ -151,7 +150,7 @@ public final class PortAnnouncements implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(Domain.keys(SIZES), PortAnnouncements::emitGateway),
-        Rule.atHost(Domain.keys(FRAMES), Batch::gateway, PortAnnouncements::emitBatch));
+        Rule.forEach(Domain.keys(FRAMES), PortAnnouncements::emitBatch));
   }
 
   private static void emitGateway(UUID gateway, Reads network, Emission.Sink out) {

@@ -121,8 +121,7 @@ public final class ReplacedGateways implements Feature {
   }
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
-    SharedPorts.forEachSeat(
-        uuid, out::wantsHost, network, (port, at, seat) -> emit(port, at, seat, network, out));
+    SharedPorts.forEachSeat(uuid, network, (port, at, seat) -> emit(port, at, seat, network, out));
   }
 
   /** Receives the announcements of the gateways after this one. */

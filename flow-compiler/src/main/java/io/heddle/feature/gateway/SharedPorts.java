@@ -51,7 +51,6 @@ import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -107,12 +106,9 @@ public final class SharedPorts implements Feature {
     void accept(RouterPort port, Port at, Seat seat);
   }
 
-  /** Passes on the places of a port's gateways, but only for the wanted chassis. */
-  static void forEachSeat(UUID uuid, Predicate<UUID> wanted, Reads network, SeatConsumer consumer) {
+  /** Passes on the places of a port's gateways. */
+  static void forEachSeat(UUID uuid, Reads network, SeatConsumer consumer) {
     for (var chassis : network.ask(new PlaceOf(uuid)).chassis()) {
-      if (!wanted.test(chassis)) {
-        continue;
-      }
       network
           .ask(new SeatOf(uuid, chassis))
           .ifPresent(
@@ -125,8 +121,7 @@ public final class SharedPorts implements Feature {
   }
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
-    forEachSeat(
-        uuid, out::wantsHost, network, (port, at, seat) -> emit(port, at, seat, network, out));
+    forEachSeat(uuid, network, (port, at, seat) -> emit(port, at, seat, network, out));
   }
 
   private static void emit(RouterPort port, Port at, Seat seat, Reads network, Emission.Sink out) {
@@ -151,7 +146,6 @@ public final class SharedPorts implements Feature {
     var proxy = Addressing.owner(network, ArpProxy.MACS, mac).orElseThrow();
     forEachSeat(
         network.ask(new RouterPortBehind(proxy.uuid())).orElseThrow().uuid(),
-        out::wantsHost,
         network,
         (port, at, seat) -> {
           var chassis = seat.gateways().get(seat.own());

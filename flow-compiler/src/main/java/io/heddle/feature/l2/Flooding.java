@@ -108,9 +108,7 @@ public final class Flooding implements Feature {
         group == ReservedPorts.FLOOD
             ? Copies.toLocalPorts(logicalSwitch, network)
             : List.<Action>of();
-    if (out.wants(layer)) {
-      out.flow(layer, Copies.everywhere(logicalSwitch, match, near, network));
-    }
+    out.flow(layer, Copies.everywhere(logicalSwitch, match, near, network));
     var chassis =
         network.related(members, logicalSwitch).stream().map(c -> network.ask(new ChassisKey(c)));
     var copies = Copies.each(chassis, share.chassis(), Field.CHASSIS, Stage.TUNNELS);
@@ -128,9 +126,8 @@ public final class Flooding implements Feature {
   }
 
   private static Rule<Site> toPorts(Relation<Site, UUID> members, int group) {
-    return Rule.atHost(
+    return Rule.forEach(
         Domain.keys(members),
-        Site::chassis,
         (site, network, out) -> {
           var quota = network.ask(new ShareOf(site.logicalSwitch())).ports();
           var keys =

@@ -60,7 +60,7 @@ public final class KnownUnicast implements Feature {
             out::problem);
     int datapath = network.ask(new DatapathKey(mac.logicalSwitch()));
     var layer = ConnectedDatapaths.layer(network, owner);
-    if (owner.lookup() == Lookup.PORT && out.wants(layer)) {
+    if (owner.lookup() == Lookup.PORT) {
       var flow = to(owner, datapath, mac.address());
       Presence.about(owner, layer, network).forEach(where -> out.flow(where, flow));
     } else if (owner.lookup() == Lookup.CLONED) {

@@ -103,9 +103,6 @@ public final class RouterPorts implements Feature {
     private static final Action NOT_FROM_TUNNEL = clear(Flag.FROM_TUNNEL);
 
     void emit(Layer layer, Reads network, Emission.Sink out) {
-      if (!out.wants(layer)) {
-        return;
-      }
       if (filtered(network)) {
         var flow =
             Flow.of(Table.LOCATE, LocateBands.CROSSING, match, NOT_FROM_TUNNEL).then(Stage.EGRESS);
@@ -152,9 +149,6 @@ public final class RouterPorts implements Feature {
         .forEach(layer -> out.flow(layer, toActive));
     for (int i = 0; i < gateways.size(); i++) {
       var layer = new Layer.Host(gateways.get(i));
-      if (!out.wants(layer)) {
-        continue;
-      }
       if (i == 0) {
         entry.emit(layer, network, out);
       } else {
@@ -209,9 +203,6 @@ public final class RouterPorts implements Feature {
    */
   private static void emitLinkLocal(RouterPort port, Reads network, Emission.Sink out) {
     var layer = network.ask(new EntryLayer(port.uuid()));
-    if (!out.wants(layer)) {
-      return;
-    }
     var here = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
     var addresses = new LinkedHashSet<IpAddress>(2);
     var links = new LinkedHashSet<RouterNetwork>(2);

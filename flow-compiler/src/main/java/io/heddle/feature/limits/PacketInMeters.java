@@ -72,9 +72,6 @@ public final class PacketInMeters implements Feature {
 
   private static void emitSwitch(UUID logicalSwitch, Reads network, Emission.Sink out) {
     var layer = new Layer.Datapath(logicalSwitch);
-    if (!out.wants(layer)) {
-      return;
-    }
     int datapath = network.ask(new DatapathKey(logicalSwitch));
     for (var reason : SEARCHES) {
       var here = Match.of(Field.DATAPATH, datapath);
@@ -101,9 +98,6 @@ public final class PacketInMeters implements Feature {
     var layer =
         NeighbourMacs.searching(at, port, network)
             .orElseGet(() -> new Layer.Datapath(at.logicalSwitch()));
-    if (!out.wants(layer)) {
-      return;
-    }
     for (var reason : SEARCHES) {
       var here = Match.of(Field.DATAPATH, at.datapath()).and(Field.INPORT, at.key());
       var flow =

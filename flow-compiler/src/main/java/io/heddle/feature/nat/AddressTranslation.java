@@ -105,24 +105,11 @@ public final class AddressTranslation implements Feature {
             List.of(
                 Rule.forEach(new Domain.Once(), (once, network, out) -> emitTranslated(out)),
                 Rule.forEach(Domain.rows(Nat.class), AddressTranslation::report),
-                Rule.atHost(
-                    Domain.keys(NatKeys.GATEWAYS), At::chassis, AddressTranslation::emitGateway),
-                Rule.atHost(
-                    Domain.keys(NatKeys.CASES),
-                    key -> key.at().chassis(),
-                    AddressTranslation::emitCase),
-                Rule.atHost(
-                    Domain.keys(NatKeys.INSIDES),
-                    key -> key.at().chassis(),
-                    AddressTranslation::emitInside),
-                Rule.atHost(
-                    Domain.keys(NatKeys.OWN),
-                    key -> key.at().chassis(),
-                    AddressTranslation::emitOwn),
-                Rule.atHost(
-                    Domain.keys(NatKeys.ENTRANCES),
-                    key -> key.at().chassis(),
-                    AddressTranslation::emitEntrance)),
+                Rule.forEach(Domain.keys(NatKeys.GATEWAYS), AddressTranslation::emitGateway),
+                Rule.forEach(Domain.keys(NatKeys.CASES), AddressTranslation::emitCase),
+                Rule.forEach(Domain.keys(NatKeys.INSIDES), AddressTranslation::emitInside),
+                Rule.forEach(Domain.keys(NatKeys.OWN), AddressTranslation::emitOwn),
+                Rule.forEach(Domain.keys(NatKeys.ENTRANCES), AddressTranslation::emitEntrance)),
             EarlyTranslations.RULES,
             ExternalAddresses.RULES,
             ForcedSources.RULES,

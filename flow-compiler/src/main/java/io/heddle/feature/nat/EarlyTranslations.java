@@ -35,9 +35,8 @@ final class EarlyTranslations {
   static final List<Rule<?>> RULES =
       List.of(
           Rule.forEach(new Domain.Once(), (once, network, out) -> emitLeaving(out)),
-          Rule.atHost(
+          Rule.forEach(
               Domain.keys(NatKeys.GATEWAYS),
-              Gate.At::chassis,
               (at, network, out) ->
                   Gate.of(at, network).ifPresent(gate -> emitEntering(gate, out))));
 

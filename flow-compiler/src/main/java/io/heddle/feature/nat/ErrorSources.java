@@ -31,9 +31,7 @@ import java.util.List;
 final class ErrorSources {
 
   static final List<Rule<?>> RULES =
-      List.of(
-          Rule.atHost(
-              Domain.keys(NatKeys.ANSWERED), key -> key.at().chassis(), ErrorSources::emit));
+      List.of(Rule.forEach(Domain.keys(NatKeys.ANSWERED), ErrorSources::emit));
 
   private ErrorSources() {}
 

@@ -64,10 +64,7 @@ final class FloatingAddresses {
   static final List<Rule<?>> RULES =
       List.of(
           Rule.forEach(Domain.keys(NatKeys.MACS), FloatingAddresses::emitMac),
-          Rule.atHost(
-              Domain.keys(NatKeys.ENTRANCES),
-              key -> key.at().chassis(),
-              FloatingAddresses::emitSender),
+          Rule.forEach(Domain.keys(NatKeys.ENTRANCES), FloatingAddresses::emitSender),
           Rule.forEach(Domain.keys(NatKeys.FLOATING), FloatingAddresses::emitChassis));
 
   private FloatingAddresses() {}

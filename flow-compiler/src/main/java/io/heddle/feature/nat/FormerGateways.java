@@ -31,11 +31,8 @@ final class FormerGateways {
 
   static final List<Rule<?>> RULES =
       List.of(
-          Rule.atHost(
-              Domain.keys(NatKeys.ENTRANCES),
-              key -> key.at().chassis(),
-              FormerGateways::emitAddress),
-          Rule.atHost(Domain.keys(NatKeys.GATEWAYS), At::chassis, FormerGateways::emitGateway));
+          Rule.forEach(Domain.keys(NatKeys.ENTRANCES), FormerGateways::emitAddress),
+          Rule.forEach(Domain.keys(NatKeys.GATEWAYS), FormerGateways::emitGateway));
 
   private FormerGateways() {}
 

@@ -100,7 +100,6 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
     for (var one : chassis) {
       network
           .first(Uplinks.UPLINKS, new Site(at.logicalSwitch(), one))
-          .filter(uplink -> out.wantsHost(one))
           .ifPresent(
               uplink ->
                   out.flow(

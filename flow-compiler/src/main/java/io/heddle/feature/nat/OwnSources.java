@@ -37,9 +37,6 @@ final class OwnSources {
   private static void emit(UUID port, Reads network, Emission.Sink out) {
     var place = network.ask(new PlaceOf(port));
     for (var chassis : place.isGateway() ? place.chassis() : List.<UUID>of()) {
-      if (!out.wantsHost(chassis)) {
-        continue;
-      }
       Gate.of(new At(port, chassis), network)
           .filter(gate -> gate.inSwitch().isPresent())
           .ifPresent(

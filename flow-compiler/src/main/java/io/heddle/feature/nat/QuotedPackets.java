@@ -41,9 +41,7 @@ final class QuotedPackets {
   static final int ICMPV6 = 58;
 
   static final List<Feature.Rule<?>> RULES =
-      List.of(
-          Feature.Rule.atHost(
-              Domain.keys(NatKeys.ENTRANCES), key -> key.at().chassis(), QuotedPackets::emit));
+      List.of(Feature.Rule.forEach(Domain.keys(NatKeys.ENTRANCES), QuotedPackets::emit));
 
   private QuotedPackets() {}
 

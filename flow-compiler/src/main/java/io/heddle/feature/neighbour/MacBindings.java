@@ -209,9 +209,6 @@ public final class MacBindings implements Feature {
         .ifPresent(
             port -> {
               var layer = network.ask(new EntryLayer(uuid));
-              if (!out.wants(layer)) {
-                return;
-              }
               for (var family : Family.values()) {
                 out.flow(layer, heard(port, family, network));
               }

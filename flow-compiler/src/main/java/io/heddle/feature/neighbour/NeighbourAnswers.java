@@ -66,10 +66,6 @@ public final class NeighbourAnswers implements Feature {
         DuplicateAddresses.owner(
             network, Addressing.PORTS_WITH_IP, address, ip::text, out::problem);
     var layer = new Layer.Datapath(address.logicalSwitch());
-    // The host of the owner has the layer of its switch.
-    if (!out.wants(layer)) {
-      return;
-    }
     int datapath = network.ask(new DatapathKey(address.logicalSwitch()));
     long mac = Addressing.mac(network, owner, ip);
     var reply = new NeighbourReply(datapath, owner.key(), mac, owner.router());
@@ -89,10 +85,8 @@ public final class NeighbourAnswers implements Feature {
       Reads network,
       Emission.Sink out) {
     for (var where : senders(owner, layer, network)) {
-      if (out.wants(where)) {
-        out.flow(
-            where, unanswered(ReplyBands.OWN_ADDRESSES, question.and(Field.INPORT, owner.key())));
-      }
+      out.flow(
+          where, unanswered(ReplyBands.OWN_ADDRESSES, question.and(Field.INPORT, owner.key())));
     }
     out.flow(
         layer,

@@ -80,13 +80,11 @@ public final class Neighbours implements Feature {
       return;
     }
     var layer = ConnectedDatapaths.layer(network, owner);
-    if (out.wants(layer)) {
-      var layers = Presence.about(owner, address.ip(), layer, network);
-      for (var flow :
-          known(NeighbourBands.PORTS, address.logicalSwitch(), address.ip(), owner, network)) {
-        for (int i = 0; i < layers.size(); i++) {
-          out.flow(layers.get(i), flow);
-        }
+    var layers = Presence.about(owner, address.ip(), layer, network);
+    for (var flow :
+        known(NeighbourBands.PORTS, address.logicalSwitch(), address.ip(), owner, network)) {
+      for (int i = 0; i < layers.size(); i++) {
+        out.flow(layers.get(i), flow);
       }
     }
   }

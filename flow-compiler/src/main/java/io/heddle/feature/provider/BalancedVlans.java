@@ -34,7 +34,7 @@ final class BalancedVlans {
   private static void emit(Site site, Reads network, Emission.Sink out) {
     var routers = network.ask(new LocalRouting.BesideServices(site.logicalSwitch()));
     var layer = new Layer.Datapath(site.logicalSwitch());
-    if (routers.isEmpty() || !out.wants(layer)) {
+    if (routers.isEmpty()) {
       return;
     }
     var here = Match.of(Field.DATAPATH, network.ask(new DatapathKey(site.logicalSwitch())));

@@ -176,8 +176,7 @@ public final class PortSecurity implements Feature {
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
     var placed = network.ask(new WhereaboutsOf(uuid)).placed();
-    boolean wanted = placed.isPresent() && out.wantsAny(placed.get().hosts());
-    if (!wanted && SecuredPorts.isFaultless(uuid, network)) {
+    if (placed.isEmpty() && SecuredPorts.isFaultless(uuid, network)) {
       return;
     }
     var rules = network.ask(new RulesOf(uuid));
@@ -193,7 +192,7 @@ public final class PortSecurity implements Feature {
           port.name(),
           message + effect + "; write elements as MAC address and IP addresses");
     }
-    if (!wanted || !rules.enforced()) {
+    if (placed.isEmpty() || !rules.enforced()) {
       return;
     }
     // Several elements may permit the same.

@@ -4,19 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.compiler.CompileLoop;
-import io.heddle.compiler.Network;
 import io.heddle.compiler.Tenants;
 import io.heddle.model.cluster.LargeGateways;
 import io.heddle.model.cluster.Ownership;
-import io.heddle.v1.Chassis;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Members compile and serve equal numbers of {@link LargeGateways}. */
+/** Members serve equal numbers of {@link LargeGateways}. */
 class GatewayOwnersTest {
   private GrowingCloud cloud;
 
@@ -25,20 +22,20 @@ class GatewayOwnersTest {
     cloud = new GrowingCloud();
     cloud.join(1);
     cloud.addTenants(LargeGateways.ROWS - 1);
-    assertNotEquals(List.of(1L, 1L, 1L), compiled(), "the hash alone is uneven");
+    assertNotEquals(List.of(1L, 1L, 1L), owned(), "the hash alone is uneven");
 
     cloud.addTenants(1);
-    assertEquals(List.of(1L, 1L, 1L), compiled());
+    assertEquals(List.of(1L, 1L, 1L), owned());
 
     var before = owners();
     var lost = cloud.members().get(2);
     lost.kill();
-    assertEquals(List.of(1L, 2L), compiled());
+    assertEquals(List.of(1L, 2L), owned());
     assertEquals(2, owners().entrySet().stream().filter(before.entrySet()::contains).count());
     cloud.addTenants(1);
 
     lost.start(SimulatedCluster.QUICK_START);
-    assertEquals(List.of(1L, 1L, 1L), compiled());
+    assertEquals(List.of(1L, 1L, 1L), owned());
     cloud.addTenants(1);
   }
 
@@ -64,7 +61,7 @@ class GatewayOwnersTest {
             .findFirst()
             .orElseThrow();
     lost.kill();
-    assertEquals(List.of(1L, 1L, 1L), compiled());
+    assertEquals(List.of(1L, 1L, 1L), owned());
     var after = ownership();
     for (var name : names) {
       var former = before.owner(name).orElseThrow();
@@ -82,22 +79,17 @@ class GatewayOwnersTest {
     return ownership().gateways();
   }
 
-  /** The numbers of gateways that the running members compile once they have settled, in order. */
-  private List<Long> compiled() {
-    cloud.rest(CompileLoop.LOAN.plusSeconds(30));
+  /** The numbers of gateways that the running members own once they have settled, in order. */
+  private List<Long> owned() {
+    cloud.rest(Duration.ofSeconds(30));
     return cloud.members().stream()
-        .flatMap(member -> member.life().stream())
-        .map(this::compiled)
+        .filter(member -> member.life().isPresent())
+        .map(
+            member ->
+                IntStream.range(0, Tenants.GATEWAYS)
+                    .filter(n -> ownership().owner("gw" + n).orElseThrow().equals(member.name()))
+                    .count())
         .sorted()
         .toList();
-  }
-
-  private long compiled(SimulatedMember.Life member) {
-    var plans = member.compileLoop().read(Network::hashes);
-    cloud.until(plans::isDone);
-    return IntStream.range(0, Tenants.GATEWAYS)
-        .mapToObj(n -> cloud.uuid(Chassis.class, "gw" + n))
-        .filter(plans.join().chassis()::containsKey)
-        .count();
   }
 }

@@ -21,6 +21,7 @@ import io.heddle.v1.BgpPeer;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Five members with a share of the plans each answer as a single controller does. */
+/** Five members each answer as a single controller does. */
 class SameAnswersTest {
   private static final int HOSTS = 7;
   private static final int TENANTS = 6;
@@ -82,8 +83,7 @@ class SameAnswersTest {
   }
 
   private void compare(List<SimulatedMember> members, CompileLoop single) {
-    // Earlier traces have borrowed plans.
-    cloud.rest(CompileLoop.LOAN.plusSeconds(10));
+    cloud.rest(Duration.ofSeconds(10));
     var lives = members.stream().map(member -> member.life().orElseThrow()).toList();
     var whole = Reachability.of(new Reach(single));
     var hashes = await(single.read(Network::hashes));
@@ -97,10 +97,6 @@ class SameAnswersTest {
       assertEquals(lives.get(0).boards.problems().list(), life.boards.problems().list());
       assertTrue(life.boards.problems().list().containsAll(problems.list()));
     }
-    // Each plan is still compiled only once, so the members have answered each other.
-    var shares = lives.stream().map(life -> await(life.compileLoop().read(Network::hashes)));
-    assertEquals(Tenants.GATEWAYS + HOSTS, shares.mapToInt(share -> share.chassis().size()).sum());
-
     var traces = traces(whole);
     assertTrue(traces.get(0).works(), traces.get(0)::toString);
     lives.forEach(life -> assertEquals(traces, traces(life.boards.reachability())));

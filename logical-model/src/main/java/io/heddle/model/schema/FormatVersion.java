@@ -156,9 +156,6 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, EVPN counts moves between hosts, and adapts its routes to each VTEP. */
   public static final int EVPN_MOVES = 8;
 
-  /** Members compile only the plans of their own chassis, and ask each other about the others. */
-  public static final int SHARED_COMPILING = 8;
-
   /** From this version on, the division names the owners of large gateways. */
   public static final int SPREAD_GATEWAYS = 8;
 
