@@ -13,7 +13,10 @@ import java.util.function.Consumer;
  */
 final class Agenda<S> {
   private final List<S> steps = new ArrayList<>();
-  private final Map<Domain<?>, BitSet> byDomain = new HashMap<>();
+
+  /** Positions by the {@link DomainChanges#sources} of their domains. */
+  private final Map<Object, BitSet> bySource = new HashMap<>();
+
   private final BitSet due = new BitSet();
 
   /** The position of the step that runs; beyond all steps between updates. */
@@ -26,28 +29,28 @@ final class Agenda<S> {
 
   /** Appends a step, which is due in the first update. */
   void add(Domain<?> domain, S step) {
-    watch(domain, size());
+    DomainChanges.sources(domain).forEach(source -> watch(source, size()));
     due.set(size());
     steps.add(step);
   }
 
-  /** Lets the changes of a domain schedule a step. */
-  void watch(Domain<?> domain, int position) {
-    byDomain.computeIfAbsent(domain, first -> new BitSet()).set(position);
+  /** Lets the changes of a source schedule a step. */
+  void watch(Object source, int position) {
+    bySource.computeIfAbsent(source, first -> new BitSet()).set(position);
   }
 
-  /** Whether any step is about a domain. */
-  boolean watches(Domain<?> domain) {
-    return byDomain.containsKey(domain);
+  /** Whether any step is about a source. */
+  boolean watches(Object source) {
+    return bySource.containsKey(source);
   }
 
   void schedule(int position) {
     due.set(position);
   }
 
-  /** Schedules all steps about a domain. */
-  void schedule(Domain<?> domain) {
-    var positions = byDomain.get(domain);
+  /** Schedules all steps about a source. */
+  void changed(Object source) {
+    var positions = bySource.get(source);
     if (positions != null) {
       due.or(positions);
     }

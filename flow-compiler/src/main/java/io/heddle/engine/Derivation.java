@@ -12,10 +12,13 @@ import java.util.function.ObjIntConsumer;
  * query would read all values of a key again when one is added; a derivation sees only the new one.
  */
 public final class Derivation<K, V> {
+  private final List<Relation<?, ?>> sources;
   private final BiConsumer<Map<Relation<?, ?>, RelationState>, ObjIntConsumer<Pair<K, V>>> wiring;
 
   private Derivation(
+      List<Relation<?, ?>> sources,
       BiConsumer<Map<Relation<?, ?>, RelationState>, ObjIntConsumer<Pair<K, V>>> wiring) {
+    this.sources = sources;
     this.wiring = wiring;
   }
 
@@ -24,6 +27,7 @@ public final class Derivation<K, V> {
   public static <A, B, K, V> Derivation<K, V> each(
       Relation<A, B> source, BiFunction<A, B, List<Pair<K, V>>> pairs) {
     return new Derivation<>(
+        List.of(source),
         (states, target) ->
             states
                 .get(source)
@@ -40,6 +44,7 @@ public final class Derivation<K, V> {
   @SuppressWarnings("unchecked") // A state has the pairs of its relation.
   public static <K, V> Derivation<K, V> all(Relation<K, V> source) {
     return new Derivation<>(
+        List.of(source),
         (states, target) ->
             states.get(source).listen((pair, step) -> target.accept((Pair<K, V>) pair, step)));
   }
@@ -56,10 +61,15 @@ public final class Derivation<K, V> {
   public static <J, A, B, K, V> Derivation<K, V> join(
       Relation<J, A> left, Relation<J, B> right, BiFunction<A, B, Pair<K, V>> pair) {
     return new Derivation<>(
+        List.of(left, right),
         (states, target) -> {
           combine(states.get(left), states.get(right), pair, target);
           combine(states.get(right), states.get(left), (B b, A a) -> pair.apply(a, b), target);
         });
+  }
+
+  List<Relation<?, ?>> sources() {
+    return sources;
   }
 
   /**

@@ -1,34 +1,52 @@
 package io.heddle.engine;
 
+import com.google.common.collect.Iterables;
 import io.heddle.model.schema.Kind;
+import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
-import io.heddle.model.state.Snapshot;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 
 /** Keys of domains that may have been added or removed by one update. */
 final class DomainChanges {
-  private record Arrival(UUID uuid, boolean exists) {}
+  private record Arrival(UUID uuid, boolean existed, Optional<Row> row) {}
 
   /** By kind. Each row is looked up only once, because many domains are rows of the same kind. */
   private final Map<Kind, List<Arrival>> rows = new HashMap<>();
 
+  private final VisibleRows now;
   private final Map<Relation<?, ?>, RelationState> relations;
+  private final Map<Facts<?, ?>, RelationUpdater> facts;
 
   DomainChanges(
-      Snapshot now, Collection<Change> changes, Map<Relation<?, ?>, RelationState> relations) {
+      VisibleRows now,
+      Map<Relation<?, ?>, RelationState> relations,
+      Map<Facts<?, ?>, RelationUpdater> facts) {
+    this.now = now;
     this.relations = relations;
-    for (var change : changes) {
-      boolean exists = now.row(change.kind(), change.uuid()).isPresent();
-      rows.computeIfAbsent(change.kind(), k -> new ArrayList<>())
-          .add(new Arrival(change.uuid(), exists));
+    this.facts = facts;
+  }
+
+  /** The kinds, relations and facts whose changes can change a domain. */
+  static List<Object> sources(Domain<?> domain) {
+    if (domain instanceof Domain.Rows of) {
+      return of.gate().isEmpty() ? List.of(of.kind()) : List.of(of.kind(), of.gate().get());
+    } else if (domain instanceof Domain.Keys<?> keys) {
+      return List.of(keys.relation());
     }
+    return domain instanceof Domain.Answers<?, ?> answers ? List.of(answers.facts()) : List.of();
+  }
+
+  void add(Change change) {
+    var row = now.row(change.kind(), change.uuid());
+    rows.computeIfAbsent(change.kind(), k -> new ArrayList<>())
+        .add(new Arrival(change.uuid(), change.before().isPresent(), row));
   }
 
   /** The kinds of the changed rows. */
@@ -41,13 +59,30 @@ final class DomainChanges {
    */
   void in(Domain<?> domain, BiConsumer<Object, Boolean> each) {
     if (domain instanceof Domain.Rows of) {
-      for (var arrival : rows.getOrDefault(of.kind(), List.of())) {
-        each.accept(arrival.uuid(), arrival.exists());
-      }
+      inRows(of, each);
     } else if (domain instanceof Domain.Keys<?> keys) {
       relations.get(keys.relation()).forEachKeyChange(each);
+    } else if (domain instanceof Domain.Answers<?, ?> answers) {
+      facts.get(answers.facts()).forEachKeyChange(answers.key(), each);
     } else {
       each.accept(domain, true);
+    }
+  }
+
+  private void inRows(Domain.Rows of, BiConsumer<Object, Boolean> each) {
+    var gate = of.gate().map(relations::get);
+    boolean open = gate.isEmpty() || !gate.get().of(new Domain.Once()).isEmpty();
+    var arrivals =
+        gate.filter(RelationState::hasKeyChanges).isPresent()
+            ? Iterables.transform(
+                now.all(of.kind()), uuid -> new Arrival(uuid, true, now.row(of.kind(), uuid)))
+            : List.<Arrival>of();
+    for (var arrival : Iterables.concat(rows.getOrDefault(of.kind(), List.of()), arrivals)) {
+      boolean exists =
+          open && arrival.row().isPresent() && of.test().test(arrival.row().get().value());
+      if (exists || arrival.existed()) {
+        each.accept(arrival.uuid(), exists);
+      }
     }
   }
 }

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -30,11 +31,13 @@ public final class Engine {
 
   private final Graph graph = new Graph();
   private final Map<Relation<?, ?>, RelationState> relations = new LinkedHashMap<>();
+  private final Map<Facts<?, ?>, RelationUpdater> updaters = new HashMap<>();
+  private final List<Partition<?>> partitions;
   private final Agenda<RelationUpdater> feeds = new Agenda<>();
   private final Agenda<Roots<?, ?>> families = new Agenda<>();
 
-  /** The relations that have changed in this update; all in the first one. */
-  private final List<RelationState> moved = new ArrayList<>();
+  /** Ends the update of the relations and facts that it has changed; all relations in the first. */
+  private final List<Runnable> endings = new ArrayList<>();
 
   private final OutdatedRoots outdatedRoots = new OutdatedRoots();
 
@@ -42,20 +45,18 @@ public final class Engine {
   private List<Changed<?>> changed = new ArrayList<>();
 
   /**
-   * @param relations in the order of their updates; see {@link RelationOrder}
+   * @param relations in the order of their updates; see {@link RelationOrder}. A relation that only
+   *     domains and derivations use need not be listed, and is updated just before the first of
+   *     them
    */
   public Engine(
       List<Relation<?, ?>> relations, List<Partition<?>> partitions, List<Roots<?, ?>> families) {
-    var updaters = new HashMap<Facts<?, ?>, RelationUpdater>();
-    for (var relation : relations) {
-      boolean links = partitions.stream().anyMatch(p -> p.links().contains(relation));
-      var updater = updaters.computeIfAbsent(relation.facts(), this::addFeed);
-      var values = new RelationState(relation, graph, links, updater::settled, this::moved);
-      this.relations.put(relation, values);
-      updater.add(values);
-      moved.add(values);
-      graph.add(relation, values);
-      values.derive(this.relations);
+    this.partitions = partitions;
+    var listed = Set.copyOf(relations);
+    relations.forEach(relation -> addRelation(relation, listed));
+    for (var family : families) {
+      addSources(DomainChanges.sources(family.domain()), listed);
+      this.families.add(family.domain(), family);
     }
     this.relations.forEach(
         (relation, values) ->
@@ -69,15 +70,14 @@ public final class Engine {
               last -> {
                 // Later relations may read the parts.
                 last.conclude(() -> parted.settle(this.relations));
-                partition.links().forEach(link -> feeds.watch(Domain.keys(link), last.position()));
+                partition.links().forEach(link -> feeds.watch(link, last.position()));
               });
       graph.add(partition, parted);
     }
-    families.forEach(family -> this.families.add(family.domain(), family));
+
     this.relations.forEach(
         (relation, values) -> {
-          var keys = Domain.keys(relation);
-          if (!feeds.watches(keys) && !this.families.watches(keys)) {
+          if (!feeds.watches(relation) && !this.families.watches(relation)) {
             values.ignoreKeyChanges();
           }
         });
@@ -105,24 +105,31 @@ public final class Engine {
    * @return the roots whose answers have changed
    */
   public List<Changed<?>> update(Snapshot next, Collection<Change> changes) {
-    graph.moveTo(next);
-    if (graph.queriesRun() > 0) {
-      changes.forEach(this::touch);
-    } else {
-      // Nothing was read yet.
+    var rows = new VisibleRows(next);
+    graph.moveTo(rows);
+    if (graph.queriesRun() == 0) {
       graph.expect(CELLS_PER_ROW * changes.size());
     }
-    var arrivals = new DomainChanges(next, changes, relations);
-    arrivals.kinds().forEach(kind -> schedule(new Domain.Rows(kind)));
+    var arrivals = new DomainChanges(rows, relations, updaters);
+    for (var change : changes) {
+      change.forEachMove(graph.indexesRead(change.kind()), graph::touch);
+      if (VisibleRows.shows(change)) {
+        touch(change);
+        arrivals.add(change);
+      }
+    }
+    arrivals.kinds().forEach(this::schedule);
     feeds.run(feed -> feed.settle(arrivals));
     families.run(
         family -> arrivals.in(family.domain(), (key, exists) -> follow(family, key, exists)));
     outdatedRoots.drain(this::refresh);
     var result = changed;
     changed = new ArrayList<>();
-    moved.forEach(RelationState::endUpdate);
-    moved.clear();
+    endings.forEach(Runnable::run);
+    endings.clear();
     graph.sweep();
+    // Drops the copies of rows.
+    graph.moveTo(new VisibleRows(next));
     return result;
   }
 
@@ -142,20 +149,54 @@ public final class Engine {
     graph.abandon(query);
   }
 
-  private RelationUpdater addFeed(Facts<?, ?> facts) {
-    var updater = new RelationUpdater(facts, graph, feeds, feeds.size());
-    feeds.add(facts.of(), updater);
-    return updater;
+  private void addRelation(Relation<?, ?> relation, Set<Relation<?, ?>> listed) {
+    relation.derivations().forEach(derivation -> addSources(derivation.sources(), listed));
+    boolean links = partitions.stream().anyMatch(p -> p.links().contains(relation));
+    var updater = updater(relation.facts(), listed);
+    var values = new RelationState(relation, graph, links, updater::settled, this::moved);
+    relations.put(relation, values);
+    updater.add(values);
+    endings.add(values::endUpdate);
+    graph.add(relation, values);
+    values.derive(relations);
+  }
+
+  private void addSources(List<?> sources, Set<Relation<?, ?>> listed) {
+    for (var source : sources) {
+      if (source instanceof Facts<?, ?> facts) {
+        updater(facts, listed).keepChanges();
+      } else if (source instanceof Relation<?, ?> relation && !relations.containsKey(relation)) {
+        if (listed.contains(relation)) {
+          throw new IllegalArgumentException(
+              relation + " is listed after a relation that follows it");
+        }
+        addRelation(relation, listed);
+      }
+    }
+  }
+
+  private RelationUpdater updater(Facts<?, ?> facts, Set<Relation<?, ?>> listed) {
+    if (!updaters.containsKey(facts)) {
+      addSources(DomainChanges.sources(facts.of()), listed);
+      updaters.put(facts, new RelationUpdater(facts, graph, feeds, feeds.size(), this::answered));
+      feeds.add(facts.of(), updaters.get(facts));
+    }
+    return updaters.get(facts);
   }
 
   private void moved(Relation<?, ?> relation) {
-    moved.add(relations.get(relation));
-    schedule(Domain.keys(relation));
+    endings.add(relations.get(relation)::endUpdate);
+    schedule(relation);
   }
 
-  private void schedule(Domain<?> domain) {
-    feeds.schedule(domain);
-    families.schedule(domain);
+  private void answered(Facts<?, ?> facts) {
+    endings.add(updaters.get(facts)::endUpdate);
+    schedule(facts);
+  }
+
+  private void schedule(Object source) {
+    feeds.changed(source);
+    families.changed(source);
   }
 
   private void refresh(Memo root) {
@@ -176,7 +217,6 @@ public final class Engine {
     if (change.before().isPresent() != change.after().isPresent()) {
       graph.touch(change.kind());
     }
-    change.forEachMove(graph.indexesRead(change.kind()), graph::touch);
   }
 
   private void follow(Roots<?, ?> family, Object key, boolean exists) {
@@ -196,11 +236,10 @@ public final class Engine {
   }
 
   private void remove(Roots<?, ?> family, Object key) {
-    var memo = graph.memo(query(family, key));
-    if (memo.root()) {
-      changed.add(changed(memo.query(), memo.answer(), Optional.empty()));
-    }
-    graph.release(memo);
+    graph
+        .release(query(family, key))
+        .filter(root -> !root.markNew(false))
+        .ifPresent(root -> changed.add(changed(root.query(), root.answer(), Optional.empty())));
   }
 
   @SuppressWarnings("unchecked")

@@ -1,10 +1,8 @@
 package io.heddle.engine;
 
-import com.google.protobuf.Message;
 import io.heddle.model.schema.IndexKey;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
-import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -58,7 +56,7 @@ final class Graph implements Reads {
   private final Map<Kind, Set<String>> indexesRead = new HashMap<>();
 
   private final List<Cell> orphans = new ArrayList<>();
-  private Snapshot snapshot = Snapshot.empty();
+  private VisibleRows snapshot = new VisibleRows(Snapshot.empty());
 
   /**
    * Reads of the queries that are running, those of the innermost query last. May contain a cell
@@ -85,7 +83,7 @@ final class Graph implements Reads {
     observer = queries;
   }
 
-  void moveTo(Snapshot next) {
+  void moveTo(VisibleRows next) {
     snapshot = next;
   }
 
@@ -123,12 +121,12 @@ final class Graph implements Reads {
     return (Memo) cells.get(query, Memo::new);
   }
 
-  /** Drops a former root unless other queries read it. */
-  void release(Memo root) {
-    root.ceaseToBeRoot();
-    if (root.unread()) {
-      orphans.add(root);
-    }
+  /** Ends a root, and drops it unless other queries read it. Empty if the query is no root. */
+  Optional<Memo> release(Query<?> query) {
+    var root = cells.find(query).map(Memo.class::cast).filter(Memo::root);
+    root.ifPresent(Memo::ceaseToBeRoot);
+    root.ifPresent(orphans::add);
+    return root;
   }
 
   /** Drops an answer unless it is a root or other queries read it. */
@@ -221,12 +219,6 @@ final class Graph implements Reads {
   }
 
   @Override
-  public <T extends Message> Optional<T> get(Class<T> type, UUID uuid) {
-    read(rows(Schema.rows().kind(type)).of(uuid));
-    return snapshot.get(type, uuid);
-  }
-
-  @Override
   public Set<UUID> index(IndexKey key) {
     indexesRead.computeIfAbsent(key.kind(), k -> new HashSet<>(4)).add(key.index());
     read(key);
@@ -236,7 +228,7 @@ final class Graph implements Reads {
   @Override
   public Set<UUID> all(Kind kind) {
     read(kind);
-    return snapshot.rows(kind).keySet();
+    return snapshot.all(kind);
   }
 
   @Override

@@ -124,6 +124,11 @@ public final class Relation<K, V> {
         Relation.<K, V>union(name), Optional.empty(), Optional.empty(), List.copyOf(derivations));
   }
 
+  /** Creates a relation that maps each key of a domain to itself. */
+  public static <K> Relation<K, K> of(String name, Domain<K> keys) {
+    return new Relation<>(name, keys, (key, reads) -> List.of(new Pair<>(key, key)));
+  }
+
   /** Returns the given relation as a part of this {@link #union}. It can also be read alone. */
   public Relation<K, V> part(Relation<K, V> relation) {
     return new Relation<>(relation, relation.order, Optional.of(this), relation.derivations);

@@ -159,21 +159,20 @@ final class RelationState {
     return moved;
   }
 
+  boolean hasKeyChanges() {
+    return !movedKeys.isEmpty();
+  }
+
   /** Passes on the keys that may have been added (true) or removed (false) in this update. */
   void forEachKeyChange(BiConsumer<Object, Boolean> each) {
     movedKeys.forEach(cell -> each.accept(cell.key(), !cell.values.isEmpty()));
-  }
-
-  /** Applies the first answer about a subject. */
-  void add(Object answer) {
-    count(answer, 1);
   }
 
   /** Applies the change of one subject's answer, which may be absent before or after. */
   void move(Optional<Object> before, Optional<Object> after) {
     // Most subjects are added or removed as a whole, and in a new network all are added.
     if (before.isEmpty()) {
-      add(after.orElseThrow());
+      count(after.orElseThrow(), 1);
       return;
     } else if (after.isEmpty()) {
       count(before.get(), -1);

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Options of the whole network. Their row also has counters, which change each time when a client
- * waits for its commit. So queries read single options: then the counters affect none of them.
+ * Options of the whole network. Queries read single options, so that a change of others does not
+ * run them.
  */
 public final class GlobalOptions {
   /** The values of all options. */

@@ -3,6 +3,7 @@ package io.heddle.topology;
 import com.google.common.collect.ImmutableSet;
 import inet.ipaddr.mac.MACAddress;
 import io.heddle.engine.Domain;
+import io.heddle.engine.Facts;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Queries about routers and their ports, shared by several features. */
@@ -128,6 +130,14 @@ public final class Routing {
     private static boolean isLinkLocal(Prefix network) {
       return network.address().isIPv6() && network.address().isLinkLocal();
     }
+  }
+
+  public static final Facts<UUID, Optional<RouterPort>> PORTS =
+      new Facts<>(Domain.rows(LogicalRouterPort.class), RouterPortOf::new);
+
+  /** Some of the working ports of routers. */
+  public static Domain<UUID> ports(Predicate<RouterPort> are) {
+    return Domain.of(PORTS, port -> port.filter(are).map(RouterPort::uuid));
   }
 
   /** A disabled port of an enabled router. */
@@ -313,9 +323,8 @@ public final class Routing {
       String name, Function<RouterPort, Stream<Pair<K, V>>> pairs) {
     return new Relation<>(
         name,
-        LogicalRouterPort.class,
-        (uuid, network) ->
-            network.ask(new RouterPortOf(uuid)).map(pairs).map(Stream::toList).orElse(List.of()));
+        PORTS,
+        (Optional<RouterPort> port) -> port.map(pairs).map(Stream::toList).orElse(List.of()));
   }
 
   /** Returns the oldest of several ports that conflict, and reports a problem for the others. */
@@ -395,18 +404,13 @@ public final class Routing {
   public record RouteTable(UUID router, String name) {}
 
   private static final Relation<RouteTable, Integer> TABLE_USERS =
-      new Relation<>(
+      ofRouterPorts(
           "TABLE_USERS",
-          LogicalRouterPort.class,
-          (uuid, network) ->
-              network
-                  .ask(new RouterPortOf(uuid))
-                  .filter(port -> !port.routeTable().isEmpty())
-                  .map(
-                      port ->
-                          new Pair<>(new RouteTable(port.router(), port.routeTable()), port.key()))
-                  .stream()
-                  .toList());
+          port ->
+              port.routeTable().isEmpty()
+                  ? Stream.empty()
+                  : Stream.of(
+                      new Pair<>(new RouteTable(port.router(), port.routeTable()), port.key())));
 
   static final List<Relation<?, ?>> RELATIONS =
       List.of(LEADING_TO, TABLE_USERS, ROUTER_ADDRESSES, ROUTER_NETWORKS, PREFIX_LENGTHS);

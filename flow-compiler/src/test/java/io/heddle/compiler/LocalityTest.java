@@ -220,7 +220,11 @@ class LocalityTest {
     var ran = new ArrayList<Query<?>>();
     world.network().observe(ran::add);
     var step =
-        world.observe(Edit.update(port, LogicalSwitchPort.newBuilder().setUp(true).build(), "up"));
+        world.observe(
+            Edit.update(
+                port,
+                LogicalSwitchPort.newBuilder().putExternalIds("a", "b").build(),
+                "external_ids"));
     assertTrue(step.units().isEmpty() && step.placements().isEmpty());
     assertTrue(ran.size() <= 5, () -> "ran " + ran);
   }
