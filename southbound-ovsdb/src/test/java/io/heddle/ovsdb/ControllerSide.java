@@ -34,6 +34,9 @@ final class ControllerSide implements AutoCloseable {
   /** Short pauses, and no limit that ends the connection of a slow host. */
   static final Timing QUICK = limits(NEVER, NEVER, NEVER);
 
+  /** Switches dial this port. At the default one, they could reach a controller of this machine. */
+  static final int OPENFLOW_PORT = FreePort.next();
+
   final StoppableTime time = new StoppableTime();
   final MemoryStore store;
   final Progress progress = new Progress();
@@ -70,7 +73,7 @@ final class ControllerSide implements AutoCloseable {
   }
 
   static OvsdbSettings loopback() {
-    return OvsdbSettings.defaults().withListen(FreePort.loopback());
+    return OvsdbSettings.defaults().withOpenFlowPort(OPENFLOW_PORT).withListen(FreePort.loopback());
   }
 
   static Timing limits(Duration handshake, Duration deadAfter, Duration takeover) {

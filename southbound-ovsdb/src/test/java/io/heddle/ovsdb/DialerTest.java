@@ -3,6 +3,7 @@ package io.heddle.ovsdb;
 import static io.heddle.model.Eventually.becomes;
 import static io.heddle.model.Eventually.eventually;
 import static io.heddle.model.Eventually.stays;
+import static io.heddle.ovsdb.ControllerSide.OPENFLOW_PORT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -51,7 +52,7 @@ class DialerTest {
     identify("hv1");
     target("hv1", target);
     becomes(List.of("geneve 192.0.2.1 {csum=true}"), () -> control.encaps("hv1"));
-    becomes(List.of("tcp:127.0.0.1:6653"), () -> hv1.controllers("br-int"));
+    becomes(List.of("tcp:127.0.0.1:" + OPENFLOW_PORT), () -> hv1.controllers("br-int"));
     assertEquals(target, control.chassis("hv1").orElseThrow().getTarget());
     eventually("no problem is left", () -> control.problems.list().isEmpty());
 

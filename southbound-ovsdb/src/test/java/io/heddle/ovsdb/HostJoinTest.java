@@ -3,6 +3,7 @@ package io.heddle.ovsdb;
 import static io.heddle.model.Eventually.becomes;
 import static io.heddle.model.Eventually.eventually;
 import static io.heddle.model.Eventually.stays;
+import static io.heddle.ovsdb.ControllerSide.OPENFLOW_PORT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -46,7 +47,7 @@ class HostJoinTest {
     becomes(
         List.of("geneve 192.0.2.1 {csum=true}", "vxlan 192.0.2.1 {csum=true}"),
         () -> control.encaps("hv1"));
-    becomes(List.of("tcp:127.0.0.1:6653"), () -> hv1.controllers("br-int"));
+    becomes(List.of("tcp:127.0.0.1:" + OPENFLOW_PORT), () -> hv1.controllers("br-int"));
     assertEquals("secure", hv1.get("Bridge", "br-int", "fail_mode"));
     assertEquals("[OpenFlow10, OpenFlow13, OpenFlow15]", hv1.get("Bridge", "br-int", "protocols"));
     assertEquals("\"true\"", hv1.get("Bridge", "br-int", "other_config:disable-in-band"));
@@ -215,7 +216,7 @@ class HostJoinTest {
     Needs.address("::1");
     try (var six =
             new ControllerSide(
-                OvsdbSettings.defaults()
+                ControllerSide.loopback()
                     .withTiming(ControllerSide.QUICK)
                     .withListen(new InetSocketAddress(InetAddresses.forString("::1"), 0)));
         var hv2 = OvsHost.start("hv2")) {
@@ -223,7 +224,7 @@ class HostJoinTest {
       hv1.join("tcp:[::1]:" + six.port(), "geneve", "\"2001:db8::1\"");
       hv2.join("tcp:[::1]:" + six.port(), "geneve", "\"2001:DB8:0::2\"");
       becomes(encap, () -> six.encaps("hv2"));
-      becomes(List.of("tcp:[::1]:6653"), () -> hv1.controllers("br-int"));
+      becomes(List.of("tcp:[::1]:" + OPENFLOW_PORT), () -> hv1.controllers("br-int"));
       becomes(Optional.of(1), () -> six.southbound().connected("hv1").map(OvsdbHost::tunnels));
       assertEquals("\"2001:db8::2\"", hv1.get("Interface", "ovn-hv2-0", "options:remote_ip"));
       assertTrue(six.southbound().hosts().get(0).peer().startsWith("[::1]:"));
@@ -234,10 +235,9 @@ class HostJoinTest {
   void theControllersAddressCanBeSet() {
     try (var told =
         new ControllerSide(
-            ControllerSide.loopback()
-                .with(s -> s.openFlowAddress(Optional.of("127.0.0.7")).openFlowPort(16653)))) {
+            ControllerSide.loopback().with(s -> s.openFlowAddress(Optional.of("127.0.0.7"))))) {
       hv1.join(told.port(), "geneve", "192.0.2.1");
-      becomes(List.of("tcp:127.0.0.7:16653"), () -> hv1.controllers("br-int"));
+      becomes(List.of("tcp:127.0.0.7:" + OPENFLOW_PORT), () -> hv1.controllers("br-int"));
     }
     assertThrows(
         IllegalArgumentException.class,

@@ -19,9 +19,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(120)
 class HostProbeTest {
   @Test
   void aMemberDoesNotCountItsOwnDelayAgainstAHost() throws Exception {

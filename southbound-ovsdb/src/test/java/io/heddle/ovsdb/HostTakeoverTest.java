@@ -6,6 +6,7 @@ import static io.heddle.model.Eventually.stays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.FreePort;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.cluster.Generation;
 import io.heddle.model.cluster.Ownership;
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.Test;
 class HostTakeoverTest {
   private final MemoryStore store = new MemoryStore();
   private final Map<String, ControllerSide> members = new TreeMap<>();
+  private final List<String> openflow =
+      Stream.generate(() -> "tcp:127.0.0.1:" + FreePort.next()).limit(3).sorted().toList();
   private final OvsHost hv1 = OvsHost.start("hv1");
 
   @BeforeEach
@@ -47,7 +50,7 @@ class HostTakeoverTest {
           store,
           Controller.newBuilder()
               .setName(name)
-              .setOpenflow("tcp:127.0.0.1:" + (16653 + number++))
+              .setOpenflow(openflow.get(number++))
               .setOvsdb("tcp:127.0.0.1:" + member.port())
               .build(),
           Scheduler.system());
@@ -84,9 +87,7 @@ class HostTakeoverTest {
   /** Waits until the host has the addresses of all members. */
   private void awaitTold() {
     becomes(targets(), this::managers);
-    becomes(
-        List.of("tcp:127.0.0.1:16653", "tcp:127.0.0.1:16654", "tcp:127.0.0.1:16655"),
-        () -> hv1.controllers("br-int").stream().sorted().toList());
+    becomes(openflow, () -> hv1.controllers("br-int").stream().sorted().toList());
   }
 
   private void awaitOwner(String owner) {
@@ -146,9 +147,7 @@ class HostTakeoverTest {
     var gone = "tcp:127.0.0.1:" + members.get("m3").port();
     store.commit(Edit.observation(Edit.delete(Controller.class, "m3"))).join();
     becomes(all.stream().filter(t -> !t.equals(gone)).toList(), this::managers);
-    becomes(
-        List.of("tcp:127.0.0.1:16653", "tcp:127.0.0.1:16654"),
-        () -> hv1.controllers("br-int").stream().sorted().toList());
+    becomes(openflow.subList(0, 2), () -> hv1.controllers("br-int").stream().sorted().toList());
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.heddle.ovsdb;
 import static io.heddle.model.Eventually.becomes;
 import static io.heddle.model.Eventually.eventually;
 import static io.heddle.model.Eventually.stays;
+import static io.heddle.ovsdb.ControllerSide.OPENFLOW_PORT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -83,16 +84,16 @@ class HostTlsTest {
     join(pki, "hv1");
     becomes(
         List.of("geneve 192.0.2.1 {csum=true, tunnel_ports=shared}"), () -> control.encaps("hv1"));
-    becomes(List.of("ssl:127.0.0.1:6653"), () -> hv1.controllers("br-int"));
+    becomes(List.of("ssl:127.0.0.1:" + OPENFLOW_PORT), () -> hv1.controllers("br-int"));
     becomes(List.of(), () -> control.problems.list());
   }
 
   @Test
   void switchesAHostToTls() {
     join(pki, "hv1");
-    becomes(List.of("ssl:127.0.0.1:6653"), () -> hv1.controllers("br-int"));
-    hv1.vsctl("--no-wait", "set-controller", "br-int", "tcp:127.0.0.1:6653");
-    becomes(List.of("ssl:127.0.0.1:6653"), () -> hv1.controllers("br-int"));
+    becomes(List.of("ssl:127.0.0.1:" + OPENFLOW_PORT), () -> hv1.controllers("br-int"));
+    hv1.vsctl("--no-wait", "set-controller", "br-int", "tcp:127.0.0.1:" + OPENFLOW_PORT);
+    becomes(List.of("ssl:127.0.0.1:" + OPENFLOW_PORT), () -> hv1.controllers("br-int"));
   }
 
   @Test
@@ -249,7 +250,7 @@ class HostTlsTest {
     call(listen(pki, "hv1"));
     becomes(
         List.of("geneve 192.0.2.1 {csum=true, tunnel_ports=shared}"), () -> control.encaps("hv1"));
-    becomes(List.of("ssl:127.0.0.1:6653"), () -> hv1.controllers("br-int"));
+    becomes(List.of("ssl:127.0.0.1:" + OPENFLOW_PORT), () -> hv1.controllers("br-int"));
     eventually("no problem is left", () -> control.problems.list().isEmpty());
   }
 

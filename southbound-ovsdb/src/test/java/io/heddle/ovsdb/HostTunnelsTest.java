@@ -3,8 +3,10 @@ package io.heddle.ovsdb;
 import static io.heddle.model.Eventually.becomes;
 import static io.heddle.model.Eventually.eventually;
 import static io.heddle.model.Eventually.stays;
+import static io.heddle.ovsdb.ControllerSide.OPENFLOW_PORT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.model.FreePort;
 import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.schema.FormatVersion;
@@ -70,7 +72,8 @@ class HostTunnelsTest {
   void repairsItsTunnelsAndKeepsForeignPorts() {
     join();
     hv1.vsctl("add-port", "br-int", "tap1", "--", "set", "Interface", "tap1", "type=dummy");
-    hv1.vsctl("add-br", "br-ex", "--", "set-controller", "br-ex", "tcp:127.0.0.1:6633");
+    var other = "tcp:127.0.0.1:" + FreePort.next();
+    hv1.vsctl("add-br", "br-ex", "--", "set-controller", "br-ex", other);
     hv1.vsctl("del-port", "ovn-hv2-0");
     hv1.vsctl("set", "Interface", "ovn-hv2-1", "options:remote_ip=203.0.113.1");
     hv1.vsctl("set", "Interface", "ovn-hv2-1", "ofport_request=77");
@@ -78,9 +81,9 @@ class HostTunnelsTest {
     becomes(List.of("ovn-hv2-0", "ovn-hv2-1", "tap1"), () -> hv1.ports("br-int"));
     becomes("\"192.0.2.2\"", () -> hv1.get("Interface", "ovn-hv2-1", "options:remote_ip"));
     becomes(ofport("hv2", "vxlan"), () -> hv1.get("Interface", "ovn-hv2-1", "ofport"));
-    becomes(List.of("tcp:127.0.0.1:6653"), () -> hv1.controllers("br-int"));
+    becomes(List.of("tcp:127.0.0.1:" + OPENFLOW_PORT), () -> hv1.controllers("br-int"));
     becomes("secure", () -> hv1.vsctl("get-fail-mode", "br-int").strip());
-    assertEquals("tcp:127.0.0.1:6633", hv1.vsctl("get-controller", "br-ex").strip());
+    assertEquals(other, hv1.vsctl("get-controller", "br-ex").strip());
     becomes(Optional.of(2), () -> tunnels("hv1"));
   }
 
