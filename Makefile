@@ -163,7 +163,7 @@ bench: build ## the figures of docs/benchmarks.md, beside OVN's; ONLY=FlowPushBe
 
 soak: ## long random runs, most of them against real switches; ONLY and ARGS as for bench
 	@it/setup lab
-	@it/tools/test -pl it -am $(if $(ONLY),-Dtest=None,-Dunit.groups=random -Dheddle.random.seeds=60) -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='$(or $(ONLY),*Soak)' $(ARGS)
+	@it/tools/test -pl it -am $(if $(ONLY),-Dtest=None,-Dunit.groups=random -Dunit.limit=1d -Dheddle.random.seeds=60) -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='$(or $(ONLY),*Soak)' $(ARGS)
 	$(if $(ONLY)$(ARGS),,@$(call list_played,played/nbctl))
 
 fuzz: ## a minute of fuzzing for each thing that peers send

@@ -37,6 +37,8 @@
     <unit.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xmn300m -XX:+UseTransparentHugePages -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Xss16m</unit.jvm>
     <!-- The number of test classes that run at the same time in one module. -->
     <unit.classes>4</unit.classes>
+    <!-- Ends a unit test that hangs. It is no bound on the product's speed. -->
+    <unit.limit>30m</unit.limit>
     <!-- The tags of the unit tests to run; empty for all. -->
     <unit.groups/>
     <!-- A Java agent for the unit tests; "make coverage" sets it. -->
@@ -451,6 +453,7 @@
               <!-- Runs several classes at a time in one process, because many tests mostly wait. Slow classes have an
                 @Order, so that they start first. -->
               <configurationParameters>
+                junit.jupiter.execution.timeout.default = ${unit.limit}
                 junit.jupiter.execution.parallel.enabled = true
                 junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
                 junit.jupiter.execution.parallel.mode.default = same_thread

@@ -17,13 +17,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * What heddlectl prints for plans and the history, and its exit status, with a whole controller.
  */
-@Timeout(120)
 class ChangeCommandsTest {
   private static final String SSH =
       "- {kind: Acl, switches: [blue], direction: to-lport, priority: 1000, match: tcp.dst == 22, action: allow}\n";

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands doctor and report, with a real cluster that loses one member after the other. */
 @Timeout(180)
-class DoctorTest {
+class DoctorIT {
   @TempDir Path folder;
   private final List<LabMember> members = new ArrayList<>();
   private final LabMember.Ports ports = LabMember.Ports.free();

@@ -20,11 +20,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of docs/everyday.md with a whole controller. Traces judge their rows. */
-@Timeout(180)
 class EverydayCommandsTest {
   @TempDir Path folder;
   private final LabMember.Ports ports = LabMember.Ports.free();

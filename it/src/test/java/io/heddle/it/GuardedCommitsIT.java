@@ -74,7 +74,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Guards in a cluster of three members, for clients of the gRPC API and of OVN's database. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class GuardedCommitsTest {
+class GuardedCommitsIT {
   private static final String NETWORK =
       """
       - {kind: PortGroup, name: db}

@@ -21,11 +21,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member with a schedule writes a backup that doctor sees and that restores its rows. */
-@Timeout(120)
 class ScheduledRestoreTest {
   @TempDir Path data;
   private final LabMember.Ports ports = LabMember.Ports.free();

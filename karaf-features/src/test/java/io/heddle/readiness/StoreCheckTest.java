@@ -4,6 +4,7 @@ import static io.heddle.model.Eventually.becomes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Eventually;
 import io.heddle.model.FreePort;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
@@ -116,7 +117,7 @@ class StoreCheckTest {
                   s ->
                       s.sessionTimeout(DEADLINE)
                           .commitTimeout(DEADLINE.dividedBy(12))
-                          .openTimeout(DEADLINE)));
+                          .openTimeout(Eventually.PATIENCE)));
     }
     return settings;
   }

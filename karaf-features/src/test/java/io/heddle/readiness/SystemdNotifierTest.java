@@ -11,11 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Messages that arrive at a socket such as that of systemd. */
-@Timeout(60)
 class SystemdNotifierTest {
   /** Prints each datagram in one line. systemd-notify also sends BARRIER=1, to wait for us. */
   private static final String RECEIVER =

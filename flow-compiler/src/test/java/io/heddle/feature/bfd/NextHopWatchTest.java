@@ -34,10 +34,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Uses a real store, a real clock, two members and a simulated next hop. */
-@Timeout(120)
 class NextHopWatchTest {
   /** Tolerates pauses of a busy machine. */
   private static final BfdTiming OF_PEER = new BfdTiming(100_000, 100_000, 20);

@@ -50,10 +50,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Uses a real store, a real clock, two members and a simulated VM. */
-@Timeout(120)
 class ServiceWatchTest {
   private static final int MANY = 400;
   private static final int SYN = 2;

@@ -36,10 +36,8 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Uses a real store and the members of a cluster, which a test starts and stops. */
-@Timeout(120)
 class MembershipWatchTest {
   private static final String GROUP_1 =
       "eth 0a:02 > 01:00:5e:01:01:01 ip 10.0.0.2 > 239.1.1.1 ttl 1 proto 2 data ";

@@ -32,7 +32,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -41,7 +40,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * that stop to report, because they hear each other or no queries, would lose it after some
  * minutes.
  */
-@Timeout(120)
 class ProviderMulticastTest {
   private static final int VMS = 300;
   private static final String GROUP = "01:00:5e:7c:00:05 ip %s > 233.252.0.5 ";

@@ -37,13 +37,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A commit that waits for guards or for the log is dropped when its client has gone. */
-@Timeout(120)
 class AbandonedCommitsTest {
   /** What the first commit waits for, and so all others. */
   enum Delay {

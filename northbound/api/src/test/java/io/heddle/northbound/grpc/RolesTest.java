@@ -53,11 +53,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The methods that each role may call, with real certificates and tokens. */
-@Timeout(120)
 class RolesTest {
   /** The role that each method needs, kept separately from the server's own table. */
   private static final Map<String, String> NEEDED =

@@ -37,13 +37,11 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which clients see the password of a BGP peer. */
-@Timeout(120)
 class SecretsTest {
   private static final String KIND = "BgpPeer";
   private static final String HIDDEN = "(hidden)";

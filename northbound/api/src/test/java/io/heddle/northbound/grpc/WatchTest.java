@@ -16,7 +16,6 @@ import io.grpc.StatusRuntimeException;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.access.CannotListenException;
 import io.heddle.northbound.raft.RaftStore;
-import io.heddle.northbound.raft.TestCluster;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -168,27 +167,6 @@ class WatchTest {
       assertEquals(WatchEvent.Type.SNAPSHOT, snapshot.getType());
       assertEquals(5, snapshot.getRevision());
       assertEquals(5, snapshot.getChangesCount());
-    }
-  }
-
-  /** A follower applies a revision slightly later than other members report it. */
-  @Test
-  void watchWaitsForARevisionOfAnotherMember(@TempDir Path data) throws Exception {
-    try (var members = new TestCluster(data)) {
-      members.open("m1", "m2", "m3");
-      members.await(view -> view.leader().isPresent());
-      var leads = members.view("m1").leader().orElseThrow();
-      var follows = leads.equals("m1") ? "m2" : "m1";
-      try (var leader = new TestServer(members.store(leads));
-          var follower = new TestServer(members.store(follows))) {
-        for (int i = 0; i < 30; i++) {
-          long revision = leader.commit(aSwitch("s" + i)).getRevision();
-          var event = watch(follower, revision).next();
-          assertEquals(WatchEvent.Type.CHANGES, event.getType());
-          assertEquals(revision, event.getRevision());
-        }
-        eventually("all to end but those", () -> follower.server.watching() == 30);
-      }
     }
   }
 

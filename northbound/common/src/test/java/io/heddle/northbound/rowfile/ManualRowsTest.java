@@ -60,7 +60,7 @@ class ManualRowsTest {
         store.commit(Edit.transaction(Edit.put(row))).join();
       }
       for (var block : blocks(page)) {
-        // GuardedCommitsTest checks that the guards of the manual hold.
+        // GuardedCommitsIT checks that the guards of the manual hold.
         var transaction = RowFile.parse(page.toString(), block).transaction().toBuilder();
         transaction.getCheckedBuilder().setExempt(true);
         var outcome = store.commit(transaction.build()).join();

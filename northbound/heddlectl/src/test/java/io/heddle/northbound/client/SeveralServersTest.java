@@ -28,13 +28,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** If one server does not answer, the client asks the next. */
 @Execution(ExecutionMode.CONCURRENT)
-@Timeout(120)
 class SeveralServersTest {
   private static final RowRef S1 =
       RowRef.newBuilder().setKind("LogicalSwitch").setName("s1").build();

@@ -17,11 +17,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client that reads more slowly than others write still receives the current state. */
-@Timeout(300)
 class SlowClientTest {
   private static final int REMEMBERED = 20;
 

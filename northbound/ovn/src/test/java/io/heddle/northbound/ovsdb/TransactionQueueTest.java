@@ -17,10 +17,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Expensive requests of one client do not block the others. */
-@Timeout(300)
 class TransactionQueueTest {
   private static final int ROWS = 10_000;
   private static final int MONITORS = 10;

@@ -30,13 +30,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The log is truncated where a snapshot covers it. Damage to either is reported, not skipped. */
-@Timeout(300)
 class DamagedLogTest {
   private static final int FILE_BYTES = StoreSettings.SMALLEST_SEGMENT_BYTES;
 

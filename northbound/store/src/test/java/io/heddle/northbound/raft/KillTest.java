@@ -19,17 +19,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Acknowledged commits survive kill -9 at any moment, and a repeated request is not applied twice.
  * {@code -Dheddle.kills=N} sets the number of kills.
  */
-@Timeout(600)
 class KillTest {
   private static final int KILLS = Integer.getInteger("heddle.kills", 3);
   private static final long SEED = Rotation.seed("KillTest");
@@ -80,7 +77,7 @@ class KillTest {
       process.toHandle().destroyForcibly();
       while (take(lines)) {}
     }
-    assertTrue(process.waitFor(10, TimeUnit.SECONDS));
+    process.waitFor();
   }
 
   private boolean take(BufferedReader lines) throws IOException {

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.zip.ZipInputStream;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * released/N.zip}, a store with rows of all kinds that was killed, and {@code released/N.txt}, its
  * rows as that version listed them.
  */
-@Timeout(60)
 class ReleasedDataTest {
   /** Rows that describe the running cluster, not the network. */
   private static final Set<String> OF_THE_CLUSTER =

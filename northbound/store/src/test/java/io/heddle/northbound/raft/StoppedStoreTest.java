@@ -21,11 +21,9 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files of a real store give all its rows, or an error that names the cause. */
-@Timeout(120)
 class StoppedStoreTest {
   @TempDir Path data;
 

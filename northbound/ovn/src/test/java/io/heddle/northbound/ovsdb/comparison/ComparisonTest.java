@@ -7,12 +7,9 @@ import io.heddle.model.Rotation;
 import io.heddle.northbound.ovsdb.SchemaFile;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Runs {@link Comparison} with several schemas. */
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 class ComparisonTest {
   private static final int TRANSACTIONS = 1000;
   private static final long SEED =

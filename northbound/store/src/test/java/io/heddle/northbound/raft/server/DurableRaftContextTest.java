@@ -33,6 +33,7 @@ import io.heddle.northbound.raft.state.Replica;
 import io.heddle.northbound.raft.state.RowsPrimitive;
 import io.heddle.northbound.raft.transport.Transport;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.StoppableTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -56,11 +57,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One of three members, m1, which gets the messages of the others directly. */
-@Timeout(60)
 class DurableRaftContextTest {
   /** The sender that the transport reports for messages in this test. */
   private static final MemberId HERE = MemberId.from("heddle");
@@ -71,6 +70,7 @@ class DurableRaftContextTest {
 
   @TempDir Path folder;
 
+  private final StoppableTime time = new StoppableTime();
   private MemberLinks links;
   private Checkpoints checkpoints;
   private final Set<String> gone = ConcurrentHashMap.newKeySet();
@@ -100,7 +100,7 @@ class DurableRaftContextTest {
                 new Replica(
                     start, checkpoints, (batch, from) -> Optional.empty(), (batch, outcomes) -> {}),
                 awaited::get),
-            Scheduler.system());
+            time);
     raft.setElectionTimeout(Duration.ofHours(1));
     var members = new ArrayList<>(List.of(member(M1), member(M2), member(M3)));
     var configuration = new Configuration(1, 1, 1, members);
@@ -228,10 +228,11 @@ class DurableRaftContextTest {
   @Test
   void followerAppliesRapidEntriesTogether() throws Exception {
     assertTrue(append(1, M2, 0, 0, 0, Collections.nCopies(101, 1L)).succeeded());
+    time.stop();
     long later =
         inRaft(
             () -> LongStream.rangeClosed(1, 100).filter(i -> raft.setCommitIndex(i) == i).count());
-    assertTrue(later > 50, () -> later + " of 100");
+    assertEquals(99, later);
     eventually("they are applied", () -> raft.getLastApplied() >= 100);
     awaited.set(true);
     assertEquals(100, inRaft(() -> raft.setCommitIndex(101)));
@@ -400,16 +401,24 @@ class DurableRaftContextTest {
     for (var member : List.of(M2, M3)) {
       eventually(member + " is asked in vain", () -> failures(member) >= 5);
     }
-    raft.retryMembers(Set.of("m2"));
-    assertTrue(failures(M2) < 5, "it is asked seldom");
+    // The count is read before the next heartbeat can fail.
+    var count =
+        inRaft(
+            () -> {
+              raft.retryMembers(Set.of("m2"));
+              return askFailures(M2);
+            });
+    assertTrue(count.join() < 5, "it is asked seldom");
     assertTrue(failures(M3) >= 5);
   }
 
   private int failures(MemberId member) {
+    return askFailures(member).join();
+  }
+
+  private CompletableFuture<Integer> askFailures(MemberId member) {
     return CompletableFuture.supplyAsync(
-            () -> raft.getCluster().getMemberState(member).getFailureCount(),
-            raft.getThreadContext())
-        .join();
+        () -> raft.getCluster().getMemberState(member).getFailureCount(), raft.getThreadContext());
   }
 
   private void cutLastEntry() {

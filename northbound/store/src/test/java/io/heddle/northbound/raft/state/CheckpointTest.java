@@ -27,14 +27,12 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A start resumes from the newest state on disk, and never trusts a checkpoint that contradicts the
  * log.
  */
-@Timeout(300)
 class CheckpointTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

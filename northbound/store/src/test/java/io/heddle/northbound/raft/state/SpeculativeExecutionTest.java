@@ -26,13 +26,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The state delta of a transaction is computed once, and ignored if another transaction came first.
  */
-@Timeout(120)
 class SpeculativeExecutionTest {
   private static final UUID SOURCE = UUID.randomUUID();
 

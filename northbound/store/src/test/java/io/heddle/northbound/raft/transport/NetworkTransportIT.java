@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
-class NetworkTransportTest {
+class NetworkTransportIT {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
   private static final Duration SILENCE = Duration.ofMillis(400);
 
