@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -160,6 +159,7 @@ class TakeoverIT {
       cluster.member(member).start();
       awaitAll(asked);
     }
+    awaitLastMove("m1");
     awaitRoles("m1", 3);
   }
 
@@ -188,7 +188,7 @@ class TakeoverIT {
     long led = members(asked).getTerm();
     cluster.mend(alone);
     awaitAll(alone);
-    awaitWholeShares(alone);
+    awaitLastMove(alone);
     awaitRoles(alone, 3);
     // A busy machine may cause one election, but terms must not keep rising while a member is away.
     long term = members(alone).getTerm();
@@ -212,7 +212,7 @@ class TakeoverIT {
   }
 
   private static boolean owns(String member, Host host, Division division) {
-    var owner = Ownership.divided("", 0, division.getSharesMap()).owner(host.name());
+    var owner = Ownership.divided("", 0, division).owner(host.name());
     return owner.equals(Optional.of(member));
   }
 
@@ -296,22 +296,28 @@ class TakeoverIT {
         () -> live(members(asked)) == 3 && !leader(members(asked)).isEmpty());
   }
 
-  /** A returning member gets its share in steps; until the last one, hosts still change owners. */
-  private void awaitWholeShares(String asked) {
+  /** So few hosts end at the members that the hash names. */
+  private void awaitLastMove(String asked) {
     Northbound.await(
-        "all members to have the same share",
+        "all members to have their hosts",
         PATIENCE,
         () -> {
-          var shares = shares(asked).values();
-          return shares.size() == 3 && Set.copyOf(shares).size() == 1;
+          var hash = Ownership.divided("", 0, shares(asked));
+          return hash.shares().size() == 3
+              && hosts.stream()
+                  .allMatch(
+                      host -> hash.owner(host.name()).orElseThrow().equals(owner(asked, host)));
         });
   }
 
   private Map<String, Integer> shares(String asked) {
+    return division(asked).getSharesMap();
+  }
+
+  private Division division(String asked) {
     return again(() -> cluster.northbound(asked).rows(Division.class)).stream()
         .findFirst()
-        .map(Division::getSharesMap)
-        .orElse(Map.of());
+        .orElse(Division.getDefaultInstance());
   }
 
   /** Retries as clients do, which need not know about elections. */
@@ -334,7 +340,7 @@ class TakeoverIT {
   }
 
   private String owner(String asked, Host host) {
-    return Ownership.divided("", 0, shares(asked)).owner(host.name()).orElse("");
+    return Ownership.divided("", 0, division(asked)).owner(host.name()).orElse("");
   }
 
   /**

@@ -132,7 +132,11 @@ public final class MembersClient implements AutoCloseable {
 
   /** Each member's share of the chassis, by name. */
   public Map<String, Integer> shares() {
-    return rows(Division.class).stream().findFirst().map(Division::getSharesMap).orElse(Map.of());
+    return division().getSharesMap();
+  }
+
+  Division division() {
+    return rows(Division.class).stream().findFirst().orElse(Division.getDefaultInstance());
   }
 
   /** All rows of a kind. */

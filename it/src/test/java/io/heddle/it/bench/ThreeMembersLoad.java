@@ -178,13 +178,16 @@ final class ThreeMembersLoad implements AutoCloseable {
     }
   }
 
-  /** A host owned by that member if the shares are equal. */
+  /**
+   * A real host of that member. It may own none, because the other chassis count as its load too.
+   */
   String hostOf(String member) {
-    var even = Ownership.divided("", 0, EVEN);
-    return hosts.stream()
-        .filter(host -> even.owner(host).orElseThrow().equals(member))
-        .findFirst()
-        .orElseThrow();
+    try (var client = client()) {
+      return hosts.stream()
+          .filter(Ownership.divided(member, 0, client.division())::owns)
+          .findFirst()
+          .orElse(hosts.get(0));
+    }
   }
 
   /**

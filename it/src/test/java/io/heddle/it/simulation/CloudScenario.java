@@ -20,6 +20,7 @@ final class CloudScenario implements Scenario {
   private final SimulatedCluster cluster;
   private final FlowInvariant flows;
   private final RouteInvariant routes;
+  private final OwnerInvariant owners;
   private final Tenant tenant;
   private Optional<DhcpInvariant> dhcp = Optional.empty();
 
@@ -27,6 +28,7 @@ final class CloudScenario implements Scenario {
     this.cluster = cluster;
     this.flows = flows;
     this.routes = new RouteInvariant(cluster);
+    this.owners = new OwnerInvariant(cluster);
     this.tenant = new Tenant(cluster, flows::await);
     for (var host : cluster.hosts()) {
       host.addManager(cluster.members().get(host.number() % cluster.members().size()));
@@ -60,6 +62,7 @@ final class CloudScenario implements Scenario {
   public void watch() {
     flows.watch();
     routes.watch();
+    owners.watch();
     dhcp.ifPresent(DhcpInvariant::watch);
   }
 

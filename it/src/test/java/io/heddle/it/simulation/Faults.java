@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 
 /** Chooses and causes faults. */
 final class Faults {
-  /** All but the last five concern one member. */
+  /** All but the last six concern one member. */
   enum Kind {
     KILL,
     /** The others see no end of its connections. */
@@ -25,6 +25,8 @@ final class Faults {
     LOST_ANSWERS,
     NO_HOST,
     NO_PEER,
+    /** Only its owner cannot reach a host, until the host must have another one. */
+    NO_OWNER,
     HOST_RESTART,
     HOST_AWAY,
     PEER_AWAY,
@@ -67,7 +69,7 @@ final class Faults {
                 + switch (kind) {
                   case NO_HOST -> " " + member.name() + " " + host.name();
                   case NO_PEER -> " " + member.name() + " " + peer.name();
-                  case HOST_RESTART, HOST_AWAY -> " " + host.name();
+                  case NO_OWNER, HOST_RESTART, HOST_AWAY -> " " + host.name();
                   case PEER_AWAY -> " " + peer.name();
                   case RESTART_ALL, ROLLING_RESTART -> "";
                   default -> " " + member.name();
@@ -125,6 +127,10 @@ final class Faults {
       case LOST_ANSWERS -> member.replica().ifPresent(replica -> replica.loseAnswers(true));
       case NO_HOST -> separate(own, List.of(host.address()));
       case NO_PEER -> separate(own, List.of(peer.address()));
+      case NO_OWNER -> {
+        separate(cluster.owner(host).orElse(member).address(), List.of(host.address()));
+        cluster.time().runFor(OwnerInvariant.LIMIT.plusSeconds(1));
+      }
       case HOST_RESTART -> host.stop();
       case HOST_AWAY -> separate(host.address(), members);
       case PEER_AWAY -> separate(peer.address(), members);

@@ -116,6 +116,26 @@ final class GrowingCloud {
     until(() -> isUp("p" + (tenants - 1) + "-0") && isInstalled());
   }
 
+  SimulatedMember leader() {
+    return members().stream()
+        .filter(one -> one.replica().filter(SimulatedReplica::leads).isPresent())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Kills a member, and waits until the others have taken over its hosts. */
+  void lose(SimulatedMember member) {
+    member.kill();
+    until(
+        () ->
+            !RowInvariants.shares(cluster.log().newest()).containsKey(member.name())
+                && isInstalled());
+  }
+
+  private SimulatedMember.Life running() {
+    return members().stream().flatMap(member -> member.life().stream()).findFirst().orElseThrow();
+  }
+
   /** Counts what happens during a change. */
   Counts during(Runnable change) {
     var before = counts();
@@ -129,7 +149,11 @@ final class GrowingCloud {
   }
 
   private Counts counts() {
-    var links = cluster.members().stream().map(m -> m.replica().orElseThrow().links()).toList();
+    var links =
+        cluster.members().stream()
+            .flatMap(m -> m.replica().stream())
+            .map(SimulatedReplica::links)
+            .toList();
     return new Counts(
         commits,
         bundles,
@@ -161,7 +185,7 @@ final class GrowingCloud {
   }
 
   void commit(List<Operation> rows) {
-    var store = cluster.members().get(0).life().orElseThrow().store();
+    var store = running().store();
     var outcome = store.commit(Edit.transaction(rows));
     until(outcome::isDone);
     assertInstanceOf(Outcome.Committed.class, outcome.join(), () -> outcome.join().toString());
@@ -174,7 +198,7 @@ final class GrowingCloud {
   }
 
   private boolean isInstalled() {
-    var progress = cluster.members().get(0).life().orElseThrow().boards.progress();
+    var progress = running().boards.progress();
     return !progress.whenInstalled(cluster.log().newest().revision()).cancel(false);
   }
 

@@ -1,13 +1,15 @@
 package io.heddle.it.simulation;
 
+import io.heddle.model.cluster.Ownership;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Acl;
+import io.heddle.v1.Chassis;
 import io.heddle.v1.Division;
 import io.heddle.v1.Guard;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** What must hold after each commit. */
 final class RowInvariants {
@@ -29,7 +31,7 @@ final class RowInvariants {
         .observe(
             entry -> {
               guardHolds(entry.result().snapshot());
-              onlyServingMembersGain(shares(entry.before()), shares(entry.result().snapshot()));
+              onlyServingMembersGain(entry.before(), entry.result().snapshot());
             });
   }
 
@@ -63,21 +65,32 @@ final class RowInvariants {
     }
   }
 
-  /** The first division precedes all hosts. A leader with old news may err. */
-  private void onlyServingMembersGain(Map<String, Integer> before, Map<String, Integer> after) {
-    if (before.isEmpty() || before.equals(after)) {
+  /**
+   * The first division precedes all hosts. A leader with old news may err. The hosts of a lost
+   * member cannot wait.
+   */
+  private void onlyServingMembersGain(Snapshot from, Snapshot to) {
+    var before = Ownership.of(from, "", false);
+    var after = Ownership.of(to, "", false);
+    if (!before.agreed() || before.epoch() == after.epoch()) {
       return;
+    }
+    var gaining = new TreeSet<>(after.shares().keySet());
+    gaining.removeAll(before.shares().keySet());
+    for (var host : from.rows(Chassis.class).values()) {
+      var former = before.owner(host.name()).orElseThrow();
+      after
+          .owner(host.name())
+          .filter(owner -> !owner.equals(former) && after.shares().containsKey(former))
+          .ifPresent(gaining::add);
     }
     watch();
     var recently = cluster.time().elapsed().minus(NEWS);
-    new TreeMap<>(after)
-        .forEach(
-            (member, share) -> {
-              if (share > before.getOrDefault(member, 0)
-                  && troubled.compareTo(recently) < 0
-                  && serving.getOrDefault(member, Duration.ZERO).compareTo(recently) < 0) {
-                cluster.story().fail(member + " gains hosts although it does not listen for them");
-              }
-            });
+    for (var member : gaining) {
+      if (troubled.compareTo(recently) < 0
+          && serving.getOrDefault(member, Duration.ZERO).compareTo(recently) < 0) {
+        cluster.story().fail(member + " gains hosts although it does not listen for them");
+      }
+    }
   }
 }

@@ -133,7 +133,9 @@ final class SimulatedLog {
     var sign = change.after().isEmpty() ? "-" : change.before().isEmpty() ? "+" : "";
     var detail =
         row.value() instanceof Division division
-            ? new TreeMap<>(division.getSharesMap()).toString()
+            ? new TreeMap<>(division.getSharesMap()).keySet()
+                + " "
+                + new TreeMap<>(division.getOwnersMap())
             : row.name();
     return (sign + change.kind().name() + " " + detail).strip();
   }

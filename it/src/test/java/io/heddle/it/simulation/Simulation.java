@@ -29,8 +29,11 @@ final class Simulation {
   /** The time from the last fault until hosts, ports and routes are right. */
   private static final Duration RECOVERY = Duration.ofSeconds(75);
 
-  /** The time from then until each member has its whole share, and old problems have expired. */
+  /** The time from then until each member has its share, and old problems have expired. */
   private static final Duration SETTLING = ChassisDivider.Pace.DEFAULT.longest().plusSeconds(30);
+
+  /** The time after its last reconnect in which a host may still move. */
+  private static final Duration MOVING = Duration.ofSeconds(8);
 
   private static final Duration QUIET = Duration.ofSeconds(15);
 
@@ -149,6 +152,9 @@ final class Simulation {
       if (RowInvariants.shares(cluster.log().newest()).getOrDefault(member.name(), 0) != 100) {
         lacking.add(member.name() + " lacks its share");
       }
+      if (member.wasBusyLately()) {
+        lacking.add("switches cannot reach " + member.name() + " yet");
+      }
       if (!member.replica().orElseThrow().isCalm()) {
         lacking.add(member.name() + " waits for a member or a commit");
       }
@@ -161,7 +167,7 @@ final class Simulation {
 
   /** Also a transaction that changes nothing is too much. */
   private void rest() {
-    time.runFor(Duration.ofSeconds(2));
+    time.runFor(MOVING);
     int entries = cluster.log().size();
     time.runFor(QUIET);
     if (cluster.log().size() > entries) {

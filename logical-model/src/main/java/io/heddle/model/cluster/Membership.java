@@ -29,11 +29,6 @@ public interface Membership {
     return true;
   }
 
-  /** Returns whether a member has answered before, and is not known to have ended since. */
-  default boolean mayBePaused(String member) {
-    return false;
-  }
-
   /**
    * Calls the listener with every view that differs from the one before, in order, from the
    * returned subscription's {@link Subscription#from} on. The listener must return quickly.

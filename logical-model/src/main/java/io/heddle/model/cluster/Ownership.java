@@ -24,14 +24,11 @@ import java.util.function.Function;
 
 /**
  * Assignment of chassis to members. It is derived from a snapshot, so all members that have applied
- * the same log agree. It uses the name of a chassis, so a host has an owner before it has a row.
- * Other work that only one member may do is assigned in the same way.
+ * the same log agree. The {@link Division} names the owners of hosts.
  *
- * <p>This is weighted rendezvous hashing: each member gets a score from a hash of its name and the
- * chassis' name, and the member with the highest score owns the chassis. When a member leaves, only
- * its chassis move, evenly to the other members. When a member joins, it takes its share from all
- * others, and no other chassis moves. Hashing is uneven for a few chassis, so the {@link Division}
- * names the owners of large gateways, and their {@link GatewayDiscounts}.
+ * <p>Hosts that it does not name yet, and other work that only one member may do, are assigned by
+ * weighted rendezvous hashing: each member gets a score from a hash of its name and the work's
+ * name, and the highest score wins. Members of all releases must compute the same.
  *
  * @see <a href="https://doi.org/10.1109/90.663936">Thaler, Ravishankar: Using Name-Based Mappings
  *     to Increase Hit Rates</a>
@@ -51,7 +48,7 @@ public final class Ownership {
   private final long division;
   private final long epoch;
   private final SortedMap<String, Integer> shares;
-  private final Map<String, String> gateways;
+  private final Map<String, String> owners;
   private final Map<String, Integer> discounts;
 
   private Ownership(
@@ -59,10 +56,10 @@ public final class Ownership {
       long division,
       long epoch,
       Map<String, Integer> shares,
-      Map<String, String> gateways,
+      Map<String, String> owners,
       Map<String, Integer> discounts) {
     this.discounts = discounts;
-    this.gateways = gateways;
+    this.owners = owners;
     this.self = self;
     this.division = division;
     this.epoch = epoch;
@@ -83,8 +80,8 @@ public final class Ownership {
 
   /** Returns the assignment of a row. */
   public static Ownership divided(String self, long epoch, Division row) {
-    return new Ownership(
-        self, epoch, epoch, row.getSharesMap(), row.getGatewaysMap(), row.getDiscountsMap());
+    var owners = row.getOwnersCount() > 0 ? row.getOwnersMap() : row.getGatewaysMap();
+    return new Ownership(self, epoch, epoch, row.getSharesMap(), owners, row.getDiscountsMap());
   }
 
   /**
@@ -165,11 +162,6 @@ public final class Ownership {
     return Collections.unmodifiableMap(shares);
   }
 
-  /** Returns the owners of large gateways, by chassis. */
-  public Map<String, String> gateways() {
-    return gateways;
-  }
-
   /** Returns the other members that own chassis. */
   public Set<String> others() {
     var others = new TreeSet<>(shares.keySet());
@@ -187,7 +179,7 @@ public final class Ownership {
     if (shares.size() == 1) {
       return Optional.of(shares.firstKey());
     }
-    var named = gateways.get(name);
+    var named = owners.get(name);
     if (named != null && shares.containsKey(named)) {
       return Optional.of(named);
     }

@@ -53,10 +53,7 @@ public final class ConnectedHosts {
             .collect(Collectors.toUnmodifiableSet()));
   }
 
-  /** A member connects to a chassis with a target itself. */
   private boolean isMissing(Row chassis) {
-    return lacks(Protocol.OPENFLOW, chassis.uuid())
-        || (chassis.as(Chassis.class).getTarget().isEmpty()
-            && lacks(Protocol.OVSDB, chassis.uuid()));
+    return lacks(Protocol.OPENFLOW, chassis.uuid()) || lacks(Protocol.OVSDB, chassis.uuid());
   }
 }

@@ -156,9 +156,6 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, EVPN counts moves between hosts, and adapts its routes to each VTEP. */
   public static final int EVPN_MOVES = 8;
 
-  /** From this version on, the division names the owners of large gateways. */
-  public static final int SPREAD_GATEWAYS = 8;
-
   /** Members also learn the link-local groups of IPv6, and the groups in all physical networks. */
   public static final int ALL_MEMBERSHIPS = 8;
 
@@ -182,6 +179,9 @@ public record FormatVersion(int version, String schema) {
 
   /** From this version on, snapshots and checkpoints contain a running hash of the history. */
   public static final int HISTORY_HASHES = 9;
+
+  /** From this version on, the division names the owners of all hosts. */
+  public static final int EXPLICIT_OWNERS = 9;
 
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;

@@ -1,21 +1,19 @@
 package io.heddle.northbound.division;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Membership;
-import io.heddle.model.cluster.Ownership;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.runtime.Scheduler;
-import io.heddle.v1.Chassis;
-import io.heddle.v1.Division;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -28,7 +26,9 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class ServingMembers implements AutoCloseable {
   private static final String SUBJECT = "serving";
-  private static final Duration AGAIN = Duration.ofMillis(500);
+
+  /** The time between two reports. */
+  static final Duration AGAIN = Duration.ofMillis(500);
 
   /** An older report may be from before a restart of the member. */
   private static final Duration FRESH = AGAIN.multipliedBy(4);
@@ -39,10 +39,35 @@ final class ServingMembers implements AutoCloseable {
   static final Duration LAG = Duration.ofSeconds(5);
 
   /**
-   * @param missing the chassis that lack a connection with the member
-   * @param at when the report has arrived
+   * How long a connection must have existed, or been missing, before a host moves because of it.
    */
-  private record Report(long compiled, Set<UUID> missing, long at) {}
+  static final Duration STEADY = Duration.ofSeconds(5);
+
+  /**
+   * @param compiled the newest revision that the member has compiled
+   * @param current whether this revision is within {@link #LAG}
+   * @param missing the chassis that lack a connection with the member
+   * @param unsteady the chassis that have connected or disconnected within {@link #STEADY}
+   */
+  record Report(long compiled, boolean current, Set<UUID> missing, Set<UUID> unsteady) {
+    boolean isConnected(Row chassis) {
+      return chassis.created() <= compiled && !missing.contains(chassis.uuid());
+    }
+
+    boolean canTake(Row chassis) {
+      return current && isConnected(chassis) && !unsteady.contains(chassis.uuid());
+    }
+
+    boolean hasLost(Row chassis) {
+      return missing.contains(chassis.uuid()) && !unsteady.contains(chassis.uuid());
+    }
+  }
+
+  /**
+   * A member's last message, the times of the recent changes of its connections, and the time of
+   * arrival.
+   */
+  private record Received(long compiled, Set<UUID> missing, Map<UUID, Long> changed, long at) {}
 
   private final Scheduler scheduler;
   private final Progress progress;
@@ -53,9 +78,7 @@ final class ServingMembers implements AutoCloseable {
    * Only of members that listen for hosts and have compiled the network. A report outlasts a
    * partition, so that a member keeps its hosts when the whole cluster recovers at once.
    */
-  private final Map<String, Report> reports = new ConcurrentHashMap<>();
-
-  private long sentAt;
+  private final Map<String, Received> reports = new ConcurrentHashMap<>();
 
   // This member's revision at the last two samples, and the time of the last one.
   private long required;
@@ -65,13 +88,12 @@ final class ServingMembers implements AutoCloseable {
   ServingMembers(Progress progress, MemberMessenger messenger, Scheduler scheduler) {
     this.scheduler = scheduler;
     this.sampledAt = scheduler.nanos();
-    this.sentAt = sampledAt - AGAIN.toNanos();
     this.progress = progress;
     this.messenger = messenger;
     this.listening = messenger.listen(SUBJECT, this::received);
   }
 
-  /** Sends this member's report if it is due, and forgets those of removed members. */
+  /** Sends this member's report, and forgets those of removed members. */
   void update(Membership.View view, Snapshot network, long now) {
     reports.keySet().retainAll(view.members());
     if (now - sampledAt >= LAG.toNanos() / 2) {
@@ -79,8 +101,7 @@ final class ServingMembers implements AutoCloseable {
       sample = network.revision();
       sampledAt = now;
     }
-    if (view.members().size() > 1 && now - sentAt >= AGAIN.toNanos()) {
-      sentAt = now;
+    if (view.members().size() > 1) {
       var message = own(network);
       received(view.self(), message);
       messenger.send(SUBJECT, message);
@@ -113,7 +134,12 @@ final class ServingMembers implements AutoCloseable {
     while (message.remaining() >= UUID_BYTES) {
       missing.add(new UUID(message.getLong(), message.getLong()));
     }
-    reports.put(member, new Report(compiled, missing, scheduler.nanos()));
+    long now = scheduler.nanos();
+    var last = reports.getOrDefault(member, new Received(0, Set.of(), Map.of(), now));
+    var changed =
+        new HashMap<>(Maps.filterValues(last.changed(), at -> now - at < STEADY.toNanos()));
+    Sets.symmetricDifference(last.missing(), missing).forEach(chassis -> changed.put(chassis, now));
+    reports.put(member, new Received(compiled, missing, changed, now));
   }
 
   /** The view in which only serving members are live. Members of older versions send no reports. */
@@ -132,40 +158,22 @@ final class ServingMembers implements AutoCloseable {
     return report != null && scheduler.nanos() - report.at() > FRESH.toNanos();
   }
 
-  /**
-   * Why a member must not get the hosts that a new division would move to it, if there is a reason.
-   */
-  Optional<String> obstacle(String member, Division current, Division next, Snapshot network) {
-    var report = reports.get(member);
-    if (mayHaveRestarted(member)) {
-      return Optional.of("it has not reported that it listens for hosts");
-    }
-    if (report != null && report.compiled() < required) {
-      return Optional.of("it has not compiled the latest changes");
-    }
-    var before = Ownership.divided(member, 0, current);
-    var after = Ownership.divided(member, 0, next);
-    return missing(member).stream()
-        .flatMap(chassis -> network.row(Chassis.class, chassis).stream())
-        .filter(row -> after.owns(row.name()))
-        .filter(row -> !missing(before.owner(row.name()).orElseThrow()).contains(row.uuid()))
-        .map(Row::name)
-        .sorted()
-        .findFirst()
-        .map(chassis -> "chassis " + chassis + " is not connected to it");
-  }
-
-  /** Whether a member is up to date, and the chassis of this name is connected to it. */
-  boolean canServe(String member, String chassis, Snapshot network) {
-    var report = reports.get(member);
-    return report != null
-        && !mayHaveRestarted(member)
-        && report.compiled() >= required
-        && Collections.disjoint(report.missing(), network.index(Chassis.class, "name", chassis));
-  }
-
-  private Set<UUID> missing(String member) {
-    return Optional.ofNullable(reports.get(member)).map(Report::missing).orElse(Set.of());
+  /** The reports that are new enough to give hosts to their members. */
+  Map<String, Report> reports() {
+    var fresh = new HashMap<String, Report>();
+    reports.forEach(
+        (member, last) -> {
+          if (!mayHaveRestarted(member)) {
+            fresh.put(
+                member,
+                new Report(
+                    last.compiled(),
+                    last.compiled() >= required,
+                    last.missing(),
+                    Set.copyOf(last.changed().keySet())));
+          }
+        });
+    return fresh;
   }
 
   @Override

@@ -15,7 +15,6 @@ import io.heddle.v1.Controller;
 import io.heddle.v1.Division;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -131,13 +130,8 @@ class ChassisDivisionIT {
               assertTrue(
                   owner.equals(dying) || now.iterator().next().get(chassis).equals(owner),
                   () -> chassis + " moved though its owner lives"));
-      var steps = new ArrayList<Integer>();
-      members
-          .store(rest.keySet().iterator().next())
-          .subscribe((after, changes) -> steps.add(shares(after).getOrDefault(dying, 0)));
       open(dying);
       awaitShares(Map.of("m1", 100, "m2", 100, "m3", 100));
-      assertEquals(List.of(25, 50, 75, 100), steps.stream().distinct().filter(n -> n > 0).toList());
       assertEquals(Set.of(before), owners());
     }
     assertEquals(

@@ -1,7 +1,7 @@
 package io.heddle.northbound.raft;
 
 import static io.heddle.model.Eventually.becomes;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.progress.ConnectedHosts.Protocol;
@@ -38,6 +38,7 @@ class ServingDivisionIT {
 
   @TempDir Path data;
   private TestCluster members;
+  private String name;
   private final List<ChassisDivider> dividers = new ArrayList<>();
 
   @AfterEach
@@ -50,9 +51,14 @@ class ServingDivisionIT {
   void aLiveMemberWaitsForItsListenersItsCompilerAndItsHosts() throws Exception {
     members = new TestCluster(data);
     members.open("m1", "m2", "m3");
-    // This host belongs to m3 as soon as m3 has any share.
-    var first = Ownership.divided("m3", 0, Map.of("m1", 100, "m2", 100, "m3", 25));
-    var name = IntStream.range(0, 1_000).mapToObj(i -> "hv" + i).filter(first::owns).findFirst();
+    // This host belongs to m3 by the hash.
+    var first = Ownership.divided("m3", 0, ALL);
+    name =
+        IntStream.range(0, 1_000)
+            .mapToObj(i -> "hv" + i)
+            .filter(first::owns)
+            .findFirst()
+            .orElseThrow();
     var chassis = UUID.randomUUID();
     members
         .store("m1")
@@ -60,7 +66,7 @@ class ServingDivisionIT {
             Edit.observation(
                 Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()),
                 Edit.put(Ownership.ROW, Division.newBuilder().putAllShares(TWO).build()),
-                Edit.put(chassis, Chassis.newBuilder().setName(name.orElseThrow()).build())))
+                Edit.put(chassis, Chassis.newBuilder().setName(name).build())))
         .join();
     for (var member : TWO.keySet()) {
       var progress = start(member);
@@ -81,7 +87,7 @@ class ServingDivisionIT {
     assertStays();
 
     connected.add(chassis);
-    becomes(ALL, this::shares);
+    becomes(true, this::hasMoved);
 
     starting.hosts().closed(Protocol.OPENFLOW);
     becomes(TWO, this::shares);
@@ -103,10 +109,14 @@ class ServingDivisionIT {
     }
   }
 
-  /** Outlasts several reports and steps. */
+  /** Outlasts several reports. */
   private void assertStays() throws InterruptedException {
     Thread.sleep(2_000);
-    assertEquals(0, shares().getOrDefault("m3", 0));
+    assertFalse(hasMoved());
+  }
+
+  private boolean hasMoved() {
+    return Ownership.of(members.store("m1").snapshot(), "m3", false).owns(name);
   }
 
   private Map<String, Integer> shares() {

@@ -245,11 +245,6 @@ public final class FailureDetector implements AutoCloseable {
     return lost.contains(member);
   }
 
-  /** Whether the member has answered before, and has neither left nor ended since. */
-  public boolean mayRun(String member) {
-    return lastReports.containsKey(member) && !isLost(member);
-  }
-
   /** Whether the member answers and reports that it leads this term. */
   public boolean leads(String member, long term) {
     var last = lastReports.get(member);

@@ -215,11 +215,6 @@ public final class MemberView implements Membership {
   }
 
   @Override
-  public boolean mayBePaused(String member) {
-    return failureDetector.mayRun(member);
-  }
-
-  @Override
   public Subscription subscribe(Consumer<View> listener) {
     synchronized (lock) {
       var listening = new Listening(listener, view);

@@ -8,36 +8,29 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
- * Determines each member's share of the chassis from how long it has been live. A lost member loses
- * its share at once, because its chassis need another controller. A new member must first stay live
- * for some time, longer after each recent loss, and then gets its share in steps. So a member that
- * comes and goes moves chassis only once (flap damping).
+ * Determines which members may own hosts. A lost member loses them at once, because they need
+ * another controller. A new member must first stay live for some time, longer after each recent
+ * loss. So a member that comes and goes moves chassis only once (flap damping).
  *
  * <p>Every member keeps track of this, so that the next leader has the same data.
  */
-final class ChassisShares {
-  static final int WHOLE = 100;
-
-  /** Weight that a member gains in one step. */
-  static final int STEP = 25;
-
+final class Probation {
   private final Pace pace;
   private final long began;
   private final Map<String, Long> liveSince = new HashMap<>();
   private final Map<String, Duration> probation = new HashMap<>();
   private final Set<String> seen = new HashSet<>();
-  private long stepped;
 
   /**
    * @param now as {@link Scheduler#nanos}, as in all methods
    */
-  ChassisShares(Pace pace, long now) {
+  Probation(Pace pace, long now) {
     this.pace = pace;
     this.began = now;
-    this.stepped = now;
   }
 
   /** Records which members are live; must be called with every view. */
@@ -64,35 +57,22 @@ final class ChassisShares {
   }
 
   /**
-   * The new shares.
+   * Returns the members of the next division. If none of the present ones remains, others need not
+   * wait.
    *
-   * @param current the current shares; if none of these members remains, each live member gets a
-   *     whole share
+   * @param able whether a live member can take hosts now
    */
-  Map<String, Integer> next(Map<String, Integer> current, Membership.View view, long now) {
-    var next = new TreeMap<String, Integer>();
-    current.forEach(
-        (member, share) -> {
-          if (keepsShare(member, view, now)) {
-            next.put(member, share);
-          }
-        });
-    if (next.isEmpty()) {
-      view.live().forEach(member -> next.put(member, WHOLE));
-    } else if (now - stepped >= pace.pause().toNanos()) {
-      view.live().stream()
-          .filter(member -> next.containsKey(member) || isSettled(member, now))
-          .forEach(member -> next.merge(member, STEP, (had, more) -> Math.min(had + more, WHOLE)));
-    }
+  Set<String> next(Set<String> present, Membership.View view, Predicate<String> able, long now) {
+    var next = new TreeSet<>(present);
+    next.removeIf(member -> !stays(member, view, now));
+    boolean urgent = next.isEmpty();
+    view.live().stream()
+        .filter(member -> able.test(member) && (urgent || isSettled(member, now)))
+        .forEach(next::add);
     return next;
   }
 
-  /** Must be called when the shares from {@link #next} are written. */
-  void stepped(long now) {
-    stepped = now;
-  }
-
-  private boolean keepsShare(String member, Membership.View view, long now) {
+  private boolean stays(String member, Membership.View view, long now) {
     if (!view.members().contains(member)) {
       return false;
     }

@@ -9,18 +9,14 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/**
- * A lost member loses its share at once. A returning one regains it slowly, and more slowly each
- * time.
- */
-class ChassisSharesTest {
+/** A lost member loses its share at once. A returning one waits for it, and longer each time. */
+class ProbationTest {
   private static final Pace PACE =
       new Pace(
           Duration.ofSeconds(5),
@@ -28,8 +24,8 @@ class ChassisSharesTest {
           Duration.ofSeconds(2),
           Duration.ofSeconds(10));
 
-  private final ChassisShares shares = new ChassisShares(PACE, 0);
-  private Map<String, Integer> current = Map.of();
+  private final Probation probation = new Probation(PACE, 0);
+  private Set<String> current = Set.of();
   private double now;
   private int writes;
 
@@ -51,33 +47,30 @@ class ChassisSharesTest {
 
   private void look(View view) {
     long nanos = (long) (now * 1e9);
-    shares.update(view, nanos);
-    var next = shares.next(current, view, nanos);
+    probation.update(view, nanos);
+    var next = probation.next(current, view, member -> true, nanos);
     if (!next.equals(current)) {
       current = next;
-      shares.stepped(nanos);
       writes++;
     }
   }
 
   @Test
-  void firstMembersStartWithAFullShare() {
+  void firstMembersNeedNotWait() {
     look(view("m1", "m2", "m3"));
-    assertEquals(Map.of("m1", 100, "m2", 100, "m3", 100), current);
+    assertEquals(Set.of("m1", "m2", "m3"), current);
   }
 
   @Test
-  void lostMemberLosesItsShareAtOnceAndRegainsItInSteps() {
+  void lostMemberLosesItsShareAtOnceAndRegainsItLater() {
     pass(1, "m1", "m2", "m3");
     look(view("m1", "m3"));
-    assertEquals(Map.of("m1", 100, "m3", 100), current);
+    assertEquals(Set.of("m1", "m3"), current);
     pass(3, "m1", "m3");
     pass(5, "m1", "m2", "m3");
-    assertEquals(Map.of("m1", 100, "m3", 100), current);
-    for (int share : List.of(25, 50, 75, 100)) {
-      pass(2, "m1", "m2", "m3");
-      assertEquals(Map.of("m1", 100, "m2", share, "m3", 100), current);
-    }
+    assertEquals(Set.of("m1", "m3"), current);
+    pass(1, "m1", "m2", "m3");
+    assertEquals(Set.of("m1", "m2", "m3"), current);
     int before = writes;
     pass(100, "m1", "m2", "m3");
     assertEquals(before, writes);
@@ -92,12 +85,12 @@ class ChassisSharesTest {
     }
     assertEquals(2, writes, "it never stayed long enough to get anything back");
     pass(61, "m1", "m2", "m3");
-    assertTrue(current.containsKey("m2"), "it stays now: " + current);
+    assertTrue(current.contains("m2"), "it stays now: " + current);
   }
 
   @Test
   void memberWithAShareMayStartLate() {
-    current = Map.of("m1", 100, "m2", 100, "m3", 100);
+    current = Set.of("m1", "m2", "m3");
     pass(8, "m1", "m2");
     pass(20, "m1", "m2", "m3");
     assertEquals(0, writes);
@@ -105,18 +98,18 @@ class ChassisSharesTest {
 
   @Test
   void memberThatNeverStartsLosesItsShare() {
-    current = Map.of("m1", 100, "m2", 100, "m3", 100);
+    current = Set.of("m1", "m2", "m3");
     pass(9, "m1", "m2");
     assertEquals(0, writes);
     pass(2, "m1", "m2");
-    assertEquals(Set.of("m1", "m2"), current.keySet());
+    assertEquals(Set.of("m1", "m2"), current);
   }
 
   @Test
   void removedMemberHasNoShare() {
-    current = Map.of("m1", 100, "m2", 100, "m9", 100);
+    current = Set.of("m1", "m2", "m9");
     look(view("m1", "m2", "m3"));
-    assertEquals(Set.of("m1", "m2"), current.keySet());
+    assertEquals(Set.of("m1", "m2"), current);
   }
 
   @Test
@@ -131,7 +124,7 @@ class ChassisSharesTest {
       }
       pass(random.nextInt(12), live.toArray(String[]::new));
       look(view(live.toArray(String[]::new)));
-      assertTrue(now < 12 || live.containsAll(current.keySet()), () -> live + ": " + current);
+      assertTrue(now < 12 || live.containsAll(current), () -> live + ": " + current);
       assertTrue(!current.isEmpty());
     }
   }

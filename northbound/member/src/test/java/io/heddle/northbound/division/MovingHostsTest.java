@@ -1,0 +1,169 @@
+package io.heddle.northbound.division;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.Maps;
+import io.heddle.model.LocalMessenger;
+import io.heddle.model.MemoryStore;
+import io.heddle.model.SettableMembership;
+import io.heddle.model.cluster.Membership;
+import io.heddle.model.cluster.Ownership;
+import io.heddle.model.progress.ConnectedHosts.Protocol;
+import io.heddle.model.progress.Progress;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Edit;
+import io.heddle.runtime.VirtualTime;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.Division;
+import io.heddle.v1.Operation;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The dividers of three members, which m1 leads, with hosts whose connections come and go. */
+class MovingHostsTest {
+  private static final List<String> ALL = List.of("m1", "m2", "m3");
+  private static final List<String> HOSTS = IntStream.range(0, 12).mapToObj(n -> "hv" + n).toList();
+  private static final Duration LONG = Duration.ofSeconds(30);
+  private static final Division EVEN =
+      Division.newBuilder().putAllShares(Maps.toMap(ALL, any -> 100)).build();
+
+  private final VirtualTime time = new VirtualTime(1);
+  private final MemoryStore store = new MemoryStore();
+  private final LocalMessenger messenger = new LocalMessenger();
+  private final SettableMembership leader = new SettableMembership(view("m1", ALL));
+  private final Map<String, Set<UUID>> connected = Maps.toMap(ALL, any -> new HashSet<>());
+
+  @Test
+  void aReconnectOrAHostThatIsDownMovesNothing() {
+    start(FormatVersion.VERSION, EVEN);
+    var host = uuid(hostOf("m3"));
+    connected.get("m3").remove(host);
+    time.runFor(ServingMembers.STEADY.minusSeconds(1));
+    connected.get("m3").add(host);
+    time.runFor(LONG);
+    for (var member : List.of("m3", "m2", "m1")) {
+      connected.get(member).remove(host);
+      time.runFor(Duration.ofSeconds(1));
+    }
+    time.runFor(LONG);
+    assertEquals(EVEN, division());
+  }
+
+  @Test
+  void theHostsOfALostMemberGoToAMemberThatReachesThem() {
+    start(FormatVersion.VERSION, EVEN);
+    var before = owners();
+    connected.get("m1").clear();
+    time.runFor(Duration.ofSeconds(1));
+    live("m1", "m2");
+    assertEquals(Maps.transformValues(before, owner -> owner.replace("m3", "m2")), owners());
+  }
+
+  @Test
+  void oneUnconnectedHostDoesNotKeepTheOthersFromAReturningMember() {
+    start(FormatVersion.VERSION, EVEN);
+    var before = owners();
+    var host = hostOf("m3");
+    live("m1", "m2");
+    connected.get("m3").remove(uuid(host));
+    live("m1", "m2", "m3");
+    time.runFor(LONG);
+    assertEquals(Set.of(host), Maps.difference(before, owners()).entriesDiffering().keySet());
+    assertTrue(owners().containsValue("m3"));
+  }
+
+  @Test
+  void untilAllMembersAreUpgradedOnlyTheSharesChange() {
+    var old = EVEN.toBuilder().putGateways("hv0", "m3").putDiscounts("m3", 50).build();
+    start(FormatVersion.EXPLICIT_OWNERS - 1, old.toBuilder().putShares("m2", 25).build());
+    assertEquals(old, division());
+
+    live("m1", "m2");
+    connected.get("m3").remove(uuid("hv0"));
+    live("m1", "m2", "m3");
+    time.runFor(LONG);
+    assertEquals(old.toBuilder().removeShares("m3").build(), division());
+    connected.get("m3").add(uuid("hv0"));
+    time.becomes(old, this::division, LONG);
+
+    connected.get("m3").remove(uuid("hv0"));
+    time.runFor(LONG);
+    assertEquals(old, division());
+    upgrade(FormatVersion.EXPLICIT_OWNERS);
+    time.runFor(LONG);
+    assertEquals(EVEN.toBuilder().putAllOwners(owners()).build(), division());
+    assertFalse(Ownership.of(store.snapshot(), "m3", false).owns("hv0"));
+  }
+
+  private void start(int version, Division first) {
+    upgrade(version);
+    commit(Edit.put(Ownership.ROW, first));
+    HOSTS.forEach(name -> commit(Edit.put(Chassis.newBuilder().setName(name).build())));
+    for (var member : ALL) {
+      var progress = new Progress();
+      progress.compiled(Long.MAX_VALUE);
+      connected.get(member).addAll(store.snapshot().rows(Chassis.class).keySet());
+      for (var protocol : Protocol.values()) {
+        progress.hosts().listening(protocol, connected.get(member));
+      }
+      var membership = member.equals("m1") ? leader : new SettableMembership(view(member, ALL));
+      var unused =
+          new ChassisDivider(
+              store,
+              membership,
+              progress,
+              messenger.of(member),
+              ChassisDivider.Pace.DEFAULT,
+              time.process());
+    }
+    time.runFor(LONG);
+  }
+
+  /** The leader needs no timer to react to a loss. */
+  private void live(String... members) {
+    leader.set(view("m1", List.of(members)));
+    time.runFor(Duration.ofMillis(10));
+  }
+
+  private static Membership.View view(String self, List<String> live) {
+    return new Membership.View(self, new TreeSet<>(ALL), new TreeSet<>(live), Optional.of("m1"), 1);
+  }
+
+  private void upgrade(int version) {
+    commit(Edit.put(new UUID(0, 1), ClusterVersion.newBuilder().setVersion(version).build()));
+  }
+
+  private void commit(Operation edit) {
+    assertInstanceOf(Outcome.Committed.class, store.commit(Edit.observation(edit)).join());
+  }
+
+  private Division division() {
+    return store.snapshot().get(Division.class, Ownership.ROW).orElseThrow();
+  }
+
+  private Map<String, String> owners() {
+    return Maps.toMap(
+        HOSTS, host -> Ownership.divided("", 0, division()).owner(host).orElseThrow());
+  }
+
+  private String hostOf(String member) {
+    return Maps.filterValues(owners(), member::equals).keySet().iterator().next();
+  }
+
+  private UUID uuid(String host) {
+    return store.snapshot().index(Chassis.class, "name", host).iterator().next();
+  }
+}
