@@ -73,7 +73,7 @@ final class PacketOrigins {
 
   static final List<Roots<UUID, Optional<Origin>>> ROOTS =
       List.of(
-          new Roots<>(Domain.keys(Topology.USED_SWITCHES), OfSwitch::new),
+          new Roots<>(Domain.keys(Topology.PORTS_IN), OfSwitch::new),
           new Roots<>(Domain.rows(LogicalRouter.class), OfRouter::new),
           new Roots<>(Domain.keys(Topology.ROUTER_ENDS), OfRouterPort::new));
 

@@ -7,6 +7,7 @@ import io.heddle.model.schema.Schema;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -48,6 +49,16 @@ public sealed interface Domain<K> {
 
   static <K> Domain<K> keys(Relation<K, ?> relation) {
     return new Keys<>(relation);
+  }
+
+  /** The keys that follow from single pairs of a relation. */
+  static <A, B, K> Domain<K> pairs(Relation<A, B> relation, BiFunction<A, B, Optional<K>> key) {
+    var keys =
+        Derivation.each(
+            relation,
+            (A a, B b) ->
+                key.apply(a, b).map(one -> List.of(new Pair<>(one, one))).orElse(List.of()));
+    return keys(Relation.derived("PAIRS_OF_" + relation, List.of(keys)));
   }
 
   /**

@@ -252,9 +252,15 @@ final class Graph implements Reads {
 
   @Override
   public <K, V> Optional<V> first(Relation<K, V> relation, K key) {
-    read(new RelationKey(relation, Asked.FIRST, key));
+    var values = settled(relation);
+    if (values.of(key).size() > 1) {
+      read(new RelationKey(relation, Asked.FIRST, key));
+    } else {
+      // Most keys stay so, and need no second cell.
+      read(values.cell(key));
+    }
     @SuppressWarnings("unchecked")
-    var found = (Optional<V>) settled(relation).first(key);
+    var found = (Optional<V>) values.first(key);
     return found;
   }
 

@@ -29,8 +29,8 @@ public interface Reads extends RowSource {
   <K, V> Set<V> related(Relation<K, V> relation, K key);
 
   /**
-   * The first value that an ordered relation has for a key. Changes of later values do not run the
-   * query again, so the cost does not depend on their number.
+   * The first value that an ordered relation has for a key. Once it has several, changes of later
+   * values do not run the query again, so the cost does not depend on their number.
    */
   <K, V> Optional<V> first(Relation<K, V> relation, K key);
 

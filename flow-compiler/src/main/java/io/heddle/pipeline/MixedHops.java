@@ -30,8 +30,10 @@ public final class MixedHops {
 
   /** The pairs that one next hop contributes to {@link #ALL}. */
   public static Stream<Pair<Place, IpAddress>> pairs(UUID logicalSwitch, IpAddress nexthop) {
-    return Stream.of(Optional.of(nexthop), Optional.<IpAddress>empty())
-        .map(ip -> new Pair<>(new Place(logicalSwitch, ip), nexthop));
+    // The value for any address is constant, so only the first and last next hop wake its readers.
+    return Stream.of(
+        new Pair<>(new Place(logicalSwitch, Optional.of(nexthop)), nexthop),
+        new Pair<>(new Place(logicalSwitch, Optional.empty()), none(Family.IPV4)));
   }
 
   /** The value of a next hop register that stands for no address of this version. */
@@ -73,7 +75,8 @@ public final class MixedHops {
   /** The matches for all packets whose next hop is an address in a switch. */
   public static List<Match> to(IpAddress nexthop, UUID logicalSwitch, Match others, Reads network) {
     var same = to(nexthop, nexthop.family(), others);
-    return network.related(ALL, new Place(logicalSwitch, Optional.of(nexthop))).isEmpty()
+    return !anyIn(logicalSwitch, network)
+            || network.related(ALL, new Place(logicalSwitch, Optional.of(nexthop))).isEmpty()
         ? List.of(same)
         : List.of(same, to(nexthop, nexthop.family().other(), others));
   }

@@ -1,11 +1,9 @@
 package io.heddle.pipeline;
 
-import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.flow.Meter;
-import io.heddle.pipeline.Zones.ZoneOf;
+import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.topology.Topology.Port;
-import io.heddle.topology.Topology.PortOf;
 import java.util.UUID;
 
 /**
@@ -13,12 +11,14 @@ import java.util.UUID;
  * other ports. The share follows from the connection tracking zone, which is different for each VM
  * of a chassis. The containers of a VM may have its zone, but have shares of their own.
  */
-public record PortShare(UUID port) implements Query<Integer> {
-  @Override
-  public Integer answer(Reads network) {
-    var row = network.ask(new PortOf(port)).orElseThrow();
-    return network
-        .ask(new ZoneOf(port))
+public final class PortShare {
+  private PortShare() {}
+
+  /** Returns the share of a placed port. */
+  public static int of(UUID port, Reads network) {
+    var placed = network.ask(new WhereaboutsOf(port)).placed().orElseThrow();
+    var row = placed.port();
+    return Zones.at(placed, network)
         .filter(zone -> row.tag() == 0)
         .map(zone -> Meter.share(0, zone.zone()))
         .orElseGet(() -> withoutZone(row.datapath(), row.key()));

@@ -1,6 +1,7 @@
 package io.heddle.pipeline;
 
 import com.google.protobuf.Message;
+import io.heddle.engine.Derivation;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
@@ -16,7 +17,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The limit that the Copp row of a switch or router sets for packets of a protocol to the
@@ -66,7 +66,10 @@ public record ProtocolLimit(UUID datapath, Protocol protocol) {
   public static final Relation<UUID, UUID> OF_ROUTERS =
       users("LIMITS_OF_ROUTERS", LogicalRouter.class);
 
-  public static final List<Relation<?, ?>> RELATIONS = List.of(OF_SWITCHES, OF_ROUTERS);
+  private static final Relation<UUID, UUID> ALL =
+      Relation.derived("LIMITS", List.of(Derivation.all(OF_SWITCHES), Derivation.all(OF_ROUTERS)));
+
+  public static final List<Relation<?, ?>> RELATIONS = List.of(OF_SWITCHES, OF_ROUTERS, ALL);
 
   private static Relation<UUID, UUID> users(String name, Class<? extends Message> type) {
     return new Relation<>(
@@ -80,12 +83,11 @@ public record ProtocolLimit(UUID datapath, Protocol protocol) {
 
   /** The limit; empty if the built-in one applies. */
   public Optional<Limit> limit(Reads network) {
-    if (network.related(OF_SWITCHES, datapath).isEmpty()
-        && network.related(OF_ROUTERS, datapath).isEmpty()) {
+    var rows = network.related(ALL, datapath);
+    if (rows.isEmpty()) {
       return Optional.empty();
     }
-    return Stream.of(OF_SWITCHES, OF_ROUTERS)
-        .flatMap(rows -> network.related(rows, datapath).stream())
+    return rows.stream()
         .flatMap(copp -> network.get(Copp.class, copp).stream())
         .map(copp -> copp.getMetersOrDefault(protocol.key, ""))
         .flatMap(meter -> network.ask(new MeterRows.Named(meter)).limit().stream())

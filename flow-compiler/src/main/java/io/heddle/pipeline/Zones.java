@@ -4,10 +4,8 @@ import com.google.common.hash.Hashing;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.flow.Action;
-import io.heddle.model.host.PortClaims;
 import io.heddle.model.migration.KeptZones;
 import io.heddle.topology.BoundPorts.Placed;
-import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.PortBinding;
 import java.util.Optional;
@@ -18,35 +16,19 @@ public final class Zones {
   private Zones() {}
 
   /**
-   * Conntrack zone of a port on its chassis, for flows of both directions. Containers without one
-   * share that of their VM. Each flow that uses the zone must include the answer as an action.
-   * Empty if the port is bound nowhere or has no zone. It has none if all are taken, which is
-   * reported as a problem, or until all cluster members are updated.
+   * Conntrack zone of a port at one of its interfaces, for flows of both directions. Containers
+   * without one share that of their VM. Each flow that uses the zone must include the answer as an
+   * action. Empty if the port has no zone. It has none if all are taken, which is reported as a
+   * problem, or until all cluster members are updated.
    */
-  public record ZoneOf(UUID port) implements Query<Optional<Action.ZoneOwner>> {
-    @Override
-    public Optional<Action.ZoneOwner> answer(Reads network) {
-      var row = network.ask(new PortOf(port)).orElseThrow();
-      return PortClaims.of(row.name(), row.carrier(), row.requested(), network)
-          .holder()
-          .map(claim -> claim.as(PortBinding.class))
-          .flatMap(
-              claim -> of(row, UUID.fromString(claim.getChassis()), claim.getCtZone(), network));
-    }
-  }
-
-  /** The same for one of the interfaces of a port. */
   public static Optional<Action.ZoneOwner> at(Placed placed, Reads network) {
-    return of(placed.port(), placed.binding().chassis(), placed.binding().zone(), network);
-  }
-
-  private static Optional<Action.ZoneOwner> of(
-      Port port, UUID chassis, int ofInterface, Reads network) {
+    var port = placed.port();
     return Optional.of(
             port.containerZone() == 0
-                ? owned(ofInterface, port.carrier())
+                ? owned(placed.binding().zone(), port.carrier())
                 : owned(
-                    KeptZones.of(chassis, port.uuid(), KeptZones.CONTAINER, network)
+                    KeptZones.of(
+                            placed.binding().chassis(), port.uuid(), KeptZones.CONTAINER, network)
                         .orElse(port.containerZone()),
                     port.name()))
         .filter(owner -> owner.zone() != 0);

@@ -33,7 +33,7 @@ public final class AddressSets {
    * Sets with members in more buckets are large. Rules contain the members of small sets, which
    * often takes fewer flows.
    */
-  private static final int SMALL = 32;
+  static final int SMALL = 32;
 
   private static final int MEMBERS =
       Schema.rows().kind(AddressSet.class).column("addresses").maxElements();
@@ -83,8 +83,9 @@ public final class AddressSets {
       List.of(
           CONTENTS,
           FILLED,
-          GroupAddresses.ADDRESSES_IN,
+          GroupAddresses.ALL,
           GroupAddresses.BUCKETS_OF,
+          GroupAddresses.DIVIDED,
           DomainSets.ADDRESSES,
           DomainSets.BUCKETS);
 
@@ -113,11 +114,8 @@ public final class AddressSets {
 
     @Override
     public List<Member> members(int bucket, Reads network) {
-      var ips =
-          network.related(GroupAddresses.ADDRESSES_IN, new GroupAddresses.Bucket(ports, bucket));
-      return ips.size() == 1
-          ? List.of(Member.of(ips.iterator().next()))
-          : List.copyOf(Collections2.transform(ips, Member::of));
+      return List.copyOf(
+          Collections2.transform(GroupAddresses.in(ports, bucket, network), Member::of));
     }
   }
 
@@ -161,7 +159,13 @@ public final class AddressSets {
 
   /** Whether rules should refer to the set that expressions call {@code $name} by its name. */
   public static boolean large(String name, Reads network) {
-    return named(name, network).filter(set -> network.ask(new Large(set))).isPresent();
+    return named(name, network)
+        .filter(
+            set ->
+                set instanceof OfPorts group
+                    ? GroupAddresses.isLarge(group.ports(), network)
+                    : network.ask(new Large(set)))
+        .isPresent();
   }
 
   private record Empty(AddressSource set) implements Query<Boolean> {

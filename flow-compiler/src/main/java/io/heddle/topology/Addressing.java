@@ -9,6 +9,7 @@ import io.heddle.engine.Relation.Pair;
 import io.heddle.flow.Bits;
 import io.heddle.flow.IpAddress;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.model.schema.Column;
 import io.heddle.topology.Topology.Behind;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
@@ -91,9 +92,19 @@ public final class Addressing {
    *
    * @param permitted other MAC addresses from which its VM may send, from the row's port_security
    * @param local whether the addresses are valid only in some VLANs, where the switch learns them
+   * @param securedAsHeld whether its port_security permits exactly its only {@link Held}
+   * @param grouped the addresses that it adds to the sets of its groups: those in its row, also for
+   *     machines in physical networks and ports of type "virtual"
    */
   public record Addresses(
-      Claim claim, UUID logicalSwitch, List<Held> held, List<Long> permitted, boolean local) {}
+      Claim claim,
+      UUID logicalSwitch,
+      List<Held> held,
+      List<Long> permitted,
+      boolean local,
+      boolean securedAsHeld,
+      List<UUID> groups,
+      List<IpAddress> grouped) {}
 
   /**
    * The known addresses of a port. A port that leads to a router has the addresses of the router's
@@ -106,9 +117,17 @@ public final class Addressing {
       var row = network.get(LogicalSwitchPort.class, port).orElseThrow();
       var own = network.ask(new PortOf(port)).orElseThrow();
       if (PortAddresses.isSecuredAsAddressed(row)) {
-        var only = held((PortAddresses.Known) PortAddresses.parse(row.getAddresses(0)));
+        var text = row.getAddresses(0);
+        var only = held((PortAddresses.Known) PortAddresses.parse(text));
         return new Addresses(
-            Claim.of(own), own.logicalSwitch(), List.of(only), List.of(), own.inVlans());
+            Claim.of(own),
+            own.logicalSwitch(),
+            List.of(only),
+            List.of(),
+            own.inVlans(),
+            text.length() <= Column.DEFAULT_MAX_LENGTH && !text.contains("/"),
+            own.groups(),
+            only.ips());
       }
       var held = new ArrayList<Held>(1);
       if (row.getType().equals("router")) {
@@ -128,7 +147,12 @@ public final class Addressing {
           own.logicalSwitch(),
           List.copyOf(held),
           List.copyOf(permitted),
-          own.inVlans());
+          own.inVlans(),
+          false,
+          own.groups(),
+          PortAddresses.isPlain(row)
+              ? held.get(0).ips()
+              : PortAddresses.listed(row).stream().map(Addressing::ip).toList());
     }
 
     private static Held held(PortAddresses.Known known) {
@@ -143,7 +167,7 @@ public final class Addressing {
     }
   }
 
-  private static final Facts<UUID, Addresses> ADDRESSES =
+  public static final Facts<UUID, Addresses> ADDRESSES =
       new Facts<>(Domain.rows(LogicalSwitchPort.class), AddressesOf::new);
 
   /** Ports by MAC address; normally one port for each address. */

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Queries about the chassis and interfaces that switch ports are bound to. */
@@ -133,9 +134,10 @@ public final class BoundPorts {
           WHEREABOUTS,
           (Whereabouts port) -> port.contested().map(Topology::itself).orElse(List.of()));
 
-  /** Placed ports, each mapped to itself. */
-  public static final Relation<UUID, UUID> PLACED_PORTS =
-      ofPlacedPorts("PLACED_PORTS", p -> itself(p.port().uuid()));
+  /** Placed ports of a switch. */
+  private static final Relation<UUID, UUID> PLACED_IN =
+      ofPlacedPorts(
+          "PLACED_IN", p -> List.of(new Pair<>(p.port().logicalSwitch(), p.port().uuid())));
 
   /** Placed ports of a switch on a chassis. */
   public static final Relation<Site, UUID> PORTS_AT =
@@ -174,13 +176,23 @@ public final class BoundPorts {
   static final List<Relation<?, ?>> RELATIONS =
       List.of(
           CONTESTED_PORTS,
-          PLACED_PORTS,
           PORTS_AT,
           UNKNOWN_PORTS_AT,
           UNKNOWN_PORTS,
           CHASSIS_OF,
           UNKNOWN_CHASSIS_OF,
           SWITCHES_OF);
+
+  /** Some of the placed ports. */
+  public static Domain<UUID> placed(Predicate<Port> are) {
+    return Domain.of(
+        WHEREABOUTS, port -> port.placed().map(Placed::port).filter(are).map(Port::uuid));
+  }
+
+  /** The placed ports of some switches. */
+  public static Domain<UUID> placedIn(Domain<UUID> switches) {
+    return Domain.under(switches, PLACED_IN);
+  }
 
   private static Site site(Placed placed) {
     return new Site(placed.port().logicalSwitch(), placed.binding().chassis());

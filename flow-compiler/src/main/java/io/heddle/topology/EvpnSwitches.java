@@ -12,22 +12,16 @@ import java.util.UUID;
 
 /** The switches that extend into a VXLAN fabric by EVPN. */
 public final class EvpnSwitches {
-  /** Switches that have a VNI, valid or not, each mapped to itself. */
-  public static final Relation<UUID, UUID> REQUESTING =
-      new Relation<>(
-          "SWITCHES_WITH_VNI",
-          LogicalSwitch.class,
-          (uuid, network) ->
-              row(uuid, network).containsOtherConfig(EvpnSwitch.VNI)
-                  ? List.of(new Pair<>(uuid, uuid))
-                  : List.of());
+  /** Switches that have a VNI, valid or not. */
+  public static final Domain<UUID> REQUESTING =
+      Domain.rows(LogicalSwitch.class, row -> row.containsOtherConfig(EvpnSwitch.VNI));
 
   /** The switches with a VNI, the oldest first. */
   private static final Relation<Integer, Nodes.Node> CLAIMS =
       Relation.inOrder(
           new Relation<Integer, Nodes.Node>(
               "CLAIMS_OF_VNI",
-              Domain.keys(REQUESTING),
+              REQUESTING,
               (uuid, network) ->
                   EvpnSwitch.of(row(uuid, network)).stream()
                       .map(own -> new Pair<>(own.vni(), network.ask(new Nodes.SwitchNode(uuid))))
@@ -37,7 +31,7 @@ public final class EvpnSwitches {
   public static final Relation<UUID, EvpnSwitch> CONNECTED =
       new Relation<>(
           "EVPN_SWITCHES",
-          Domain.keys(REQUESTING),
+          REQUESTING,
           (uuid, network) ->
               EvpnSwitch.of(row(uuid, network))
                   .filter(own -> obstacle(uuid, network).isEmpty())
@@ -52,7 +46,7 @@ public final class EvpnSwitches {
           Domain.keys(CONNECTED),
           (uuid, network) -> List.of(new Pair<>(new Domain.Once(), uuid)));
 
-  static final List<Relation<?, ?>> RELATIONS = List.of(REQUESTING, CLAIMS, CONNECTED, ALL);
+  static final List<Relation<?, ?>> RELATIONS = List.of(CLAIMS, CONNECTED, ALL);
 
   private EvpnSwitches() {}
 

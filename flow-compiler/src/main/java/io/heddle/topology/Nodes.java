@@ -1,6 +1,7 @@
 package io.heddle.topology;
 
 import io.heddle.engine.Domain;
+import io.heddle.engine.Facts;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -15,7 +16,9 @@ import io.heddle.v1.LogicalSwitch;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 
 /** Switches and routers as nodes of a graph, and the links between them through routers. */
 public final class Nodes {
@@ -78,31 +81,47 @@ public final class Nodes {
     }
   }
 
+  /** A working link between a switch and a router. */
+  private record Link(UUID switchPort, Node logicalSwitch, Node router, boolean atGateway) {}
+
+  private record LinkAt(UUID switchPort) implements Query<Optional<Link>> {
+    @Override
+    public Optional<Link> answer(Reads network) {
+      var owner = network.ask(new Topology.PortOf(switchPort)).orElseThrow().logicalSwitch();
+      return network
+          .ask(new RouterPortBehind(switchPort))
+          .map(
+              behind ->
+                  new Link(
+                      switchPort,
+                      network.ask(new SwitchNode(owner)),
+                      network.ask(new RouterNode(behind.router())),
+                      network.ask(new AtGateway(switchPort))));
+    }
+  }
+
+  private static final Facts<UUID, Optional<Link>> LINKS =
+      new Facts<>(Domain.keys(Topology.ROUTER_ENDS), LinkAt::new);
+
   public static final Relation<Node, Node> SWITCH_LINKS =
-      new Relation<>("SWITCH_LINKS", Domain.keys(Topology.ROUTER_ENDS), Nodes::switchLinks);
+      ofLinks("SWITCH_LINKS", link -> List.of(new Pair<>(link.logicalSwitch(), link.router())));
 
   /** Those that packets cross on any chassis. */
   static final Relation<Node, Node> DISTRIBUTED_LINKS =
-      new Relation<>(
+      ofLinks(
           "DISTRIBUTED_LINKS",
-          Domain.keys(Topology.ROUTER_ENDS),
-          (port, network) ->
-              network.ask(new AtGateway(port)) ? List.of() : switchLinks(port, network));
+          link ->
+              link.atGateway()
+                  ? List.of()
+                  : List.of(new Pair<>(link.logicalSwitch(), link.router())));
 
   public static final Relation<Node, Node> ROUTER_LINKS =
-      new Relation<>("ROUTER_LINKS", LogicalRouterPort.class, Nodes::routerLinks);
+      new Relation<>(
+          "ROUTER_LINKS", Routing.ports(port -> !port.peer().isEmpty()), Nodes::routerLinks);
 
-  private static Collection<Pair<Node, Node>> switchLinks(UUID port, Reads network) {
-    return network
-        .ask(new RouterPortBehind(port))
-        .map(
-            behind -> {
-              var owner = network.ask(new Topology.PortOf(port)).orElseThrow().logicalSwitch();
-              return new Pair<>(
-                  network.ask(new SwitchNode(owner)), network.ask(new RouterNode(behind.router())));
-            })
-        .stream()
-        .toList();
+  private static <K, V> Relation<K, V> ofLinks(
+      String name, Function<Link, List<Pair<K, V>>> pairs) {
+    return new Relation<>(name, LINKS, (Optional<Link> link) -> link.map(pairs).orElse(List.of()));
   }
 
   private static Collection<Pair<Node, Node>> routerLinks(UUID port, Reads network) {
@@ -118,21 +137,16 @@ public final class Nodes {
         .toList();
   }
 
+  /** The switch ports that lead to each router. */
+  public static final Relation<UUID, UUID> SWITCH_PORTS_OF =
+      ofLinks(
+          "SWITCH_PORTS_OF", link -> List.of(new Pair<>(link.router().uuid(), link.switchPort())));
+
   /** Ports of each switch that lead to routers. */
   public static final Relation<UUID, UUID> ROUTER_PORTS_OF =
-      new Relation<>(
+      ofLinks(
           "ROUTER_PORTS_OF",
-          Domain.keys(Topology.ROUTER_ENDS),
-          (uuid, network) ->
-              network
-                  .ask(new RouterPortBehind(uuid))
-                  .map(
-                      behind ->
-                          new Pair<>(
-                              network.ask(new Topology.PortOf(uuid)).orElseThrow().logicalSwitch(),
-                              uuid))
-                  .stream()
-                  .toList());
+          link -> List.of(new Pair<>(link.logicalSwitch().uuid(), link.switchPort())));
 
   /** Their number, counted up to two, so that further routers concern no reader. */
   static final Relation<UUID, Integer> ROUTER_COUNT =
@@ -142,6 +156,10 @@ public final class Nodes {
           (uuid, network) ->
               List.of(
                   new Pair<>(uuid, Math.min(2, network.related(ROUTER_PORTS_OF, uuid).size()))));
+
+  /** Switches with several ports that lead to routers. */
+  public static final Domain<UUID> SHARED_SWITCHES =
+      Domain.pairs(ROUTER_COUNT, (uuid, count) -> Optional.of(uuid).filter(any -> count > 1));
 
   static final List<Relation<?, ?>> RELATIONS =
       List.of(SWITCH_LINKS, DISTRIBUTED_LINKS, ROUTER_LINKS, ROUTER_PORTS_OF, ROUTER_COUNT);

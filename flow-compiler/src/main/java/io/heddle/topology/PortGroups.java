@@ -67,10 +67,6 @@ public final class PortGroups {
           "KEYS_IN",
           (port, group) -> new Pair<>(new Part(port.logicalSwitch(), group), port.key()));
 
-  /** Ports that are in groups, each mapped to itself. */
-  public static final Relation<UUID, UUID> GROUPED =
-      Topology.ends("GROUPED", port -> !port.groups().isEmpty());
-
   /** The sets of groups of the ports on a chassis. */
   public static final Relation<UUID, Long> SETS_AT =
       BoundPorts.ofInterfaces(
@@ -81,7 +77,7 @@ public final class PortGroups {
                   : List.of(new Pair<>(one.binding().chassis(), one.port().groupSet())));
 
   static final List<Relation<?, ?>> RELATIONS =
-      List.of(GROUPS_IN, SWITCHES_WITH, SCOPES_OF, GROUPS_OF, SETS_IN, KEYS_IN, GROUPED, SETS_AT);
+      List.of(GROUPS_IN, SWITCHES_WITH, SCOPES_OF, GROUPS_OF, SETS_IN, KEYS_IN, SETS_AT);
 
   /** Derives pairs from each port and each of its groups. */
   private static <K, V> Relation<K, V> ofPorts(

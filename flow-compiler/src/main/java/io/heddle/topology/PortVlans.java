@@ -45,7 +45,7 @@ public record PortVlans(boolean applies, int tag, List<Range> trunks, Optional<S
     }
   }
 
-  private static boolean passes(LogicalSwitch row) {
+  public static boolean passes(LogicalSwitch row) {
     return row.getOtherConfigOrDefault(PASS, "false").equalsIgnoreCase("true");
   }
 

@@ -176,7 +176,7 @@ public final class Routing {
      *
      * @param routerPort name of the other end; empty if not set
      */
-    record To(String routerPort) implements Link {}
+    record To(UUID switchPort, String routerPort) implements Link {}
 
     /** Name of the other end. */
     default Optional<String> end() {
@@ -197,7 +197,7 @@ public final class Routing {
         return row.getAddressesList().contains("router") ? new Link.Misplaced() : NONE;
       }
       return !row.hasEnabled() || row.getEnabled()
-          ? new Link.To(row.getOptionsOrDefault("router-port", ""))
+          ? new Link.To(switchPort, row.getOptionsOrDefault("router-port", ""))
           : NONE;
     }
   }
@@ -206,10 +206,11 @@ public final class Routing {
   public static final Relation<String, UUID> LEADING_TO =
       new Relation<>(
           "LEADING_TO",
-          Domain.keys(Topology.ROUTER_ENDS),
-          (uuid, network) ->
-              network.ask(new LinkOf(uuid)).end().map(name -> new Pair<>(name, uuid)).stream()
-                  .toList());
+          new Facts<>(Domain.keys(Topology.ROUTER_ENDS), LinkOf::new),
+          (Link link) ->
+              link instanceof Link.To to && to.end().isPresent()
+                  ? List.of(new Pair<>(to.routerPort(), to.switchPort()))
+                  : List.of());
 
   /** The switch port at the other end of a router port's link; the oldest if there are several. */
   public record Attachment(String routerPort) implements Query<Optional<UUID>> {
@@ -315,7 +316,7 @@ public final class Routing {
     return IpAddress.of(prefix.address().getBytes());
   }
 
-  private static RouterNetwork network(RouterPort port, Prefix prefix) {
+  public static RouterNetwork network(RouterPort port, Prefix prefix) {
     return new RouterNetwork(port.router(), ip(prefix).network(prefix.length()), prefix.length());
   }
 

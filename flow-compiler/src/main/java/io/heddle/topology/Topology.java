@@ -85,6 +85,8 @@ public final class Topology {
    * @param mirrors the mirrors that copy its packets, in a fixed order
    * @param senderKey the number of its frames in VXLAN and GRE; 0 if it has none
    * @param containerZone its own zone, if it shares the interface of another port
+   * @param dhcpv4Options the reference to that row; empty for none
+   * @param dhcpv6 whether it has options for DHCPv6
    */
   public record Port(
       UUID uuid,
@@ -112,7 +114,9 @@ public final class Topology {
       boolean queued,
       List<UUID> mirrors,
       int senderKey,
-      int containerZone) {
+      int containerZone,
+      String dhcpv4Options,
+      boolean dhcpv6) {
     public boolean router() {
       return behind == Behind.ROUTER;
     }
@@ -180,7 +184,9 @@ public final class Topology {
                     !options.isEmpty() && PortQueue.isWanted(row),
                     mirrors(row),
                     row.getSenderKey(),
-                    row.getContainerZone());
+                    row.getContainerZone(),
+                    row.getDhcpv4Options(),
+                    row.hasDhcpv6Options());
               });
     }
 
@@ -239,16 +245,22 @@ public final class Topology {
     return local ? List.of(new Pair<>(port.logicalSwitch(), port.uuid())) : List.of();
   }
 
-  /** Switches that have ports, each mapped to itself. */
-  public static final Relation<UUID, UUID> USED_SWITCHES =
+  /** All ports of a switch. */
+  public static final Relation<UUID, UUID> PORTS_IN =
       new Relation<>(
-          "USED_SWITCHES",
+          "PORTS_IN",
           PORTS,
-          (Optional<Port> port) -> port.map(p -> itself(p.logicalSwitch())).orElse(List.of()));
+          (Optional<Port> port) ->
+              port.map(p -> List.of(new Pair<>(p.logicalSwitch(), p.uuid()))).orElse(List.of()));
 
   /** Ports of machines in physical networks, each mapped to itself. */
   public static final Relation<UUID, UUID> MACHINE_ENDS =
       ends("MACHINE_ENDS", port -> port.behind() == Behind.MACHINE && port.enabled());
+
+  /** Some ports of switches. */
+  public static Domain<UUID> ports(Predicate<Port> are) {
+    return Domain.of(PORTS, port -> port.filter(are).map(Port::uuid));
+  }
 
   /** Creates a relation of some ports, each mapped to itself. It runs no query of its own. */
   public static Relation<UUID, UUID> ends(String name, Predicate<Port> are) {
@@ -337,12 +349,5 @@ public final class Topology {
 
   /** Each after those that it reads. */
   static final List<Relation<?, ?>> RELATIONS =
-      List.of(
-          ROUTER_ENDS,
-          SWITCH_ENDS,
-          NETWORK_ENDS,
-          LOCAL_PORTS,
-          USED_SWITCHES,
-          MACHINE_ENDS,
-          LACKING);
+      List.of(ROUTER_ENDS, SWITCH_ENDS, NETWORK_ENDS, LOCAL_PORTS, PORTS_IN, MACHINE_ENDS, LACKING);
 }

@@ -9,9 +9,9 @@ import io.heddle.model.apply.StateMachine;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
-import io.heddle.pipeline.Zones.ZoneOf;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Feature;
+import io.heddle.topology.BoundPorts;
 import io.heddle.topology.Topology;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitchPort;
@@ -39,7 +39,9 @@ class ZonesTest {
                   Domain.rows(LogicalSwitchPort.class),
                   (uuid, network, out) ->
                       network
-                          .ask(new ZoneOf(uuid))
+                          .ask(new BoundPorts.WhereaboutsOf(uuid))
+                          .placed()
+                          .flatMap(placed -> Zones.at(placed, network))
                           .ifPresent(
                               zone ->
                                   out.problem(

@@ -1,7 +1,6 @@
 package io.heddle.feature.acl;
 
 import io.heddle.engine.Domain;
-import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.feature.acl.Acls.Applied;
@@ -11,7 +10,6 @@ import io.heddle.feature.acl.Acls.PacketsOf;
 import io.heddle.feature.acl.Acls.Stored;
 import io.heddle.feature.acl.Acls.Verdict;
 import io.heddle.feature.acl.Filters.DropsOthers;
-import io.heddle.feature.acl.Logs.Logging;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Punt;
@@ -39,19 +37,11 @@ public final class AccessRules implements Feature {
   private static final String RIVAL =
       "has the same priority and match as %s, which is older and decides; set another priority";
 
-  /** Whether a rule answers the packets that it drops. */
-  private record Rejects(UUID acl) implements Query<Boolean> {
-    @Override
-    public Boolean answer(Reads network) {
-      return network.get(Acl.class, acl).orElseThrow().getAction().equals("reject");
-    }
-  }
-
   @Override
   public List<Relation<?, ?>> relations() {
     return Relation.all(
-        RuleScopes.RELATIONS,
-        List.of(Acls.APPLIED, RuleClauses.SAME, Cases.CASES, Acls.STORED, Functions.GROUPS),
+        List.of(
+            RuleScopes.BEYOND_VMS, RuleClauses.SAME, Cases.CASES, Acls.STORED, Functions.GROUPS),
         RuleClauses.CLAUSES.relations(),
         List.of(Acls.FAULTS, Rivals.BEFORE));
   }
@@ -73,10 +63,13 @@ public final class AccessRules implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(Domain.rows(Acl.class), AccessRules::report),
-        Rule.forEach(Domain.keys(Acls.APPLIED), AccessRules::emit),
+        Rule.forEach(Domain.keys(RuleScopes.APPLIED), AccessRules::emit),
         Rule.forEach(Domain.keys(Acls.STORED), AccessRules::emitStored),
         Rule.forEach(Domain.keys(Functions.GROUPS), Functions::emitFragments),
-        RuleClauses.CLAUSES.rule());
+        RuleClauses.CLAUSES.rule(),
+        Rule.forEach(Domain.keys(Acls.FAULTS), AccessRules::reportScopes),
+        Rule.forEach(Domain.keys(Rivals.BEFORE), AccessRules::reportRival),
+        Rule.forEach(Domain.keys(Samples.OF_RULES), AccessRules::reportSamples));
   }
 
   private static void report(UUID uuid, Reads network, Emission.Sink out) {
@@ -89,22 +82,37 @@ public final class AccessRules implements Feature {
         .forEach(fault -> out.problem(Impact.NOTICE, "Acl", label(uuid, network), fault));
     Functions.fault(uuid, network)
         .ifPresent(fault -> out.problem(Impact.NOTICE, "Acl", label(uuid, network), fault));
-    var meaning = network.ask(new MeaningOf(uuid));
-    var unenforced = meaning.restricts() ? Impact.SECURITY : Impact.FAILURE;
-    Rivals.before(uuid, network)
-        .map(other -> RIVAL.formatted(label(other, network)))
-        .ifPresent(fault -> out.problem(unenforced, "Acl", label(uuid, network), fault));
-    Samples.faults(uuid, network)
-        .forEach(fault -> out.problem(Impact.DEGRADED, "Acl", label(uuid, network), fault));
     Logs.faults(uuid, network)
         .forEach(fault -> out.problem(Impact.DEGRADED, "Acl", label(uuid, network), fault));
-    if (meaning.key() == 0) {
+    if (network.ask(new MeaningOf(uuid)).key() == 0) {
       out.problem(
-          unenforced,
+          unenforced(uuid, network),
           "Acl",
           label(uuid, network),
           "not enforced: older cluster members do not support it; update all members");
     }
+  }
+
+  private static void reportScopes(UUID uuid, Reads network, Emission.Sink out) {
+    var reported = Acls.faults(uuid, network);
+    network.related(Acls.FAULTS, uuid).stream()
+        .filter(fault -> !reported.contains(fault))
+        .sorted()
+        .forEach(fault -> out.problem("Acl", label(uuid, network), fault));
+  }
+
+  private static void reportRival(UUID uuid, Reads network, Emission.Sink out) {
+    var other = label(Acls.decider(network.related(Rivals.BEFORE, uuid), network), network);
+    out.problem(unenforced(uuid, network), "Acl", label(uuid, network), RIVAL.formatted(other));
+  }
+
+  private static void reportSamples(UUID uuid, Reads network, Emission.Sink out) {
+    Samples.faults(uuid, network)
+        .forEach(fault -> out.problem(Impact.DEGRADED, "Acl", label(uuid, network), fault));
+  }
+
+  private static Impact unenforced(UUID uuid, Reads network) {
+    return network.ask(new MeaningOf(uuid)).restricts() ? Impact.SECURITY : Impact.FAILURE;
   }
 
   private static String label(UUID uuid, Reads network) {
@@ -115,7 +123,7 @@ public final class AccessRules implements Feature {
   private static void emit(Applied applied, Reads network, Emission.Sink out) {
     var meaning = network.ask(new MeaningOf(applied.acl()));
     var layer = Acls.layer(applied, network);
-    var matches = Acls.matches(applied, network);
+    var matches = network.ask(new PacketsOf(applied)).matches();
     for (var table : meaning.tables()) {
       for (var match : matches) {
         if (Cases.decides(applied, table, match, network)) {
@@ -134,8 +142,7 @@ public final class AccessRules implements Feature {
 
   /** Returns the flows that decide as this one does, and log and sample packets for the rule. */
   private static List<Flow> observed(Flow flow, Applied applied, Meaning meaning, Reads network) {
-    var log =
-        network.ask(new Logging(applied.acl(), meaning.leaving())).map(List::of).orElse(List.of());
+    var log = Logs.of(applied.acl(), meaning.leaving(), network).map(List::of).orElse(List.of());
     return Samples.sampling(Tables.copying(flow, log), applied.acl(), applied.scope(), network);
   }
 
@@ -154,7 +161,7 @@ public final class AccessRules implements Feature {
                   table, priority, match, set, network.ask(new PacketsOf(applied)).rule()),
               Functions.named(meaning.function()));
       case DROP ->
-          network.ask(new Rejects(applied.acl()))
+          network.get(Acl.class, applied.acl()).orElseThrow().getAction().equals("reject")
               ? Tables.reject(table, priority, match, set)
               : Tables.refuse(table, priority, match, set);
       case PASS -> pass(meaning, match, network);

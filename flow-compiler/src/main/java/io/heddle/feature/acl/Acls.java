@@ -1,9 +1,9 @@
 package io.heddle.feature.acl;
 
 import com.google.common.collect.Lists;
-import com.google.common.collect.Ordering;
 import com.google.common.hash.Hashing;
 import io.heddle.engine.Domain;
+import io.heddle.engine.Facts;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -32,11 +32,11 @@ import io.heddle.topology.Routing;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.v1.Acl;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -148,7 +148,7 @@ public final class Acls {
   public record Applied(UUID acl, Scope scope, Optional<UUID> chassis) {}
 
   /** A rule in one scope; empty if it only accepts and its match is not valid. */
-  private static List<Applied> applied(UUID acl, Scope scope, Reads network) {
+  static List<Applied> applied(UUID acl, Scope scope, Reads network) {
     var meaning = network.ask(new MeaningOf(acl));
     if (meaning.key() == 0) {
       return List.of();
@@ -163,45 +163,73 @@ public final class Acls {
     return network.get(Acl.class, acl).orElseThrow().getMatch();
   }
 
-  /** Each rule in each of its scopes. */
-  static final Relation<Applied, UUID> APPLIED =
-      new Relation<>(
-          "APPLIED_ACLS",
-          Domain.keys(RuleScopes.ALL),
-          (rule, network) ->
-              Lists.transform(
-                  applied(rule.acl(), rule.scope(), network),
-                  applied -> new Pair<>(applied, rule.acl())));
-
   /**
    * The packets that a rule matches in one scope.
    *
    * @param rule number that connection tracking stores with the rule's connections: a hash of the
    *     rule's meaning, so equal rules have the same number. If connections persist, it follows
    *     from the row's key instead
+   * @param matches those of the flows that decide about the products
    * @param drops see {@link RulePackets}
+   * @param stores whether connections may be stored with the rule
    */
-  record Packets(List<Product> products, long rule, boolean drops, List<String> faults) {}
+  record Packets(
+      Applied applied,
+      Meaning meaning,
+      List<Product> products,
+      List<Match> matches,
+      long rule,
+      boolean drops,
+      boolean stores,
+      List<String> faults) {}
+
+  static final Facts<Applied, Packets> PACKETS =
+      new Facts<>(Domain.keys(RuleScopes.APPLIED), PacketsOf::new);
+
+  /** Some rules, each in one scope. */
+  static Domain<Applied> rules(Predicate<Packets> are) {
+    return Domain.of(PACKETS, packets -> Optional.of(packets).filter(are).map(Packets::applied));
+  }
 
   record PacketsOf(Applied applied) implements Query<Packets> {
     @Override
     public Packets answer(Reads network) {
       var meaning = network.ask(new MeaningOf(applied.acl()));
-      var written = WrittenMatch.of(match(applied.acl(), network), applied.chassis(), network);
+      var packets = expand(network);
+      var here = here(applied.scope(), network);
+      var matches = new ArrayList<Match>();
+      for (var product : packets.products()) {
+        matches.add(Conjunctions.result(product, numbers(meaning), matches.size(), here));
+      }
+      var all = written(network).superset().orElseThrow();
+      var own =
+          applied.scope() instanceof Scope.Switch
+              ? all
+              : new PortTerms(meaning.set(), applied.scope(), network).of(all);
+      return new Packets(
+          applied,
+          meaning,
+          packets.products(),
+          List.copyOf(matches),
+          rule(meaning, own.toString()),
+          packets.drops(),
+          !packets.drops() && isTracked(applied, meaning.verdict(), network),
+          packets.faults());
+    }
+
+    private WrittenMatch written(Reads network) {
+      return WrittenMatch.of(match(applied.acl(), network), applied.chassis(), network);
+    }
+
+    private RulePackets expand(Reads network) {
+      var meaning = network.ask(new MeaningOf(applied.acl()));
       var terms = new PortTerms(meaning.set(), applied.scope(), network);
       var names = new SwitchNames(applied.scope(), applied.chassis(), network);
-      boolean drops = meaning.verdict() == Verdict.DROP;
-      var packets =
-          RulePackets.of(
-              written.dropping(drops, network),
-              meaning.restricts(),
-              some ->
-                  names.products(ValidPackets.of(terms.checked(some), meaning.verdict(), network)),
-              network);
-      var all = written.superset().orElseThrow();
-      boolean grouped = !(applied.scope() instanceof Scope.Switch);
-      long rule = rule(meaning, (grouped ? terms.of(all) : all).toString());
-      return new Packets(packets.products(), rule, packets.drops(), packets.faults());
+      return RulePackets.of(
+          written(network).dropping(meaning.verdict() == Verdict.DROP, network),
+          meaning.restricts(),
+          some -> names.products(ValidPackets.of(terms.checked(some), meaning.verdict(), network)),
+          network);
     }
 
     /** Does not include the rule's owner, tier, priority or label, which matter to no reply. */
@@ -261,18 +289,6 @@ public final class Acls {
     return RulePlaces.layer(applied.chassis(), layer(applied.scope(), network));
   }
 
-  /** Matches of the flows that decide about a rule's packets. */
-  static List<Match> matches(Applied applied, Reads network) {
-    var numbers = numbers(network.ask(new MeaningOf(applied.acl())));
-    var here = here(applied.scope(), network);
-    var products = network.ask(new PacketsOf(applied)).products();
-    var matches = new ArrayList<Match>(products.size());
-    for (int i = 0; i < products.size(); i++) {
-      matches.add(Conjunctions.result(products.get(i), numbers, i, here));
-    }
-    return matches;
-  }
-
   /** The rule that decides if several have the same match and priority: the oldest. */
   static UUID decider(Set<UUID> rivals, Reads network) {
     return rivals.size() == 1
@@ -297,22 +313,18 @@ public final class Acls {
   static final Relation<Stored, UUID> STORED =
       new Relation<>(
           "STORED_ACLS",
-          Domain.keys(APPLIED),
-          (applied, network) -> {
-            var meaning = network.ask(new MeaningOf(applied.acl()));
-            if (!isTracked(applied, meaning.verdict(), network)
-                || network.ask(new PacketsOf(applied)).drops()) {
-              return List.of();
-            }
-            long number = network.ask(new PacketsOf(applied)).rule();
+          PACKETS,
+          (Packets packets) -> {
+            var applied = packets.applied();
+            var meaning = packets.meaning();
             var stored =
                 new Stored(
                     applied.scope(),
                     applied.chassis(),
                     meaning.leaving(),
-                    number,
+                    packets.rule(),
                     meaning.persists());
-            return List.of(new Pair<>(stored, applied.acl()));
+            return packets.stores() ? List.of(new Pair<>(stored, applied.acl())) : List.of();
           });
 
   /**
@@ -352,23 +364,27 @@ public final class Acls {
   static final Relation<UUID, String> FAULTS =
       new Relation<>(
           "ACL_FAULTS",
-          Domain.keys(APPLIED),
-          (applied, network) ->
+          PACKETS,
+          (Packets packets) ->
               Lists.transform(
-                  network.ask(new PacketsOf(applied)).faults(),
-                  fault -> new Pair<>(applied.acl(), fault)));
+                  packets.faults(), fault -> new Pair<>(packets.applied().acl(), fault)));
 
-  /**
-   * Whether a rule without variables has no {@link #faults}, for engines without their relation.
-   */
+  /** Whether a rule without variables has no faults, for engines without {@link #FAULTS}. */
   public static boolean isFaultless(UUID acl, Reads network) {
     return WrittenMatch.faults(match(acl, network), false, List.of(), network).isEmpty()
         && RuleScopes.of(acl, network).stream()
             .flatMap(scope -> applied(acl, scope, network).stream())
-            .allMatch(applied -> network.ask(new PacketsOf(applied)).faults().isEmpty());
+            .allMatch(applied -> network.ask(new IsFaultless(applied)));
   }
 
-  /** What is wrong with a rule. */
+  private record IsFaultless(Applied applied) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      return new PacketsOf(applied).expand(network).faults().isEmpty();
+    }
+  }
+
+  /** What is wrong with a rule's match as it is written. */
   static List<String> faults(UUID acl, Reads network) {
     var match = match(acl, network);
     // Only variables make the faults of a match depend on where it applies.
@@ -377,8 +393,6 @@ public final class Acls {
             ? RuleScopes.of(acl, network).stream().map(scope -> layer(scope, network)).toList()
             : List.<Layer>of();
     boolean restricts = network.ask(new MeaningOf(acl)).restricts();
-    var faults = new LinkedHashSet<String>(WrittenMatch.faults(match, restricts, layers, network));
-    faults.addAll(Ordering.natural().sortedCopy(network.related(FAULTS, acl)));
-    return List.copyOf(faults);
+    return WrittenMatch.faults(match, restricts, layers, network);
   }
 }

@@ -1,6 +1,5 @@
 package io.heddle.feature.acl;
 
-import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
@@ -28,11 +27,12 @@ final class Cases {
   static final Relation<Case, UUID> CASES =
       new Relation<>(
           "ACL_CASES",
-          Domain.keys(Acls.APPLIED),
-          (applied, network) -> {
-            var meaning = network.ask(new MeaningOf(applied.acl()));
+          Acls.PACKETS,
+          (Acls.Packets packets) -> {
+            var applied = packets.applied();
+            var meaning = packets.meaning();
             var pairs = new ArrayList<Pair<Case, UUID>>();
-            for (var match : Acls.matches(applied, network)) {
+            for (var match : packets.matches()) {
               for (var table : meaning.tables()) {
                 pairs.add(new Pair<>(decided(applied, table, meaning, match), applied.acl()));
               }

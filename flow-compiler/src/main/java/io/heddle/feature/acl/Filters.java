@@ -1,14 +1,13 @@
 package io.heddle.feature.acl;
 
-import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.heddle.engine.Domain;
-import io.heddle.engine.Facts;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.acl.RuleScopes.Owners;
 import io.heddle.feature.function.FunctionGroups;
 import io.heddle.model.problem.BooleanOptions;
 import io.heddle.pipeline.DropSamples;
@@ -126,30 +125,13 @@ public final class Filters {
     }
   }
 
-  /** The requirements of a rule, and the switches and port groups that have it. */
-  private record Owned(Demand demand, List<UUID> switches, List<UUID> groups) {}
-
-  private record OwnedOf(UUID acl) implements Query<Owned> {
-    @Override
-    public Owned answer(Reads network) {
-      var row = network.get(Acl.class, acl).orElseThrow();
-      return new Owned(
-          Demand.of(row), uuids(row.getSwitchesList()), uuids(row.getPortGroupsList()));
-    }
-
-    private static List<UUID> uuids(List<String> references) {
-      return ImmutableSet.copyOf(Lists.transform(references, UUID::fromString)).asList();
-    }
-  }
-
-  private static final Facts<UUID, Owned> ACLS = new Facts<>(Domain.rows(Acl.class), OwnedOf::new);
-
   /** Demands of the rules that a switch has itself. */
   public static final Relation<UUID, Demand> OF_SWITCHES =
-      owned("FILTERS_OF_SWITCHES", Owned::switches);
+      owned("FILTERS_OF_SWITCHES", Owners::switches);
 
   /** Demands of the rules of a port group. */
-  private static final Relation<UUID, Demand> OF_GROUPS = owned("FILTERS_OF_GROUPS", Owned::groups);
+  private static final Relation<UUID, Demand> OF_GROUPS =
+      owned("FILTERS_OF_GROUPS", Owners::groups);
 
   static final List<Relation<?, ?>> RELATIONS =
       List.of(
@@ -179,10 +161,10 @@ public final class Filters {
     return needs;
   }
 
-  private static Relation<UUID, Demand> owned(String name, Function<Owned, List<UUID>> owners) {
-    Function<Owned, Collection<Pair<UUID, Demand>>> pairs =
+  private static Relation<UUID, Demand> owned(String name, Function<Owners, List<UUID>> owners) {
+    Function<Owners, Collection<Pair<UUID, Demand>>> pairs =
         owned -> Lists.transform(owners.apply(owned), owner -> new Pair<>(owner, owned.demand()));
-    return new Relation<>(name, ACLS, pairs);
+    return new Relation<>(name, RuleScopes.OWNERS, pairs);
   }
 
   /** Whether frames that no rule is about are dropped, in switches that have rules. */

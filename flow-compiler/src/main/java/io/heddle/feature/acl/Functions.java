@@ -4,7 +4,6 @@ import static io.heddle.flow.Action.load;
 import static io.heddle.pipeline.StoredFunction.POSITION;
 import static io.heddle.pipeline.StoredFunction.WIDTH;
 
-import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
@@ -65,13 +64,11 @@ public final class Functions {
       Relation.inOrder(
           new Relation<Side, Group>(
               "FUNCTIONS_OF_ACLS",
-              Domain.keys(Acls.APPLIED),
+              Acls.rules(packets -> packets.meaning().function() != 0),
               (applied, network) -> {
                 var meaning = network.ask(new MeaningOf(applied.acl()));
                 var side = new Side(applied.scope(), meaning.leaving());
-                if (meaning.function() == 0) {
-                  return List.of();
-                }
+
                 var rule = network.get(Acl.class, applied.acl()).orElseThrow();
                 boolean taps = FunctionGroups.taps(group(rule, network).orElseThrow());
                 return List.of(new Pair<>(side, new Group(meaning.function(), taps)));

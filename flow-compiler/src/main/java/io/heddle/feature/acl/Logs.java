@@ -1,6 +1,5 @@
 package io.heddle.feature.acl;
 
-import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.acl.Acls.Verdict;
 import io.heddle.flow.Action;
@@ -27,27 +26,24 @@ final class Logs {
   private Logs() {}
 
   /** The action that sends a copy of a rule's packets to the controller, if the rule logs them. */
-  record Logging(UUID acl, boolean leaving) implements Query<Optional<Action>> {
-    @Override
-    public Optional<Action> answer(Reads network) {
-      var row = network.get(Acl.class, acl).orElseThrow();
-      int key = row.getAclKey();
-      if (!row.getLog() || key == 0) {
-        return Optional.empty();
-      }
-      var meter = network.ask(new MeterRows.Named(row.getMeter()));
-      var limit =
-          meter
-              .limit()
-              .map(shared -> meter.fair() ? shared.withId(Meter.ofRule(key)) : shared)
-              .orElseGet(() -> builtIn(key));
-      var reason = leaving ? Punt.LOGGED_LEAVING : Punt.LOGGED_ENTERING;
-      return Optional.of(new Action.Punt(reason, limit, key));
+  static Optional<Action> of(UUID acl, boolean leaving, Reads network) {
+    var row = network.get(Acl.class, acl).orElseThrow();
+    int key = row.getAclKey();
+    if (!row.getLog() || key == 0) {
+      return Optional.empty();
     }
+    var meter = network.ask(new MeterRows.Named(row.getMeter()));
+    var limit =
+        meter
+            .limit()
+            .map(shared -> meter.fair() ? shared.withId(Meter.ofRule(key)) : shared)
+            .orElseGet(() -> builtIn(key));
+    var reason = leaving ? Punt.LOGGED_LEAVING : Punt.LOGGED_ENTERING;
+    return Optional.of(new Action.Punt(reason, limit, key));
+  }
 
-    private static Limit builtIn(int key) {
-      return Meter.LOGS.limit(Meter.share(0, key));
-    }
+  private static Limit builtIn(int key) {
+    return Meter.LOGS.limit(Meter.share(0, key));
   }
 
   /** Which settings of a rule's log have no effect; none if the rule does not log. */
@@ -78,7 +74,7 @@ final class Logs {
         .flatMap(uuid -> network.row(Acl.class, uuid).stream())
         .filter(row -> relates(row.as(Acl.class)))
         .min(Routing.FIRST)
-        .flatMap(row -> network.ask(new Logging(row.uuid(), leaving)));
+        .flatMap(row -> of(row.uuid(), leaving, network));
   }
 
   static boolean relates(Acl row) {

@@ -37,6 +37,7 @@ import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Uplinks;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
@@ -81,7 +82,11 @@ public final class Rejections implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(new Domain.Once(), (once, network, out) -> emit(out)),
-        Rule.forEach(Domain.keys(SwitchNeeds.NEEDS), Rejections::emitMeters),
+        Rule.forEach(
+            Domain.pairs(
+                SwitchNeeds.NEEDS,
+                (uuid, need) -> Optional.of(uuid).filter(any -> need == Need.REJECTIONS)),
+            Rejections::emitMeters),
         Rule.forEach(Domain.keys(Uplinks.UPLINKS), Rejections::emitPhysical));
   }
 
@@ -165,9 +170,7 @@ public final class Rejections implements Feature {
   }
 
   private static void emitMeters(UUID logicalSwitch, Reads network, Emission.Sink out) {
-    if (!Need.REJECTIONS.in(logicalSwitch, network)) {
-      return;
-    }
+
     int datapath = network.ask(new DatapathKey(logicalSwitch));
     var here = Match.of(Field.DATAPATH, datapath).and(Field.PUNT, Punt.REJECTED.number());
     var layer = ConnectedDatapaths.ofFrames(logicalSwitch, network);

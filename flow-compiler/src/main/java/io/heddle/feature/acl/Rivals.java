@@ -22,19 +22,13 @@ final class Rivals {
   static final Relation<UUID, UUID> BEFORE =
       new Relation<>(
           "RIVAL_ACLS",
-          Domain.keys(Acls.APPLIED),
+          Domain.keys(RuleScopes.APPLIED),
           (applied, network) ->
               decider(applied, network)
                   .filter(other -> !effect(other, network).equals(effect(applied.acl(), network)))
                   .map(other -> new Pair<>(applied.acl(), other))
                   .stream()
                   .toList());
-
-  /** The rule that decides in place of this one; empty if both do the same. */
-  static Optional<UUID> before(UUID acl, Reads network) {
-    var rivals = network.related(BEFORE, acl);
-    return rivals.isEmpty() ? Optional.empty() : Optional.of(Acls.decider(rivals, network));
-  }
 
   /** Rules with the same match have all products in common, so the first one is enough. */
   private static Optional<UUID> decider(Applied applied, Reads network) {

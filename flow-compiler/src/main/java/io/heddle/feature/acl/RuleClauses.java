@@ -27,15 +27,16 @@ final class RuleClauses {
   /** Rules that match several addresses and ports at once, in one place. */
   private record Same(Conjunctions.Place place, Product product) {}
 
+  private static final Domain<Applied> RULES =
+      Acls.rules(
+          packets -> Iterables.any(packets.products(), product -> !product.clauses().isEmpty()));
+
   /** The rules for each product. */
   static final Relation<Same, UUID> SAME =
       new Relation<>(
           "SAME_ACLS",
-          Domain.keys(Acls.APPLIED),
+          RULES,
           (applied, network) -> {
-            if (!hasClauses(applied, network)) {
-              return List.of();
-            }
             var places = places(applied, network);
             return network.ask(new PacketsOf(applied)).products().stream()
                 .filter(product -> !product.clauses().isEmpty())
@@ -51,13 +52,7 @@ final class RuleClauses {
   }
 
   /** Clauses of rules that match several addresses and ports at once. */
-  static final Conjunctions CLAUSES =
-      new Conjunctions("ACL", Domain.keys(Acls.APPLIED), RuleClauses::clauses);
-
-  private static boolean hasClauses(Applied applied, Reads network) {
-    return Iterables.any(
-        network.ask(new PacketsOf(applied)).products(), product -> !product.clauses().isEmpty());
-  }
+  static final Conjunctions CLAUSES = new Conjunctions("ACL", RULES, RuleClauses::clauses);
 
   private static List<Conjunctions.Place> places(Applied applied, Reads network) {
     var meaning = network.ask(new MeaningOf(applied.acl()));
@@ -82,9 +77,7 @@ final class RuleClauses {
   }
 
   private static List<Pair<Clause, Action.Conjunction>> clauses(Applied applied, Reads network) {
-    if (!hasClauses(applied, network)) {
-      return List.of();
-    }
+
     var numbers = Acls.numbers(network.ask(new MeaningOf(applied.acl())));
     var products = network.ask(new PacketsOf(applied)).products();
     Function<String, AddressSource> sets = name -> AddressSets.named(name, network).orElseThrow();

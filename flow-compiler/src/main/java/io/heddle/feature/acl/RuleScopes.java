@@ -9,6 +9,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.acl.Acls.Applied;
 import io.heddle.rule.PortTerms;
 import io.heddle.rule.WrittenMatch;
 import io.heddle.topology.PortGroups;
@@ -22,6 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The scopes of rules. Variables may stand for ports, so rules with them are for all ports. If any
@@ -29,17 +32,20 @@ import java.util.function.Function;
  * packet.
  */
 final class RuleScopes {
-  /** A rule in one of its scopes. */
-  record Scoped(UUID acl, Scope scope) {}
-
   /**
    * The rows that have a rule.
    *
-   * @param confined groups whose own ports are the only ones that the rule can match
-   * @param unconfined groups in whose switches the rule applies to all ports
+   * @param confined whether the rule can match only the own ports of its groups. Otherwise it
+   *     applies to all ports of their switches
+   * @param ordinary whether it has flows, and the same on all chassis
    */
-  private record Owners(
-      UUID acl, List<UUID> switches, List<UUID> confined, List<UUID> unconfined) {}
+  record Owners(
+      UUID acl,
+      Filters.Demand demand,
+      List<UUID> switches,
+      List<UUID> groups,
+      boolean confined,
+      boolean ordinary) {}
 
   private record OwnersOf(UUID acl) implements Query<Owners> {
     @Override
@@ -60,47 +66,58 @@ final class RuleScopes {
                           expression.get(),
                           meaning.set(),
                           network.get(PortGroup.class, group).orElseThrow().getName()));
-      return new Owners(
-          acl, switches, confined ? groups : List.of(), confined ? List.of() : groups);
+      boolean ordinary =
+          meaning.key() != 0 && expression.filter(match -> match.residents().isEmpty()).isPresent();
+      return new Owners(acl, Filters.Demand.of(row), switches, groups, confined, ordinary);
     }
   }
 
-  private static final Facts<UUID, Owners> OWNERS =
-      new Facts<>(Domain.rows(Acl.class), OwnersOf::new);
-  private static final Relation<UUID, UUID> OF_SWITCHES = by("ACLS_OF_SWITCHES", Owners::switches);
-  private static final Relation<UUID, UUID> CONFINED = by("CONFINED_ACLS", Owners::confined);
-  private static final Relation<UUID, UUID> UNCONFINED = by("UNCONFINED_ACLS", Owners::unconfined);
+  static final Facts<UUID, Owners> OWNERS = new Facts<>(Domain.rows(Acl.class), OwnersOf::new);
+
+  /** The rules that are not ordinary, in each of their scopes, still without a chassis. */
+  private static final Relation<Applied, UUID> SPECIAL =
+      Relation.derived("SPECIAL_ACLS", scopes(owners -> !owners.ordinary()).toList());
+
+  private static final Relation<Applied, UUID> ON_CHASSIS =
+      new Relation<>(
+          "ACLS_ON_CHASSIS",
+          Domain.keys(SPECIAL),
+          (rule, network) ->
+              Lists.transform(
+                  Acls.applied(rule.acl(), rule.scope(), network),
+                  applied -> new Pair<>(applied, rule.acl())));
 
   /** Each rule in each of its scopes. A group of all VMs has a scope for each tenant. */
-  static final Relation<Scoped, UUID> ALL =
+  static final Relation<Applied, UUID> APPLIED =
       Relation.derived(
-          "SCOPED_ACLS",
-          List.of(
-              Derivation.each(OF_SWITCHES, (owner, acl) -> List.of(inSwitch(acl, owner))),
-              Derivation.join(CONFINED, PortGroups.SCOPES_OF, RuleScopes::in),
-              Derivation.join(UNCONFINED, PortGroups.SWITCHES_WITH, RuleScopes::inSwitch)));
+          "APPLIED_ACLS",
+          Stream.concat(scopes(Owners::ordinary), Stream.of(Derivation.all(ON_CHASSIS))).toList());
 
   /** Rules for other ports than those of VMs can tell a router from the physical network. */
-  private static final Relation<UUID, UUID> BEYOND_VMS =
+  static final Relation<UUID, UUID> BEYOND_VMS =
       Presence.KNOWING_ROUTERS.part(
           Relation.derived(
               "SWITCHES_WITH_WIDE_ACLS",
-              List.of(Derivation.each(ALL, (rule, acl) -> logicalSwitch(rule.scope())))));
-
-  static final List<Relation<?, ?>> RELATIONS =
-      List.of(OF_SWITCHES, CONFINED, UNCONFINED, ALL, BEYOND_VMS);
+              Stream.of(SPECIAL, APPLIED)
+                  .map(rules -> Derivation.each(rules, (rule, acl) -> logicalSwitch(rule.scope())))
+                  .toList()));
 
   private RuleScopes() {}
 
-  /** The scopes of one rule, also in engines without {@link #ALL}. */
+  /** The scopes of one rule, also in engines without {@link #APPLIED}. */
   static Set<Scope> of(UUID acl, Reads network) {
     var owners = network.ask(new OwnersOf(acl));
     var scopes = new LinkedHashSet<Scope>();
     owners.switches().forEach(owner -> scopes.add(new Scope.Switch(owner)));
-    owners.confined().forEach(group -> scopes.addAll(network.related(PortGroups.SCOPES_OF, group)));
-    owners.unconfined().stream()
-        .flatMap(group -> network.related(PortGroups.SWITCHES_WITH, group).stream())
-        .forEach(member -> scopes.add(new Scope.Switch(member)));
+    for (var group : owners.groups()) {
+      if (owners.confined()) {
+        scopes.addAll(network.related(PortGroups.SCOPES_OF, group));
+      } else {
+        network
+            .related(PortGroups.SWITCHES_WITH, group)
+            .forEach(in -> scopes.add(new Scope.Switch(in)));
+      }
+    }
     return scopes;
   }
 
@@ -115,19 +132,32 @@ final class RuleScopes {
     return List.of(new Pair<>(uuid, uuid));
   }
 
-  private static Relation<UUID, UUID> by(String name, Function<Owners, List<UUID>> keys) {
+  private static Stream<Derivation<Applied, UUID>> scopes(Predicate<Owners> rules) {
+    var ofSwitches = by("ACLS_OF_SWITCHES", rules, Owners::switches);
+    var confined = by("CONFINED_ACLS", rules.and(Owners::confined), Owners::groups);
+    var unconfined = by("UNCONFINED_ACLS", rules.and(rule -> !rule.confined()), Owners::groups);
+    return Stream.of(
+        Derivation.each(ofSwitches, (owner, acl) -> List.of(inSwitch(acl, owner))),
+        Derivation.join(confined, PortGroups.SCOPES_OF, RuleScopes::in),
+        Derivation.join(unconfined, PortGroups.SWITCHES_WITH, RuleScopes::inSwitch));
+  }
+
+  private static Relation<UUID, UUID> by(
+      String name, Predicate<Owners> rules, Function<Owners, List<UUID>> keys) {
     return new Relation<>(
         name,
         OWNERS,
         (Owners owners) ->
-            Lists.transform(keys.apply(owners), key -> new Pair<>(key, owners.acl())));
+            rules.test(owners)
+                ? Lists.transform(keys.apply(owners), key -> new Pair<>(key, owners.acl()))
+                : List.of());
   }
 
-  private static Pair<Scoped, UUID> inSwitch(UUID acl, UUID logicalSwitch) {
+  private static Pair<Applied, UUID> inSwitch(UUID acl, UUID logicalSwitch) {
     return in(acl, new Scope.Switch(logicalSwitch));
   }
 
-  private static Pair<Scoped, UUID> in(UUID acl, Scope scope) {
-    return new Pair<>(new Scoped(acl, scope), acl);
+  private static Pair<Applied, UUID> in(UUID acl, Scope scope) {
+    return new Pair<>(new Applied(acl, scope, Optional.empty()), acl);
   }
 }

@@ -3,6 +3,8 @@ package io.heddle.feature.acl;
 import com.google.common.collect.Iterables;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.acl.Acls.Meaning;
 import io.heddle.feature.acl.Acls.MeaningOf;
 import io.heddle.feature.acl.Acls.Stored;
@@ -34,6 +36,20 @@ import java.util.stream.Stream;
  */
 final class Samples {
   private static final int DATAPATH_BITS = 24;
+
+  /** The Sample rows that name each rule. */
+  static final Relation<UUID, UUID> OF_RULES =
+      new Relation<>(
+          "SAMPLES_OF_ACLS",
+          Sample.class,
+          (uuid, network) -> {
+            var row = network.get(Sample.class, uuid).orElseThrow();
+            return Stream.concat(row.getAclsNewList().stream(), row.getAclsEstList().stream())
+                .map(UUID::fromString)
+                .filter(acl -> network.row(Acl.class, acl).isPresent())
+                .map(acl -> new Pair<>(acl, uuid))
+                .toList();
+          });
 
   private Samples() {}
 
@@ -90,6 +106,12 @@ final class Samples {
     }
   }
 
+  private static List<Action.Sample> samples(UUID acl, Kind kind, Reads network) {
+    return network.ask(new Application(kind.application)).isEmpty()
+        ? List.of()
+        : network.ask(new Sampling(acl, kind));
+  }
+
   private static Optional<Sample> sample(UUID acl, Kind kind, Reads network) {
     var rows = network.index(Sample.class, kind.column, acl.toString());
     return rows.isEmpty() ? Optional.empty() : network.get(Sample.class, rows.iterator().next());
@@ -111,13 +133,13 @@ final class Samples {
   /** Established connections are sampled only for rules that accept replies, as in OVN. */
   private static List<Action.Sample> established(UUID acl, Reads network) {
     return network.get(Acl.class, acl).orElseThrow().getAction().equals("allow-related")
-        ? network.ask(new Sampling(acl, Kind.ESTABLISHED))
+        ? samples(acl, Kind.ESTABLISHED, network)
         : List.of();
   }
 
   /** Returns the flows with which a rule decides and samples its packets. */
   static List<Flow> sampling(Flow decision, UUID acl, Scope scope, Reads network) {
-    var began = network.ask(new Sampling(acl, Kind.NEW));
+    var began = samples(acl, Kind.NEW, network);
     var going = established(acl, network);
     if (began.isEmpty() && going.isEmpty()) {
       return List.of(decision);

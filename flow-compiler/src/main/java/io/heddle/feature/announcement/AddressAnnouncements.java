@@ -28,12 +28,18 @@ public final class AddressAnnouncements implements Feature {
 
   @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.forEach(Domain.keys(Topology.ROUTER_ENDS), AddressAnnouncements::report));
+    return List.of(
+        Rule.forEach(
+            Domain.rows(
+                LogicalSwitchPort.class,
+                row -> row.containsOptions(AnnouncedAddresses.NAT_ADDRESSES)),
+            AddressAnnouncements::report));
   }
 
   private static void report(UUID uuid, Reads network, Emission.Sink out) {
     var row = network.get(LogicalSwitchPort.class, uuid).orElseThrow();
     AnnouncedAddresses.fault(row)
+        .filter(any -> network.ask(new Topology.PortOf(uuid)).orElseThrow().ofRouter())
         .ifPresent(
             fault ->
                 out.problem(

@@ -24,7 +24,7 @@ public final class BalancingRouters {
   public static final Relation<UUID, Source> SOURCES =
       new Relation<>(
           "SOURCES_IN_ROUTERS",
-          LogicalRouter.class,
+          ServiceScopes.ROUTERS.of(),
           (uuid, network) -> {
             var row = network.get(LogicalRouter.class, uuid).orElseThrow();
             var own = new Source.OfRouter(uuid);

@@ -3,6 +3,7 @@ package io.heddle.feature.balancer;
 import static io.heddle.flow.Action.ctClear;
 import static io.heddle.flow.Action.move;
 
+import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.balancer.Services.Backend;
 import io.heddle.feature.balancer.Services.Source;
@@ -20,6 +21,7 @@ import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing.AddressesOf;
+import io.heddle.topology.BoundPorts;
 import io.heddle.topology.BoundPorts.Placed;
 import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.topology.UserspaceDatapath;
@@ -89,6 +91,9 @@ final class Hairpins {
     return actions;
   }
 
+  /** The placed ports of switches with services. */
+  static final Domain<UUID> PORTS = BoundPorts.placedIn(Domain.keys(Services.SOURCES_IN));
+
   /** The sources of the services that a placed port can use. */
   static Set<Source> sources(UUID port, Reads network) {
     var placed = network.ask(new WhereaboutsOf(port)).placed().orElseThrow();
@@ -110,9 +115,7 @@ final class Hairpins {
 
   private static void emit(UUID uuid, Placed placed, Reads network, Emission.Sink out) {
     var sources = sources(uuid, network);
-    if (sources.isEmpty()) {
-      return;
-    }
+
     addresses(uuid, network)
         .forEach(
             ip -> {

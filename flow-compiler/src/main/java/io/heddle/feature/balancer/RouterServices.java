@@ -31,7 +31,6 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Routing.RouterName;
-import io.heddle.v1.LogicalRouter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -88,7 +87,7 @@ public final class RouterServices implements Feature {
                 Rule.forEach(Domain.keys(Services.SIZES), RouterServices::emitChoice),
                 Rule.forEach(Domain.keys(Services.OFFERS), RouterServices::emitBackends),
                 Rule.forEach(Domain.keys(Services.DATAGRAMS), RouterServices::emitFragments),
-                Rule.forEach(Domain.rows(LogicalRouter.class), ServiceSources::emit),
+                Rule.forEach(ServiceSources.ROUTERS, ServiceSources::emit),
                 Rule.forEach(Domain.keys(ServiceSources.HOLDERS), ServiceSources::emitHolder)),
             ServiceAddresses.RULES,
             List.of(LongRequests.RULE, OutlyingServices.RULE),

@@ -44,11 +44,15 @@ public final class ServiceScopes {
     }
   }
 
-  private static final Facts<UUID, User> SWITCHES =
-      new Facts<>(Domain.rows(LogicalSwitch.class), SwitchOf::new);
+  static final Facts<UUID, User> SWITCHES =
+      new Facts<>(
+          Domain.rows(
+              LogicalSwitch.class,
+              row -> row.getLoadBalancerCount() + row.getLoadBalancerGroupCount() > 0),
+          SwitchOf::new);
 
-  private static final Facts<UUID, User> ROUTERS =
-      new Facts<>(Domain.rows(LogicalRouter.class), RouterOf::new);
+  static final Facts<UUID, User> ROUTERS =
+      new Facts<>(Domain.rows(LogicalRouter.class, ServiceScopes::hasAny), RouterOf::new);
 
   /** Switches, routers and groups that have a load balancer. */
   private static final Relation<UUID, Source> SOURCES_OF_SWITCHES =
@@ -81,6 +85,10 @@ public final class ServiceScopes {
   private static final Relation<UUID, UUID> ROUTERS_OF_GROUPS =
       new Relation<>(
           "ROUTERS_OF_GROUPS", ROUTERS, (User user) -> pairs(user.groups(), user.uuid()));
+
+  static boolean hasAny(LogicalRouter row) {
+    return row.getLoadBalancerCount() + row.getLoadBalancerGroupCount() > 0;
+  }
 
   /** Maps each row of a list of references to the same value. */
   private static <V> List<Pair<UUID, V>> pairs(List<String> references, V value) {

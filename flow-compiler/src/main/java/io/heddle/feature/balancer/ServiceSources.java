@@ -60,6 +60,10 @@ final class ServiceSources {
   private static final String OPTION = "lb_force_snat_ip";
   private static final String ROUTER_IP = "router_ip";
 
+  static final Domain<UUID> ROUTERS =
+      Domain.rows(
+          LogicalRouter.class, row -> row.containsOptions(OPTION) || ServiceScopes.hasAny(row));
+
   private static final Bits REPLY =
       Bits.of(ConnectionState.TRACKED.bit() | ConnectionState.REPLY.bit());
 

@@ -322,7 +322,7 @@ public final class Services {
   public static final Relation<UUID, Source> SOURCES_IN =
       new Relation<>(
           "SOURCES_IN",
-          LogicalSwitch.class,
+          ServiceScopes.SWITCHES.of(),
           (uuid, network) -> {
             var row = network.get(LogicalSwitch.class, uuid).orElseThrow();
             var own = new Source.Own(uuid);

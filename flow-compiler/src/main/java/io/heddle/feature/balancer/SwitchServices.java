@@ -30,7 +30,6 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
-import io.heddle.topology.BoundPorts;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LoadBalancer;
@@ -100,7 +99,7 @@ public final class SwitchServices implements Feature {
             Rule.forEach(Domain.rows(Chassis.class), DirectConnections::emitChassis),
             Rule.forEach(Domain.keys(Services.BACKENDS), DirectConnections::emit),
             Rule.forEach(Domain.keys(Services.OFFERS), Reports::emitRivals),
-            Rule.forEach(Domain.keys(BoundPorts.PLACED_PORTS), Hairpins::emit),
+            Rule.forEach(Hairpins.PORTS, Hairpins::emit),
             Rule.forEach(Domain.rows(LoadBalancer.class), Reports::emit),
             Rule.forEach(Domain.keys(ServiceScopes.SCOPES), Reports::emitScope),
             Rule.forEach(Domain.rows(LoadBalancerGroup.class), Reports::emitGroup));

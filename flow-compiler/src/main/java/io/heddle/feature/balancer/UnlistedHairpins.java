@@ -23,7 +23,6 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing.AddressesOf;
-import io.heddle.topology.BoundPorts;
 import io.heddle.topology.Topology.DatapathKey;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -39,8 +38,7 @@ import java.util.UUID;
 final class UnlistedHairpins {
   /** Back ends for which the chassis of a port has the flows, for any chassis. */
   private static final Relation<Backend, UUID> LISTED =
-      new Relation<>(
-          "LISTED_BACKENDS", Domain.keys(BoundPorts.PLACED_PORTS), UnlistedHairpins::listed);
+      new Relation<>("LISTED_BACKENDS", Hairpins.PORTS, UnlistedHairpins::listed);
 
   /**
    * Requests of a back end to itself.
@@ -71,9 +69,7 @@ final class UnlistedHairpins {
 
   private static List<Pair<Backend, UUID>> listed(UUID port, Reads network) {
     var sources = Hairpins.sources(port, network);
-    if (sources.isEmpty()) {
-      return List.of();
-    }
+
     var pairs = new ArrayList<Pair<Backend, UUID>>(sources.size());
     for (var held : network.ask(new AddressesOf(port)).held()) {
       for (var ip : held.ips()) {

@@ -32,15 +32,15 @@ import java.util.stream.Stream;
 final class AddressRoutes {
   static final List<Rule<?>> RULES =
       List.of(
-          Rule.forEach(Domain.rows(Nat.class), AddressRoutes::emitNat),
-          Rule.forEach(Domain.rows(LoadBalancer.class), AddressRoutes::emitServices));
+          Rule.forEach(Domain.rowsWhile(DynamicRouters.ALL, Nat.class), AddressRoutes::emitNat),
+          Rule.forEach(
+              Domain.rowsWhile(DynamicRouters.ALL, LoadBalancer.class),
+              AddressRoutes::emitServices));
 
   private AddressRoutes() {}
 
   private static void emitNat(UUID nat, Reads network, Emission.Sink out) {
-    if (!network.ask(new DynamicRouters.Exist())) {
-      return;
-    }
+
     var row = network.get(Nat.class, nat).orElseThrow();
     var external =
         Translations.external(nat, network)
@@ -126,9 +126,7 @@ final class AddressRoutes {
   }
 
   private static void emitServices(UUID balancer, Reads network, Emission.Sink out) {
-    if (!network.ask(new DynamicRouters.Exist())) {
-      return;
-    }
+
     var row = network.get(LoadBalancer.class, balancer).orElseThrow();
     if (!RoutingOptions.advertises(row.getOptionsMap())) {
       return;

@@ -59,35 +59,20 @@ final class DynamicRouters {
     return RoutingOptions.ENABLED + "-v" + version + "-prefix-nexthop";
   }
 
-  /** Each mapped to itself. */
-  static final Relation<UUID, UUID> ROUTERS =
-      new Relation<>(
-          "DYNAMIC_ROUTERS",
-          LogicalRouter.class,
-          (uuid, network) ->
-              RoutingOptions.of(network.get(LogicalRouter.class, uuid).orElseThrow()).isPresent()
-                  ? List.of(new Pair<>(uuid, uuid))
-                  : List.of());
+  static final Domain<UUID> ROUTERS =
+      Domain.rows(LogicalRouter.class, row -> RoutingOptions.of(row).isPresent());
 
-  private static final Relation<Domain.Once, UUID> ALL =
+  static final Relation<Domain.Once, UUID> ALL =
       new Relation<>(
           "ALL_DYNAMIC_ROUTERS",
-          Domain.keys(ROUTERS),
+          ROUTERS,
           (uuid, network) -> List.of(new Pair<>(new Domain.Once(), uuid)));
-
-  /** Whether there are any. Without them, no other row costs more than this question. */
-  record Exist() implements Query<Boolean> {
-    @Override
-    public Boolean answer(Reads network) {
-      return !network.related(ALL, new Domain.Once()).isEmpty();
-    }
-  }
 
   /** Their ports, each with its router. */
   static final Relation<UUID, UUID> PORTS =
       new Relation<>(
           "DYNAMIC_PORTS",
-          Domain.keys(ROUTERS),
+          ROUTERS,
           (router, network) ->
               ports(router, network).stream().map(port -> new Pair<>(port, router)).toList());
 
@@ -186,5 +171,5 @@ final class DynamicRouters {
     }
   }
 
-  static final List<Relation<?, ?>> RELATIONS = List.of(ROUTERS, ALL, PORTS);
+  static final List<Relation<?, ?>> RELATIONS = List.of(ALL, PORTS);
 }

@@ -57,7 +57,8 @@ final class NetworkRoutes {
       List.of(
           Rule.forEach(Domain.keys(DynamicRouters.PORTS), NetworkRoutes::emitConnected),
           Rule.forEach(Domain.keys(MEMBERS), NetworkRoutes::emitMember),
-          Rule.forEach(Domain.rows(StaticRoute.class), NetworkRoutes::emitStatic),
+          Rule.forEach(
+              Domain.rowsWhile(DynamicRouters.ALL, StaticRoute.class), NetworkRoutes::emitStatic),
           Rule.forEach(Domain.rows(BgpRoute.class), NetworkRoutes::emitRow));
 
   private NetworkRoutes() {}
@@ -117,9 +118,7 @@ final class NetworkRoutes {
   }
 
   private static void emitStatic(UUID uuid, Reads network, Emission.Sink out) {
-    if (!network.ask(new DynamicRouters.Exist())) {
-      return;
-    }
+
     var row = network.get(StaticRoute.class, uuid).orElseThrow();
     // The prefix of a route by source is no destination.
     if (!row.getPolicy().equals("src-ip")

@@ -50,7 +50,7 @@ public final class RouteAnnouncements implements Feature {
   public List<Rule<?>> rules() {
     var rules = new ArrayList<>(NetworkRoutes.RULES);
     rules.addAll(AddressRoutes.RULES);
-    rules.add(Rule.forEach(Domain.keys(DynamicRouters.ROUTERS), RouteAnnouncements::reportRouter));
+    rules.add(Rule.forEach(DynamicRouters.ROUTERS, RouteAnnouncements::reportRouter));
     rules.add(Rule.forEach(Domain.keys(DynamicRouters.PORTS), RouteAnnouncements::reportPort));
     return rules;
   }

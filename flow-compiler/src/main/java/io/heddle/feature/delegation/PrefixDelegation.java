@@ -44,7 +44,12 @@ public final class PrefixDelegation implements Feature {
 
   @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.forEach(Domain.rows(LogicalRouterPort.class), PrefixDelegation::emit));
+    return List.of(
+        Rule.forEach(
+            Domain.rows(
+                LogicalRouterPort.class,
+                row -> DelegationPorts.receives(row) || DelegationPorts.requests(row)),
+            PrefixDelegation::emit));
   }
 
   @Override

@@ -32,6 +32,7 @@ import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
@@ -67,7 +68,9 @@ public final class Dhcp implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(Domain.keys(BoundPorts.PLACED_PORTS), Dhcp::emit),
+        Rule.forEach(
+            BoundPorts.placed(port -> !port.dhcpv4Options().isEmpty() || port.dhcpv6()),
+            Dhcp::emit),
         Rule.forEach(Domain.rows(DhcpOptions.class), Dhcp::report));
   }
 
@@ -104,24 +107,29 @@ public final class Dhcp implements Feature {
     }
   }
 
-  /** The network of a row of options, parsed once for all its ports. */
-  private record NetworkOf(String options) implements Query<Prefix> {
+  /** The network of a row of options, and the address of its server for IPv4. */
+  private record Served(Prefix network, Optional<IpAddress> server) {}
+
+  /** Parses a row of options once for all its ports. */
+  private record ServedBy(String options) implements Query<Served> {
     @Override
-    public Prefix answer(Reads network) {
-      return Prefix.of(network.require(DhcpOptions.class, options).getCidr());
+    public Served answer(Reads network) {
+      var row = network.require(DhcpOptions.class, options);
+      return new Served(
+          Prefix.of(row.getCidr()),
+          Settings4.of(row).settings().map(settings -> IpAddress.of(settings.server())));
     }
   }
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
     var row = network.get(LogicalSwitchPort.class, uuid).orElseThrow();
-    if (row.hasDhcpv4Options() || row.hasDhcpv6Options()) {
-      for (var placed : network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow().each()) {
-        var vm = client(uuid, placed.binding().chassis(), network);
-        ClientAddresses.macs(row).forEach(mac -> emit(vm.with(mac), row, network, out));
-      }
-      if (!isPlainClient(uuid, row, network)) {
-        reportAddresses(row, network, out);
-      }
+
+    for (var placed : network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow().each()) {
+      var vm = client(uuid, placed.binding().chassis(), network);
+      ClientAddresses.macs(row).forEach(mac -> emit(vm.with(mac), row, network, out));
+    }
+    if (!isPlainClient(uuid, row, network)) {
+      reportAddresses(row, network, out);
     }
   }
 
@@ -134,7 +142,7 @@ public final class Dhcp implements Feature {
     return !ips.isEmpty()
         && ips.get(0).family() == Family.IPV4
         && ClientAddresses.contains(
-            network.ask(new NetworkOf(row.getDhcpv4Options())),
+            network.ask(new ServedBy(row.getDhcpv4Options())).network(),
             Address.ipv4(ips.get(0).bits().low()));
   }
 
@@ -158,7 +166,7 @@ public final class Dhcp implements Feature {
 
   private static void reportAddresses(
       LogicalSwitchPort row, String column, String uuid, Reads network, Emission.Sink out) {
-    if (!ClientAddresses.in(network.ask(new NetworkOf(uuid)), row)) {
+    if (!ClientAddresses.in(network.ask(new ServedBy(uuid)).network(), row)) {
       var options = network.require(DhcpOptions.class, uuid);
       out.problem(
           "LogicalSwitchPort",
@@ -176,7 +184,7 @@ public final class Dhcp implements Feature {
         new Layer.Host(chassis),
         Match.of(Field.DATAPATH, placed.port().datapath()).and(Field.INPORT, placed.port().key()),
         List.of(),
-        network.ask(new PortShare(port)));
+        PortShare.of(port, network));
   }
 
   static void emit(Client client, LogicalSwitchPort row, Reads network, Emission.Sink out) {
@@ -185,14 +193,11 @@ public final class Dhcp implements Feature {
       var limit = new ProtocolLimit(logicalSwitch, Protocol.DHCPV4_OPTS);
       client.emit(client.broadcast(), limit, network, out);
       // Renewals go to the server alone.
-      Settings4.of(network.require(DhcpOptions.class, row.getDhcpv4Options()))
-          .settings()
-          .ifPresent(
-              settings -> {
-                var server = IpAddress.of(settings.server()).bits();
-                var renewals = client.questions(Family.IPV4, 68, 67).and(Field.IPV4_DST, server);
-                client.emit(renewals, limit, network, out);
-              });
+      network
+          .ask(new ServedBy(row.getDhcpv4Options()))
+          .server()
+          .map(server -> client.questions(Family.IPV4, 68, 67).and(Field.IPV4_DST, server.bits()))
+          .ifPresent(renewals -> client.emit(renewals, limit, network, out));
     }
     if (row.hasDhcpv6Options()) {
       var questions = client.questions(Family.IPV6, 546, 547);

@@ -54,15 +54,15 @@ public final class Relays implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(Domain.rows(LogicalSwitch.class), Relays::emit),
+        Rule.forEach(
+            Domain.rows(LogicalSwitch.class, row -> row.containsOtherConfig(Relay.OPTION)),
+            Relays::emit),
         Rule.forEach(Domain.rows(DhcpRelay.class), Relays::report));
   }
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
     var row = network.get(LogicalSwitch.class, uuid).orElseThrow();
-    if (!row.containsOtherConfig(Relay.OPTION)) {
-      return;
-    }
+
     var relay = Relay.of(row, network);
     if (relay.isEmpty()) {
       var name = row.getName().isEmpty() ? uuid.toString() : row.getName();

@@ -1,5 +1,6 @@
 package io.heddle.feature.direct;
 
+import com.google.common.collect.Lists;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
@@ -10,6 +11,8 @@ import io.heddle.flow.IpAddress;
 import io.heddle.model.net.Prefix;
 import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.GlobalOptions;
+import io.heddle.topology.Nodes;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterNetwork;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.DatapathKey;
@@ -68,6 +71,17 @@ final class DirectLinks {
                               router, network.ask(new PortOf(port)).orElseThrow().logicalSwitch()))
                   .stream()
                   .toList());
+
+  /** The networks that these routers have in switches. */
+  static final Relation<RouterNetwork, UUID> NETWORKS =
+      new Relation<>(
+          "CARRIED_NETWORKS",
+          Domain.under(Domain.keys(SWITCHES_FOR), Nodes.SWITCH_PORTS_OF),
+          (at, network) -> {
+            var port = network.ask(new Routing.RouterPortBehind(at)).orElseThrow();
+            return Lists.transform(
+                port.networks(), own -> new Pair<>(Routing.network(port, own), at));
+          });
 
   /** A router, and a switch whose physical network carries its packets from and to a chassis. */
   record Carrier(UUID router, UUID logicalSwitch) {}

@@ -81,9 +81,11 @@ public final class DirectRouting implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(DirectLinks.CHASSIS, DirectRouting::emitChassis),
-        Rule.forEach(Domain.keys(Routing.ROUTER_NETWORKS), DirectRouting::emitNetwork),
+        Rule.forEach(Domain.keys(DirectLinks.NETWORKS), DirectRouting::emitNetwork),
         Rule.forEach(Domain.keys(Topology.NETWORK_ENDS), DirectRouting::reportPort),
-        Rule.forEach(Domain.rows(LogicalRouter.class), DirectRouting::reportRouter));
+        Rule.forEach(
+            Domain.rows(LogicalRouter.class, row -> row.containsOptions(TRANSPORT)),
+            DirectRouting::reportRouter));
   }
 
   @Override
@@ -151,9 +153,7 @@ public final class DirectRouting implements Feature {
 
   private static void emitNetwork(RouterNetwork to, Reads network, Emission.Sink out) {
     var carriers = network.related(DirectLinks.SWITCHES_FOR, to.router());
-    if (carriers.isEmpty()) {
-      return;
-    }
+
     var port = Routing.owner(network, Routing.ROUTER_NETWORKS, to, Conflicts.IGNORED);
     if (!port.peer().isEmpty() || !network.ask(new PlaceOf(port.uuid())).everywhere()) {
       return;

@@ -88,7 +88,7 @@ public final class DnsQueries implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(new Domain.Once(), (once, network, out) -> emit(out)),
-        Rule.forEach(Domain.keys(BoundPorts.PLACED_PORTS), DnsQueries::emitPort),
+        Rule.forEach(BoundPorts.placedIn(HasNames.SWITCHES), DnsQueries::emitPort),
         Rule.forEach(Domain.rows(Dns.class), DnsQueries::report));
   }
 
@@ -117,7 +117,7 @@ public final class DnsQueries implements Feature {
     var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
     var port = placed.port();
     var from = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
-    int share = network.ask(new PortShare(uuid));
+    int share = PortShare.of(uuid, network);
     placed.hosts().forEach(layer -> emitClient(port, share, from, layer, network, out));
   }
 

@@ -13,11 +13,10 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.ConnectedDatapaths;
+import io.heddle.topology.Nodes;
 import io.heddle.topology.Presence;
-import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Segments;
 import io.heddle.topology.Segments.PeerOf;
-import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
 import java.util.List;
@@ -36,16 +35,13 @@ public final class RoutedQueries implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(Domain.keys(Topology.ROUTER_ENDS), RoutedQueries::emitRouter),
+        Rule.forEach(
+            Domain.under(HasNames.SWITCHES, Nodes.ROUTER_PORTS_OF), RoutedQueries::emitRouter),
         Rule.forEach(Domain.keys(Segments.ENDS), RoutedQueries::emitLink));
   }
 
   private static void emitRouter(UUID uuid, Reads network, Emission.Sink out) {
     var port = network.ask(new PortOf(uuid)).orElseThrow();
-    if (network.ask(new RouterPortBehind(uuid)).isEmpty()
-        || !network.ask(new HasNames(port.logicalSwitch()))) {
-      return;
-    }
     emit(port, network, out);
     // VXLAN does not carry the port that a packet came in by.
     var unknown = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, 0);

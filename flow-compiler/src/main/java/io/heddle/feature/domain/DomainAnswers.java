@@ -194,7 +194,7 @@ public final class DomainAnswers implements Feature {
                     load(Field.PUNT, 0),
                     resubmit(Stage.DNS_READER)))
         .forEach(flow -> out.flow(layer, flow.then(Stage.DNS_ANSWERS)));
-    var punt = Action.punt(Punt.DNS_ANSWER, network.ask(new PortShare(port.uuid())));
+    var punt = Action.punt(Punt.DNS_ANSWER, PortShare.of(port.uuid(), network));
     // The controller's queues are fair by the input port.
     out.flow(
         layer,

@@ -88,7 +88,7 @@ public final class EvpnBridging implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(Domain.keys(EvpnSwitches.REQUESTING), EvpnBridging::report),
+        Rule.forEach(EvpnSwitches.REQUESTING, EvpnBridging::report),
         Rule.forEach(Domain.keys(EvpnSwitches.CONNECTED), EvpnBridging::emitSwitch),
         Rule.forEach(Domain.keys(OwnVteps.SWITCHES_AT), EvpnBridging::emitHost),
         Rule.forEach(Domain.keys(OwnVteps.SITES), EvpnBridging::emitSource),

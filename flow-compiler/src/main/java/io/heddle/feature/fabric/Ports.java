@@ -71,7 +71,7 @@ public final class Ports implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(Domain.keys(BoundPorts.PLACED_PORTS), Ports::emit),
+        Rule.forEach(BoundPorts.placed(port -> true), Ports::emit),
         Rule.forEach(Domain.keys(BoundPorts.CONTESTED_PORTS), Ports::reportConflictingClaims));
   }
 

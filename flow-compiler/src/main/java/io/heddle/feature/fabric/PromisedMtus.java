@@ -20,7 +20,6 @@ import io.heddle.topology.Uplinks;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.LogicalRouterPort;
-import io.heddle.v1.LogicalSwitchPort;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -82,17 +81,15 @@ public final class PromisedMtus implements Feature {
   private static final Relation<UUID, UUID> SWITCHES_WITH_OPTIONS =
       new Relation<>(
           "SWITCHES_WITH_OPTIONS",
-          LogicalSwitchPort.class,
-          (uuid, network) ->
-              network
-                  .get(LogicalSwitchPort.class, uuid)
-                  .filter(LogicalSwitchPort::hasDhcpv4Options)
+          Topology.PORTS,
+          (Optional<Topology.Port> found) ->
+              found
+                  .filter(port -> !port.dhcpv4Options().isEmpty())
                   .map(
                       port ->
                           List.of(
                               new Pair<>(
-                                  UUID.fromString(port.getDhcpv4Options()),
-                                  UUID.fromString(port.getLogicalSwitch()))))
+                                  UUID.fromString(port.dhcpv4Options()), port.logicalSwitch())))
                   .orElse(List.of()));
 
   @Override
@@ -108,8 +105,12 @@ public final class PromisedMtus implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(Domain.keys(SWITCHES_WITH_OPTIONS), PromisedMtus::checkDhcp),
-        Rule.forEach(Domain.rows(LogicalRouterPort.class), PromisedMtus::checkAdvertisements));
+        Rule.forEach(
+            Domain.rows(DhcpOptions.class, row -> row.containsOptions("mtu")),
+            PromisedMtus::checkDhcp),
+        Rule.forEach(
+            Domain.rows(LogicalRouterPort.class, row -> row.containsIpv6RaConfigs("mtu")),
+            PromisedMtus::checkAdvertisements));
   }
 
   private static void checkDhcp(UUID options, Reads network, Emission.Sink out) {

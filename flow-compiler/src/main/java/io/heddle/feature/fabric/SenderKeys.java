@@ -5,6 +5,8 @@ import static io.heddle.flow.Action.move;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
 import io.heddle.flow.EgressTables.SenderBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
@@ -35,6 +37,13 @@ public final class SenderKeys implements Feature {
       "access rules with inport may not apply to its frames on hosts that receive them by VXLAN or"
           + " GRE, because a switch or router requested their VNI %d; set another requested-tnl-key there";
 
+  private static final Relation<Domain.Once, Boolean> HIDING =
+      new Relation<>(
+          "HIDING_PORTS",
+          new Domain.Once(),
+          (once, network) ->
+              network.ask(new Underlay.HidesPorts()) ? List.of(new Pair<>(once, true)) : List.of());
+
   @Override
   public Coverage coverage() {
     return Coverage.NO_WAY;
@@ -44,7 +53,7 @@ public final class SenderKeys implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(new Domain.Once(), (once, network, out) -> emitOthers(out)),
-        Rule.forEach(Domain.rows(LogicalSwitchPort.class), SenderKeys::emit));
+        Rule.forEach(Domain.rowsWhile(HIDING, LogicalSwitchPort.class), SenderKeys::emit));
   }
 
   /** Other frames have the number of their network. */
@@ -56,7 +65,7 @@ public final class SenderKeys implements Feature {
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
     var port = network.ask(new PortOf(uuid)).orElseThrow();
     int key = port.senderKey();
-    if (key == 0 || port.router() || !network.ask(new Underlay.HidesPorts())) {
+    if (key == 0 || port.router()) {
       return;
     }
     boolean needed = Need.SENDERS.in(port.logicalSwitch(), network);

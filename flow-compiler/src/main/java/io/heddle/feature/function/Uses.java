@@ -17,7 +17,6 @@ import io.heddle.v1.NetworkFunction;
 import io.heddle.v1.NetworkFunctionGroup;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -46,7 +45,9 @@ public final class Uses {
   }
 
   /** The rules that name each group. */
-  static final Relation<Use, UUID> RULES = new Relation<>("FUNCTION_RULES", Acl.class, Uses::rule);
+  static final Relation<Use, UUID> RULES =
+      new Relation<>(
+          "FUNCTION_RULES", Domain.rows(Acl.class, Acl::hasNetworkFunctionGroup), Uses::rule);
 
   /** The functions that each port belongs to, also those that are not active. */
   static final Relation<UUID, Ends> FUNCTIONS =
@@ -54,11 +55,7 @@ public final class Uses {
 
   private static Collection<Pair<Use, UUID>> rule(UUID uuid, Reads network) {
     var row = network.get(Acl.class, uuid).orElseThrow();
-    var groups = FunctionGroups.of(row);
-    if (groups.isEmpty()) {
-      return List.of();
-    }
-    return groups.stream()
+    return FunctionGroups.of(row).stream()
         .filter(group -> network.get(NetworkFunctionGroup.class, group).isPresent())
         .flatMap(group -> switches(row, network).map(in -> new Pair<>(new Use(in, group), uuid)))
         .toList();

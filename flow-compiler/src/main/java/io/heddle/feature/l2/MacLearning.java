@@ -126,7 +126,9 @@ public final class MacLearning implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(Domain.rows(LogicalSwitch.class), MacLearning::report),
+        Rule.forEach(
+            Domain.rows(LogicalSwitch.class, row -> row.containsOtherConfig(AGE)),
+            MacLearning::report),
         Rule.forEach(Domain.keys(Uplinks.UPLINKS), MacLearning::emitUplink),
         Rule.forEach(Domain.keys(BoundPorts.UNKNOWN_PORTS), MacLearning::emitPort),
         Rule.forEach(Domain.keys(BoundPorts.UNKNOWN_CHASSIS_OF), MacLearning::emitSwitch),

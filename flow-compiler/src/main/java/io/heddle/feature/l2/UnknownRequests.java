@@ -3,7 +3,6 @@ package io.heddle.feature.l2;
 import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Domain;
-import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
@@ -25,6 +24,7 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Address;
+import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -40,46 +40,29 @@ import java.util.stream.Stream;
  */
 public final class UnknownRequests implements Feature {
 
-  /** The switches with the option, each mapped to itself. */
-  private static final Relation<UUID, UUID> SWITCHES =
-      new Relation<>(
-          "SWITCHES_SPARING_REQUESTS",
+  private static final Domain<UUID> SWITCHES =
+      Domain.rows(
           LogicalSwitch.class,
-          (uuid, network) ->
-              network.ask(new Spares(uuid)) ? List.of(new Pair<>(uuid, uuid)) : List.of());
+          row ->
+              row.getOtherConfigOrDefault("broadcast-arps-to-all-routers", "")
+                  .equalsIgnoreCase("false"));
 
   /** The ports of these switches by the addresses for which their VMs may have to reply. */
   private static final Relation<Address, UUID> ADDRESSES =
-      new Relation<>("REQUESTED_ADDRESSES", LogicalSwitchPort.class, UnknownRequests::addresses);
-
-  private record Spares(UUID logicalSwitch) implements Query<Boolean> {
-    @Override
-    public Boolean answer(Reads network) {
-      return network
-          .get(LogicalSwitch.class, logicalSwitch)
-          .orElseThrow()
-          .getOtherConfigOrDefault("broadcast-arps-to-all-routers", "")
-          .equalsIgnoreCase("false");
-    }
-  }
+      new Relation<>(
+          "REQUESTED_ADDRESSES",
+          Domain.under(SWITCHES, Topology.PORTS_IN),
+          UnknownRequests::addresses);
 
   private static Collection<Pair<Address, UUID>> addresses(UUID uuid, Reads network) {
     var row = network.get(LogicalSwitchPort.class, uuid).orElseThrow();
     var logicalSwitch = UUID.fromString(row.getLogicalSwitch());
-    if (!network.ask(new Spares(logicalSwitch))) {
-      return List.of();
-    }
     var ips = PortAddresses.listed(row).stream().map(Addressing::ip);
     var shared = VirtualPort.address(row).stream().map(ip -> IpAddress.of(ip.getBytes()));
     return Stream.concat(ips, shared)
         .distinct()
         .map(ip -> new Pair<>(new Address(logicalSwitch, ip), uuid))
         .toList();
-  }
-
-  @Override
-  public List<Relation<?, ?>> relations() {
-    return List.of(SWITCHES, ADDRESSES);
   }
 
   @Override
@@ -90,7 +73,7 @@ public final class UnknownRequests implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(Domain.keys(SWITCHES), UnknownRequests::emitUnknown),
+        Rule.forEach(SWITCHES, UnknownRequests::emitUnknown),
         Rule.forEach(Domain.keys(ADDRESSES), UnknownRequests::emitKnown));
   }
 

@@ -18,9 +18,10 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.BoundPorts;
-import io.heddle.topology.PortVlans.Passes;
+import io.heddle.topology.PortVlans;
 import io.heddle.topology.Segments;
 import io.heddle.topology.Topology.DatapathKey;
+import io.heddle.v1.LogicalSwitch;
 import java.util.List;
 import java.util.UUID;
 
@@ -48,8 +49,7 @@ public final class VlanTags implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(new Domain.Once(), (once, network, out) -> emitDrops(out)),
-        Rule.forEach(Domain.keys(BoundPorts.CHASSIS_OF), VlanTags::emitPassing),
-        Rule.forEach(Domain.keys(Segments.LINKS_OF), VlanTags::emitLinked));
+        Rule.forEach(Domain.rows(LogicalSwitch.class, PortVlans::passes), VlanTags::emitPassing));
   }
 
   private static Match tagged(Match frames) {
@@ -71,15 +71,9 @@ public final class VlanTags implements Feature {
     }
   }
 
-  /** Emits the flows of a switch that has links but no bound ports. */
-  private static void emitLinked(UUID logicalSwitch, Reads network, Emission.Sink out) {
-    if (network.related(BoundPorts.CHASSIS_OF, logicalSwitch).isEmpty()) {
-      emitPassing(logicalSwitch, network, out);
-    }
-  }
-
   private static void emitPassing(UUID logicalSwitch, Reads network, Emission.Sink out) {
-    if (!network.ask(new Passes(logicalSwitch))) {
+    if (network.related(BoundPorts.CHASSIS_OF, logicalSwitch).isEmpty()
+        && network.related(Segments.LINKS_OF, logicalSwitch).isEmpty()) {
       return;
     }
     var layer = new Layer.Datapath(logicalSwitch);

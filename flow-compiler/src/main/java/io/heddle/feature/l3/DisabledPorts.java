@@ -1,5 +1,6 @@
 package io.heddle.feature.l3;
 
+import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
@@ -32,10 +33,13 @@ import java.util.stream.Stream;
 public final class DisabledPorts {
   private static final Comparator<RouterPort> BY_KEY = Comparator.comparingInt(RouterPort::key);
 
+  private static final Domain<UUID> ROWS =
+      Domain.rows(LogicalRouterPort.class, row -> row.hasEnabled() && !row.getEnabled());
+
   private static final Relation<UUID, RouterPort> OF_ROUTER =
       new Relation<>(
           "DISABLED_ROUTER_PORTS",
-          LogicalRouterPort.class,
+          ROWS,
           (uuid, network) ->
               network.ask(new DisabledPortOf(uuid)).stream()
                   .map(port -> new Pair<>(port.router(), port))
@@ -44,7 +48,7 @@ public final class DisabledPorts {
   static final Relation<RouterNetwork, RouterPort> NETWORKS =
       new Relation<>(
           "DISABLED_NETWORKS",
-          LogicalRouterPort.class,
+          ROWS,
           (uuid, network) ->
               network.ask(new DisabledPortOf(uuid)).stream()
                   .flatMap(port -> networks(port).map(own -> new Pair<>(own, port)))

@@ -1,6 +1,7 @@
 package io.heddle.feature.l3;
 
 import inet.ipaddr.IPAddressString;
+import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -104,13 +105,20 @@ public final class Routes {
   }
 
   /** All routes for the same packets. */
-  public static final Relation<Key, UUID> ROUTES =
-      new Relation<>(
-          "ROUTES",
+  public static final Relation<Key, UUID> ROUTES = byKey("ROUTES", Domain.rows(StaticRoute.class));
+
+  private static final Domain<UUID> WITH_IPV6 =
+      Domain.rows(
           StaticRoute.class,
-          (uuid, network) ->
-              network.get(StaticRoute.class, uuid).map(row -> new Pair<>(key(row), uuid)).stream()
-                  .toList());
+          row -> row.getNexthop().contains(":") || row.getIpPrefix().contains(":"));
+
+  static Relation<Key, UUID> byKey(String name, Domain<UUID> routes) {
+    return new Relation<>(
+        name,
+        routes,
+        (uuid, network) ->
+            List.of(new Pair<>(key(network.get(StaticRoute.class, uuid).orElseThrow()), uuid)));
+  }
 
   /** The packets that a row is about. */
   public static Key key(StaticRoute row) {
@@ -234,7 +242,7 @@ public final class Routes {
   public static final Relation<HopIpv6, Integer> HOPS_IPV6 =
       new Relation<>(
           "HOPS_IPV6",
-          StaticRoute.class,
+          WITH_IPV6,
           (uuid, network) ->
               network.ask(new HopOf(uuid)) instanceof Hop.Out out
                   ? out.ipv6(family(uuid, network)).map(to -> new Pair<>(to, out.key())).stream()
@@ -245,7 +253,7 @@ public final class Routes {
       MixedHops.ALL.part(
           new Relation<>(
               "MIXED_ROUTES",
-              StaticRoute.class,
+              WITH_IPV6,
               (uuid, network) ->
                   network.ask(new HopOf(uuid)) instanceof Hop.Out out
                       ? out.mixed(family(uuid, network), network).toList()

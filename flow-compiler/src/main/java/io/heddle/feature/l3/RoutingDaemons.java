@@ -80,21 +80,14 @@ public final class RoutingDaemons implements Feature {
    */
   private record Redirect(Port link, Port daemon, Set<Protocol> protocols) {}
 
-  /** Router ports with the option, each mapped to itself. */
-  private static final Relation<UUID, UUID> REQUESTING =
-      new Relation<>(
-          "PORTS_WITH_DAEMONS",
-          LogicalRouterPort.class,
-          (uuid, network) ->
-              row(uuid, network).containsOptions(PORT)
-                  ? List.of(new Pair<>(uuid, uuid))
-                  : List.of());
+  private static final Domain<UUID> REQUESTING =
+      Domain.rows(LogicalRouterPort.class, row -> row.containsOptions(PORT));
 
   /** The router ports of each daemon's port. */
   private static final Relation<UUID, UUID> DAEMONS =
       new Relation<>(
           "ROUTING_DAEMONS",
-          Domain.keys(REQUESTING),
+          REQUESTING,
           (uuid, network) ->
               redirect(uuid, network).map(to -> new Pair<>(to.daemon().uuid(), uuid)).stream()
                   .toList());
@@ -114,7 +107,7 @@ public final class RoutingDaemons implements Feature {
 
   @Override
   public List<Relation<?, ?>> exports() {
-    return List.of(REQUESTING, DAEMONS, IN_DOMAINS);
+    return List.of(DAEMONS, IN_DOMAINS);
   }
 
   @Override
@@ -125,7 +118,7 @@ public final class RoutingDaemons implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(Domain.keys(REQUESTING), RoutingDaemons::emit),
+        Rule.forEach(REQUESTING, RoutingDaemons::emit),
         Rule.forEach(Domain.keys(DAEMONS), RoutingDaemons::emitSilence));
   }
 

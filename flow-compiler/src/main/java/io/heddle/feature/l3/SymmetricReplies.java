@@ -142,10 +142,13 @@ public final class SymmetricReplies implements Feature {
     }
   }
 
+  private static final Domain<UUID> ROWS =
+      Domain.rows(StaticRoute.class, row -> row.containsOptions(OPTION));
+
   private static final Relation<Range, UUID> RANGES =
       new Relation<>(
           "SYMMETRIC_RANGES",
-          StaticRoute.class,
+          ROWS,
           (uuid, network) ->
               network.ask(new WayOf(uuid)).port().stream()
                   .map(port -> new Pair<>(range(uuid, port, network), uuid))
@@ -154,7 +157,7 @@ public final class SymmetricReplies implements Feature {
   private static final Relation<UUID, UUID> PORTS =
       new Relation<>(
           "SYMMETRIC_PORTS",
-          StaticRoute.class,
+          ROWS,
           (uuid, network) ->
               network.ask(new WayOf(uuid)).port().stream()
                   .map(port -> new Pair<>(port.uuid(), uuid))
@@ -178,9 +181,10 @@ public final class SymmetricReplies implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(Domain.rows(StaticRoute.class), SymmetricReplies::report),
+        Rule.forEach(ROWS, SymmetricReplies::report),
         Rule.forEach(Domain.keys(RANGES), SymmetricReplies::emitTracking),
-        Rule.forEach(Domain.keys(Routes.ROUTES), SymmetricReplies::emitReturn),
+        Rule.forEach(
+            Domain.keys(Routes.byKey("SYMMETRIC_ROUTES", ROWS)), SymmetricReplies::emitReturn),
         Rule.forEach(Domain.keys(PORTS), SymmetricReplies::emitKnown));
   }
 

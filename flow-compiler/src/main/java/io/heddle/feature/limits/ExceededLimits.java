@@ -53,7 +53,7 @@ public final class ExceededLimits implements Feature {
     return List.of(
         Rule.forEach(Domain.keys(BoundPorts.CHASSIS_OF), ExceededLimits::reportFlood),
         Rule.forEach(Domain.keys(Segments.LINKS_OF), ExceededLimits::reportSegment),
-        Rule.forEach(Domain.rows(LogicalRouter.class), ExceededLimits::reportPath));
+        Rule.forEach(RouterPaths.FIRST_ROUTERS, ExceededLimits::reportPath));
   }
 
   private static void reportFlood(UUID logicalSwitch, Reads network, Emission.Sink out) {

@@ -12,13 +12,13 @@ import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.Nodes;
 import io.heddle.topology.Nodes.Node;
 import io.heddle.topology.Nodes.RouterNode;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Segments;
 import io.heddle.topology.Segments.CarryingPorts;
 import io.heddle.topology.Segments.PeerOf;
 import io.heddle.topology.Topology.AnyLacks;
 import io.heddle.topology.Topology.Port;
-import io.heddle.v1.LogicalRouterPort;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -48,11 +48,10 @@ public final class RouterPaths {
   private static final Relation<Node, UUID> CHECKING =
       new Relation<>(
           "CHECKING",
-          LogicalRouterPort.class,
+          Routing.ports(port -> port.mtu().isPresent()),
           (uuid, network) ->
               network
                   .ask(new RouterPortOf(uuid))
-                  .filter(port -> port.mtu().isPresent())
                   .map(port -> new Pair<>(network.ask(new RouterNode(port.router())), uuid))
                   .stream()
                   .toList());
@@ -68,6 +67,11 @@ public final class RouterPaths {
    */
   private static final Relation<Node, Node> JUNCTIONS = Relation.union("JUNCTIONS");
 
+  /** The first routers of the networks with such nodes. No path in another network is long. */
+  static final Domain<UUID> FIRST_ROUTERS =
+      Domain.pairs(
+          JUNCTIONS, (first, node) -> Optional.of(first.uuid()).filter(any -> !first.isSwitch()));
+
   static final List<Relation<?, ?>> RELATIONS =
       List.of(
           CHECKING,
@@ -75,11 +79,13 @@ public final class RouterPaths {
           JUNCTIONS.part(
               new Relation<>(
                   "SHARED_SWITCHES",
-                  Domain.keys(Nodes.SWITCH_LINKS),
-                  (node, network) ->
-                      network.related(Nodes.SWITCH_LINKS, node).size() > 1
-                          ? inPart(node, network)
-                          : List.of())),
+                  Nodes.SHARED_SWITCHES,
+                  (uuid, network) -> {
+                    var node = network.ask(new Nodes.SwitchNode(uuid));
+                    return network.related(Nodes.SWITCH_LINKS, node).size() > 1
+                        ? inPart(node, network)
+                        : List.of();
+                  })),
           JUNCTIONS.part(
               new Relation<>(
                   "SWITCHES_WITH_LINKS",

@@ -45,17 +45,9 @@ final class Audiences {
     }
   }
 
-  /** Placed ports of switches that snoop, each mapped to itself. */
-  static final Relation<UUID, UUID> SNOOPED_PORTS =
-      new Relation<>(
-          "SNOOPED_PORTS",
-          Domain.keys(BoundPorts.PLACED_PORTS),
-          (uuid, network) -> {
-            var port = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow().port();
-            return network.ask(new Snoops(port.logicalSwitch()))
-                ? List.of(new Pair<>(uuid, uuid))
-                : List.of();
-          });
+  static final Domain<UUID> SNOOPING = Domain.rows(LogicalSwitch.class, Snooping::snoops);
+
+  static final Domain<UUID> SNOOPED_PORTS = BoundPorts.placedIn(SNOOPING);
 
   /**
    * A port as part of an audience.
@@ -137,7 +129,7 @@ final class Audiences {
       new Facts<>(Domain.rows(IgmpGroup.class), Reported::new);
 
   private static final Facts<UUID, List<Listener>> CONFIGURED =
-      new Facts<>(Domain.keys(SNOOPED_PORTS), Configured::new);
+      new Facts<>(SNOOPED_PORTS, Configured::new);
 
   /** Keys of ports, by what VMs have reported. */
   static final Relation<Part, Integer> REPORTED_PORTS = ports("REPORTED_PORTS", REPORTED);
@@ -153,13 +145,7 @@ final class Audiences {
       chassis("CONFIGURED_CHASSIS", CONFIGURED);
 
   static final List<Relation<?, ?>> RELATIONS =
-      List.of(
-          SNOOPED_PORTS,
-          LOCAL_PORTS,
-          REPORTED_PORTS,
-          REPORTED_CHASSIS,
-          CONFIGURED_PORTS,
-          CONFIGURED_CHASSIS);
+      List.of(LOCAL_PORTS, REPORTED_PORTS, REPORTED_CHASSIS, CONFIGURED_PORTS, CONFIGURED_CHASSIS);
 
   private static Relation<Part, Integer> ports(String name, Facts<UUID, List<Listener>> facts) {
     return relation(name, facts, listener -> new Pair<>(listener.part(), listener.port()));

@@ -70,8 +70,9 @@ public final class MulticastSnooping implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(Domain.rows(LogicalSwitch.class), MulticastSnooping::emit),
-        Rule.forEach(Domain.keys(Audiences.SNOOPED_PORTS), MulticastSnooping::emitPort),
+        Rule.forEach(Audiences.SNOOPING, MulticastSnooping::emit),
+        Rule.forEach(Domain.keys(Relays.OF_SWITCH), MulticastSnooping::emitRelayed),
+        Rule.forEach(Audiences.SNOOPED_PORTS, MulticastSnooping::emitPort),
         Rule.forEach(Domain.keys(Uplinks.UPLINKS), MulticastSnooping::emitUplink),
         Rule.forEach(Domain.keys(Audiences.REPORTED_CHASSIS), MulticastSnooping::emitGroup),
         Rule.forEach(Domain.keys(Topology.LOCAL_PORTS), LocalMembers::emitReports),
@@ -83,15 +84,15 @@ public final class MulticastSnooping implements Feature {
     return List.of(PacketIns.handled(Set.of(Punt.MULTICAST_GROUPS), MembershipWatch::new));
   }
 
+  private static void emitRelayed(UUID uuid, Reads network, Emission.Sink out) {
+    if (!network.ask(new Audiences.Snoops(uuid))) {
+      emitFlood(uuid, network, out);
+    }
+  }
+
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
     var row = network.get(LogicalSwitch.class, uuid).orElseThrow();
     boolean relayed = !network.related(Relays.OF_SWITCH, uuid).isEmpty();
-    if (!Snooping.snoops(row)) {
-      if (relayed) {
-        emitFlood(uuid, network, out);
-      }
-      return;
-    }
     var settings =
         Snooping.of(
             row, fault -> out.problem(Impact.DEGRADED, "LogicalSwitch", row.getName(), fault));
@@ -177,7 +178,7 @@ public final class MulticastSnooping implements Feature {
   private static void emitPort(UUID uuid, Reads network, Emission.Sink out) {
     var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
     var port = placed.port();
-    int share = network.ask(new PortShare(uuid));
+    int share = PortShare.of(uuid, network);
     var copy = copy(port.datapath(), port.key(), share, port.logicalSwitch(), network);
     placed.hosts().forEach(layer -> out.flow(layer, copy));
   }

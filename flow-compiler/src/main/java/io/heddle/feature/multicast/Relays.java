@@ -19,9 +19,9 @@ import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Stage;
 import io.heddle.plan.Layer;
 import io.heddle.topology.ConnectedDatapaths.DomainOf;
+import io.heddle.topology.Nodes;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortBehind;
-import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Behind;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
@@ -83,14 +83,9 @@ final class Relays {
     }
   }
 
-  /** Whether a router forwards multicast. */
-  record Relaying(UUID router) implements Query<Boolean> {
-    @Override
-    public Boolean answer(Reads network) {
-      var row = network.get(LogicalRouter.class, router).orElseThrow();
-      return Snooping.isTrue(row.getOptionsMap(), "mcast_relay");
-    }
-  }
+  /** The routers that forward multicast. */
+  private static final Domain<UUID> ROUTERS =
+      Domain.rows(LogicalRouter.class, row -> Snooping.isTrue(row.getOptionsMap(), "mcast_relay"));
 
   /**
    * Forwarding keeps no state, so a gateway matters only in a physical network. A port whose
@@ -101,7 +96,6 @@ final class Relays {
     public Optional<Side> answer(Reads network) {
       return network
           .ask(new RouterPortBehind(switchPort))
-          .filter(port -> network.ask(new Relaying(port.router())))
           .filter(port -> exists(network.ask(new PlaceOf(port.uuid()))))
           .map(
               port -> {
@@ -122,7 +116,7 @@ final class Relays {
   }
 
   private static final Facts<UUID, Optional<Side>> SIDES =
-      new Facts<>(Domain.keys(Topology.ROUTER_ENDS), SideOf::new);
+      new Facts<>(Domain.under(ROUTERS, Nodes.SWITCH_PORTS_OF), SideOf::new);
 
   static final Relation<UUID, Side> OF_ROUTER = ofSides("RELAYS_OF_ROUTER", Side::router);
 

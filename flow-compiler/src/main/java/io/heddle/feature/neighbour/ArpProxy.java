@@ -29,7 +29,6 @@ import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.DuplicateAddresses;
 import io.heddle.topology.Presence;
 import io.heddle.topology.Routing.RouterPortBehind;
-import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Uplinks;
@@ -52,6 +51,9 @@ import java.util.stream.Stream;
  */
 public final class ArpProxy implements Feature {
   private static final String OPTION = "arp_proxy";
+
+  private static final Domain<UUID> PORTS =
+      Domain.rows(LogicalSwitchPort.class, row -> row.containsOptions(OPTION));
 
   /** A network, or a single address, for which a port of the switch replies. */
   public record Proxied(UUID logicalSwitch, IpAddress ip, int length) {}
@@ -154,7 +156,7 @@ public final class ArpProxy implements Feature {
     return Relation.inOrder(
         new Relation<K, Claim>(
             name,
-            Domain.keys(Topology.ROUTER_ENDS),
+            PORTS,
             (uuid, network) -> {
               var option = network.ask(new OptionOf(uuid));
               if (option.isEmpty() || network.ask(new RouterPortBehind(uuid)).isEmpty()) {
@@ -186,7 +188,7 @@ public final class ArpProxy implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(Domain.keys(Topology.ROUTER_ENDS), ArpProxy::report),
+        Rule.forEach(PORTS, ArpProxy::report),
         Rule.forEach(Domain.keys(NETWORKS), ArpProxy::emitReply),
         Rule.forEach(Domain.keys(MACS), ArpProxy::emitLookup));
   }

@@ -1,12 +1,10 @@
 package io.heddle.feature.ra;
 
 import io.heddle.engine.Domain;
-import io.heddle.engine.Query;
-import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterPortBehind;
-import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.List;
@@ -16,16 +14,9 @@ import java.util.UUID;
 public final class AdvertisementQueries {
   private AdvertisementQueries() {}
 
-  /** Whether a router's port advertises itself. */
-  private record Advertises(UUID routerPort) implements Query<Boolean> {
-    @Override
-    public Boolean answer(Reads network) {
-      return network
-          .get(LogicalRouterPort.class, routerPort)
-          .flatMap(row -> RouterAdvertisement.of(row, (field, why) -> {}))
-          .isPresent();
-    }
-  }
+  /** The routers' ports that have settings for advertisements, valid or not. */
+  static final Domain<UUID> CONFIGURED =
+      Domain.rows(LogicalRouterPort.class, row -> row.getIpv6RaConfigsCount() > 0);
 
   /**
    * The switches in which routers advertise themselves, with the ports that lead to these routers.
@@ -33,13 +24,15 @@ public final class AdvertisementQueries {
   public static final Relation<UUID, UUID> ADVERTISERS_IN =
       new Relation<>(
           "ADVERTISERS_IN",
-          Domain.keys(Topology.ROUTER_ENDS),
+          CONFIGURED,
           (uuid, network) ->
               network
-                  .ask(new RouterPortBehind(uuid))
-                  .filter(port -> network.ask(new Advertises(port.uuid())))
-                  .flatMap(port -> network.ask(new PortOf(uuid)))
-                  .map(port -> new Pair<>(port.logicalSwitch(), uuid))
+                  .get(LogicalRouterPort.class, uuid)
+                  .filter(row -> RouterAdvertisement.of(row, (field, why) -> {}).isPresent())
+                  .flatMap(row -> network.ask(new Routing.Attachment(row.getName())))
+                  .filter(at -> network.ask(new RouterPortBehind(at)).isPresent())
+                  .flatMap(at -> network.ask(new PortOf(at)))
+                  .map(port -> new Pair<>(port.logicalSwitch(), port.uuid()))
                   .stream()
                   .toList());
 

@@ -67,8 +67,10 @@ public final class RouterAdvertisements implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(Domain.keys(AdvertisementQueries.ADVERTISERS_IN), RouterAdvertisements::emit),
-        Rule.forEach(Domain.keys(BoundPorts.PLACED_PORTS), RouterAdvertisements::emitPort),
-        Rule.forEach(Domain.rows(LogicalRouterPort.class), RouterAdvertisements::report));
+        Rule.forEach(
+            BoundPorts.placedIn(Domain.keys(AdvertisementQueries.ADVERTISERS_IN)),
+            RouterAdvertisements::emitPort),
+        Rule.forEach(AdvertisementQueries.CONFIGURED, RouterAdvertisements::report));
   }
 
   @Override
@@ -105,9 +107,7 @@ public final class RouterAdvertisements implements Feature {
   private static void emitPort(UUID uuid, Reads network, Emission.Sink out) {
     var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
     var port = placed.port();
-    if (network.ask(new IsAdvertised(port.logicalSwitch()))) {
-      MachineSolicitations.emitException(port, network, out);
-    }
+    MachineSolicitations.emitException(port, network, out);
     if (!network.ask(new HasBuiltInLimit(port.logicalSwitch()))) {
       return;
     }
@@ -117,23 +117,15 @@ public final class RouterAdvertisements implements Feature {
                 Table.SWITCH_IN_NEIGHBOURS,
                 ReplyBands.NETWORKS_AND_ROUTERS.plus(50),
                 SOLICITATIONS.and(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key()),
-                Action.punt(Punt.ROUTER_SOLICITATION, network.ask(new PortShare(uuid))))
+                Action.punt(Punt.ROUTER_SOLICITATION, PortShare.of(uuid, network)))
             .proceed());
   }
 
-  private record IsAdvertised(UUID logicalSwitch) implements Query<Boolean> {
-    @Override
-    public Boolean answer(Reads network) {
-      return !network.related(AdvertisementQueries.ADVERTISERS_IN, logicalSwitch).isEmpty();
-    }
-  }
-
-  /** Whether routers advertise themselves in a switch and no Copp row limits solicitations. */
+  /** Whether no Copp row limits solicitations, in a switch where routers advertise themselves. */
   private record HasBuiltInLimit(UUID logicalSwitch) implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {
-      return network.ask(new IsAdvertised(logicalSwitch))
-          && limit(logicalSwitch, network).limit(network).isEmpty();
+      return limit(logicalSwitch, network).limit(network).isEmpty();
     }
   }
 

@@ -68,17 +68,27 @@ public final class FromRemoteHosts implements Feature {
 
   @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.forEach(Domain.rows(LogicalRouterPort.class), FromRemoteHosts::emit));
+    return List.of(
+        Rule.forEach(Domain.rowsWhile(Remotes.ALL, LogicalRouterPort.class), FromRemoteHosts::emit),
+        Rule.forEach(
+            Domain.rows(LogicalRouterPort.class, FromRemoteHosts::redirects),
+            FromRemoteHosts::emitForLast));
+  }
+
+  private static boolean redirects(LogicalRouterPort row) {
+    return row.containsOptions(RemoteChassis.REDIRECT_KEY);
+  }
+
+  /** The last host to change its dialect still needs the flows for this option. */
+  private static void emitForLast(UUID uuid, Reads network, Emission.Sink out) {
+    if (!network.ask(new Remotes.Any())) {
+      emit(uuid, network, out);
+    }
   }
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
     var row = network.get(LogicalRouterPort.class, uuid).orElseThrow();
-    // The last host to change its dialect still needs the flows for this option.
-    boolean redirects = row.containsOptions(RemoteChassis.REDIRECT_KEY);
-    if (!redirects && !network.ask(new Remotes.Any())) {
-      return;
-    }
-    if (redirects && RemoteChassis.redirectKey(row.getOptionsMap()).isEmpty()) {
+    if (redirects(row) && RemoteChassis.redirectKey(row.getOptionsMap()).isEmpty()) {
       out.problem("LogicalRouterPort", row.getName(), invalidKey());
     }
     GatewayPort.of(uuid, network)

@@ -61,11 +61,8 @@ public final class ToRemoteGateways implements Feature {
   private static final Relation<UUID, UUID> PORTS =
       new Relation<>(
           "PORTS_WITH_OVN_GATEWAYS",
-          LogicalRouterPort.class,
-          (uuid, network) ->
-              network.ask(new Remotes.Any()) && isRemote(uuid, network)
-                  ? List.of(new Pair<>(uuid, uuid))
-                  : List.of());
+          Domain.rowsWhile(Remotes.ALL, LogicalRouterPort.class),
+          (uuid, network) -> isRemote(uuid, network) ? List.of(new Pair<>(uuid, uuid)) : List.of());
 
   /** Those of these ports whose next hops all hosts of the router find, by their switch. */
   private static final Relation<UUID, UUID> REDIRECTING =

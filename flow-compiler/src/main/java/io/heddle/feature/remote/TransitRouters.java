@@ -58,7 +58,8 @@ public final class TransitRouters implements Feature {
   private static final Relation<UUID, UUID> CHASSIS =
       new Relation<>(
           "TRANSIT_CHASSIS",
-          LogicalRouterPort.class,
+          Domain.rows(
+              LogicalRouterPort.class, row -> row.containsOptions(RemoteChassis.TRANSIT_KEY)),
           (uuid, network) ->
               requested(uuid, network).map(at -> new Pair<>(uuid, at)).stream().toList());
 

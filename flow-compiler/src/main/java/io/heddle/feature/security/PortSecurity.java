@@ -5,7 +5,6 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.feature.security.SecuredPorts.Announcement;
 import io.heddle.feature.security.SecuredPorts.Network;
-import io.heddle.feature.security.SecuredPorts.RulesOf;
 import io.heddle.feature.security.SecuredPorts.Station;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
@@ -23,6 +22,7 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.BoundPorts.WhereaboutsOf;
+import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.PortOf;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -81,7 +81,7 @@ public final class PortSecurity implements Feature {
 
   @Override
   public List<Relation<?, ?>> exports() {
-    return List.of(SecuredPorts.SECURED_PORTS, SecuredPorts.SECURED_IN);
+    return List.of(SecuredPorts.SECURED_IN);
   }
 
   @Override
@@ -93,7 +93,7 @@ public final class PortSecurity implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(new Domain.Once(), (once, network, out) -> emitShared(network, out)),
-        Rule.forEach(Domain.keys(SecuredPorts.SECURED_PORTS), PortSecurity::emit));
+        Rule.forEach(Topology.ports(Topology.Port::secured), PortSecurity::emit));
   }
 
   private static Match icmp6(Match packets, int type) {
@@ -176,10 +176,10 @@ public final class PortSecurity implements Feature {
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
     var placed = network.ask(new WhereaboutsOf(uuid)).placed();
-    if (placed.isEmpty() && SecuredPorts.isFaultless(uuid, network)) {
+    if (placed.isEmpty() && SecuredPorts.isUsual(uuid, network)) {
       return;
     }
-    var rules = network.ask(new RulesOf(uuid));
+    var rules = SecuredPorts.rulesOf(uuid, network);
     var port = network.ask(new PortOf(uuid)).orElseThrow();
     if (!rules.faults().isEmpty()) {
       var message = "port_security: " + String.join("; ", rules.faults());

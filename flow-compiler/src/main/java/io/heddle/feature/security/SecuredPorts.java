@@ -11,7 +11,6 @@ import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.model.net.Address;
-import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.PortSecurity;
 import io.heddle.model.net.PortSecurity.MacPrefix;
 import io.heddle.model.net.Prefix;
@@ -45,25 +44,23 @@ public final class SecuredPorts {
   /** Limit on the characters of an element: 4,000 IPv4 addresses, or 1,600 of IPv6. */
   private static final int LENGTH = 65_536;
 
-  /** Ports whose rows have port_security, each mapped to itself. */
-  public static final Relation<UUID, UUID> SECURED_PORTS =
-      Topology.ends("SECURED_PORTS", Port::secured);
-
-  /** These ports by switch. */
+  /** Switches with ports that have port_security, each mapped to itself. */
   public static final Relation<UUID, UUID> SECURED_IN =
       new Relation<>(
           "SECURED_IN",
           Topology.PORTS,
           (Optional<Port> port) ->
               port.filter(Port::secured)
-                  .map(one -> List.of(new Pair<>(one.logicalSwitch(), one.uuid())))
+                  .map(one -> List.of(new Pair<>(one.logicalSwitch(), one.logicalSwitch())))
                   .orElse(List.of()));
 
   private SecuredPorts() {}
 
   /** The stage that frames from a port enter first. */
   public static Stage entrance(Port port, Reads network) {
-    return rules(network, port).isPresent() ? Stage.PORT_SECURITY : Stage.SWITCH_ADMISSION;
+    return (port.secured() && isUsual(port.uuid(), network)) || rules(network, port).isPresent()
+        ? Stage.PORT_SECURITY
+        : Stage.SWITCH_ADMISSION;
   }
 
   /** One MAC address, or all that begin with the same bits. */
@@ -157,8 +154,7 @@ public final class SecuredPorts {
       List<Announcement> announcements,
       List<String> faults) {}
 
-  /** The port security of a port whose row has any. */
-  public record RulesOf(UUID port) implements Query<Rules> {
+  private record RulesOf(UUID port) implements Query<Rules> {
     @Override
     public Rules answer(Reads network) {
       var row = network.get(LogicalSwitchPort.class, port).orElseThrow();
@@ -194,17 +190,29 @@ public final class SecuredPorts {
     }
   }
 
-  /** Whether the port's {@link Rules} have no faults. This neither builds nor keeps the rules. */
-  static boolean isFaultless(UUID port, Reads network) {
-    var row = network.get(LogicalSwitchPort.class, port).orElseThrow();
-    return (PortAddresses.isSecuredAsAddressed(row) && row.getPortSecurity(0).length() <= LENGTH)
-        || RulesOf.read(row, valid -> {}).isEmpty();
+  /** Whether the port's port_security repeats its addresses, and so has no faults. */
+  static boolean isUsual(UUID port, Reads network) {
+    return network.ask(new Addressing.AddressesOf(port)).securedAsHeld();
+  }
+
+  /** The port security of a port whose row has any. That of a usual port needs no parsing. */
+  static Rules rulesOf(UUID port, Reads network) {
+    var addresses = network.ask(new Addressing.AddressesOf(port));
+    if (!addresses.securedAsHeld()) {
+      return network.ask(new RulesOf(port));
+    }
+    var held = addresses.held().get(0);
+    var permitted = new Permitted();
+    permitted.addOwn(
+        Macs.of(new MacPrefix(held.mac(), MAC_BITS)),
+        held.ips().stream().map(ip -> new Network(ip, ip.family().width())).toList());
+    return permitted.rules(true, List.of());
   }
 
   /** Returns the port security that applies to a port, if any does. */
   public static Optional<Rules> rules(Reads network, Port port) {
     return port.secured()
-        ? Optional.of(network.ask(new RulesOf(port.uuid()))).filter(Rules::enforced)
+        ? Optional.of(rulesOf(port.uuid(), network)).filter(Rules::enforced)
         : Optional.empty();
   }
 
@@ -227,13 +235,17 @@ public final class SecuredPorts {
       var networks = element.ips().stream().map(Network::of).toList();
       var own = Macs.of(new MacPrefix(element.mac(), MAC_BITS));
       if (element.virtual().isEmpty()) {
-        stations.merge(own, networks, Permitted::union);
-        announce(own, own, Family.IPV4, networks);
-        announce(own, own, Family.IPV6, networks);
+        addOwn(own, networks);
       }
       for (var macs : element.virtual()) {
         addVirtual(own, macs, networks);
       }
+    }
+
+    void addOwn(Macs own, List<Network> networks) {
+      stations.merge(own, networks, Permitted::union);
+      announce(own, own, Family.IPV4, networks);
+      announce(own, own, Family.IPV6, networks);
     }
 
     /** A virtual router announces its address from the interface's own address, or from itself. */
