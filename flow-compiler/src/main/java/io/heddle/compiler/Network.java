@@ -51,12 +51,10 @@ public final class Network {
       boolean problems,
       Announcements.Changes routes) {}
 
-  /** New and changed units of a layer, and the keys of removed units; each once. */
-  public record UnitChanges(List<Unit> set, List<UnitKey> removed) {
-    private UnitChanges() {
-      this(new ArrayList<>(), new ArrayList<>(0));
-    }
-
+  /**
+   * A layer's former version, its new and changed units, and the keys of removed ones; each once.
+   */
+  public record UnitChanges(Units before, List<Unit> set, List<UnitKey> removed) {
     /** Number of changed and removed units. */
     public int size() {
       return set.size() + removed.size();
@@ -65,6 +63,7 @@ public final class Network {
 
   private final Engine engine;
   private final Map<Layer, Units> units = new HashMap<>();
+  private final RepeatedFlows repeated = new RepeatedFlows();
   private final Map<UUID, Set<Layer>> placements = new ConcurrentHashMap<>();
   private final PacketOrigins origins = new PacketOrigins();
   private volatile boolean compiled;
@@ -111,6 +110,7 @@ public final class Network {
       reported |= apply(changed, stepUnits);
       announce(changed, routes);
     }
+    stepUnits.forEach(this::replace);
     compiled = true;
     return new Step(stepUnits, replaced, reported, routes);
   }
@@ -209,21 +209,13 @@ public final class Network {
     flowsAfter.forEach(
         (layer, flows) -> {
           if (decided || !flows.equals(flowsBefore.get(layer))) {
-            var unit = new Unit(key(emitted, layer), flows, decisions);
-            units.computeIfAbsent(layer, l -> new Units()).put(unit);
-            in(stepUnits, layer).set().add(unit);
+            in(stepUnits, layer).set().add(new Unit(key(emitted, layer), flows, decisions));
           }
         });
     flowsBefore.forEach(
         (layer, flows) -> {
           if (!flowsAfter.containsKey(layer)) {
-            var key = key(emitted, layer);
-            var inLayer = units.get(layer);
-            inLayer.remove(key);
-            if (inLayer.isEmpty()) {
-              units.remove(layer);
-            }
-            in(stepUnits, layer).removed().add(key);
+            in(stepUnits, layer).removed().add(key(emitted, layer));
           }
         });
   }
@@ -232,8 +224,19 @@ public final class Network {
     return new UnitKey(emitted.feature(), emitted.number(), emitted.key(), layer);
   }
 
-  private static UnitChanges in(Map<Layer, UnitChanges> stepUnits, Layer layer) {
-    return stepUnits.computeIfAbsent(layer, l -> new UnitChanges());
+  private UnitChanges in(Map<Layer, UnitChanges> stepUnits, Layer layer) {
+    return stepUnits.computeIfAbsent(
+        layer, l -> new UnitChanges(units(l), new ArrayList<>(), new ArrayList<>(0)));
+  }
+
+  private void replace(Layer layer, UnitChanges changes) {
+    var after = new Units(changes.before(), changes.set(), changes.removed());
+    units.compute(layer, (l, before) -> after.isEmpty() ? null : after);
+    repeated.replace(layer, changes.before(), after);
+  }
+
+  RepeatedFlows repeated() {
+    return repeated;
   }
 
   public Snapshot snapshot() {
@@ -255,9 +258,9 @@ public final class Network {
     return Collections.unmodifiableSet(placements.getOrDefault(chassis, Set.of()));
   }
 
-  /** Units of a layer. The caller must not change them. */
+  /** The present version of a layer. */
   public Units units(Layer layer) {
-    return units.getOrDefault(layer, new Units());
+    return units.getOrDefault(layer, Units.NONE);
   }
 
   /** The whole plan of a chassis; empty if the chassis does not exist. */
@@ -265,15 +268,12 @@ public final class Network {
     return layers(chassis).stream().flatMap(layer -> units(layer).stream());
   }
 
-  /**
-   * Hashes of all plans. Only layers that have changed since the last call are hashed, each once
-   * for all chassis.
-   */
+  /** Hashes of all plans. */
   public PlanHashes hashes() {
     var hashes = new HashMap<UUID, Long>();
     placements.forEach(
         (chassis, layers) ->
-            hashes.put(chassis, layers.stream().mapToLong(l -> units(l).hash()).sum()));
+            hashes.put(chassis, layers.stream().mapToLong(l -> units(l).sum().cookies()).sum()));
     return new PlanHashes(snapshot.revision(), hashes);
   }
 

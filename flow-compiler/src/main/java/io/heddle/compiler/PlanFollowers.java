@@ -1,16 +1,15 @@
 package io.heddle.compiler;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.heddle.model.progress.Progress;
 import io.heddle.plan.Layer;
 import io.heddle.plan.Plans.Follower;
 import io.heddle.plan.Plans.PlanChange;
 import io.heddle.plan.Unit;
-import io.heddle.plan.UnitKey;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -23,6 +22,7 @@ final class PlanFollowers {
 
   private final Progress progress;
   private final Map<UUID, Set<Follower>> followers = new HashMap<>();
+  private final PlanHistory history = new PlanHistory();
 
   PlanFollowers(Progress progress) {
     this.progress = progress;
@@ -65,22 +65,31 @@ final class PlanFollowers {
     if (step.units().isEmpty() && step.placements().isEmpty()) {
       return concerned;
     }
+    history.add(network, step, revision);
     for (var chassis : followers.keySet()) {
-      var replaced = step.placements().get(chassis);
-      if (replaced != null && replaced.isFirst()) {
+      var placed = step.placements().getOrDefault(chassis, LayerChanges.NONE);
+      var changed = common(network.layers(chassis), step.units().keySet());
+      if (placed.isFirst()) {
         concerned.put(chassis, wholePlan(network, chassis));
-      } else if (replaced != null || hasAny(network.layers(chassis), step.units().keySet())) {
-        concerned.put(chassis, change(network, chassis, step, revision));
+      } else if (step.placements().containsKey(chassis) || !changed.isEmpty()) {
+        var added = new HashMap<Layer, Iterable<Unit>>();
+        changed.forEach(layer -> added.put(layer, step.units().get(layer).set()));
+        placed.gained().forEach(layer -> added.put(layer, network.units(layer)));
+        boolean mayRepeat = network.repeated().mayRepeat(chassis, Iterables.concat(added.values()));
+        var layers = Maps.toMap(added.keySet(), network::units);
+        var past = history.upTo(revision, chassis);
+        concerned.put(
+            chassis, new PlanChange(revision, false, layers, placed.lost(), mayRepeat, past));
       }
     }
     return concerned;
   }
 
   /** Walks the smaller set. */
-  private static boolean hasAny(Set<Layer> some, Set<Layer> others) {
+  private static Set<Layer> common(Set<Layer> some, Set<Layer> others) {
     return some.size() < others.size()
-        ? !Collections.disjoint(others, some)
-        : !Collections.disjoint(some, others);
+        ? Sets.intersection(some, others)
+        : Sets.intersection(others, some);
   }
 
   private void begin(Network network, UUID chassis, Follower follower) {
@@ -97,36 +106,9 @@ final class PlanFollowers {
     }
   }
 
-  private static PlanChange change(
-      Network network, UUID chassis, Network.Step step, long revision) {
-    var set = new LinkedHashMap<UnitKey, Unit>();
-    var removed = new HashSet<UnitKey>();
-    var replaced = step.placements().getOrDefault(chassis, LayerChanges.NONE);
-    var layers = network.layers(chassis);
-    for (var layer : replaced.gained()) {
-      network.units(layer).forEach(u -> set.put(u.key(), u));
-    }
-    for (var layer : replaced.lost()) {
-      network.units(layer).forEach(u -> removed.add(u.key()));
-      var changes = step.units().get(layer);
-      if (changes != null) {
-        changes.set().forEach(unit -> removed.add(unit.key()));
-        removed.addAll(changes.removed());
-      }
-    }
-    step.units()
-        .forEach(
-            (layer, changes) -> {
-              if (layers.contains(layer) && !replaced.gained().contains(layer)) {
-                changes.set().forEach(unit -> set.put(unit.key(), unit));
-                removed.addAll(changes.removed());
-              }
-            });
-    return new PlanChange(revision, false, List.copyOf(set.values()), List.copyOf(removed));
-  }
-
-  private static PlanChange wholePlan(Network network, UUID chassis) {
-    return new PlanChange(
-        network.snapshot().revision(), true, network.plan(chassis).toList(), List.of());
+  private PlanChange wholePlan(Network network, UUID chassis) {
+    long revision = network.snapshot().revision();
+    var layers = Maps.toMap(network.layers(chassis), network::units);
+    return new PlanChange(revision, true, layers, Set.of(), true, history.upTo(revision, chassis));
   }
 }

@@ -6,6 +6,7 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * One flow of a table. Its cookie is a hash of all its other parts: flows with equal cookies are
@@ -206,6 +207,29 @@ public final class Flow {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Passes on the actions that depend on state of the switch beside its flows: a meter, a group or
+   * tracked connections.
+   */
+  public void forEachNeed(Consumer<Action> each) {
+    forEachNeed(actions, each);
+  }
+
+  private static void forEachNeed(List<Action> actions, Consumer<Action> each) {
+    for (int i = 0; i < actions.size(); i++) {
+      var action = actions.get(i);
+      if (action instanceof Action.Clone clone) {
+        forEachNeed(clone.actions(), each);
+      } else if (action instanceof Action.Punt
+          || action instanceof Action.Police
+          || action instanceof Action.ZoneOwner
+          || action instanceof Action.BackendUse
+          || action instanceof Action.Group) {
+        each.accept(action);
+      }
+    }
   }
 
   public long cookie() {

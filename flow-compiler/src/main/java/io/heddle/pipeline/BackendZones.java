@@ -4,7 +4,7 @@ import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.StatefulActions.BackendUse;
-import io.heddle.flow.Table;
+import io.heddle.plan.Units;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -23,17 +23,9 @@ public final class BackendZones {
   /** Switches and routers by the load balancer groups that they have. */
   private final Map<Integer, Set<Integer>> users = new HashMap<>();
 
-  /** Whether a flow can show zones. Flows of services do not, however many there are. */
-  public static boolean areShownBy(Flow flow) {
-    var table = flow.table();
-    return table == Table.ROUTER_IN_SERVICES
-        || table == Table.SWITCH_IN_SERVICES
-        || table == Table.SWITCH_IN_CLASSIFY;
-  }
-
   /** Reads a flow of the host. */
   public void add(Flow flow) {
-    if (areShownBy(flow)) {
+    if (Units.showsZones(flow)) {
       flow.match()
           .get(Field.DATAPATH)
           .ifPresent(in -> flow.actions().forEach(action -> add((int) in.value().low(), action)));

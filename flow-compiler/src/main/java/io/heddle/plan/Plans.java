@@ -1,7 +1,9 @@
 package io.heddle.plan;
 
-import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /** The planned flows of each chassis, for the code that installs them. */
 public interface Plans {
@@ -26,9 +28,17 @@ public interface Plans {
   /**
    * The change that leads to the plan of a revision.
    *
-   * @param whole whether {@code set} is the complete plan
-   * @param set units that are new or have other flows than before
-   * @param removed units that are no longer part of the plan
+   * @param whole whether {@code layers} is the complete plan
+   * @param layers the layers that are new in the plan or have another version, also empty ones
+   * @param lost layers that are no longer part of the plan
+   * @param mayRepeat false if it is certain that the plan has each of its new flows only once
+   * @param history takes the layers of the plan back by one recent change after the other
    */
-  record PlanChange(long revision, boolean whole, List<Unit> set, List<UnitKey> removed) {}
+  record PlanChange(
+      long revision,
+      boolean whole,
+      Map<Layer, Units> layers,
+      Set<Layer> lost,
+      boolean mayRepeat,
+      Iterable<Consumer<Map<Layer, Units>>> history) {}
 }

@@ -1,135 +1,144 @@
 package io.heddle.plan;
 
+import com.google.common.collect.Streams;
+import io.heddle.flow.Action;
 import io.heddle.flow.Flow;
-import java.util.Arrays;
+import io.heddle.flow.Table;
+import io.vavr.collection.HashMap;
+import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.Stream;
 
 /**
- * Units by key, in a hash table without an object per entry. There are very many units, and each of
- * several hundred sessions keeps all units of its switch. Not thread-safe.
+ * One version of a layer: its units, and all that a session must know about them to take over a
+ * switch. Immutable, so the compiler and all sessions share it.
  */
 public final class Units implements Iterable<Unit> {
-  private static final int SMALLEST = 16;
+  public static final Units NONE = new Units();
+
+  // Only a constructor changes these four.
+  private HashMap<UnitKey, Unit> byKey = HashMap.empty();
+  private FlowSum sum = FlowSum.ZERO;
+  private HashMap<Action, Integer> needs = HashMap.empty();
+  private HashMap<Flow, Integer> zoned = HashMap.empty();
+
+  /** Names this version without keeping its units in memory. */
+  private final Object version = new Object();
+
+  private final Object previous;
+
+  /** The keys whose units differ from those of the previous version. */
+  private final List<UnitKey> changed;
+
+  private Units() {
+    previous = version;
+    changed = List.of();
+  }
 
   /**
-   * The length is a power of two, and at least a third is empty. A unit is at its home slot or soon
-   * after it.
+   * Creates the next version, at a cost that depends only on the changes.
+   *
+   * @param set new and changed units
+   * @param removed the keys of other units
    */
-  private Unit[] slots = new Unit[SMALLEST];
+  public Units(Units before, List<Unit> set, List<UnitKey> removed) {
+    previous = before.version;
+    changed = new ArrayList<>(removed);
+    byKey = before.byKey.removeAll(removed);
+    sum = before.sum;
+    needs = before.needs;
+    zoned = before.zoned;
+    for (var unit : set) {
+      changed.add(unit.key());
+      byKey = byKey.put(unit.key(), unit);
+    }
+    changesSince(before, this::count);
+  }
 
-  private int size;
-
-  /** Hash over all flows; empty if it was not computed since the last change. */
-  private OptionalLong hash = OptionalLong.empty();
+  /** Whether a flow can show the conntrack zones of a network. Flows of services do not. */
+  public static boolean showsZones(Flow flow) {
+    var table = flow.table();
+    return table == Table.ROUTER_IN_SERVICES
+        || table == Table.SWITCH_IN_SERVICES
+        || table == Table.SWITCH_IN_CLASSIFY;
+  }
 
   public boolean isEmpty() {
-    return size == 0;
+    return byKey.isEmpty();
   }
 
-  public Optional<Unit> get(UnitKey key) {
-    return Optional.ofNullable(slots[slot(key)]);
+  public FlowSum sum() {
+    return sum;
   }
 
-  /** Adds a unit and returns the one that it replaces. */
-  public Optional<Unit> put(Unit unit) {
-    int slot = slot(unit.key());
-    var before = slots[slot];
-    hash = OptionalLong.empty();
-    slots[slot] = unit;
-    if (before == null && 3 * ++size > 2 * slots.length) {
-      grow(2 * slots.length);
-    }
-    return Optional.ofNullable(before);
+  /** Passes on each {@linkplain Flow#forEachNeed need} of the flows, and how often it occurs. */
+  public void forEachNeed(ObjIntConsumer<Action> each) {
+    needs.forEach(each::accept);
   }
 
-  public Optional<Unit> remove(UnitKey key) {
-    int slot = slot(key);
-    var before = slots[slot];
-    if (before != null) {
-      hash = OptionalLong.empty();
-      slots[slot] = null;
-      size--;
-      close(slot);
-    }
-    return Optional.ofNullable(before);
+  /** The flows that {@linkplain #showsZones show zones}. */
+  public Iterable<Flow> zoned() {
+    return zoned::keysIterator;
   }
 
-  /** Makes room for the given number of units. */
-  public void expect(int units) {
-    int length = slots.length;
-    while (3 * units > 2 * length) {
-      length *= 2;
+  /**
+   * Passes on the units that only this version has with 1, and those of another with -1. Unless the
+   * other is the previous version, all keys are compared.
+   */
+  public void changesSince(Units other, ObjIntConsumer<Unit> each) {
+    if (other.version == previous) {
+      changed.forEach(key -> compare(other.get(key), get(key), each));
+    } else if (other != this) {
+      for (var unit : this) {
+        compare(other.get(unit.key()), unit, each);
+      }
+      for (var unit : other) {
+        if (!byKey.containsKey(unit.key())) {
+          each.accept(unit, -1);
+        }
+      }
     }
-    if (length > slots.length) {
-      grow(length);
-    }
-  }
-
-  /** Hash over the flows of all units, independent of their order. */
-  public long hash() {
-    if (hash.isEmpty()) {
-      hash =
-          OptionalLong.of(stream().flatMap(u -> u.flows().stream()).mapToLong(Flow::cookie).sum());
-    }
-    return hash.getAsLong();
   }
 
   public Stream<Unit> stream() {
-    return Arrays.stream(slots).filter(Objects::nonNull);
+    return Streams.stream(this);
   }
 
   @Override
   public Iterator<Unit> iterator() {
-    return stream().iterator();
+    return byKey.valuesIterator();
   }
 
-  private int home(UnitKey key) {
-    int hash = key.hashCode() * 0x9e37_79b9;
-    return (hash ^ hash >>> 16) & slots.length - 1;
+  /** Returns null if there is none. */
+  private Unit get(UnitKey key) {
+    return byKey.getOrElse(key, null);
   }
 
-  private int next(int slot) {
-    return slot + 1 & slots.length - 1;
-  }
-
-  /** Slot of the key's unit, or the free slot where it belongs. */
-  private int slot(UnitKey key) {
-    int slot = home(key);
-    while (slots[slot] != null && !slots[slot].key().equals(key)) {
-      slot = next(slot);
+  private static void compare(Unit before, Unit after, ObjIntConsumer<Unit> each) {
+    if (before != after && before != null) {
+      each.accept(before, -1);
     }
-    return slot;
+    if (before != after && after != null) {
+      each.accept(after, 1);
+    }
   }
 
-  /** Moves units back that a free slot would separate from their home slot. */
-  private void close(int freed) {
-    int mask = slots.length - 1;
-    int hole = freed;
-    for (int i = next(hole); slots[i] != null; i = next(i)) {
-      int home = home(slots[i].key());
-      if ((i - home & mask) >= (i - hole & mask)) {
-        slots[hole] = slots[i];
-        slots[i] = null;
-        hole = i;
+  private void count(Unit unit, int sign) {
+    sum = sum.plus(FlowSum.of(unit.flows()), sign);
+    Consumer<Action> count = need -> needs = plus(needs, need, sign);
+    for (var flow : unit.flows()) {
+      flow.forEachNeed(count);
+      if (showsZones(flow)) {
+        zoned = plus(zoned, flow, sign);
       }
     }
   }
 
-  private void grow(int length) {
-    var before = slots;
-    slots = new Unit[length];
-    for (var unit : before) {
-      if (unit != null) {
-        int slot = home(unit.key());
-        while (slots[slot] != null) {
-          slot = next(slot);
-        }
-        slots[slot] = unit;
-      }
-    }
+  private static <T> HashMap<T, Integer> plus(HashMap<T, Integer> counts, T key, int more) {
+    int count = counts.getOrElse(key, 0) + more;
+    return count == 0 ? counts.remove(key) : counts.put(key, count);
   }
 }

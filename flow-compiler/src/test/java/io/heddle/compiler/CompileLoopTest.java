@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Iterables;
 import io.heddle.feature.Features;
 import io.heddle.flow.Flow;
 import io.heddle.model.MemoryStore;
@@ -20,10 +21,10 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
+import io.heddle.plan.Layer;
 import io.heddle.plan.Plans;
 import io.heddle.plan.Plans.PlanChange;
-import io.heddle.plan.Unit;
-import io.heddle.plan.UnitKey;
+import io.heddle.plan.Units;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
@@ -76,7 +77,7 @@ class CompileLoopTest {
 
   /** Applies plan changes as a switch would. */
   private final class Follower implements Plans.Follower {
-    final Map<UnitKey, Unit> units = new HashMap<>();
+    final Map<Layer, Units> units = new HashMap<>();
     final Queue<PlanChange> changes = new ArrayDeque<>();
 
     @Override
@@ -84,8 +85,8 @@ class CompileLoopTest {
       if (change.whole()) {
         units.clear();
       }
-      change.removed().forEach(units::remove);
-      change.set().forEach(u -> units.put(u.key(), u));
+      change.lost().forEach(units::remove);
+      units.putAll(change.layers());
       changes.add(change);
     }
 
@@ -101,7 +102,7 @@ class CompileLoopTest {
 
     Set<Flow> flows() {
       var flows = new HashSet<Flow>();
-      units.values().forEach(u -> flows.addAll(u.flows()));
+      Iterables.concat(units.values()).forEach(u -> flows.addAll(u.flows()));
       return flows;
     }
   }
@@ -154,7 +155,7 @@ class CompileLoopTest {
     commit(Edit.transaction(hv2));
     var first = follower.await(3);
     assertTrue(first.whole());
-    assertFalse(first.set().isEmpty());
+    assertFalse(follower.flows().isEmpty());
   }
 
   @Test

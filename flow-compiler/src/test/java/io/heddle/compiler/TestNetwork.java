@@ -7,6 +7,7 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.TransactionResult;
 import io.heddle.model.store.Edit;
+import io.heddle.plan.Feature;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.LogicalSwitch;
@@ -21,9 +22,14 @@ import java.util.UUID;
 /** A network under test: the real state machine, followed by the incremental compiler. */
 public final class TestNetwork {
   private Snapshot snapshot = Snapshot.empty();
-  private final Network network = new Network(Features.ALL);
+  private final Network network;
 
   public TestNetwork() {
+    this(Features.ALL);
+  }
+
+  public TestNetwork(List<Feature> features) {
+    network = new Network(features);
     network.update(snapshot, List.of());
   }
 

@@ -5,14 +5,18 @@ import io.heddle.openflow.message.ChecksumGroup;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.message.SwitchError;
-import io.heddle.openflow.message.UnitEncoder;
 import io.heddle.openflow.update.Bundle;
 import io.heddle.openflow.update.BundleDelivery;
-import io.heddle.openflow.update.FlowSummary;
+import io.heddle.openflow.update.LastSession;
 import io.heddle.openflow.update.Meters;
 import io.heddle.openflow.update.Reconciler;
+import io.heddle.openflow.update.SwitchPlan;
+import io.heddle.plan.FlowSum;
+import io.heddle.plan.Layer;
 import io.heddle.plan.Plans.PlanChange;
+import io.heddle.plan.Units;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.slf4j.Logger;
@@ -34,6 +38,7 @@ final class FlowInstaller {
   private final SwitchProblems switchProblems;
   private final FlowUpdate update;
   private final Reconciler reconciler = new Reconciler();
+  private final SwitchPlan plan = reconciler.plan();
   private final SwitchInventory inventory = new SwitchInventory();
   private final FailedBundles failedBundles = new FailedBundles();
 
@@ -48,7 +53,7 @@ final class FlowInstaller {
 
   private long confirmed;
 
-  /** Whether the next session may be using {@link #reconciler}. */
+  /** Whether the next session may be using {@link #plan}. */
   private boolean ended;
 
   FlowInstaller(
@@ -106,10 +111,10 @@ final class FlowInstaller {
   void end(boolean disconnected) {
     ended = true;
     if (dialogue.isIn(SessionStage.CURRENT)) {
-      var installed = Optional.of(reconciler).filter(all -> disconnected && !all.due());
+      Map<Layer, Units> installed = disconnected ? plan.layers() : Map.of();
       board.shared().remember(chassis, new LastSession(reconciler.zones(), installed));
     } else if (dialogue.isIn(SessionStage.BUNDLE) || dialogue.isIn(SessionStage.ENDED)) {
-      board.shared().remember(chassis, LastSession.of(update.ended().interrupted()));
+      board.shared().remember(chassis, new LastSession(update.ended().interrupted(), Map.of()));
     }
   }
 
@@ -146,7 +151,7 @@ final class FlowInstaller {
   /** Takes the reply to the expected barrier. */
   void barrierPassed() {
     switch (dialogue.stage()) {
-      case ZONES -> update.proceed(encoder());
+      case ZONES -> update.proceed(meters().possible());
       case BUNDLE -> settle();
       case ENDED -> complete();
       default -> {}
@@ -171,7 +176,7 @@ final class FlowInstaller {
 
   void plan(PlanChange change) {
     if (!ended) {
-      reconciler.plan(change);
+      plan.take(change);
       proceed();
     }
   }
@@ -180,7 +185,7 @@ final class FlowInstaller {
   void readSummary() {
     inventory.forget();
     inventory.expectSummary();
-    dialogue.ask(SessionStage.SUMMARY, Requests.summary(dialogue.nextXid(), FlowSummary.HIGH_BITS));
+    dialogue.ask(SessionStage.SUMMARY, Requests.summary(dialogue.nextXid(), FlowSum.HIGH_BITS));
   }
 
   /** Reads the meters and flows of the switch, to compare them with the plan. */
@@ -216,7 +221,7 @@ final class FlowInstaller {
 
   /** Sends the next changes unless a request is in progress. */
   private void proceed() {
-    if (dialogue.isIn(SessionStage.PLAN) && reconciler.planned()) {
+    if (dialogue.isIn(SessionStage.PLAN) && plan.isWhole()) {
       if (!inventory.hasSummary()) {
         var bundle = compare();
         if (bundle.isEmpty()) {
@@ -226,18 +231,18 @@ final class FlowInstaller {
       } else {
         recognise().ifPresentOrElse(this::sendAll, this::readFlows);
       }
-    } else if (dialogue.isIn(SessionStage.CURRENT) && reconciler.due()) {
+    } else if (dialogue.isIn(SessionStage.CURRENT) && plan.hasChanges()) {
       var bundle = reconciler.next();
       if (bundle.isEmpty()) {
-        confirm(reconciler.revision());
+        confirm(plan.revision());
         session.report();
       } else {
         inventory.meters().also(setupXid, bundle.meters()).ifPresent(outbox::send);
         inventory.groups().also(setupXid, bundle.groups()).ifPresent(outbox::send);
         send(bundle);
       }
-    } else if (dialogue.isIn(SessionStage.CURRENT) && reconciler.revision() != confirmed) {
-      confirm(reconciler.revision());
+    } else if (dialogue.isIn(SessionStage.CURRENT) && plan.revision() != confirmed) {
+      confirm(plan.revision());
     }
   }
 
@@ -250,12 +255,9 @@ final class FlowInstaller {
 
   /** Returns the changes if the summary proves which flows the switch has. */
   private Optional<Bundle> recognise() {
-    var summary = inventory.takeSummary();
+    var summary = inventory.takeSummary().sum();
     var last = board.shared().takeLastSession(chassis);
-    var bundle =
-        last.installed()
-            .flatMap(earlier -> reconciler.resume(earlier, summary, meters()))
-            .or(() -> reconciler.adopt(summary, meters(), last.zones()));
+    var bundle = reconciler.adopt(summary, meters(), last);
     bundle.ifPresentOrElse(
         known -> compared(summary.flows(), known), () -> board.shared().remember(chassis, last));
     return bundle;
@@ -287,19 +289,15 @@ final class FlowInstaller {
   }
 
   private void send(Bundle bundle) {
-    update.begin(bundle, reconciler.revision(), reconciler.zoned(), encoder());
-  }
-
-  private UnitEncoder encoder() {
-    return board.shared().encoder(inventory.meters().possible());
+    update.begin(bundle, plan.revision(), plan.zoned(), meters().possible());
   }
 
   /** Handles the outcome of the bundle. */
   private void settle() {
     var delivery = update.delivery();
-    delivery.refused().forEach(reconciler::refuse);
+    reconciler.refuse(delivery.bundle(), delivery.refused());
     if (delivery.committed()) {
-      changes += delivery.count();
+      changes += delivery.bundle().count();
       failedBundles.over();
       switchProblems.unblocked();
       update.committed(board.shared().scheduler().nanos());

@@ -1,10 +1,10 @@
 package io.heddle.openflow;
 
 import com.google.common.collect.Iterators;
+import io.heddle.flow.Flow;
 import io.heddle.openflow.message.ChecksumGroup;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Requests;
-import io.heddle.openflow.message.UnitEncoder;
 import io.heddle.openflow.update.BackendUses;
 import io.heddle.openflow.update.Bundle;
 import io.heddle.openflow.update.BundleDelivery;
@@ -12,7 +12,6 @@ import io.heddle.openflow.update.EndedConnections;
 import io.heddle.openflow.update.RepeatedDeletions;
 import io.heddle.openflow.update.ZonePreparation;
 import io.heddle.openflow.wire.ByteSlice;
-import io.heddle.plan.Unit;
 import io.heddle.punt.Injection;
 import java.util.Iterator;
 import java.util.List;
@@ -60,18 +59,19 @@ final class FlowUpdate {
    * Begins an update.
    *
    * @param revision revision of the plan that the switch has once the bundle has taken effect
-   * @param zoned the units of the plan that show the conntrack zones of ports and routers
+   * @param zoned the flows of the plan that show the conntrack zones of ports and routers
+   * @param limited whether the switch has meters
    */
-  void begin(Bundle bundle, long revision, Iterable<Unit> zoned, UnitEncoder encoder) {
+  void begin(Bundle bundle, long revision, Iterable<Flow> zoned, boolean limited) {
     zones = new ZonePreparation(bundle, revision);
     ended = EndedConnections.of(bundle, zoned);
-    proceed(encoder);
+    proceed(limited);
   }
 
   /** Deletes the connections of the next zones or, if none is left, sends the bundle. */
-  void proceed(UnitEncoder encoder) {
+  void proceed(boolean limited) {
     if (zones.isOver()) {
-      deliver(zones.bundle(), zones.revision(), encoder);
+      deliver(zones.bundle(), zones.revision(), limited);
       zones = new ZonePreparation(new Bundle(), 0);
     } else {
       outbox.send(zones.next(dialogue.nextXid()));
@@ -80,7 +80,7 @@ final class FlowUpdate {
   }
 
   /** Sends a small bundle in one piece, so that the switch wakes up only once for it. */
-  private void deliver(Bundle bundle, long revision, UnitEncoder encoder) {
+  private void deliver(Bundle bundle, long revision, boolean limited) {
     if (bundle.isEmpty()) {
       delivery = BundleDelivery.ofNothing(revision);
       dialogue.ask(SessionStage.BUNDLE, Requests.barrier(dialogue.nextXid()));
@@ -96,7 +96,7 @@ final class FlowUpdate {
     outbox.send(
         Iterators.concat(
             List.of(first, checksum).iterator(),
-            bundle.messages(encoder),
+            bundle.messages(limited),
             ending(delivery),
             afterFlows.get().stream().map(p -> ByteSlice.of(Requests.packetOut(p))).iterator(),
             Iterators.singletonIterator(barrier)));

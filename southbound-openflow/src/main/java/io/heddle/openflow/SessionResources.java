@@ -1,6 +1,6 @@
 package io.heddle.openflow;
 
-import io.heddle.openflow.message.UnitEncoder;
+import io.heddle.openflow.update.LastSession;
 import io.heddle.plan.Plans;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInReceiver;
@@ -20,8 +20,6 @@ final class SessionResources {
   private final OpenflowSettings settings;
   private final Scheduler scheduler;
   private final JoinQueue joins = new JoinQueue();
-  private final UnitEncoder encoder = new UnitEncoder(true);
-  private final UnitEncoder unlimitedEncoder = new UnitEncoder(false);
   private final LongAdder unsampled = new LongAdder();
   private final Map<UUID, LastSession> lastSessions = new ConcurrentHashMap<>();
 
@@ -59,13 +57,6 @@ final class SessionResources {
     return settings;
   }
 
-  /**
-   * @param limited whether the switch has meters
-   */
-  UnitEncoder encoder(boolean limited) {
-    return limited ? encoder : unlimitedEncoder;
-  }
-
   /** Packets that the meters of all switches kept from being sampled. */
   LongAdder unsampled() {
     return unsampled;
@@ -83,11 +74,5 @@ final class SessionResources {
   /** Drops the last session of a deleted chassis. */
   void forget(UUID chassis) {
     lastSessions.remove(chassis);
-  }
-
-  /** See {@link UnitEncoder#forgetOld}. */
-  void forgetOld() {
-    encoder.forgetOld();
-    unlimitedEncoder.forgetOld();
   }
 }

@@ -135,8 +135,8 @@ final class SwitchSession {
 
   /** Reads what the switch has counted for rows; fails unless this member controls the switch. */
   void count(Set<UUID> rows, CompletableFuture<Map<UUID, RowCount>> result) {
-    if (master() && flows.reconciler().planned()) {
-      counters.read(chassis, flows.reconciler().desired(), rows, result);
+    if (master() && flows.reconciler().plan().isWhole()) {
+      counters.read(chassis, flows.reconciler().plan().units(), rows, result);
     } else {
       result.completeExceptionally(new IllegalStateException("the switch is not ready"));
     }

@@ -346,7 +346,7 @@ final class Switchboard {
   void tick() {
     shared.packets().deputies().update();
     open.forEach(OpenflowConnection::tick);
-    shared.forgetOld();
+
     executor.execute(
         () -> {
           // A member that diverges loses its chassis without a commit.

@@ -17,12 +17,11 @@ import io.heddle.flow.Table;
 import io.heddle.openflow.message.FlowBytes;
 import io.heddle.openflow.message.MessageBuffer;
 import io.heddle.openflow.message.UnitBytes;
-import io.heddle.openflow.message.UnitEncoder;
 import io.heddle.openflow.update.FlowDump;
 import io.heddle.openflow.update.Meters;
 import io.heddle.openflow.update.Reconciler;
 import io.heddle.openflow.update.ZoneUses;
-import io.heddle.plan.Plans.PlanChange;
+import io.heddle.plan.Units;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -265,21 +264,23 @@ class FlowBytesTest {
             kept,
             Flow.of(Table.PHYSICAL_OUT, 3, Match.ALL));
     var reconciler = new Reconciler();
-    reconciler.plan(new PlanChange(1, true, List.of(before), List.of()));
+    reconciler
+        .plan()
+        .take(TablePlans.change(1, true, new Units(Units.NONE, List.of(before), List.of())));
     reconciler.resync(new FlowDump(), new Meters(), ZoneUses.NONE);
-    reconciler.plan(new PlanChange(2, false, List.of(after), List.of()));
+    reconciler
+        .plan()
+        .take(TablePlans.change(2, false, new Units(Units.NONE, List.of(after), List.of())));
 
-    var encoder = new UnitEncoder(true);
-    var messages = reconciler.next().messages(encoder);
+    var messages = reconciler.next().messages(true);
     var first = messages.next();
-    encoder.encode(before);
+    UnitBytes.of(before, true);
     assertSame(first.bytes(), messages.next().bytes());
   }
 
   @Test
   void aUnitIsEncodedOnce() {
-    var encoder = new UnitEncoder(true);
     var unit = unit("x", Flow.of(Table.PHYSICAL_OUT, 1, Match.ALL));
-    assertEquals(encoder.encode(unit), encoder.encode(unit));
+    assertEquals(UnitBytes.of(unit, true), UnitBytes.of(unit, true));
   }
 }

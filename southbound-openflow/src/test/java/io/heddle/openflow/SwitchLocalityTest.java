@@ -4,18 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Iterators;
+import io.heddle.compiler.FollowedNetwork;
 import io.heddle.compiler.TestNetwork;
 import io.heddle.model.Work;
 import io.heddle.model.progress.Progress;
-import io.heddle.model.store.Edit;
-import io.heddle.openflow.message.UnitEncoder;
 import io.heddle.openflow.update.FlowDump;
 import io.heddle.openflow.update.Meters;
 import io.heddle.openflow.update.Reconciler;
 import io.heddle.openflow.update.ZoneUses;
-import io.heddle.plan.Plans.PlanChange;
-import io.heddle.v1.Chassis;
-import java.util.List;
+import io.heddle.plan.Layer;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -30,46 +27,25 @@ class SwitchLocalityTest {
   private static final class Host {
     final Work work = new Work();
     final Reconciler reconciler = new Reconciler();
-    final UnitEncoder encoder = new UnitEncoder(true);
-    final TestNetwork network;
-    final UUID chassis;
+    final FollowedNetwork network;
 
     Host(int switches) {
-      network = TestNetwork.of(switches, 10, 1);
-      chassis = network.uuid(Chassis.class, "hv0");
-      var plan = network.network().plan(chassis).toList();
-      reconciler.plan(new PlanChange(1, true, plan, List.of()));
-      reconciler.resync(new FlowDump(), new Meters(), ZoneUses.NONE);
+      network = new FollowedNetwork(TestNetwork.of(switches, 10, 1));
+      network.follow("hv0", change -> work.run(() -> reconciler.plan().take(change)));
+      var first = reconciler.resync(new FlowDump(), new Meters(), ZoneUses.NONE);
       var any =
-          plan.stream()
-              .flatMap(unit -> unit.flows().stream())
-              .filter(flow -> flow.table().number() == 0)
-              .toList();
-      reconciler.refuse(any.get(0).cookie(), "a flow that the switch lacks for good");
+          reconciler.plan().layers().get(new Layer.Pipeline()).iterator().next().flows().get(0);
+      reconciler.refuse(first, Map.of(any.cookie(), "a flow that the switch lacks for good"));
     }
 
     long addPort(int n) {
-      var step =
-          network.commit(
-              Edit.observation(
-                  TestNetwork.port("new" + n, "s0", TestNetwork.address(50_000 + n)),
-                  TestNetwork.bind("new" + n, "hv0", 50_000 + n)));
-      var own =
-          step.units().entrySet().stream()
-              .filter(e -> network.network().layers(chassis).contains(e.getKey()))
-              .map(Map.Entry::getValue)
-              .toList();
-      var change =
-          new PlanChange(
-              1 + n,
-              false,
-              own.stream().flatMap(units -> units.set().stream()).toList(),
-              own.stream().flatMap(units -> units.removed().stream()).toList());
+      network.commit(
+          TestNetwork.port("new" + n, "s0", TestNetwork.address(50_000 + n)),
+          TestNetwork.bind("new" + n, "hv0", 50_000 + n));
       work.run(
           () -> {
-            reconciler.plan(change);
             var bundle = reconciler.next();
-            assertTrue(Iterators.size(bundle.messages(encoder)) > 0);
+            assertTrue(Iterators.size(bundle.messages(true)) > 0);
             assertFalse(reconciler.refused().isEmpty());
           });
       return work.take();

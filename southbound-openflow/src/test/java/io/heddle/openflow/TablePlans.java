@@ -3,12 +3,12 @@ package io.heddle.openflow;
 import io.heddle.flow.Flow;
 import io.heddle.plan.Layer;
 import io.heddle.plan.Plans;
+import io.heddle.plan.Plans.PlanChange;
 import io.heddle.plan.Unit;
 import io.heddle.plan.UnitKey;
-import java.util.ArrayList;
+import io.heddle.plan.Units;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,7 +16,7 @@ import java.util.UUID;
 
 /** Plans that a test sets. */
 final class TablePlans implements Plans {
-  private final Map<UUID, Map<UnitKey, Unit>> plans = new HashMap<>();
+  private final Map<UUID, Units> plans = new HashMap<>();
   private final Map<UUID, Set<Follower>> followers = new HashMap<>();
   private long revision = 100;
 
@@ -34,37 +34,29 @@ final class TablePlans implements Plans {
 
   /** Sets the chassis' plan and sends the difference to its followers. */
   synchronized long plan(UUID chassis, List<Unit> units) {
-    var next = new LinkedHashMap<UnitKey, Unit>();
-    units.forEach(u -> next.put(u.key(), u));
-    var before = plans.put(chassis, next);
+    var before = plans.put(chassis, new Units(Units.NONE, units, List.of()));
     revision++;
-    var change = before == null ? whole(chassis) : change(before, next);
+    var change = change(revision, before == null, plans.get(chassis));
     followers.getOrDefault(chassis, Set.of()).forEach(f -> f.planned(change));
     return revision;
   }
 
-  @SuppressWarnings("ReferenceEquality") // A unit is one object.
-  private PlanChange change(Map<UnitKey, Unit> before, Map<UnitKey, Unit> next) {
-    var set = new ArrayList<Unit>();
-    next.forEach(
-        (key, unit) -> {
-          if (before.get(key) != unit) {
-            set.add(unit);
-          }
-        });
-    var gone = before.keySet().stream().filter(k -> !next.containsKey(k)).toList();
-    return new PlanChange(revision, false, set, gone);
-  }
-
-  private PlanChange whole(UUID chassis) {
-    return new PlanChange(revision, true, List.copyOf(plans.get(chassis).values()), List.of());
+  static PlanChange change(long revision, boolean whole, Units units) {
+    long distinct = units.stream().flatMap(unit -> unit.flows().stream()).distinct().count();
+    return new PlanChange(
+        revision,
+        whole,
+        Map.of(new Layer.Pipeline(), units),
+        Set.of(),
+        distinct < units.sum().flows(),
+        List.of());
   }
 
   @Override
   public synchronized Following follow(UUID chassis, Follower follower) {
     followers.computeIfAbsent(chassis, c -> new HashSet<>()).add(follower);
     if (plans.containsKey(chassis)) {
-      follower.planned(whole(chassis));
+      follower.planned(change(revision, true, plans.get(chassis)));
     }
     return () -> unfollow(chassis, follower);
   }

@@ -1,7 +1,9 @@
 package io.heddle.openflow.message;
 
+import io.heddle.flow.Flow;
 import io.heddle.openflow.wire.ByteSlice;
 import io.heddle.plan.Unit;
+import java.util.List;
 
 /** A unit's flows, encoded as consecutive messages that add them. Shared by all switches. */
 public final class UnitBytes {
@@ -21,7 +23,12 @@ public final class UnitBytes {
    * @param limited whether the switch has meters for the flows
    */
   public static UnitBytes of(Unit unit, boolean limited) {
-    var flows = unit.flows();
+    return limited
+        ? unit.encoded(UnitBytes.class, first -> encode(first.flows(), true))
+        : encode(unit.flows(), false);
+  }
+
+  private static UnitBytes encode(List<Flow> flows, boolean limited) {
     var out = new MessageBuffer(TYPICAL_FLOW * flows.size());
     var ends = new int[flows.size()];
     for (int i = 0; i < ends.length; i++) {

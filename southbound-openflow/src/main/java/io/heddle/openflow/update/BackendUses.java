@@ -3,7 +3,6 @@ package io.heddle.openflow.update;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.heddle.flow.Bits;
-import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.StatefulActions.BackendUse;
@@ -14,7 +13,6 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /** The back ends whose connections end when the last flow of a switch that declares them goes. */
 public final class BackendUses {
@@ -23,15 +21,15 @@ public final class BackendUses {
 
   private final SetMultimap<Integer, NatRule> rules = HashMultimap.create();
 
-  /** Adds a use by one more flow; returns whether it is the first. */
-  boolean add(BackendUse use) {
-    use.rule().ifPresent(rule -> rules.put(rule.zone(), rule));
-    return flows.merge(use, 1, Integer::sum) == 1;
-  }
-
-  void remove(BackendUse use) {
-    flows.computeIfPresent(use, (u, count) -> count == 1 ? null : count - 1);
-    use.rule().filter(any -> !contains(use)).ifPresent(rule -> rules.remove(rule.zone(), rule));
+  /** Changes the number of flows with a use; returns whether they are its first. */
+  boolean add(BackendUse use, int more) {
+    int now = ZoneUses.count(flows, use, more);
+    if (now == 0) {
+      use.rule().ifPresent(rule -> rules.remove(rule.zone(), rule));
+    } else {
+      use.rule().ifPresent(rule -> rules.put(rule.zone(), rule));
+    }
+    return now == more;
   }
 
   Set<NatRule> rulesIn(int zone) {
@@ -44,14 +42,6 @@ public final class BackendUses {
 
   Set<BackendUse> all() {
     return flows.keySet();
-  }
-
-  static void forEach(Flow flow, Consumer<BackendUse> sink) {
-    for (int i = 0; i < flow.actions().size(); i++) {
-      if (flow.actions().get(i) instanceof BackendUse use) {
-        sink.accept(use);
-      }
-    }
   }
 
   /** Reads the declaration in a note action that begins with {@link Notes#BACKEND}. */

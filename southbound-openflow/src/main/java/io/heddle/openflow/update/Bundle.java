@@ -6,7 +6,6 @@ import io.heddle.flow.StatefulActions.BackendUse;
 import io.heddle.openflow.message.FlowBytes;
 import io.heddle.openflow.message.MessageBuffer;
 import io.heddle.openflow.message.UnitBytes;
-import io.heddle.openflow.message.UnitEncoder;
 import io.heddle.openflow.wire.ByteSlice;
 import io.heddle.plan.Unit;
 import java.util.ArrayList;
@@ -40,10 +39,6 @@ public final class Bundle {
   private int count;
   private long checksum;
 
-  void delete(Flow flow) {
-    delete(flow.table().number(), flow.cookie());
-  }
-
   void delete(int table, long cookie) {
     FlowBytes.delete(deletions, table, cookie);
     count++;
@@ -59,10 +54,9 @@ public final class Bundle {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // A unit is one object.
   void add(Unit unit, int flow) {
     count++;
-    keep(unit.flows().get(flow));
+
     int last = added.size() - 1;
     if (last >= 0 && added.get(last).unit() == unit && added.get(last).end() == flow) {
       added.set(last, new Run(unit, added.get(last).first(), flow + 1));
@@ -71,10 +65,17 @@ public final class Bundle {
     }
   }
 
-  /** Records that the flow is, or stays, on the switch and needs its meters and groups. */
-  void keep(Flow flow) {
-    meters.add(flow);
-    Groups.collect(flow, groups);
+  /** The units with added flows. */
+  List<Unit> units() {
+    return added.stream().map(Run::unit).distinct().toList();
+  }
+
+  /** Records the meter or group of a flow that is added, or stays. */
+  void needs(Action need) {
+    meters.add(need);
+    if (need instanceof Action.Group group) {
+      groups.add(group);
+    }
   }
 
   /** Groups that the added and kept flows need. */
@@ -144,10 +145,14 @@ public final class Bundle {
     return count;
   }
 
-  /** Returns whole messages, in order. May be called only once. */
-  public Iterator<ByteSlice> messages(UnitEncoder encoder) {
+  /**
+   * Returns whole messages, in order. May be called only once.
+   *
+   * @param limited whether the switch has meters
+   */
+  public Iterator<ByteSlice> messages(boolean limited) {
     cutDeletions();
-    return new Messages(encoder);
+    return new Messages(limited);
   }
 
   /**
@@ -158,18 +163,18 @@ public final class Bundle {
   }
 
   private final class Messages implements Iterator<ByteSlice> {
-    private final UnitEncoder encoder;
+    private final boolean limited;
     private int nextDeletion;
     private int nextRun;
 
     /** Next flow of the current run; -1 before the run has begun. */
     private int place = -1;
 
-    /** The encoded unit of the current run, which the encoder may drop between two pieces. */
+    /** The encoded unit of the current run. */
     private UnitBytes bytes;
 
-    Messages(UnitEncoder encoder) {
-      this.encoder = encoder;
+    Messages(boolean limited) {
+      this.limited = limited;
     }
 
     @Override
@@ -188,10 +193,9 @@ public final class Bundle {
       return piece(added.get(nextRun));
     }
 
-    @SuppressWarnings("ReferenceEquality") // A unit is one object.
     private ByteSlice piece(Run run) {
       if (place < 0 && (nextRun == 0 || added.get(nextRun - 1).unit() != run.unit())) {
-        bytes = encoder.encode(run.unit());
+        bytes = UnitBytes.of(run.unit(), limited);
       }
       int first = place < 0 ? run.first() : place;
       var slice = bytes.slice(first, run.end(), PIECE);

@@ -51,9 +51,8 @@ public final class BundleDelivery {
     return delivery;
   }
 
-  /** Number of deleted and added flows. */
-  public int count() {
-    return bundle.count();
+  public Bundle bundle() {
+    return bundle;
   }
 
   public long revision() {

@@ -1,6 +1,7 @@
 package io.heddle.openflow.update;
 
 import com.google.common.collect.Sets;
+import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.StatefulActions.BackendUse;
@@ -10,7 +11,6 @@ import io.heddle.openflow.message.SwitchError;
 import io.heddle.pipeline.BackendZones;
 import io.heddle.pipeline.MovingConnections;
 import io.heddle.pipeline.NatChanges;
-import io.heddle.plan.Unit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -62,15 +62,17 @@ public final class EndedConnections {
 
   /**
    * @param bundle changes after which the switch has no flow with certain back ends
-   * @param zoned the units of the plan that show the conntrack zones of ports and routers
+   * @param zoned the flows of the plan that show the conntrack zones of ports and routers
    */
-  public static EndedConnections of(Bundle bundle, Iterable<Unit> zoned) {
+  public static EndedConnections of(Bundle bundle, Iterable<Flow> zoned) {
     var uses = bundle.ended();
     if (uses.isEmpty()) {
       return NONE;
     }
     var zones = new BackendZones();
-    zoned.forEach(unit -> unit.flows().forEach(zones::add));
+    if (uses.stream().anyMatch(use -> use.rule().isEmpty())) {
+      zoned.forEach(zones::add);
+    }
     // A switch may have lost its load balancers together with these back ends.
     bundle.before().forEach(unit -> unit.flows().forEach(zones::add));
     var all = new ArrayList<Ended>();
@@ -99,7 +101,7 @@ public final class EndedConnections {
   /** The back ends that have gone, for the next connection if this one ends too early. */
   public ZoneUses interrupted() {
     var remaining = new ZoneUses();
-    uses.forEach(remaining.backends()::add);
+    uses.forEach(use -> remaining.add(use, 1));
     return remaining;
   }
 

@@ -3,6 +3,7 @@ package io.heddle.openflow.update;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Table;
 import io.heddle.openflow.message.Multipart;
+import io.heddle.plan.LongHashMap;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -3,9 +3,9 @@ package io.heddle.openflow.update;
 import io.heddle.flow.Table;
 import io.heddle.openflow.message.ChecksumGroup;
 import io.heddle.openflow.message.Protocol;
+import io.heddle.plan.FlowSum;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
-import java.util.stream.IntStream;
 
 /**
  * What a switch tells about its flows in three short replies. The {@link ChecksumGroup} shows which
@@ -14,9 +14,6 @@ import java.util.stream.IntStream;
  * write cookies of at most 32 bits, while Heddle's are hashes of 64.
  */
 public final class FlowSummary {
-  /** The bits of a cookie that are zero in a short one. */
-  public static final long HIGH_BITS = -1L << Integer.SIZE;
-
   /** Size of a table's statistics, in bytes (OpenFlow 1.3 section 7.3.5.4). */
   private static final int TABLE_STATS = 24;
 
@@ -24,10 +21,10 @@ public final class FlowSummary {
   private static final int AGGREGATE = 24;
 
   private static final int FLOWS_AT = 16;
-  static final int TABLES = 256;
 
   private OptionalLong checksum = OptionalLong.empty();
-  private final int[] flowsOfTables = new int[TABLES];
+  private int flows;
+  private long tables;
   private int shortCookies = -1;
 
   /**
@@ -41,7 +38,11 @@ public final class FlowSummary {
           ChecksumGroup.read(body).ifPresent(found -> checksum = OptionalLong.of(found));
       case Protocol.MULTIPART_TABLE -> {
         for (int at = 0; at + TABLE_STATS <= body.limit(); at += TABLE_STATS) {
-          flowsOfTables[body.get(at) & 0xff] = body.getInt(at + 4);
+          int table = body.get(at) & 0xff;
+          if (Table.of(table).filter(Table::learned).isEmpty()) {
+            flows += body.getInt(at + 4);
+            tables += body.getInt(at + 4) * FlowSum.weight(table);
+          }
         }
       }
       case Protocol.MULTIPART_AGGREGATE ->
@@ -55,20 +56,8 @@ public final class FlowSummary {
     return checksum.isPresent();
   }
 
-  /** Whether the switch has exactly these flows, apart from those that it has learned. */
-  boolean proves(SentFlows flows) {
-    return checksum.equals(OptionalLong.of(flows.sum()))
-        && shortCookies == flows.shortCookies()
-        && writtenTables().allMatch(table -> flowsOfTables[table] == flows.inTable(table));
-  }
-
-  /** Number of flows, apart from those that the switch has learned. */
-  public int flows() {
-    return writtenTables().map(table -> flowsOfTables[table]).sum();
-  }
-
-  private static IntStream writtenTables() {
-    return IntStream.range(0, TABLES)
-        .filter(table -> Table.of(table).filter(Table::learned).isEmpty());
+  /** The totals of the flows, apart from those that the switch has learned. Needs the checksum. */
+  public FlowSum sum() {
+    return new FlowSum(flows, checksum.orElseThrow(), tables, shortCookies);
   }
 }

@@ -1,12 +1,10 @@
 package io.heddle.openflow.update;
 
 import io.heddle.flow.Action;
-import io.heddle.flow.Flow;
 import io.heddle.openflow.message.MessageBuffer;
 import io.heddle.openflow.message.Requests;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -17,37 +15,6 @@ import java.util.Set;
  */
 public final class Groups {
   private final Set<Action.Group> installed = new HashSet<>();
-
-  /** Adds the groups of a flow. */
-  static void collect(Flow flow, Set<Action.Group> to) {
-    collect(flow.actions(), to);
-  }
-
-  private static void collect(List<Action> actions, Set<Action.Group> to) {
-    for (int i = 0; i < actions.size(); i++) {
-      var action = actions.get(i);
-      if (action instanceof Action.Group select) {
-        to.add(select);
-      } else if (action instanceof Action.Clone clone) {
-        collect(clone.actions(), to);
-      }
-    }
-  }
-
-  static boolean areNamedBy(Flow flow) {
-    return areNamedBy(flow.actions());
-  }
-
-  private static boolean areNamedBy(List<Action> actions) {
-    for (int i = 0; i < actions.size(); i++) {
-      var action = actions.get(i);
-      if (action instanceof Action.Group
-          || (action instanceof Action.Clone clone && areNamedBy(clone.actions()))) {
-        return true;
-      }
-    }
-    return false;
-  }
 
   /** Clears the known groups, so that all are sent again. */
   public void forget() {

@@ -16,7 +16,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * The meters of a switch. A meter must exist before the flows that name it: Open vSwitch does not
@@ -29,20 +28,19 @@ public final class Meters {
 
   /** The meters that flows name, by ID. */
   static final class Needed {
-    private final Map<Integer, Limit> byId = new TreeMap<>();
+    private final Map<Integer, Limit> byId = new HashMap<>();
 
     /** The kinds of packets that meters of rows limit, by ID. */
     private final Map<Integer, Meter> kinds = new HashMap<>();
 
-    void add(Flow flow) {
-      flow.punt().ifPresent(this::add);
-      flow.police().ifPresent(this::add);
-    }
-
-    private void add(Action.Punt punt) {
-      add(punt.limit());
-      if (Meter.defined(punt.limit().id())) {
-        kinds.put(punt.limit().id(), punt.reason().meter());
+    void add(Action need) {
+      if (need instanceof Action.Police police) {
+        add(police.limit());
+      } else if (need instanceof Action.Punt punt) {
+        add(punt.limit());
+        if (Meter.defined(punt.meterId())) {
+          kinds.put(punt.meterId(), punt.reason().meter());
+        }
       }
     }
 
@@ -132,8 +130,8 @@ public final class Meters {
         && flow.police().filter(this::missing).isEmpty();
   }
 
-  boolean serveAll(SentFlows flows) {
-    return flows.dependent().stream().allMatch(this::serve);
+  boolean serveAll(Needed needed) {
+    return needed.byId.values().stream().noneMatch(this::missing);
   }
 
   private boolean missing(Limit limit) {
@@ -142,7 +140,7 @@ public final class Meters {
 
   /** Returns messages that add or update the needed and the shared meters and delete all others. */
   public Optional<byte[]> exactly(int xid, Needed needed) {
-    var all = new TreeMap<>(needed.byId);
+    var all = new HashMap<>(needed.byId);
     Arrays.stream(Punt.values())
         .map(reason -> new Action.Punt(reason).limit())
         .forEach(limit -> all.put(limit.id(), limit));

@@ -1,22 +1,18 @@
 package io.heddle.openflow.update;
 
 import io.heddle.flow.Action;
-import io.heddle.flow.Flow;
 import io.heddle.flow.StatefulActions.BackendUse;
-import io.heddle.pipeline.BackendZones;
-import io.heddle.plan.Plans.PlanChange;
+import io.heddle.plan.FlowSum;
+import io.heddle.plan.LongHashMap;
 import io.heddle.plan.Unit;
 import io.heddle.plan.UnitKey;
-import io.heddle.plan.Units;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 
 /**
  * Compares the flows that one switch should have with those that it was sent. It does no input or
@@ -31,117 +27,17 @@ public final class Reconciler {
    */
   public record Refused(UnitKey unit, String reason) {}
 
-  private final Units desired = new Units();
-
-  /** Those of these units that show in which conntrack zones there can be connections. */
-  private final Units zoned = new Units();
-
-  /** Units that changed since the last bundle, as they were then. */
-  private Map<UnitKey, Optional<Unit>> dirty = new LinkedHashMap<>();
-
-  /** The flows as of the last bundle. */
-  private SentFlows sent = new SentFlows(0);
-
-  /** Conntrack zones that these flows use. */
-  private ZoneUses zones = new ZoneUses();
-
-  /**
-   * Cookies of refused flows and the reasons. Such a flow is not sent again until its unit changes.
-   */
-  private final Map<Long, String> refused = new HashMap<>();
-
-  /**
-   * The result of {@link #refused()}, which searches the plan; empty after a change to these flows.
-   */
-  private Optional<List<Refused>> listed = Optional.empty();
-
-  private boolean planned;
-  private boolean synced;
+  private final SwitchPlan plan = new SwitchPlan();
   private final ChangedRules rules = new ChangedRules();
-  private long revision;
 
-  public void plan(PlanChange change) {
-    change.removed().forEach(this::drop);
-    if (change.whole()) {
-      dropAllBut(change.set());
-      desired.expect(change.set().size());
-      planned = true;
-    }
-    change.set().forEach(this::set);
-    revision = change.revision();
-  }
+  /** By cookie. Such a flow is not sent again until its unit changes. */
+  private final Map<Long, Refused> refused = new HashMap<>();
 
-  private void dropAllBut(List<Unit> units) {
-    if (!desired.isEmpty()) {
-      var stays = new HashSet<UnitKey>();
-      units.forEach(u -> stays.add(u.key()));
-      var goes = new ArrayList<UnitKey>();
-      desired.forEach(
-          u -> {
-            if (!stays.contains(u.key())) {
-              goes.add(u.key());
-            }
-          });
-      goes.forEach(this::drop);
-    }
-  }
+  private ZoneUses zones = new ZoneUses();
+  private FlowSum sent = FlowSum.ZERO;
 
-  private void drop(UnitKey key) {
-    var before = desired.remove(key);
-    zoned.remove(key);
-    if (before.isPresent()) {
-      changed(key, before);
-    }
-  }
-
-  @SuppressWarnings("ReferenceEquality") // A unit is one object.
-  private void set(Unit unit) {
-    var before = desired.put(unit);
-    if (showsZones(unit)) {
-      zoned.put(unit);
-    } else if (before.isPresent()) {
-      zoned.remove(unit.key());
-    }
-    if (before.isEmpty() || before.get() != unit) {
-      changed(unit.key(), before);
-    }
-  }
-
-  private static boolean showsZones(Unit unit) {
-    // By index, because there are very many units.
-    for (int i = 0; i < unit.flows().size(); i++) {
-      if (BackendZones.areShownBy(unit.flows().get(i))) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /** Before the first read-back there is nothing to compare with, so changes are not recorded. */
-  private void changed(UnitKey key, Optional<Unit> before) {
-    if (synced) {
-      dirty.putIfAbsent(key, before);
-    }
-  }
-
-  /** Whether the whole plan has arrived. */
-  public boolean planned() {
-    return planned;
-  }
-
-  /** The whole plan. */
-  public Iterable<Unit> desired() {
-    return desired;
-  }
-
-  /** The units of the plan that show in which conntrack zones there can be connections. */
-  public Iterable<Unit> zoned() {
-    return zoned;
-  }
-
-  /** Revision of the newest plan. */
-  public long revision() {
-    return revision;
+  public SwitchPlan plan() {
+    return plan;
   }
 
   /** Conntrack zones that flows use as of the last bundle. */
@@ -149,162 +45,41 @@ public final class Reconciler {
     return zones;
   }
 
-  /** Whether there are changes to send. */
-  public boolean due() {
-    return !dirty.isEmpty();
-  }
-
   /** Number of flows on the switch as of the last bundle, without refused flows. */
   public int flows() {
-    return sent.size() - refused.size();
+    return sent.flows() - refused.size();
   }
 
   /** Returns the changes since the last bundle and records them as sent. */
   public Bundle next() {
-    var bundle = new Bundle();
-    for (var key : dirty.keySet()) {
-      desired.get(key).ifPresent(now -> send(bundle, now));
-    }
-    dirty.values().forEach(before -> before.ifPresent(unit -> forget(bundle, unit)));
-    // Clearing would take as long as the largest change so far.
-    dirty = new LinkedHashMap<>();
-    sent.compact();
-    bundle.leadsTo(sent.sum());
-    return rules.endIn(bundle, zones);
-  }
-
-  private void send(Bundle bundle, Unit unit) {
-    for (int i = 0; i < unit.flows().size(); i++) {
-      long cookie = unit.flows().get(i).cookie();
-      boolean again = refused.remove(cookie) != null;
-      if (again) {
-        listed = Optional.empty();
-      }
-      boolean first = sent.add(unit.flows().get(i));
-      if (first || again) {
-        bundle.add(unit, i);
-      }
-      if (first) {
-        ZoneUses.forEach(unit.flows().get(i), use -> begin(bundle, use, ZoneUses.NONE));
-        BackendUses.forEach(unit.flows().get(i), use -> declare(bundle, use, ZoneUses.NONE));
-      }
-    }
+    return complete(changes(), ZoneUses.NONE);
   }
 
   /**
-   * Requires that the zone's connections are deleted if it gets a new owner, which must not inherit
-   * them.
-   */
-  private void begin(Bundle bundle, Action.ZoneOwner use, ZoneUses before) {
-    if (zones.add(use) && !before.contains(use)) {
-      bundle.flush(use.zone());
-    }
-  }
-
-  /** Requires that the connections which bypass a new service or NAT rule are deleted. */
-  private void declare(Bundle bundle, BackendUse use, ZoneUses before) {
-    if (zones.backends().add(use) && !before.backends().contains(use)) {
-      use.rule().ifPresent(rules::add);
-      if (use.declaresService()) {
-        bundle.end(use.untranslated());
-      }
-    }
-  }
-
-  /** Requires that the connections with a back end are deleted if no flow declares it any more. */
-  private void end(Bundle bundle, BackendUse use) {
-    if (!use.declaresService() && !zones.backends().contains(use)) {
-      use.rule().ifPresentOrElse(rules::remove, () -> bundle.end(use));
-    }
-  }
-
-  private void forget(Bundle bundle, Unit unit) {
-    bundle.replaces(unit);
-    for (var flow : unit.flows()) {
-      if (refused.containsKey(flow.cookie())) {
-        listed = Optional.empty();
-      }
-      boolean last = sent.remove(flow);
-      if (last) {
-        ZoneUses.forEach(flow, zones::remove);
-        BackendUses.forEach(
-            flow,
-            use -> {
-              zones.backends().remove(use);
-              end(bundle, use);
-            });
-      }
-      if (last && refused.remove(flow.cookie()) == null) {
-        bundle.delete(flow);
-      }
-    }
-  }
-
-  /**
-   * Continues where the session before has ended, if the switch still has those flows. Only units
-   * that have changed since are examined.
+   * Continues from the version of the plan that the switch has, as after a takeover.
    *
-   * @param earlier has sent its whole plan, and must not be used afterwards
-   * @return as {@link #resync}; empty if the switch has other flows
+   * @param reported the totals of the switch's flows
+   * @return as {@link #resync}, which must follow if the switch has other flows or lacks a meter
    */
-  @SuppressWarnings("ReferenceEquality") // A unit is one object.
-  public Optional<Bundle> resume(Reconciler earlier, FlowSummary summary, Meters meters) {
-    if (!summary.proves(earlier.sent) || !meters.serveAll(earlier.sent)) {
-      return Optional.empty();
-    }
-    startFrom(earlier.sent, earlier.zones);
-    for (var unit : desired) {
-      var before = earlier.desired.remove(unit.key());
-      if (before.isEmpty() || before.get() != unit) {
-        dirty.put(unit.key(), before);
-      }
-    }
-    earlier.desired.forEach(gone -> dirty.put(gone.key(), Optional.of(gone)));
-    return Optional.of(first());
-  }
-
-  /**
-   * Records the plan as sent if the switch has it already, as after a takeover.
-   *
-   * @return as {@link #resync}; empty if the switch has other flows
-   */
-  public Optional<Bundle> adopt(FlowSummary summary, Meters meters, ZoneUses last) {
-    var flows = new SentFlows(plannedFlows());
+  public Optional<Bundle> adopt(FlowSum reported, Meters meters, LastSession last) {
+    var installed = plan.recognise(reported, last.layers());
     var uses = new ZoneUses();
-    Consumer<Flow> count =
-        flow -> {
-          if (flows.add(flow)) {
-            uses.addAll(flow);
-          }
-        };
-    desired.forEach(unit -> unit.flows().forEach(count));
-    if (!summary.proves(flows) || !meters.serveAll(flows)) {
+    var needed = new Meters.Needed();
+    for (var layer : installed.orElse(List.of())) {
+      layer.forEachNeed(
+          (need, count) -> {
+            uses.add(need, count);
+            needed.add(need);
+          });
+    }
+    if (installed.isEmpty() || !meters.serveAll(needed)) {
       return Optional.empty();
     }
-    startFrom(flows, uses);
-    var bundle = first();
-    last.backends().all().forEach(use -> end(bundle, use));
-    return Optional.of(rules.endIn(bundle, zones));
-  }
-
-  /** Returns the first bundle for a switch with known flows. */
-  private Bundle first() {
-    refused.clear();
-    var bundle = next();
-    sent.dependent().forEach(bundle::keep);
-    return bundle;
-  }
-
-  private void startFrom(SentFlows flows, ZoneUses uses) {
-    sent = flows;
     zones = uses;
-    dirty.clear();
-    synced = true;
-    listed = Optional.empty();
-  }
-
-  private int plannedFlows() {
-    return desired.stream().mapToInt(unit -> unit.flows().size()).sum();
+    refused.clear();
+    var bundle = changes();
+    forEachNeed((need, count) -> bundle.needs(need));
+    return Optional.of(complete(bundle, last.zones()));
   }
 
   /**
@@ -317,72 +92,125 @@ public final class Reconciler {
    */
   public Bundle resync(FlowDump dump, Meters meters, ZoneUses last) {
     var bundle = new Bundle();
+    var used = dump.size() == 0 ? last : dump.zones();
+    zones = new ZoneUses();
+    forEachNeed((need, count) -> begin(bundle, need, count, used));
+    used.backends().all().forEach(use -> end(bundle, use));
+    boolean served = meters.serveAll(bundle.meters());
     var has = dump.index();
     var kept = new BitSet(dump.size());
-    startFrom(new SentFlows(plannedFlows()), new ZoneUses());
-    var used = dump.size() == 0 ? last : dump.zones();
-    Consumer<Action.ZoneOwner> zone = use -> begin(bundle, use, used);
-    Consumer<BackendUse> backend = use -> declare(bundle, use, used);
-    for (var unit : desired) {
-      for (int i = 0; i < unit.flows().size(); i++) {
-        var flow = unit.flows().get(i);
-        if (!sent.add(flow)) {
-          continue;
-        }
-        ZoneUses.forEach(flow, zone);
-        BackendUses.forEach(flow, backend);
-        int found = has.get(flow.cookie()) - 1;
-        if (found >= 0 && dump.agrees(found, flow) && meters.serve(flow)) {
-          kept.set(found);
-          bundle.keep(flow);
-          refused.remove(flow.cookie());
-        } else if (!refused.containsKey(flow.cookie())) {
-          bundle.add(unit, i);
-        }
-      }
-    }
-    used.backends().all().forEach(use -> end(bundle, use));
-    last.backends().all().forEach(use -> end(bundle, use));
-    sent.compact();
-    bundle.leadsTo(sent.sum());
-    refused.keySet().removeIf(cookie -> !sent.contains(cookie));
+    var planned =
+        plan.restart(
+            (unit, i) -> {
+              var flow = unit.flows().get(i);
+              int found = has.get(flow.cookie()) - 1;
+              if (found >= 0 && dump.agrees(found, flow) && (served || meters.serve(flow))) {
+                kept.set(found);
+                refused.remove(flow.cookie());
+              } else if (!refused.containsKey(flow.cookie())) {
+                bundle.add(unit, i);
+              }
+            });
+    refused.keySet().removeIf(cookie -> planned.get(cookie) == 0);
     for (int i = kept.nextClearBit(0); i < dump.size(); i = kept.nextClearBit(i + 1)) {
       bundle.delete(dump.table(i), dump.cookie(i));
     }
     // No flow of the plan has learned these. A version with other table numbers may have written
     // them.
     dump.learned().stream()
-        .filter(flows -> !sent.contains(flows.cookie()))
+        .filter(flows -> planned.get(flows.cookie()) == 0)
         .forEach(flows -> bundle.delete(flows.table(), flows.cookie()));
-    return rules.endIn(bundle, zones);
+    return complete(bundle, last);
   }
 
-  /** Records that the switch refused a flow. */
-  public void refuse(long cookie, String reason) {
-    if (sent.contains(cookie)) {
-      refused.put(cookie, reason);
-      listed = Optional.empty();
+  /** Records why the switch has refused flows of a bundle, by their cookies. */
+  public void refuse(Bundle bundle, Map<Long, String> reasons) {
+    for (var unit : reasons.isEmpty() ? List.<Unit>of() : bundle.units()) {
+      for (var flow : unit.flows()) {
+        if (reasons.containsKey(flow.cookie())) {
+          refused.put(flow.cookie(), new Refused(unit.key(), reasons.get(flow.cookie())));
+        }
+      }
     }
   }
 
   /** All refused flows with their units. */
   public List<Refused> refused() {
-    if (listed.isEmpty()) {
-      listed = Optional.of(refused.isEmpty() ? List.of() : findRefused());
-    }
-    return listed.get();
+    return List.copyOf(refused.values());
   }
 
-  private List<Refused> findRefused() {
-    var found = new ArrayList<Refused>();
-    for (var unit : desired) {
-      for (var flow : unit.flows()) {
-        var reason = refused.get(flow.cookie());
-        if (reason != null) {
-          found.add(new Refused(unit.key(), reason));
+  private void forEachNeed(ObjIntConsumer<Action> each) {
+    plan.layers().values().forEach(layer -> layer.forEachNeed(each));
+  }
+
+  private Bundle changes() {
+    var bundle = new Bundle();
+    var changes = plan.takeChanges();
+    // Additions first, so that a zone that stays in use never loses its owner.
+    changes.added().forEach(unit -> send(bundle, unit, changes.flows()));
+    changes.removed().forEach(unit -> forget(bundle, unit, changes.flows()));
+    return bundle;
+  }
+
+  private void send(Bundle bundle, Unit unit, LongHashMap due) {
+    Consumer<Action> begin = need -> begin(bundle, need, 1, ZoneUses.NONE);
+    for (int i = 0; i < unit.flows().size(); i++) {
+      var flow = unit.flows().get(i);
+      flow.forEachNeed(begin);
+      if (refused.remove(flow.cookie()) != null || due.get(flow.cookie()) > 0) {
+        due.put(flow.cookie(), 0);
+        bundle.add(unit, i);
+      }
+    }
+  }
+
+  private void forget(Bundle bundle, Unit unit, LongHashMap due) {
+    bundle.replaces(unit);
+    for (var flow : unit.flows()) {
+      flow.forEachNeed(
+          need -> {
+            zones.add(need, -1);
+            end(bundle, need);
+          });
+      if (due.get(flow.cookie()) < 0) {
+        due.put(flow.cookie(), 0);
+        if (refused.remove(flow.cookie()) == null) {
+          bundle.delete(flow.table().number(), flow.cookie());
         }
       }
     }
-    return found;
+  }
+
+  /**
+   * Counts a need. The new owner of a zone must not inherit its connections, and no connection must
+   * bypass a new service or NAT rule.
+   */
+  private void begin(Bundle bundle, Action need, int count, ZoneUses before) {
+    bundle.needs(need);
+    boolean first = zones.add(need, count);
+    if (first && need instanceof Action.ZoneOwner use && !before.contains(use)) {
+      bundle.flush(use.zone());
+    } else if (first && need instanceof BackendUse use && !before.backends().contains(use)) {
+      use.rule().ifPresent(rules::add);
+      if (use.declaresService()) {
+        bundle.end(use.untranslated());
+      }
+    }
+  }
+
+  /** Requires that the connections with a back end are deleted if no flow declares it any more. */
+  private void end(Bundle bundle, Action need) {
+    if (need instanceof BackendUse use
+        && !use.declaresService()
+        && !zones.backends().contains(use)) {
+      use.rule().ifPresentOrElse(rules::remove, () -> bundle.end(use));
+    }
+  }
+
+  private Bundle complete(Bundle bundle, ZoneUses last) {
+    last.backends().all().forEach(use -> end(bundle, use));
+    sent = plan.sum();
+    bundle.leadsTo(sent.cookies());
+    return rules.endIn(bundle, zones);
   }
 }

@@ -1,17 +1,15 @@
 package io.heddle.openflow.update;
 
 import io.heddle.flow.Action;
-import io.heddle.flow.Flow;
 import io.heddle.flow.StatefulActions.ZoneOwner;
 import io.heddle.openflow.message.NatNotes;
 import io.heddle.openflow.message.Notes;
 import io.heddle.openflow.message.Protocol;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -30,10 +28,6 @@ public final class ZoneUses {
 
   private final BackendUses backends = new BackendUses();
 
-  // Fields, because they are needed for each of millions of flows.
-  private final Consumer<ZoneOwner> addZone = this::add;
-  private final Consumer<Action.BackendUse> addBackend = backends::add;
-
   /** The back ends whose connections depend on the same flows. */
   public BackendUses backends() {
     return backends;
@@ -51,34 +45,20 @@ public final class ZoneUses {
     return flows.containsKey(use);
   }
 
-  /** Adds a use by one more flow; returns whether it is the first. */
-  boolean add(ZoneOwner use) {
-    return flows.merge(use, 1, Integer::sum) == 1;
+  /**
+   * Changes the number of flows with a need, if that is a zone or a back end. Returns whether they
+   * are its first.
+   */
+  boolean add(Action need, int more) {
+    return need instanceof ZoneOwner use
+        ? count(flows, use, more) == more
+        : need instanceof Action.BackendUse backend && backends.add(backend, more);
   }
 
-  /** Adds the zones and back ends of one more flow. */
-  void addAll(Flow flow) {
-    forEach(flow, addZone);
-    BackendUses.forEach(flow, addBackend);
-  }
-
-  void remove(ZoneOwner use) {
-    flows.computeIfPresent(use, (u, count) -> count == 1 ? null : count - 1);
-  }
-
-  static void forEach(Flow flow, Consumer<ZoneOwner> sink) {
-    forEach(flow.actions(), sink);
-  }
-
-  private static void forEach(List<Action> actions, Consumer<ZoneOwner> sink) {
-    for (int i = 0; i < actions.size(); i++) {
-      var action = actions.get(i);
-      if (action instanceof ZoneOwner owner) {
-        sink.accept(owner);
-      } else if (action instanceof Action.Clone clone) {
-        forEach(clone.actions(), sink);
-      }
-    }
+  /** Adds to a count and returns the result. */
+  static <T> int count(Map<T, Integer> counts, T key, int more) {
+    return Objects.requireNonNullElse(
+        counts.merge(key, more, (a, b) -> a + b == 0 ? null : a + b), 0);
   }
 
   /**
@@ -118,11 +98,11 @@ public final class ZoneUses {
     } else if (subtype == Protocol.NX_NOTE
         && length == Notes.ZONE_LENGTH
         && flow.getInt(at + 10) == Notes.ZONE) {
-      add(new ZoneOwner(flow.getShort(at + 14) & 0xffff, flow.getLong(at + 16)));
+      add(new ZoneOwner(flow.getShort(at + 14) & 0xffff, flow.getLong(at + 16)), 1);
     } else if (subtype == Protocol.NX_NOTE
         && (length == Notes.BACKEND_LENGTH || length == NatNotes.LENGTH)
         && flow.getInt(at + 10) == Notes.BACKEND) {
-      backends.add(BackendUses.read(flow, at));
+      backends.add(BackendUses.read(flow, at), 1);
     }
   }
 

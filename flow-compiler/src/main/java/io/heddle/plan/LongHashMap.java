@@ -1,14 +1,10 @@
-package io.heddle.openflow.update;
+package io.heddle.plan;
 
 /**
- * A hash map from cookies to non-zero numbers, without an object per entry: a switch may have
- * several hundred thousand flows and a controller several hundred switches.
+ * A hash map from cookies to non-zero numbers, without an object per entry: a cloud has millions of
+ * flows.
  */
-final class LongHashMap {
-  /** Receives the entries. */
-  interface Entry {
-    void take(long key, int value);
-  }
+public final class LongHashMap {
 
   private static final int SMALLEST = 16;
 
@@ -16,51 +12,43 @@ final class LongHashMap {
   private int[] values;
   private int size;
 
-  LongHashMap() {
+  public LongHashMap() {
     this(0);
   }
 
   /** Makes room for so many entries. */
-  LongHashMap(int expected) {
+  public LongHashMap(int expected) {
     int slots = Math.max(SMALLEST, 4 * Integer.highestOneBit(expected));
     this.keys = new long[slots];
     this.values = new int[slots];
   }
 
-  int size() {
+  public int size() {
     return size;
   }
 
   /** Returns the key's number, or 0. */
-  int get(long key) {
+  public int get(long key) {
     return values[slot(key)];
   }
 
   /** Adds to the key's number and returns the result. An entry that reaches 0 is removed. */
-  int add(long key, int amount) {
+  public int add(long key, int amount) {
     int slot = slot(key);
     int value = values[slot] + amount;
     set(slot, key, value);
     return value;
   }
 
-  void put(long key, int value) {
+  public void put(long key, int value) {
     set(slot(key), key, value);
-  }
-
-  void forEach(Entry entry) {
-    for (int i = 0; i < keys.length; i++) {
-      if (values[i] != 0) {
-        entry.take(keys[i], values[i]);
-      }
-    }
   }
 
   private void set(int slot, long key, int value) {
     boolean had = values[slot] != 0;
     keys[slot] = key;
     values[slot] = value;
-    if (!had && value != 0 && ++size > keys.length / 2) {
+    if (!had && value != 0 && ++size > keys.length / 3 * 2) {
       grow();
     } else if (had && value == 0) {
       size--;

@@ -1,4 +1,4 @@
-package io.heddle.openflow.update;
+package io.heddle.plan;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
