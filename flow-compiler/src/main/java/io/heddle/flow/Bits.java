@@ -106,10 +106,9 @@ public record Bits(long high, long low) {
   /** The lowest {@code length} bytes in network byte order. */
   public byte[] bytes(int length) {
     var bytes = new byte[length];
-    var rest = this;
-    for (int i = length - 1; i >= 0; i--) {
-      bytes[i] = (byte) rest.low;
-      rest = rest.shiftRight(8);
+    for (int i = 0; i < length; i++) {
+      bytes[length - 1 - i] =
+          (byte) ((i < Long.BYTES ? low : high) >>> (i % Long.BYTES * Byte.SIZE));
     }
     return bytes;
   }

@@ -2,8 +2,6 @@ package io.heddle.flow;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.hash.Hasher;
-import com.google.common.hash.Hashing;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -13,9 +11,6 @@ import java.util.function.Consumer;
  * equal, and a switch that has a cookie has the flow.
  */
 public final class Flow {
-  /** Initial size of the hashed data, in bytes. */
-  private static final int TYPICAL_LENGTH = 256;
-
   private static final List<DropCause> CAUSES = List.of(DropCause.values());
   private static final byte UNDECLARED = -1;
 
@@ -234,49 +229,9 @@ public final class Flow {
 
   public long cookie() {
     if (cookie == 0) {
-      cookie = hash();
+      cookie = Cookie.of(this);
     }
     return cookie;
-  }
-
-  /**
-   * Hashes numbers directly, which is fast, and actions as text. The hash is the same on all
-   * cluster members.
-   */
-  private long hash() {
-    var hasher = Hashing.farmHashFingerprint64().newHasher(TYPICAL_LENGTH);
-    hasher.putInt(table.number()).putInt(priority).putInt(next().map(Table::number).orElse(-1));
-    match.forEach(
-        (field, m) -> {
-          hasher.putInt(field.header());
-          hasher.putLong(m.value().high()).putLong(m.value().low());
-          hasher.putLong(m.mask().high()).putLong(m.mask().low());
-        });
-    // Marks the end of the match; no field has the header 0.
-    hasher.putInt(0);
-    actions.forEach(a -> hasher.putUnencodedChars(a.toString()).putChar(','));
-    hashTables(actions, hasher);
-    return hasher.hash().asLong();
-  }
-
-  /** The text of an action has the name of a table, but the switch gets its number. */
-  private static void hashTables(List<Action> actions, Hasher hasher) {
-    for (int i = 0; i < actions.size(); i++) {
-      var action = actions.get(i);
-      if (action instanceof Action.Resubmit resubmit) {
-        hasher.putInt(resubmit.table().number());
-      } else if (action instanceof Action.Ct ct && ct.next().isPresent()) {
-        hasher.putInt(ct.next().get().number());
-      } else if (action instanceof Action.Learn learn) {
-        hasher.putInt(learn.table().number());
-      } else if (action instanceof Action.Select select) {
-        hasher.putInt(select.next().number());
-      } else if (action instanceof Action.Apart apart) {
-        hasher.putInt(apart.next().number());
-      } else if (action instanceof Action.Clone clone) {
-        hashTables(clone.actions(), hasher);
-      }
-    }
   }
 
   /** Identifies a flow within a switch. */

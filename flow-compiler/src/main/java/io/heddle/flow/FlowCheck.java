@@ -12,6 +12,12 @@ final class FlowCheck {
   private static final Set<Field> DISCOVERY =
       EnumSet.of(Field.ND_TARGET, Field.ND_SLL, Field.ND_TLL);
 
+  /**
+   * The bits that flows have used rightly, by table number and field, so that their registers are
+   * searched only once. Needs no lock: a lost entry is found again.
+   */
+  private static final Bits[][] ALIVE = new Bits[1 << Byte.SIZE][Field.values().length];
+
   private FlowCheck() {}
 
   static void check(Flow flow) {
@@ -419,6 +425,14 @@ final class FlowCheck {
     // Open vSwitch accepts this, but leaves the field out of the kernel's cached flow.
     boolean cached = !DISCOVERY.contains(field) || flow.match().requires(Field.ICMPV6_CODE, 0);
     require(cached, flow, "does not match the ICMPv6 code, but uses ", field);
+    var alive = ALIVE[table.number()][field.ordinal()];
+    if (alive == null || !bits.within(alive)) {
+      checkRegisters(flow, table, field, bits);
+      ALIVE[table.number()][field.ordinal()] = alive == null ? bits : alive.or(bits);
+    }
+  }
+
+  private static void checkRegisters(Flow flow, Table table, Field field, Bits bits) {
     if (field.scratch()) {
       var scratch = Register.scratch(field);
       require(scratch.lifetime().includes(table), flow, "uses ", scratch, " in ", table);

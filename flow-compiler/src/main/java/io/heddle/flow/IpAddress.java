@@ -1,5 +1,6 @@
 package io.heddle.flow;
 
+import com.google.common.net.InetAddresses;
 import inet.ipaddr.IPAddressNetwork.IPAddressGenerator;
 import java.util.List;
 
@@ -133,6 +134,10 @@ public record IpAddress(Family family, Bits bits) {
 
   /** The usual notation (RFC 5952). */
   public String text() {
+    if (family == Family.IPV4) {
+      // Cookies contain this text, and the library below is slow.
+      return InetAddresses.fromInteger((int) bits.low()).getHostAddress();
+    }
     var bytes = bits.bytes(family.width() / Byte.SIZE);
     return new IPAddressGenerator().from(bytes).toCanonicalString();
   }

@@ -326,6 +326,21 @@ class FlowTest {
     assertEquals(parts.putInt(Table.SWITCH_IN_LOOKUP.number()).hash().asLong(), flow.cookie());
   }
 
+  /** Otherwise an upgrade would replace the flows of services and NAT rules. */
+  @Test
+  void theCookieOfAFlowWithAddressesIsTheReleasedOne() {
+    var ip = new IpAddress(IpAddress.Family.IPV4, Bits.of(0xc000_02c8L));
+    var v6 = new IpAddress(IpAddress.Family.IPV6, new Bits(0x2001_0db8_8000_0001L, -2));
+    var flow =
+        Flow.of(
+            Table.SWITCH_IN_FILTER,
+            5,
+            v6.in(Field.IPV6_DST, Match.ALL),
+            Action.BackendUse.ofService(1, 17, ip, 53),
+            Action.BackendUse.ofService(1, 17, v6, 53));
+    assertEquals("14b53e21dd00f513", Long.toHexString(flow.cookie()));
+  }
+
   /** Otherwise a restart would replace every flow of every switch. */
   @Test
   void theCookieIsTheSameInEveryProcess() {
