@@ -67,6 +67,11 @@ version_of() { # DISTRIBUTION → such as 1.2.0 or 1.3.0-dev
   sed 's/ .*development build)$/-dev/; s/ .*//' "$1/version"
 }
 
+extract_debian() { # SUITE PACKAGES FOLDER LOG: unpacks packages of any release with all that they depend on
+  command -v mmdebstrap >/dev/null || fail "mmdebstrap is missing; 'it/setup go' installs it"
+  mmdebstrap --variant=extract --include="$2" "$1" "$3" >"$4" 2>&1 || fail "cannot fetch Debian $1: $(tail -n 5 "$4")"
+}
+
 unpack() { # FOLDER COMMAND…: unpacks the Debian packages that the command names, without installing them
   local folder=$1 file
   shift
