@@ -111,15 +111,15 @@ check: lint ## make lint and the unit tests; ARGS are for Maven
 test: ## the unit tests and a ping between two real hosts; ONLY=CLASS runs one, ALL=1 adds make test-hosts, ROTATION=N repeats the samples and seeds of another run
 	@$(set_up_unit_tests)
 	@it/tools/test $(if $(ONLY),--only '$(ONLY)',--quick) $(ARGS)
-	$(if $(filter-out 0,$(ALL)),@$(MAKE) --no-print-directory test-hosts)
+	$(if $(filter-out 0,$(ALL)),@$(MAKE) --no-print-directory test-hosts ONLY= ARGS=)
 
 coverage: ## the lines and branches that the unit tests reach, in .run/coverage; ONLY=CLASS runs one
 	@$(set_up_unit_tests)
 	@it/tools/coverage $(if $(ONLY),--only '$(ONLY)',--check) $(ARGS)
 
-test-hosts: ## the tests with real hosts, OVN or the distribution; ALL=1 adds the long ones
+test-hosts: ## the tests with real hosts, OVN or the distribution; ONLY=CLASS runs one, ALL=1 adds the long ones
 	@it/setup test || echo 'Tests that need the missing packages fail. All others run.'
-	@it/tools/test --hosts
+	@it/tools/test $(if $(ONLY),--only '$(ONLY)',--hosts) $(ARGS)
 
 kernel: ## all packet files, real traffic and the Helm chart on the kernel datapaths of Debian 12 and 13, in QEMU; DEBIAN=13 takes one
 	@it/setup test

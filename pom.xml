@@ -34,7 +34,7 @@
     <!-- Unit tests are too short for better compilers and collectors to pay off. Most objects live only for a moment, so
       a larger young generation saves collections. Large pages save page faults, and verifying classes takes a fifth of a
       start. The check of registers (Liveness) needs a deep stack. -->
-    <unit.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xmn300m -XX:+UseTransparentHugePages -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Xss16m</unit.jvm>
+    <unit.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xmn300m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Xss16m</unit.jvm>
     <!-- The number of test classes that run at the same time in one module. -->
     <unit.classes>4</unit.classes>
     <!-- Ends a unit test that hangs. It is no bound on the product's speed. -->
@@ -45,6 +45,8 @@
     <unit.agent/>
     <!-- The tests *IT need root and many programs. They run with -DskipITs=false, or if -Dit.test names some. -->
     <skipITs>true</skipITs>
+    <!-- -Dit.test usually names a class of a later module. -->
+    <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <!-- For protoc and native libraries. Profiles set them, because IDEs do not run a Maven extension that would. -->
     <native.system>linux</native.system>
     <native.processor>x86_64</native.processor>
@@ -448,6 +450,10 @@
           <configuration>
             <argLine>${test.jvm} ${unit.jvm} ${unit.agent}</argLine>
             <groups>${unit.groups}</groups>
+            <!-- Tests expect the English messages of the C library. -->
+            <environmentVariables>
+              <LANGUAGE>en</LANGUAGE>
+            </environmentVariables>
             <trimStackTrace>false</trimStackTrace>
             <properties>
               <!-- Runs several classes at a time in one process, because many tests mostly wait. Slow classes have an
@@ -474,7 +480,11 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.3</version>
           <configuration>
-            <argLine>${test.jvm}</argLine>
+            <argLine>${test.jvm} ${unit.jvm}</argLine>
+            <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+            <environmentVariables>
+              <LANGUAGE>en</LANGUAGE>
+            </environmentVariables>
             <excludedGroups>${it.skipped}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -514,6 +524,18 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>

@@ -12,6 +12,7 @@
   <name>Heddle :: integration tests</name>
 
   <properties>
+    <failsafe.failIfNoSpecifiedTests>true</failsafe.failIfNoSpecifiedTests>
     <it.processes>2</it.processes>
     <!-- Further Java options. Benchmarks and long runs have none, because they need the optimising compiler. -->
     <it.jvm/>
@@ -147,14 +148,6 @@
           <!-- In this order the longest tests start first, so that no process runs alone at the end. -->
           <runOrder>alphabetical</runOrder>
         </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -117,18 +117,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <argLine>${test.jvm} ${unit.jvm} -Djunit.jupiter.execution.parallel.enabled=true</argLine>
-          <classesDirectory>${project.build.outputDirectory}</classesDirectory>
-          <!-- -Dit.test usually names a class of a later module. -->
-          <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
         </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

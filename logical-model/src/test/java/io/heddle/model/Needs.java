@@ -67,7 +67,13 @@ public final class Needs {
   public static void namespaces() {
     root();
     that(
-        succeeds(program("unshare"), "--net", "--mount", "true"),
+        succeeds(
+            program("unshare"),
+            "--net",
+            "--mount",
+            "sh",
+            "-ec",
+            program("ip") + " link add type veth; echo 1 >/proc/sys/net/ipv4/conf/lo/arp_ignore"),
         "the right to create network namespaces");
   }
 

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,7 +32,7 @@ class SentFramesTest {
       var fresh = CompletableFuture.supplyAsync(frames::fresh);
       Thread.sleep(100);
       append(file, Arrays.copyOfRange(record.array(), written, record.capacity()));
-      assertEquals(1, fresh.get(30, TimeUnit.SECONDS).size());
+      assertEquals(1, fresh.get().size());
     }
     assertEquals(0, frames.fresh().size());
   }

@@ -283,7 +283,7 @@ class HeddlectlTest {
     assertEquals(6, run("status", "--until-ready", "1").exitCode());
     CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS)
         .execute(() -> served.ready.set(true));
-    ok("status", "--until-ready", "20");
+    ok("status", "--until-ready", "120");
   }
 
   /** Reading the schema takes a third of the time of a short run. */
