@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Timestamp;
 import io.heddle.model.store.Edit;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.HostActivity;
 import java.nio.file.Files;
@@ -72,6 +73,21 @@ class MetricsTest {
         5,
         values.get("heddle_acl_refused_packets_total{action=\"drop\",rule=\"no \\\"telnet\\\"\"}"));
     assertTrue(values.keySet().stream().anyMatch(name -> name.startsWith("jvm_memory_used_bytes")));
+  }
+
+  @Test
+  void aLoopKeepsItsRunsAndProcessorTimeWhenItsThreadEnds() throws InterruptedException {
+    var loop = Scheduler.system().loop("heddle-measured-1");
+    loop.execute(() -> {});
+    var thread = loop.supply(Thread::currentThread).join();
+    var time = "heddle_loop_cpu_seconds_total{loop=\"measured\"}";
+    double used = values().get(time);
+    assertTrue(used > 0);
+
+    loop.close();
+    thread.join();
+    assertEquals(2, values().get("heddle_loop_runs_total{loop=\"measured\"}"));
+    assertEquals(used, values().get(time));
   }
 
   private static double dropped(Map<String, Double> values, String cause, String reason) {

@@ -1,6 +1,8 @@
 package io.heddle.runtime;
 
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -8,7 +10,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +23,28 @@ import org.slf4j.LoggerFactory;
 public final class BackgroundTasks {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundTasks.class);
 
+  private static final Pattern NUMBERS = Pattern.compile("[-\\d]+$");
+  private static final Map<String, LongAdder> RUNS = new ConcurrentHashMap<>();
+  private static final ThreadLocal<LongAdder> OWN_RUNS =
+      ThreadLocal.withInitial(
+          () ->
+              RUNS.computeIfAbsent(
+                  loopOf(Thread.currentThread().getName()), loop -> new LongAdder()));
+
   private BackgroundTasks() {}
+
+  /** The name of a thread's loop or pool, such as "compiler"; "other" for most libraries. */
+  public static String loopOf(String thread) {
+    if (thread.startsWith("heddle-")) {
+      return NUMBERS.matcher(thread.substring("heddle-".length())).replaceFirst("");
+    }
+    return thread.startsWith("raft-") ? "raft" : "other";
+  }
+
+  /** The tasks and timers that have run in this process, by {@link #loopOf}. */
+  public static Map<String, Number> runs() {
+    return Map.copyOf(RUNS);
+  }
 
   /** Creates an executor with one daemon thread of this name. */
   public static ScheduledExecutorService thread(String name) {
@@ -38,13 +63,13 @@ public final class BackgroundTasks {
   /** Runs the task once after the delay. */
   public static void schedule(
       ScheduledExecutorService thread, Runnable task, long delay, TimeUnit unit) {
-    var unused = thread.schedule(guarded(task), delay, unit);
+    var unused = thread.schedule(counted(task), delay, unit);
   }
 
   /** Runs the task until the executor is shut down, with a pause after each run. */
   public static void repeat(
       ScheduledExecutorService thread, Runnable task, long delay, long pause, TimeUnit unit) {
-    var unused = thread.scheduleWithFixedDelay(guarded(task), delay, pause, unit);
+    var unused = thread.scheduleWithFixedDelay(counted(task), delay, pause, unit);
   }
 
   /**
@@ -86,6 +111,15 @@ public final class BackgroundTasks {
               }
               return null;
             });
+  }
+
+  /** Counts each run of a task, and logs its exceptions. */
+  static Runnable counted(Runnable task) {
+    return guarded(
+        () -> {
+          OWN_RUNS.get().increment();
+          task.run();
+        });
   }
 
   private static Runnable guarded(Runnable task) {

@@ -29,7 +29,7 @@ public final class ExecutorLoop implements Loop {
     }
     try {
       thread.execute(
-          Tasks.guarded(
+          BackgroundTasks.counted(
               () -> {
                 if (!dropping) {
                   task.run();
@@ -55,7 +55,7 @@ public final class ExecutorLoop implements Loop {
   }
 
   private Runnable timed(Runnable task) {
-    return Tasks.guarded(
+    return BackgroundTasks.counted(
         () -> {
           if (!closed) {
             task.run();

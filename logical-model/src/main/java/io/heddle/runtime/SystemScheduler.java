@@ -38,7 +38,7 @@ enum SystemScheduler implements Scheduler {
 
   @Override
   public Loop loop(String name) {
-    var thread = new ScheduledThreadPoolExecutor(1, Tasks.daemon(name));
+    var thread = new ScheduledThreadPoolExecutor(1, BackgroundTasks.daemon(name));
     thread.setRemoveOnCancelPolicy(true);
     thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     return new ExecutorLoop(thread, thread::shutdown);
@@ -52,7 +52,7 @@ enum SystemScheduler implements Scheduler {
   @Override
   public Timer after(Duration delay, Runnable task) {
     var due = new CompletableFuture<Void>();
-    var unused = completeOnTimeout(due, null, delay).thenRunAsync(Tasks.guarded(task));
+    var unused = completeOnTimeout(due, null, delay).thenRunAsync(BackgroundTasks.counted(task));
     return () -> due.cancel(false);
   }
 

@@ -20,7 +20,12 @@ final class ThreadPool implements Pool {
   ThreadPool(String name, int size) {
     this.threads =
         new ThreadPoolExecutor(
-            size, size, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Tasks.daemon(name)) {
+            size,
+            size,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            BackgroundTasks.daemon(name)) {
           @Override
           protected void terminated() {
             finished.complete(null);
@@ -30,7 +35,7 @@ final class ThreadPool implements Pool {
 
   @Override
   public void execute(Runnable task) {
-    offer(Tasks.guarded(task));
+    offer(BackgroundTasks.counted(task));
   }
 
   private boolean offer(Runnable task) {
@@ -77,7 +82,7 @@ final class ThreadPool implements Pool {
     private void run() {
       int done = 0;
       for (var task = take(); task != null; task = take()) {
-        Tasks.guarded(task).run();
+        BackgroundTasks.counted(task).run();
         if (++done % TURN == 0 && offer(this::run)) {
           return;
         }
