@@ -10,9 +10,15 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Heddle as distributed, unpacked by make build, in a process with ports of its own. */
+/**
+ * Heddle as distributed, in a process with ports of its own. It is that of make build, unless the
+ * property {@code heddle.bench.home} names another unpacked distribution.
+ */
 public final class Distribution implements AutoCloseable {
-  private static final Path HOME = Path.of("..", ".run", "heddle").toAbsolutePath().normalize();
+  private static final Path HOME =
+      Path.of(System.getProperty("heddle.bench.home", "../.run/heddle"))
+          .toAbsolutePath()
+          .normalize();
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   private final Path folder;
@@ -102,7 +108,7 @@ public final class Distribution implements AutoCloseable {
   }
 
   /** Starts it again with the same data, after it has ended. */
-  void startAgain() throws IOException {
+  public void startAgain() throws IOException {
     begin();
   }
 

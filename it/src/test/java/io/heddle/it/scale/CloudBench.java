@@ -4,6 +4,7 @@ import static io.heddle.it.Northbound.await;
 import static io.heddle.it.bench.BenchFigures.median;
 import static io.heddle.it.bench.BenchFigures.percentile;
 import static io.heddle.it.bench.BenchFigures.print;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider;
@@ -24,7 +25,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,8 +36,10 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Properties, all beginning with {@code heddle.bench.}: {@code hosts}; {@code real} hosts among
  * them; {@code tenants}; {@code vms} per tenant; {@code members}; {@code plain} to do without TLS;
  * the {@code heap} of each, and further options for its {@code java}; {@code repetitions} of each
- * change; the VMs that {@code boot} together; {@code idle} for the seconds of rest and then of
- * measuring the quiet network; and an {@code encapsulation} for the whole network.
+ * change; the VMs that {@code boot} together; {@code idle} for the seconds of measuring the quiet
+ * network, after twice as many of rest; {@code audit} for further quiet seconds, which contain the
+ * periodic check of all flows; the number of {@code failovers}; an {@code encapsulation} for the
+ * whole network; and the {@code home} of another distribution.
  */
 class CloudBench {
   private static final int HOSTS = Integer.getInteger("heddle.bench.hosts", 1_000);
@@ -50,6 +52,9 @@ class CloudBench {
   private static final int BOOTING = Integer.getInteger("heddle.bench.boot", 5_000);
   private static final Duration IDLE =
       Duration.ofSeconds(Integer.getInteger("heddle.bench.idle", 30));
+  private static final Duration AUDIT =
+      Duration.ofSeconds(Integer.getInteger("heddle.bench.audit", 600));
+  private static final int FAILOVERS = Integer.getInteger("heddle.bench.failovers", 3);
   private static final String HEAP = System.getProperty("heddle.bench.heap", "6g");
   private static final String ENCAPSULATION = System.getProperty("heddle.bench.encapsulation", "");
 
@@ -59,7 +64,7 @@ class CloudBench {
   private final Tenants shape = new Tenants(HOSTS, TENANTS, VMS);
   private final List<HostPlan> plans = HostPlan.of(shape, HOSTS, REPETITIONS);
 
-  private double[] reported = new double[MEMBERS + 1];
+  private ProcessorTimes processors;
 
   @TempDir Path folder;
 
@@ -76,51 +81,80 @@ class CloudBench {
         var members = new Members(folder, MEMBERS, SETTINGS, TLS ? plans : List.of());
         var standIns = new StandIns()) {
       members.yieldToHosts();
-      reportProcessors("the start", members);
+      processors = new ProcessorTimes(members);
+      processors.report("the start");
       write(members);
-      reportProcessors("that", members);
+      processors.report("that");
       join(members, standIns, pool);
-      reportProcessors("that", members);
+      processors.report("that");
       describeHosts(standIns);
-      try (var client = members.client()) {
-        change(members, client, standIns);
-      }
-      var leases =
-          standIns.boot(IntMath.divide(BOOTING, HOSTS - REAL - Shape.GATEWAYS, RoundingMode.UP));
-      print(
-          "DHCP for %,d VMs that boot together: median %.0f ms, the last after %.0f ms",
-          leases.length, median(leases), percentile(leases, 100));
-      reportProcessors("the changes and DHCP", members);
-      long modifications = standIns.sum(bridge -> bridge.flows().modifications());
-      double seconds = standIns.reconnect(members);
-      print(
-          "all stand-ins reconnect at once: in sync after %.1f s, %,d flows changed",
-          seconds, standIns.sum(bridge -> bridge.flows().modifications()) - modifications);
-      reportProcessors("that", members);
-      Thread.sleep(IDLE.toMillis());
-      print(
-          "quiet network: %.1f %% of a processor for each member",
-          members.idlePercent(IDLE) / MEMBERS);
+      rest();
+      long rewritten =
+          compareAll(
+              "all stand-ins reconnect at once",
+              () -> standIns.all().forEach(StandIn::interrupt),
+              members,
+              standIns);
+      rest();
+      double background = quiet(IDLE, members, standIns);
       print("resident memory of a member: %,d MB", members.megabytes() / MEMBERS);
-      if (MEMBERS > 1) {
-        loseLeader(members);
+      try (var client = members.client()) {
+        change(members, client, standIns, background);
       }
+      processors.report("the changes");
+      boot(standIns);
+      if (!AUDIT.isZero()) {
+        rest();
+        quiet(AUDIT, members, standIns);
+      }
+      for (int i = 0; MEMBERS > 1 && i < FAILOVERS; i++) {
+        loseLeader(members, standIns);
+        bringBack(members, standIns);
+      }
+      compareAll("all members are killed and start again", members::restart, members, standIns);
       // Last, because it stops each member for seconds.
-      print("live heap of a remaining member: %,d MB", members.liveMegabytes());
+      print("live heap of a member: %,d MB", members.liveMegabytes());
+      assertEquals(0, rewritten, "flows and meters that the reconnect changed");
     }
     print("the whole run: %.0f s", (System.nanoTime() - begun) / 1e9);
   }
 
-  /** Prints the processor time of each member and of the stand-ins since the last call. */
-  private void reportProcessors(String phase, Members members) {
-    var now = Arrays.copyOf(members.secondsOfEach(), MEMBERS + 1);
-    now[MEMBERS] = ProcessHandle.current().info().totalCpuDuration().orElseThrow().toMillis() / 1e3;
-    var used =
-        IntStream.rangeClosed(0, MEMBERS).mapToObj(i -> Math.round(now[i] - reported[i])).toList();
+  /** Outlasts the work that follows a burst, such as G1's two periodic collections. */
+  private void rest() throws IOException, InterruptedException {
+    Thread.sleep(2 * IDLE.toMillis());
+    processors.report(2 * IDLE.toSeconds() + " s of rest");
+  }
+
+  /** Returns the processors that all members use together while nothing changes. */
+  private double quiet(Duration time, Members members, StandIns standIns)
+      throws IOException, InterruptedException {
+    long dumps = standIns.sum(StandInSwitch::dumps);
+    double percent = members.idlePercent(time);
     print(
-        "  processor time of %s: members %s s, stand-ins and client %d s",
-        phase, used.subList(0, MEMBERS), used.get(MEMBERS));
-    reported = now;
+        "quiet for %d s, with %,d dumps of a host's flows: %.1f %% of a processor for each member",
+        time.toSeconds(), standIns.sum(StandInSwitch::dumps) - dumps, percent / MEMBERS);
+    processors.report("that");
+    return percent / 100;
+  }
+
+  /** Returns the number of flows and meters that have changed after the event. */
+  private long compareAll(String name, Runnable event, Members members, StandIns standIns)
+      throws IOException, InterruptedException {
+    long before = standIns.sum(StandInSwitch::changes);
+    double seconds = standIns.untilCompared(members, event);
+    long changes = standIns.sum(StandInSwitch::changes) - before;
+    print("%s: in sync after %.1f s, %,d flows and meters changed", name, seconds, changes);
+    processors.report("that");
+    return changes;
+  }
+
+  private void boot(StandIns standIns) throws IOException {
+    var leases =
+        standIns.boot(IntMath.divide(BOOTING, HOSTS - REAL - Shape.GATEWAYS, RoundingMode.UP));
+    print(
+        "DHCP for %,d VMs that boot together: median %.0f ms, the last after %.0f ms",
+        leases.length, median(leases), percentile(leases, 100));
+    processors.report("that");
   }
 
   private void write(Members members) throws IOException {
@@ -183,7 +217,8 @@ class CloudBench {
         standIns.all().get(0).ask(bridge -> bridge.flows().size()));
   }
 
-  private void change(Members members, NorthboundClient client, StandIns standIns)
+  private void change(
+      Members members, NorthboundClient client, StandIns standIns, double background)
       throws IOException {
     for (var change : shape.changes().entrySet()) {
       // A tenant takes as long as ten other changes.
@@ -193,27 +228,58 @@ class CloudBench {
       double before = members.processorSeconds();
       var times = client.repeat(change.getValue(), repetitions);
       print(
-          "%s: median %.1f ms, p99 %.1f ms; processor time %.1f ms, bundles for %.1f hosts",
+          "%s: median %.1f ms, p99 %.1f ms; processor time %.1f ms above the background, bundles for %.1f hosts",
           change.getKey(),
           median(times),
           percentile(times, 99),
-          1e3 * (members.processorSeconds() - before) / repetitions,
+          (1e3 * (members.processorSeconds() - before) - background * Arrays.stream(times).sum())
+              / repetitions,
           (standIns.sum(StandInSwitch::bundles) - bundles) / (double) repetitions);
     }
   }
 
   /** Another member must have taken over each host before a change counts as installed. */
-  private void loseLeader(Members members) throws IOException, InterruptedException {
-    var leader = members.leader().orElseThrow();
-    long start = System.nanoTime();
-    members.kill(leader);
-    await(
-        "a new leader",
-        Members.PATIENCE,
-        () -> members.leader().filter(name -> !name.equals(leader)).isPresent());
-    members.persist(client -> client.install(List.of()));
+  private void loseLeader(Members members, StandIns standIns)
+      throws IOException, InterruptedException {
+    try (var api = members.api()) {
+      await("a leader", Members.PATIENCE, () -> members.leader(api).isPresent());
+      var leader = members.leader(api).orElseThrow();
+      long masters = standIns.sum(StandInSwitch::masters);
+      long start = System.nanoTime();
+      members.kill(leader);
+      await("a new leader", Members.PATIENCE, () -> members.leader(api).isPresent());
+      double elected = (System.nanoTime() - start) / 1e9;
+      members.persist(client -> client.install(List.of()));
+      print(
+          "the leader is killed: a commit is installed everywhere after %.1f s; a new leader after %.1f s; %,d stand-ins moved",
+          (System.nanoTime() - start) / 1e9,
+          elected,
+          standIns.sum(StandInSwitch::masters) - masters);
+    }
+    processors.report("that");
     print(
-        "the leader is killed: a commit is installed everywhere after %.1f s",
-        (System.nanoTime() - start) / 1e9);
+        "  stand-ins without a master: %d",
+        standIns.sum(bridge -> bridge.masterPort().isEmpty() ? 1 : 0));
+  }
+
+  /** Starts the killed member, and waits until it has hosts and no further ones move. */
+  private void bringBack(Members members, StandIns standIns)
+      throws IOException, InterruptedException {
+    members.revive();
+    await(
+        "hosts for each member",
+        Members.PATIENCE,
+        () ->
+            standIns.all().stream()
+                .flatMap(one -> one.ask(StandInSwitch::masterPort).stream())
+                .toList()
+                .containsAll(members.openflowPorts()));
+    long masters;
+    do {
+      masters = standIns.sum(StandInSwitch::masters);
+      members.persist(client -> client.install(List.of()));
+      Thread.sleep(2 * IDLE.toMillis());
+    } while (masters != standIns.sum(StandInSwitch::masters));
+    processors.report("the member's return");
   }
 }

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 
 /** Heddle or OVN, without the switches. */
@@ -20,14 +19,9 @@ interface ControlPlane extends AutoCloseable {
 
   /** The processor time that all processes have used. */
   default double processorSeconds() {
-    return Arrays.stream(secondsOfEach()).sum();
-  }
-
-  /** The processor time that each process has used. */
-  default double[] secondsOfEach() {
     return processes().stream()
         .mapToDouble(process -> process.info().totalCpuDuration().orElseThrow().toMillis() / 1e3)
-        .toArray();
+        .sum();
   }
 
   /** Returns the percentage of one processor that all processes use while nothing changes. */

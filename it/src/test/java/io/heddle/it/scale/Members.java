@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -38,6 +39,7 @@ final class Members implements ControlPlane {
   private static final String CLIENT = "operator";
 
   private final Map<String, Distribution> running = new TreeMap<>();
+  private final Map<String, Distribution> killed = new TreeMap<>();
 
   /** The files of the client and of each host; empty without TLS. */
   private final Map<String, TlsFiles> callers = new HashMap<>();
@@ -165,7 +167,7 @@ final class Members implements ControlPlane {
           throw closed;
         }
         print("a client connects again");
-        Thread.sleep(1_000);
+        Thread.sleep(100);
       }
     }
   }
@@ -201,18 +203,44 @@ final class Members implements ControlPlane {
     }
   }
 
-  Optional<String> leader() {
-    try (var api = api()) {
-      return api.members().stream()
-          .filter(MemberStatus::getLeads)
-          .findFirst()
-          .map(MemberStatus::getName);
-    }
+  /** The leader, unless it was killed. */
+  Optional<String> leader(MembersClient api) {
+    return api.members().stream()
+        .filter(MemberStatus::getLeads)
+        .map(MemberStatus::getName)
+        .filter(running::containsKey)
+        .findFirst();
+  }
+
+  /** The OpenFlow ports of the members that run. */
+  Set<Integer> openflowPorts() {
+    return running.values().stream().map(member -> member.openflow).collect(Collectors.toSet());
   }
 
   /** Ends a member with SIGKILL. */
   void kill(String member) {
-    running.remove(member).handle().destroyForcibly();
+    killed.put(member, running.remove(member));
+    killed.get(member).handle().destroyForcibly();
+  }
+
+  /** Kills all members and starts them again, without waiting for them. */
+  void restart() {
+    List.copyOf(running.keySet()).forEach(this::kill);
+    revive();
+  }
+
+  /** Starts the killed members with their data and a low priority, without waiting for them. */
+  void revive() {
+    try {
+      for (var member : List.copyOf(killed.keySet())) {
+        killed.get(member).handle().onExit().join();
+        running.put(member, killed.remove(member));
+        running.get(member).startAgain();
+      }
+      yieldToHosts();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Returns the largest heap that a member still uses after a full collection, in megabytes. */

@@ -4,6 +4,7 @@ import static io.heddle.northbound.ovsdb.cloud.OvnRows.array;
 import static io.heddle.northbound.ovsdb.cloud.OvnRows.row;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.Maps;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
@@ -41,7 +42,7 @@ import javax.net.ssl.SSLContext;
  */
 final class StandIn {
   /** The installed schema, without the white space that ovsdb-server would not send either. */
-  private static final Supplier<JsonElement> SCHEMA = Suppliers.memoize(StandIn::schema);
+  private static final Supplier<String> SCHEMA = Suppliers.memoize(StandIn::schema);
 
   /** Those of Open vSwitch's userspace datapath that Heddle asks for. */
   private static final Map<String, String> CAPABILITIES =
@@ -56,8 +57,9 @@ final class StandIn {
   private final Links managers;
   private final Links controllers;
 
-  /** The ID of the monitor of each connection. */
-  private final Map<Channel, JsonElement> monitors = new HashMap<>();
+  private record Monitor(JsonElement id, Set<String> tables) {}
+
+  private final Map<Channel, Monitor> monitors = new HashMap<>();
 
   private final UUID root;
   private long lastPort;
@@ -199,25 +201,35 @@ final class StandIn {
 
   private void notifyMonitors() {
     var update = tables.update();
-    if (!update.isEmpty()) {
-      monitors.forEach(
-          (channel, id) ->
-              send(
-                  channel,
-                  row("id", JsonNull.INSTANCE, "method", "update", "params", array(id, update))));
-    }
+    monitors.forEach(
+        (channel, monitor) -> {
+          var part = new JsonObject();
+          Maps.filterKeys(update.asMap(), monitor.tables()::contains).forEach(part::add);
+          if (!part.isEmpty()) {
+            send(
+                channel,
+                row(
+                        "id",
+                        JsonNull.INSTANCE,
+                        "method",
+                        "update",
+                        "params",
+                        array(monitor.id(), part))
+                    .toString());
+          }
+        });
   }
 
-  private static void send(Channel channel, JsonObject message) {
+  private static void send(Channel channel, String message) {
     var unused =
-        channel.writeAndFlush(
-            Unpooled.wrappedBuffer(message.toString().getBytes(StandardCharsets.UTF_8)));
+        channel.writeAndFlush(Unpooled.wrappedBuffer(message.getBytes(StandardCharsets.UTF_8)));
   }
 
-  private static JsonElement schema() {
+  private static String schema() {
     try {
       return JsonParser.parseString(
-          Files.readString(Path.of("/usr/share/openvswitch/vswitch.ovsschema")));
+              Files.readString(Path.of("/usr/share/openvswitch/vswitch.ovsschema")))
+          .toString();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -230,14 +242,19 @@ final class StandIn {
           JsonParser.parseString(bytes.toString(StandardCharsets.UTF_8)).getAsJsonObject();
       var params = request.getAsJsonArray("params");
       var method = request.get("method").getAsString();
-      JsonElement result =
+      Object result =
           switch (method) {
             case "echo" -> params;
             case "get_schema" -> SCHEMA.get();
             case "monitor" -> {
               notifyMonitors();
-              monitors.put(context.channel(), params.get(1));
-              yield tables.contents();
+              var names = params.get(2).getAsJsonObject().keySet();
+              monitors.put(context.channel(), new Monitor(params.get(1), names));
+              yield tables.contents(names);
+            }
+            case "monitor_cancel" -> {
+              monitors.remove(context.channel());
+              yield row();
             }
             case "transact" -> {
               var results = tables.transact(params.asList().subList(1, params.size()));
@@ -248,7 +265,7 @@ final class StandIn {
           };
       send(
           context.channel(),
-          row("id", request.get("id"), "result", result, "error", JsonNull.INSTANCE));
+          "{\"id\":%s,\"result\":%s,\"error\":null}".formatted(request.get("id"), result));
       notifyMonitors();
     }
 

@@ -20,14 +20,14 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.timeout.ReadTimeoutException;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 
@@ -42,13 +42,19 @@ final class StandInSwitch {
   private final long datapathId;
   private final StandInFlows flows = new StandInFlows();
   private final StandInVms vms;
-  private final Set<Integer> meters = new HashSet<>();
+
+  /** The configuration of each meter, as in OpenFlow 1.3, section 7.3.5.13. */
+  private final Map<Integer, byte[]> meters = new HashMap<>();
+
   private final Summaries summaries = new Summaries();
   private final ByteBuf tunnelOptions = Unpooled.buffer();
   private Optional<Connection> master = Optional.empty();
   private long generation = Long.MIN_VALUE;
   private long bundles;
   private long readBacks;
+  private long meterChanges;
+  private long dumps;
+  private long masters;
 
   StandInSwitch(long datapathId, EventLoop thread) {
     this.datapathId = datapathId;
@@ -72,6 +78,27 @@ final class StandInSwitch {
   /** How often a controller has begun a session, and asked which flows the switch has. */
   long readBacks() {
     return readBacks;
+  }
+
+  /** The number of flows and meters that were added, changed or deleted. */
+  long changes() {
+    return flows.modifications() + meterChanges;
+  }
+
+  /** How often a controller has read all flows. */
+  long dumps() {
+    return dumps;
+  }
+
+  /** How often another connection has become the master. */
+  long masters() {
+    return masters;
+  }
+
+  /** The port on which the master listens. */
+  Optional<Integer> masterPort() {
+    return master.map(
+        connection -> ((InetSocketAddress) connection.channel.remoteAddress()).getPort());
   }
 
   /** Starts some VMs at once; each future has the milliseconds until a lease. */
@@ -167,13 +194,20 @@ final class StandInSwitch {
         case Protocol.GROUP_MOD -> summaries.group(in);
         case Protocol.EXPERIMENTER -> experimenter(in, xid);
         case Protocol.PACKET_OUT -> packetOut(in);
-        case Protocol.METER_MOD -> {
-          meters.remove(in.getInt(12));
-          if (in.getShort(8) != Protocol.METER_DELETE) {
-            meters.add(in.getInt(12));
-          }
-        }
+        case Protocol.METER_MOD -> meter(in);
         default -> {}
+      }
+    }
+
+    /** A configuration is like its meter-mod, with a length in place of the command. */
+    private void meter(ByteBuf mod) {
+      meterChanges++;
+      if (mod.getShort(8) == Protocol.METER_DELETE) {
+        meters.remove(mod.getInt(12));
+      } else {
+        int length = mod.readableBytes() - Protocol.HEADER;
+        meters.put(
+            mod.getInt(12), ByteBufUtil.getBytes(mod.setShort(8, length), Protocol.HEADER, length));
       }
     }
 
@@ -195,6 +229,7 @@ final class StandInSwitch {
           return;
         }
         generation = asked;
+        masters += role == Protocol.ROLE_MASTER && !isMaster() ? 1 : 0;
         master = master.filter(connection -> connection != this);
       }
       if (role == Protocol.ROLE_MASTER) {
@@ -267,13 +302,14 @@ final class StandInSwitch {
           };
       readBacks += type == Protocol.MULTIPART_AGGREGATE ? 1 : 0;
       if (type == Protocol.MULTIPART_FLOW) {
+        dumps++;
         flows.dump(room);
       } else if (type == Protocol.MULTIPART_METER_FEATURES) {
         room.apply(16).writeInt(MOST_METERS).writeZero(12);
       } else if (type == Protocol.MULTIPART_METER_CONFIG) {
-        meters.forEach(id -> room.apply(8).writeShort(8).writeShort(0).writeInt(id));
+        meters.values().forEach(meter -> room.apply(meter.length).writeBytes(meter));
       } else if (type == Protocol.MULTIPART_METER) {
-        meters.forEach(id -> room.apply(56).writeInt(id).writeShort(56).writeZero(50));
+        meters.keySet().forEach(id -> room.apply(56).writeInt(id).writeShort(56).writeZero(50));
       } else {
         summaries.reply(request, flows::forEach, room.apply(0));
       }

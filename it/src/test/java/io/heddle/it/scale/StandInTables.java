@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -195,14 +196,11 @@ final class StandInTables {
     };
   }
 
-  /** All rows, as the answer to a monitor. */
-  JsonObject contents() {
+  /** All rows of some tables, as the answer to a monitor. */
+  JsonObject contents(Set<String> names) {
     var contents = new JsonObject();
-    tables
-        .values()
-        .forEach(
-            rows ->
-                rows.values().forEach(one -> place(contents, one).add("new", json(one.columns()))));
+    names.forEach(
+        name -> rows(name).forEach(one -> place(contents, one).add("new", json(one.columns()))));
     return contents;
   }
 

@@ -42,9 +42,14 @@ final class StandIns implements AutoCloseable {
    * @return the seconds that this has taken, with the second that hosts wait before they connect
    */
   double reconnect(Members members) throws IOException, InterruptedException {
+    return untilCompared(members, () -> all.forEach(StandIn::interrupt));
+  }
+
+  /** Returns the seconds from an event until every host has been compared with its plan again. */
+  double untilCompared(Members members, Runnable event) throws IOException, InterruptedException {
     var before = all.stream().map(one -> one.ask(StandInSwitch::readBacks)).toList();
     long start = System.nanoTime();
-    all.forEach(StandIn::interrupt);
+    event.run();
     for (int i = 0; i < all.size(); i++) {
       var one = all.get(i);
       long earlier = before.get(i);
