@@ -26,6 +26,7 @@ import java.util.function.BooleanSupplier;
 final class HostControl {
   private final AtomicBoolean laterCheckDue = new AtomicBoolean();
   private final SessionContext context;
+  private final HostReading reading;
   private final HostComparison comparison;
   private final HostStatus status;
   private final boolean dialled;
@@ -49,6 +50,7 @@ final class HostControl {
   HostControl(
       SessionContext context,
       OvsdbConnection connection,
+      HostReading reading,
       HostComparison comparison,
       HostStatus status,
       boolean dialled,
@@ -56,6 +58,7 @@ final class HostControl {
       Runnable check) {
     var executor = connection.executor();
     this.context = context;
+    this.reading = reading;
     this.comparison = comparison;
     this.status = status;
     this.dialled = dialled;
@@ -106,6 +109,9 @@ final class HostControl {
           name, members, ownership.owner(name).filter(o -> Handover.isExpected(name, snapshot)));
       return;
     }
+    if (!reading.readAll()) {
+      return;
+    }
     var problems = new HostProblems();
     if (handover.serves(request, comparison.host(), snapshot, members, problems)) {
       own(name, request, snapshot, covered, members, ownership.self(), problems);
@@ -124,6 +130,7 @@ final class HostControl {
    */
   private void standBy(String name, MemberTargets members, Optional<String> owner) {
     comparison.forget();
+    reading.readAllLater();
     if (editsManagers()) {
       owner.ifPresent(o -> configurator.apply(Managers.owner(comparison.host(), members, o)));
     }

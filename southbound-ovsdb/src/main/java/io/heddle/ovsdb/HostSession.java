@@ -37,6 +37,7 @@ final class HostSession implements OvsdbConnection.Listener {
   private final HostProbe hostProbe;
   private final HostAdmission admission;
   private final HostStatus status;
+  private final HostReading reading;
   private final HostControl control;
   private final ParsedSettings settings = new ParsedSettings();
   private final HostComparison comparison = new HostComparison(HostState.empty());
@@ -45,11 +46,6 @@ final class HostSession implements OvsdbConnection.Listener {
   private Optional<UUID> registered = Optional.empty();
 
   private Optional<String> claimed = Optional.empty();
-
-  private Optional<FirstTables> firstTables = Optional.empty();
-
-  /** Whether the host has sent its tables. */
-  private boolean tablesReceived;
 
   private boolean open = true;
   private volatile HostIdentity identity = HostIdentity.UNKNOWN;
@@ -67,10 +63,12 @@ final class HostSession implements OvsdbConnection.Listener {
     this.hostProbe = new HostProbe(context, connection, () -> context.sessions().contains(this));
     this.admission = new HostAdmission(context, this, connection, dialled);
     this.status = new HostStatus(context, connection, comparison);
+    this.reading = new HostReading(context, connection);
     this.control =
         new HostControl(
             context,
             connection,
+            reading,
             comparison,
             status,
             dialled.isPresent(),
@@ -81,7 +79,7 @@ final class HostSession implements OvsdbConnection.Listener {
   void start() {
     context.sessions().add(this);
     status.opened();
-    execute(() -> firstTables = Optional.of(new FirstTables(context, connection)));
+    execute(reading::start);
     connection.listen(this);
     hostProbe.beat();
   }
@@ -120,10 +118,15 @@ final class HostSession implements OvsdbConnection.Listener {
   }
 
   @Override
+  public void read(TableChanges rows) {
+    reading.received();
+    comparison.clear();
+    changed(rows);
+  }
+
+  @Override
   public void changed(TableChanges changes) {
     comparison.hostChanged(changes);
-    tablesReceived = true;
-    firstTables.ifPresent(FirstTables::end);
     control.hostChanged();
     check();
   }
@@ -167,7 +170,7 @@ final class HostSession implements OvsdbConnection.Listener {
   }
 
   private void evaluate() {
-    if (!open || !tablesReceived) {
+    if (!open || !reading.isCurrent()) {
       return;
     }
     var root = comparison.host().root();
@@ -250,7 +253,7 @@ final class HostSession implements OvsdbConnection.Listener {
   public void closed(ConnectionEnd ending) {
     LOG.info("{} {}: {}", connection, HostText.quote(claimed.orElse("")), ending.why());
     open = false;
-    firstTables.ifPresent(FirstTables::end);
+    reading.closed();
     context.sessions().remove(this);
     forgetChassis();
     status.closed(claimed, ending);

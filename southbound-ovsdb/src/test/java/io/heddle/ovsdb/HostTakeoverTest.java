@@ -10,6 +10,7 @@ import io.heddle.model.FreePort;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.cluster.Generation;
 import io.heddle.model.cluster.Ownership;
+import io.heddle.model.progress.Progress;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -109,6 +111,36 @@ class HostTakeoverTest {
     awaitOwner("m3");
     stays("nobody writes more", Duration.ofSeconds(2), () -> hv1.log().size() <= 5);
     members.values().forEach(m -> becomes(List.of(), m.problems::list));
+  }
+
+  @Test
+  void onlyTheOwnerReadsAReconnectingHostUntilItIsInSync() {
+    divide("m1");
+    hv1.join(members.get("m1").port(), "geneve", "192.0.2.1");
+    awaitTold();
+    awaitOwner("m1");
+    members.values().forEach(ControllerSide::stop);
+    hv1.databaseCommand("vlog/set", "jsonrpc:file:dbg");
+    hv1.plug("tap1", "p1");
+    members.values().forEach(ControllerSide::start);
+    awaitOwner("m1");
+    becomes(List.of("p1 tap1"), () -> members.get("m1").bindings("hv1"));
+    var others = List.of(members.get("m2").progress, members.get("m3").progress);
+    others.forEach(progress -> eventually("it waits for the owner", () -> progress.waiting() > 0));
+    assertEquals(1, hv1.fullReads());
+
+    for (var progress : others) {
+      progress.divided(1, Set.of("m1"), Set.of(), Set.of());
+      progress.compiled(Long.MAX_VALUE);
+      progress.reported("m1", new Progress.Report(1, Long.MAX_VALUE));
+    }
+    becomes(3L, hv1::fullReads);
+
+    divide("m2");
+    awaitOwner("m2");
+    hv1.plug("tap2", "p2");
+    becomes(List.of("p1 tap1", "p2 tap2"), () -> members.get("m2").bindings("hv1"));
+    assertEquals(3, hv1.fullReads(), "a takeover reads nothing");
   }
 
   /** Otherwise a member that is quick enough undoes {@code ovs-vsctl del-manager}. */

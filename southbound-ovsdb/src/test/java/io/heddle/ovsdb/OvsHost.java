@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A real ovsdb-server and ovs-vswitchd in a folder of their own. The datapath is a dummy, so no
@@ -153,6 +154,25 @@ final class OvsHost implements AutoCloseable {
             List.of("ovs-vsctl", "--retry", "--timeout=60", "--db=unix:" + path("db.sock")));
     command.addAll(List.of(arguments));
     return run(command.toArray(String[]::new));
+  }
+
+  /** Runs a command in ovsdb-server. */
+  void databaseCommand(String... words) {
+    run(
+        Stream.concat(Stream.of("ovs-appctl", "-t", path("db.ctl")), Stream.of(words))
+            .toArray(String[]::new));
+  }
+
+  /** How often managers have requested all tables since ovsdb-server began to log its messages. */
+  long fullReads() {
+    return run("cat", path("db.log"))
+        .lines()
+        .filter(
+            line ->
+                line.contains("|tcp:")
+                    && line.contains("method=\"monitor\"")
+                    && line.contains("\"Interface\""))
+        .count();
   }
 
   /** Runs a command in ovs-vswitchd. */

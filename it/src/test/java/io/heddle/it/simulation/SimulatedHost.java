@@ -194,10 +194,10 @@ final class SimulatedHost {
   /**
    * @param listener runs at the other end
    */
-  void monitor(Wires.End end, Consumer<TableChanges> listener) {
+  void monitor(Wires.End end, Consumer<TableChanges> first, Consumer<TableChanges> listener) {
     publish();
     var contents = database.contents();
-    end.send(() -> listener.accept(contents));
+    end.send(() -> first.accept(contents));
     monitors.put(end, listener);
   }
 

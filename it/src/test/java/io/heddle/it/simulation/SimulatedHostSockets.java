@@ -1,5 +1,6 @@
 package io.heddle.it.simulation;
 
+import com.google.common.collect.Maps;
 import io.heddle.model.relation.Operation;
 import io.heddle.model.store.Store.Listener;
 import io.heddle.ovsdb.OvsdbSettings;
@@ -24,6 +25,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** A member's ends of OVSDB connections. They carry rows and edits, and no JSON. */
@@ -143,7 +145,11 @@ final class SimulatedHostSockets implements HostSockets {
     public CompletableFuture<Void> monitor(Map<String, Set<String>> columns) {
       asked = scheduler.nanos();
       return call(
-          () -> host.monitor(end.peer(), changes -> executor.execute(() -> changed(changes))));
+          () ->
+              host.monitor(
+                  end.peer(),
+                  passing(columns, listener::read),
+                  passing(columns, listener::changed)));
     }
 
     @Override
@@ -171,10 +177,16 @@ final class SimulatedHostSockets implements HostSockets {
       return end.peer().machine();
     }
 
-    private void changed(TableChanges changes) {
-      if (!ended) {
-        listener.changed(changes);
-      }
+    private Consumer<TableChanges> passing(
+        Map<String, Set<String>> columns, Consumer<TableChanges> receiver) {
+      return all ->
+          executor.execute(
+              () -> {
+                var tables = Maps.filterKeys(all.tables(), columns::containsKey);
+                if (!ended && !tables.isEmpty()) {
+                  receiver.accept(new TableChanges(tables));
+                }
+              });
     }
 
     private void abandon(CompletableFuture<Void> reply) {

@@ -54,6 +54,12 @@ public final class HostComparison {
     return host;
   }
 
+  /** Discards the host's rows, before they are read again. */
+  public void clear() {
+    host = HostState.empty();
+    forget();
+  }
+
   /** Takes an update of the host's database. */
   public void hostChanged(TableChanges changes) {
     var before = host;

@@ -1,6 +1,7 @@
 package io.heddle.ovsdb.host;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import io.heddle.ovsdb.wire.RowValues;
 import java.util.Map;
 import java.util.Optional;
@@ -77,6 +78,10 @@ public final class HostRows {
           .put(SampleExport.SETS, Set.of("id", "bridge", "ipfix"))
           .put(SampleExport.EXPORTERS, Set.of("targets", "other_config"))
           .buildOrThrow();
+
+  /** The part of {@link #COLUMNS} with the host's name, settings and managers. */
+  public static final Map<String, Set<String>> IDENTITY =
+      Map.copyOf(Maps.filterKeys(COLUMNS, Set.of("Open_vSwitch", "Manager")::contains));
 
   private HostRows() {}
 

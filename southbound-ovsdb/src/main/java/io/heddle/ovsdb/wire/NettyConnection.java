@@ -119,20 +119,24 @@ final class NettyConnection implements OvsdbConnection {
   @Override
   public CompletableFuture<Void> monitor(Map<String, Set<String>> columns) {
     askedNanos = System.nanoTime();
-    return call(rpc.get_schema(List.of(DATABASE)))
+    var ready =
+        schema.isDone()
+            ? call(rpc.monitor_cancel(() -> List.of(MONITOR)))
+            : call(rpc.get_schema(List.of(DATABASE)))
+                .thenAccept(json -> schema.complete(schema(json)));
+    return ready
         .thenCompose(
-            json -> {
-              schema.complete(schema(json));
+            reply -> {
               askedNanos = System.nanoTime();
               return call(rpc.monitor(() -> request(schema.join(), columns)));
             })
         .thenAccept(
-            rows -> listener.join().changed(OvsdbValues.changes(schema.join(), present(rows))));
+            rows -> listener.join().read(OvsdbValues.changes(schema.join(), present(rows))));
   }
 
   private DatabaseSchema schema(JsonNode json) {
     try {
-      return DatabaseSchema.fromJson(DATABASE, present(json)).withInternallyGeneratedColumns();
+      return OvsdbValues.schema(DATABASE, present(json));
     } catch (RuntimeException e) {
       throw new MalformedMessageException("it serves no database " + DATABASE, e);
     }

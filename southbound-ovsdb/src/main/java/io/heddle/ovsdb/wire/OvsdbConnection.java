@@ -20,6 +20,9 @@ import java.util.concurrent.Executor;
 public interface OvsdbConnection {
   /** Receives the events of a connection. */
   interface Listener {
+    /** Takes all rows of a new monitor, which replace those of an earlier one. */
+    void read(TableChanges rows);
+
     void changed(TableChanges changes);
 
     /** Called once, as the last event. */
@@ -53,7 +56,8 @@ public interface OvsdbConnection {
   void later(Duration delay, Runnable task);
 
   /**
-   * Sends the listener first all rows, then every change.
+   * Sends the listener first all rows, then every change. Ends the previous monitor, so that the
+   * changes of a transaction stay in one update.
    *
    * @param columns columns to monitor, by table; those that the host's schema lacks are left out
    * @return completes after the first call of the listener

@@ -1,8 +1,12 @@
 package io.heddle.ovsdb.wire;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.MapMaker;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Datum;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -19,7 +23,20 @@ import org.opendaylight.ovsdb.lib.schema.GenericTableSchema;
 
 /** Converts the rows that the ovsdb library has read to Heddle's values. */
 final class OvsdbValues {
+  /** The schemas that connections use, by the hash of their text. */
+  private static final Map<HashCode, DatabaseSchema> SCHEMAS =
+      new MapMaker().weakValues().makeMap();
+
   private OvsdbValues() {}
+
+  /** Hosts with the same version of Open vSwitch share the result. */
+  static DatabaseSchema schema(String name, JsonNode json) {
+    var hash = Hashing.sha256().hashString(name + json, StandardCharsets.UTF_8);
+    synchronized (SCHEMAS) {
+      return SCHEMAS.computeIfAbsent(
+          hash, absent -> DatabaseSchema.fromJson(name, json).withInternallyGeneratedColumns());
+    }
+  }
 
   static TableChanges changes(DatabaseSchema schema, JsonNode updates) {
     try {

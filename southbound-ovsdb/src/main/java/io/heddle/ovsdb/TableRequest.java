@@ -1,35 +1,38 @@
 package io.heddle.ovsdb;
 
-import io.heddle.ovsdb.host.HostRows;
 import io.heddle.ovsdb.wire.ConnectionEnd;
 import io.heddle.ovsdb.wire.OvsdbConnection;
 import io.heddle.runtime.JoinQueue;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
 
 /**
- * Requests the tables of a new connection when it is its turn, and closes it if they do not come.
+ * Requests tables of a host when it is its turn, and closes the connection if they do not come.
  * Methods are called on the host's executor.
  */
-final class FirstTables {
+final class TableRequest {
   private final SessionContext context;
   private final OvsdbConnection connection;
   private final Duration limit;
   private final JoinQueue.Turn turn;
   private boolean over;
 
-  FirstTables(SessionContext context, OvsdbConnection connection) {
+  TableRequest(
+      SessionContext context, OvsdbConnection connection, Map<String, Set<String>> columns) {
     this.context = context;
     this.connection = connection;
     this.limit = context.settings().timing().handshake();
-    this.turn = context.joins().add(begun -> connection.later(Duration.ZERO, this::request));
+    this.turn =
+        context.joins().add(begun -> connection.later(Duration.ZERO, () -> request(columns)));
   }
 
-  private void request() {
+  private void request(Map<String, Set<String>> columns) {
     if (over) {
       return;
     }
     connection
-        .monitor(HostRows.COLUMNS)
+        .monitor(columns)
         .exceptionally(
             failure -> {
               connection.close(ConnectionEnd.fault(cause(failure)));
