@@ -40,7 +40,7 @@ public final class DeltaReplay {
       assertEquals(after.history.newest(), found.history.newest());
       assertEquals(after.history.completeAfter(), found.history.completeAfter());
       assertEquals(after.history.held().size(), found.history.held().size());
-      assertSame(after.addresses, found.addresses);
+      assertEquals(after.addresses, found.addresses);
       assertSame(after.invalid, found.invalid);
       assertEquals(
           AuditLog.EMPTY.with(transaction, applied).newestFirst(0, Long.MAX_VALUE).toList(),

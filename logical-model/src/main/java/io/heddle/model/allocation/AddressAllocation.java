@@ -49,12 +49,7 @@ public final class AddressAllocation {
 
   /** Allocates addresses for valid rows and returns the resulting book. */
   public UsedAddresses settle() {
-    var changed = ChangedPlans.of(draft, used);
-    used = changed.used();
-    var ports = new ChangedPorts(draft, used).of(changed.plans().keySet());
-    ports.forEach(
-        port -> draft.validOld(port).ifPresent(row -> used = used.without(row, this::old)));
-    changed.plans().forEach((place, plan) -> used = used.planned(place.uuid(), plan));
+    var ports = release();
     for (var port : ports) {
       draft.valid(port).ifPresent(row -> used = OtherMacs.with(used, row, this::now));
     }
@@ -74,6 +69,25 @@ public final class AddressAllocation {
       serveWaiting(ports);
     }
     return used;
+  }
+
+  /** Returns the book for rows whose addresses another member has allocated. */
+  public UsedAddresses follow() {
+    for (var port : release()) {
+      draft.valid(port).ifPresent(row -> used = used.linked(row).with(row, this::now));
+    }
+    return used;
+  }
+
+  /** Updates the plans of switches, and releases the addresses of the ports that it returns. */
+  private Set<RowIdentity> release() {
+    var changed = ChangedPlans.of(draft, used);
+    used = changed.used();
+    var ports = new ChangedPorts(draft, used).of(changed.plans().keySet());
+    ports.forEach(
+        port -> draft.validOld(port).ifPresent(row -> used = used.without(row, this::old)));
+    changed.plans().forEach((place, plan) -> used = used.planned(place.uuid(), plan));
+    return ports;
   }
 
   boolean isClaimed(UUID logicalSwitch, Address address) {

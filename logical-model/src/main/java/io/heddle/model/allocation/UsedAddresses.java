@@ -178,7 +178,8 @@ public record UsedAddresses(
         terms);
   }
 
-  private UsedAddresses with(Row port, RouterPorts routerPorts) {
+  /** Adds the addresses that a port has. */
+  UsedAddresses with(Row port, RouterPorts routerPorts) {
     var row = port.as(LogicalSwitchPort.class);
     var owner = UUID.fromString(row.getLogicalSwitch());
     if (!pages.containsKey(owner)) {

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.heddle.model.allocation.NumberAllocation;
 import io.heddle.model.allocation.NumberPool;
 import io.heddle.model.relation.UuidBytes;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Draft;
@@ -28,7 +29,7 @@ public final class StateDeltas {
 
   /**
    * Returns the state delta of a transaction. Empty if the transaction changed nothing, or more
-   * than rows and allocated numbers: then members apply the transaction itself.
+   * than rows, numbers and addresses: then members apply the transaction itself.
    */
   @SuppressWarnings("ReferenceEquality") // Unchanged parts of snapshots are the same objects.
   public static Optional<Effect> of(
@@ -37,7 +38,7 @@ public final class StateDeltas {
     boolean more =
         !transaction.getBackup().isEmpty()
             || transaction.getRollback() != 0
-            || after.addresses != before.addresses
+            || FormatVersion.of(after) != FormatVersion.of(before)
             || after.invalid != before.invalid;
     if (more || applied.changes().isEmpty()) {
       return Optional.empty();
@@ -55,6 +56,13 @@ public final class StateDeltas {
       effect.setReceipt(committed.receipt());
     }
     return Optional.of(effect.build());
+  }
+
+  /** Whether all members can apply the delta. Older ones do not update the addresses in use. */
+  @SuppressWarnings("ReferenceEquality") // As above.
+  public static boolean isUnderstood(Snapshot before, Snapshot after) {
+    return after.addresses == before.addresses
+        || FormatVersion.of(before) >= FormatVersion.ALL_EFFECTS;
   }
 
   private static Transaction asked(Transaction transaction) {

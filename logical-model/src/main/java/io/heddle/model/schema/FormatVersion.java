@@ -183,6 +183,14 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, the division names the owners of all hosts. */
   public static final int EXPLICIT_OWNERS = 9;
 
+  /**
+   * From this version on, state deltas may change the addresses in use, and come from any member.
+   */
+  public static final int ALL_EFFECTS = 9;
+
+  /** From this version on, new ports that link a switch with a router are up. */
+  public static final int LINKS_START_UP = 9;
+
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
 

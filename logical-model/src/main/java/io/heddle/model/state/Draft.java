@@ -278,6 +278,7 @@ public final class Draft implements PendingTransaction {
   public TransactionResult replayed(
       Map<String, Integer> cursors, String requestId, Receipt receipt) {
     pools = new NumberAllocation(this, before.pools).follow(cursors);
+    addresses = new AddressAllocation(this, before.addresses).follow();
     var after = seal(revision, requestId, receipt);
     return new TransactionResult(after, changes(), new Outcome.Committed(receipt));
   }

@@ -2,8 +2,10 @@ package io.heddle.model.state;
 
 import com.google.protobuf.Message;
 import io.heddle.model.schema.Column;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
+import io.heddle.v1.LogicalSwitchPort;
 import java.util.Optional;
 
 /** Sets the columns of a written row that Heddle determines, whatever the writer sent. */
@@ -46,6 +48,12 @@ final class ProtectedColumns {
 
   /** Sets the initial values of columns that the writer of a new row left out. */
   private static Message begin(Kind kind, Message value, int formatVersion) {
+    // A commit of its own would outdate the state delta of the client's next transaction.
+    if (formatVersion >= FormatVersion.LINKS_START_UP
+        && value instanceof LogicalSwitchPort port
+        && port.getType().equals("router")) {
+      return port.toBuilder().setUp(true).build();
+    }
     Message.Builder begun = null;
     for (var column : kind.startingFalse(formatVersion)) {
       if (column.isDefault(value)) {

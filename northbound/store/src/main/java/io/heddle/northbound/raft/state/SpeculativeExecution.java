@@ -80,6 +80,7 @@ public final class SpeculativeExecution {
       var effect = StateDeltas.of(before, transaction, applied).map(e -> e.toByteArray());
       boolean included =
           effect.isPresent()
+              && StateDeltas.isUnderstood(before, applied.snapshot())
               && effect.get().length <= maxEffectBytes(encoded)
               && bytes + effect.get().length <= RaftLimits.BATCH_BYTES;
       effects.add(included ? effect.get() : Batch.NO_EFFECT);
