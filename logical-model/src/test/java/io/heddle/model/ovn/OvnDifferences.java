@@ -71,7 +71,8 @@ final class OvnDifferences {
     for (var effect : DeliberateDifference.Effect.values()) {
       page.subheading(effect.heading());
       if (all.stream().noneMatch(one -> one.effect() == effect)) {
-        page.paragraph("The tests show no such difference.");
+        page.paragraph(
+            "The tests show no such difference with [strict filters](upgrading.md#strict-filters). Upgraded clusters have them off by default.");
         continue;
       }
       page.paragraph(
