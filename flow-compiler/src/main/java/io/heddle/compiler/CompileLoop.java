@@ -68,7 +68,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
   private final DifferentMacs macs = new DifferentMacs();
   private final CompilePacing pace = new CompilePacing();
 
-  /** Whether {@link #announcements} has the routes of {@link #network}. */
+  /** Whether {@link #announcements} and {@link #problems} have those of {@link #network}. */
   private boolean announced;
 
   public CompileLoop(
@@ -138,7 +138,9 @@ public final class CompileLoop implements Plans, AutoCloseable {
         .follow(snapshot, changes)
         .ifPresent(now -> problems.replaceCommon("interfaces", now));
     macs.follow(valid, validChanges).ifPresent(now -> problems.replaceCommon("macs", now));
-    if (step.problems()) {
+    if (announced) {
+      problems.changeCommon("compiler", step.problems().removed(), step.problems().added());
+    } else {
       problems.replaceCommon("compiler", network.problems());
     }
     progress.ran(scheduler.nanos() - begun);
@@ -172,7 +174,8 @@ public final class CompileLoop implements Plans, AutoCloseable {
       return network.update(snapshot, changes);
     } catch (RuntimeException fault) {
       replaceEngine(snapshot, fault);
-      return new Network.Step(Map.of(), Map.of(), true, new Announcements.Changes());
+      return new Network.Step(
+          Map.of(), Map.of(), new Network.ProblemChanges(), new Announcements.Changes());
     }
   }
 

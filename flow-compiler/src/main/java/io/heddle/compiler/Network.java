@@ -42,14 +42,21 @@ public final class Network {
    *
    * @param units changed units of each layer
    * @param placements chassis with other layers than before
-   * @param problems whether the problems have changed
+   * @param problems those that ended and began
    * @param routes changes of the routes for BGP
    */
   public record Step(
       Map<Layer, UnitChanges> units,
       Map<UUID, LayerChanges> placements,
-      boolean problems,
+      ProblemChanges problems,
       Announcements.Changes routes) {}
+
+  /** A problem may be in both lists. */
+  public record ProblemChanges(List<Problem> removed, List<Problem> added) {
+    ProblemChanges() {
+      this(new ArrayList<>(), new ArrayList<>());
+    }
+  }
 
   /**
    * A layer's former version, its new and changed units, and the keys of removed ones; each once.
@@ -105,9 +112,9 @@ public final class Network {
     var replaced = LayerChanges.of(answers);
     replaced.forEach(this::place);
     var routes = new Announcements.Changes();
-    boolean reported = false;
+    var reported = new ProblemChanges();
     for (var changed : answers) {
-      reported |= apply(changed, stepUnits);
+      report(changed.root(), apply(changed, stepUnits), reported);
       announce(changed, routes);
     }
     stepUnits.forEach(this::replace);
@@ -140,19 +147,19 @@ public final class Network {
     return !compiled || origins.accepts(layers(chassis), packet);
   }
 
-  /** Applies a changed answer; returns whether the problems have changed. */
-  private boolean apply(Changed<?> changed, Map<Layer, UnitChanges> stepUnits) {
+  /** Applies a changed answer; returns its problems. */
+  private List<Problem> apply(Changed<?> changed, Map<Layer, UnitChanges> stepUnits) {
     if (changed.root() instanceof Placement) {
       var after = changed.after().map(Placement.Layers.class::cast);
-      return report(changed.root(), after.map(Placement.Layers::problems).orElse(List.of()));
+      return after.map(Placement.Layers::problems).orElse(List.of());
     } else if (changed.root() instanceof EmissionQuery<?> emitted) {
       var after = emission(changed.after());
       apply(emitted, emission(changed.before()), after, stepUnits);
-      return report(changed.root(), after.problems());
+      return after.problems();
     } else if (changed.root() instanceof PacketOrigins.Root) {
       origins.replace(changed.before(), changed.after());
     }
-    return false;
+    return List.of();
   }
 
   private void announce(Changed<?> changed, Announcements.Changes routes) {
@@ -183,12 +190,14 @@ public final class Network {
     }
   }
 
-  private boolean report(Query<?> root, List<Problem> found) {
-    if (found.isEmpty() && problems.isEmpty()) {
-      return false;
-    }
+  private void report(Query<?> root, List<Problem> found, ProblemChanges changes) {
     var before = found.isEmpty() ? problems.remove(root) : problems.put(root, found);
-    return !found.equals(before == null ? List.of() : before);
+    if (before != null) {
+      changes.removed().addAll(before);
+    }
+    if (!found.isEmpty()) {
+      changes.added().addAll(found);
+    }
   }
 
   private void apply(
@@ -284,6 +293,11 @@ public final class Network {
 
   public List<Problem> problems() {
     return problems.values().stream().flatMap(List::stream).toList();
+  }
+
+  /** Number of the engine's cells. */
+  int cells() {
+    return engine.size();
   }
 
   /** Number of queries run so far. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.HashMultiset;
 import io.heddle.feature.Features;
 import io.heddle.flow.Flow;
 import io.heddle.model.DeltaReplay;
@@ -52,6 +53,7 @@ class IncrementalTest {
       var after = state(network);
       assertEquals(network(applied.snapshot()), after, "seed " + seed + " commit " + i);
       assertEquals(after.flows(), followed.flows(), "steps, seed " + seed + " commit " + i);
+      assertEquals(HashMultiset.create(network.problems()), followed.problems);
       checkPlans(network);
       network.problems().forEach(IncrementalTest::checkNoFault);
       if (i % 10 == 0) {
@@ -107,7 +109,11 @@ class IncrementalTest {
     private final Map<Layer, Map<UnitKey, Unit>> units = new HashMap<>();
     private final Map<UUID, Set<Layer>> layers = new HashMap<>();
 
+    private final HashMultiset<Problem> problems = HashMultiset.create();
+
     void take(Network.Step step) {
+      problems.addAll(step.problems().added());
+      step.problems().removed().forEach(problem -> assertTrue(problems.remove(problem)));
       step.units()
           .forEach(
               (layer, changes) -> {

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -27,10 +29,7 @@ public final class Problems {
   private final Map<String, List<Problem>> own = new ConcurrentHashMap<>();
 
   /** Problems that each member finds, by source. */
-  private final Map<String, List<Problem>> common = new ConcurrentHashMap<>();
-
-  /** The same, with one problem for all rows that share it. */
-  private final Map<String, List<Problem>> merged = new ConcurrentHashMap<>();
+  private final Map<String, CommonProblems> common = new ConcurrentHashMap<>();
 
   /** Problems that other members have sent, by member. */
   private final Map<String, List<Problem>> others = new ConcurrentHashMap<>();
@@ -39,24 +38,21 @@ public final class Problems {
 
   /** Replaces the problems of a source that only this member has. */
   public void replace(String source, List<Problem> problems) {
-    if (put(own, source, problems)) {
+    var limited = problems.stream().limit(PER_SOURCE).toList();
+    var before = limited.isEmpty() ? own.remove(source) : own.put(source, limited);
+    if (!limited.equals(before == null ? List.of() : before)) {
       changes.incrementAndGet();
     }
   }
 
   /** Replaces the problems of a source that finds the same on each member. */
   public void replaceCommon(String source, List<Problem> problems) {
-    put(common, source, problems);
-    put(merged, source, SharedCauses.merge(problems));
+    common.put(source, new CommonProblems(problems));
   }
 
-  private static boolean put(
-      Map<String, List<Problem>> bySource, String source, List<Problem> problems) {
-    if (problems.isEmpty()) {
-      return bySource.remove(source) != null;
-    }
-    var limited = problems.stream().limit(PER_SOURCE).toList();
-    return !limited.equals(bySource.put(source, limited));
+  /** Changes the problems of such a source, at a cost that does not depend on its others. */
+  public void changeCommon(String source, List<Problem> removed, List<Problem> added) {
+    common.computeIfAbsent(source, first -> new CommonProblems(List.of())).change(removed, added);
   }
 
   /** Replaces the problems that another member has sent. */
@@ -81,17 +77,28 @@ public final class Problems {
 
   /** Returns all problems, in {@link Problem#ORDER}. A problem that many rows have appears once. */
   public List<Problem> list() {
-    return list(merged);
+    return list(CommonProblems::merged);
   }
 
   /** Returns all problems like {@link #list}, but one for each affected row. */
   public List<Problem> byRow() {
-    return list(common);
+    return list(CommonProblems::byRow);
   }
 
-  private List<Problem> list(Map<String, List<Problem>> ofRows) {
-    return sorted(Stream.of(own, ofRows, others).flatMap(lists -> lists.values().stream()))
-        .toList();
+  private List<Problem> list(Function<CommonProblems, List<Problem>> form) {
+    return sorted(lists(source -> true, form)).toList();
+  }
+
+  private Stream<List<Problem>> lists(
+      Predicate<String> sources, Function<CommonProblems, List<Problem>> form) {
+    return Stream.of(of(sources, own), of(sources, common).map(form), others.values().stream())
+        .flatMap(lists -> lists);
+  }
+
+  private static <V> Stream<V> of(Predicate<String> sources, Map<String, V> bySource) {
+    return bySource.entrySet().stream()
+        .filter(entry -> sources.test(entry.getKey()))
+        .map(Map.Entry::getValue);
   }
 
   private static Stream<Problem> sorted(Stream<List<Problem>> lists) {
@@ -100,11 +107,6 @@ public final class Problems {
 
   /** Returns the problems of all sources but one, unordered. */
   Stream<Problem> without(String source) {
-    return Stream.concat(
-        Stream.of(own, common)
-            .flatMap(lists -> lists.entrySet().stream())
-            .filter(entry -> !entry.getKey().equals(source))
-            .flatMap(entry -> entry.getValue().stream()),
-        others.values().stream().flatMap(List::stream));
+    return lists(other -> !other.equals(source), CommonProblems::byRow).flatMap(List::stream);
   }
 }

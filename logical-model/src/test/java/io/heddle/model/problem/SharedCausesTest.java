@@ -1,7 +1,9 @@
 package io.heddle.model.problem;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Work;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -39,5 +41,28 @@ class SharedCausesTest {
   void aFewRowsKeepTheirOwnProblems() {
     problems.replaceCommon("compiler", rules(SharedCauses.APART));
     assertEquals(rules(SharedCauses.APART), problems.list());
+  }
+
+  @Test
+  void aProblemStaysUntilEachOfItsReportsHasEnded() {
+    problems.replaceCommon("compiler", rules(2));
+    problems.changeCommon("compiler", List.of(), rules(1));
+    assertEquals(rules(2), problems.list());
+    problems.changeCommon("compiler", rules(2), List.of());
+    assertEquals(rules(1), problems.list());
+    problems.changeCommon("compiler", rules(1), List.of());
+    assertEquals(List.of(), problems.byRow());
+  }
+
+  @Test
+  void oneMoreProblemCostsLittleAmongThousands() {
+    var all = rules(5_002);
+    problems.changeCommon("compiler", List.of(), all.subList(0, 5_001));
+    var work = new Work();
+    Runnable change = () -> problems.changeCommon("compiler", List.of(), List.of(all.get(5_001)));
+    work.run(change);
+    long bytes = work.take();
+    assertTrue(bytes < 5_000, bytes + " bytes");
+    assertTrue(problems.list().get(0).message().contains("5001 other rows"));
   }
 }
