@@ -94,7 +94,7 @@ class Cell {
     if (readers == NO_READERS) {
       readers = memo;
     } else if (readers instanceof Memo one) {
-      readers = new Memo[] {one, memo, null, null};
+      readers = new Memo[] {one, memo};
     } else if (readers instanceof Memo[] several) {
       add(several, memo);
     } else {
@@ -110,7 +110,7 @@ class Cell {
       readers = many;
       return;
     }
-    var roomy = count < several.length ? several : Arrays.copyOf(several, 3 * count);
+    var roomy = count < several.length ? several : Arrays.copyOf(several, 2 * count);
     roomy[count] = memo;
     readers = roomy;
   }

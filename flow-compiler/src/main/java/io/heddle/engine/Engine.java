@@ -202,7 +202,8 @@ public final class Engine {
   private void refresh(Memo root) {
     var before = root.markNew(false) ? Optional.empty() : root.answer();
     graph.validate(root);
-    if (before.isEmpty() ? !root.isEmpty() : !before.get().equals(root.held())) {
+    // A memo keeps its answer if the new one is equal.
+    if (before.isEmpty() ? !root.isEmpty() : before.get() != root.held()) {
       changed.add(changed(root.query(), before, root.answer()));
     }
   }

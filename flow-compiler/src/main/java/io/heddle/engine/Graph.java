@@ -233,6 +233,9 @@ final class Graph implements Reads {
 
   @Override
   public <V> V ask(Query<V> query) {
+    if (query instanceof Query.Inline) {
+      return query.answer(this);
+    }
     var memo = memo(query);
     read(memo);
     validate(memo);

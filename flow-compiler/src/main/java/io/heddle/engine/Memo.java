@@ -18,11 +18,14 @@ final class Memo extends Cell {
   }
 
   private static final Cell[] NOTHING = {};
+  private static final State[] STATES = State.values();
+
+  /** The ordinal, with which a memo takes 40 bytes instead of 48. */
+  private byte state = (byte) State.DIRTY.ordinal();
 
   // There are very many memos, so absence is null in these fields instead of an Optional. Null does
   // not leave this class.
 
-  private State state = State.DIRTY;
   private Object answer;
 
   /** A single cell, which is the most frequent case, or an array of cells. */
@@ -33,9 +36,6 @@ final class Memo extends Cell {
 
   /** Whether the memo is in that queue. */
   private boolean queued;
-
-  /** The next memo in that queue, which alone uses this field. */
-  Memo nextOutdated;
 
   /** Whether it has become a root in this update. */
   private boolean newRoot;
@@ -49,7 +49,11 @@ final class Memo extends Cell {
   }
 
   State state() {
-    return state;
+    return STATES[state];
+  }
+
+  private void enter(State next) {
+    state = (byte) next.ordinal();
   }
 
   /** Runs the query, without storing its answer. */
@@ -85,7 +89,7 @@ final class Memo extends Cell {
 
   void becomeRoot(OutdatedRoots waitingRoots) {
     outdatedRoots = waitingRoots;
-    if (state != State.CLEAN || newRoot) {
+    if (state() != State.CLEAN || newRoot) {
       enqueue();
     }
   }
@@ -114,8 +118,8 @@ final class Memo extends Cell {
   }
 
   void dirty() {
-    boolean wasClean = state == State.CLEAN;
-    state = State.DIRTY;
+    boolean wasClean = state() == State.CLEAN;
+    enter(State.DIRTY);
     if (wasClean) {
       enqueue();
       suspectReaders();
@@ -124,23 +128,23 @@ final class Memo extends Cell {
 
   /** Marks the memo as suspect; returns whether it was clean. */
   boolean suspect() {
-    if (state != State.CLEAN) {
+    if (state() != State.CLEAN) {
       return false;
     }
-    state = State.SUSPECT;
+    enter(State.SUSPECT);
     enqueue();
     return true;
   }
 
   void clean() {
-    state = State.CLEAN;
+    enter(State.CLEAN);
   }
 
   void running() {
-    if (state == State.RUNNING) {
+    if (state() == State.RUNNING) {
       throw new IllegalStateException(query() + " depends on itself");
     }
-    state = State.RUNNING;
+    enter(State.RUNNING);
   }
 
   /**
@@ -150,7 +154,7 @@ final class Memo extends Cell {
    */
   void answered(Object latest, Cell[] latestReads, int from, int to, List<Cell> orphans) {
     replaceReads(latestReads, from, to, orphans);
-    state = State.CLEAN;
+    enter(State.CLEAN);
     if (!latest.equals(answer)) {
       var before = answer();
       answer = latest;
@@ -199,6 +203,6 @@ final class Memo extends Cell {
 
   /** After a failed run the query must run again; its earlier reads stay recorded. */
   void failed() {
-    state = State.DIRTY;
+    enter(State.DIRTY);
   }
 }

@@ -1,5 +1,7 @@
 package io.heddle.engine;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -9,9 +11,7 @@ final class OutdatedRoots {
   private final BiConsumer<Optional<Object>, Object> answers;
   private final Runnable filled;
 
-  // The ends of a list through the memos themselves; null if it is empty.
-  private Memo first;
-  private Memo last;
+  private List<Memo> memos = new ArrayList<>();
 
   OutdatedRoots() {
     this((before, after) -> {}, () -> {});
@@ -33,24 +33,17 @@ final class OutdatedRoots {
 
   /** Adds a memo, which keeps track of whether it is here already. */
   void add(Memo memo) {
-    if (first == null) {
-      first = memo;
+    if (memos.isEmpty()) {
       filled.run();
-    } else {
-      last.nextOutdated = memo;
     }
-    last = memo;
+    memos.add(memo);
   }
 
   /** Removes all memos and passes on those that still are roots. */
   void drain(Consumer<Memo> each) {
-    var next = first;
-    first = null;
-    last = null;
-    while (next != null) {
-      var memo = next;
-      next = memo.nextOutdated;
-      memo.nextOutdated = null;
+    var taken = memos;
+    memos = new ArrayList<>();
+    for (var memo : taken) {
       memo.dequeued();
       if (memo.root()) {
         each.accept(memo);

@@ -23,4 +23,10 @@ public interface Query<V> {
   default boolean isEmpty(V answer) {
     return false;
   }
+
+  /**
+   * A query whose answer is not kept: it runs as a part of each query that asks it. This saves a
+   * cell if it is quick, and if what it reads seldom changes without changing its answer.
+   */
+  interface Inline<V> extends Query<V> {}
 }

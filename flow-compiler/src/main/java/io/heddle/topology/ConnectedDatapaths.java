@@ -57,7 +57,7 @@ public final class ConnectedDatapaths {
   }
 
   /** Layer for flows that only affect packets entering through a router's port. */
-  public record EntryLayer(UUID routerPort) implements Query<Layer> {
+  public record EntryLayer(UUID routerPort) implements Query.Inline<Layer> {
     @Override
     public Layer answer(Reads network) {
       var port = network.ask(new RouterPortOf(routerPort)).orElseThrow();

@@ -156,7 +156,7 @@ public final class Routing {
   }
 
   /** The router port with this name, enabled or not. */
-  public record RouterPortNamed(String name) implements Query<Optional<UUID>> {
+  public record RouterPortNamed(String name) implements Query.Inline<Optional<UUID>> {
     @Override
     public Optional<UUID> answer(Reads network) {
       return network.index(LogicalRouterPort.class, "name", name).stream().findFirst();
@@ -213,7 +213,7 @@ public final class Routing {
                   : List.of());
 
   /** The switch port at the other end of a router port's link; the oldest if there are several. */
-  public record Attachment(String routerPort) implements Query<Optional<UUID>> {
+  public record Attachment(String routerPort) implements Query.Inline<Optional<UUID>> {
     @Override
     public Optional<UUID> answer(Reads network) {
       var leading = network.related(LEADING_TO, routerPort);
@@ -253,7 +253,7 @@ public final class Routing {
    * The working port at the other end of a link between two routers, whose ports must name each
    * other.
    */
-  public record PeerOf(UUID routerPort) implements Query<Optional<RouterPort>> {
+  public record PeerOf(UUID routerPort) implements Query.Inline<Optional<RouterPort>> {
     @Override
     public Optional<RouterPort> answer(Reads network) {
       return network
@@ -273,7 +273,7 @@ public final class Routing {
    * The number of a router's route table in registers: the least key of the ports that use the
    * table, or 0 for the main table. A table without a number is unused.
    */
-  public record TableNumber(RouteTable table) implements Query<Optional<Integer>> {
+  public record TableNumber(RouteTable table) implements Query.Inline<Optional<Integer>> {
     @Override
     public Optional<Integer> answer(Reads network) {
       return table.name().isEmpty()
@@ -377,7 +377,7 @@ public final class Routing {
   }
 
   /** Whether an address is one of the router's own. */
-  public record OwnAddress(UUID router, IpAddress ip) implements Query<Boolean> {
+  public record OwnAddress(UUID router, IpAddress ip) implements Query.Inline<Boolean> {
     @Override
     public Boolean answer(Reads network) {
       return !network.related(ROUTER_ADDRESSES, new RouterAddress(router, ip)).isEmpty();

@@ -23,7 +23,7 @@ final class RouterPortZones {
   private RouterPortZones() {}
 
   /** The zone of a switch port that leads to a router; the same on all chassis. */
-  record ZoneOf(UUID port) implements Query<Optional<Action.ZoneOwner>> {
+  record ZoneOf(UUID port) implements Query.Inline<Optional<Action.ZoneOwner>> {
     @Override
     public Optional<Action.ZoneOwner> answer(Reads network) {
       return network

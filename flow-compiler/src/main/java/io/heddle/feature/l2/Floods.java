@@ -104,7 +104,7 @@ public final class Floods {
    * Size of a switch's floods if it exceeds a limit. Reads only the number of ports per chassis,
    * not the ports themselves.
    */
-  public record TooLargeAt(UUID logicalSwitch) implements Query<Optional<Size>> {
+  public record TooLargeAt(UUID logicalSwitch) implements Query.Inline<Optional<Size>> {
     @Override
     public Optional<Size> answer(Reads network) {
       return network.ask(new Linked(logicalSwitch))

@@ -95,7 +95,7 @@ public final class SymmetricReplies implements Feature {
     private static final Way OTHER = new Way(Optional.empty(), Optional.empty());
   }
 
-  private record WayOf(UUID route) implements Query<Way> {
+  private record WayOf(UUID route) implements Query.Inline<Way> {
     @Override
     public Way answer(Reads network) {
       var row = network.get(StaticRoute.class, route).orElseThrow();

@@ -29,7 +29,7 @@ public final class SecondMac {
    * Whether a router's port with this address has a second one, that is, whether the second address
    * is unused.
    */
-  public record Free(Mac first) implements Query<Boolean> {
+  public record Free(Mac first) implements Query.Inline<Boolean> {
     @Override
     public Boolean answer(Reads network) {
       long second = SecondMac.of(first.address());
