@@ -101,6 +101,11 @@ public final class PortStatus implements AutoCloseable {
   /** Ports to check again when a revision is compiled. Used only on this class's thread. */
   private final Map<Long, Set<UUID>> uncompiled = new HashMap<>();
 
+  /**
+   * Ports whose status another member has yet to write. Only these need a check when owners change.
+   */
+  private final Set<UUID> leftToOthers = new HashSet<>();
+
   /** Ports to check now. */
   private final Set<UUID> unchecked = new HashSet<>();
 
@@ -154,7 +159,7 @@ public final class PortStatus implements AutoCloseable {
       return true;
     }
     if (change.before().isPresent() || change.after().isEmpty()) {
-      return change.after().isPresent();
+      return true;
     }
     var port = change.after().get().as(LogicalSwitchPort.class);
     boolean down = port.hasUp() && !port.getUp() && port.getType().isEmpty();
@@ -201,13 +206,13 @@ public final class PortStatus implements AutoCloseable {
     }
   }
 
-  private static Set<UUID> affected(Snapshot after, List<Change> changes) {
+  private Set<UUID> affected(Snapshot after, List<Change> changes) {
     var ports = new HashSet<UUID>();
     for (var change : changes) {
       if (change.kind().type() == LogicalSwitchPort.class) {
         ports.add(change.uuid());
       } else if (change.kind().type() == Division.class) {
-        ports.addAll(after.rows(LogicalSwitchPort.class).keySet());
+        ports.addAll(leftToOthers);
       }
       PortClaims.moved(after, change)
           .forEach(name -> ports.addAll(after.index(LogicalSwitchPort.class, "name", name)));
@@ -239,6 +244,7 @@ public final class PortStatus implements AutoCloseable {
     Predicate<String> isOwn = chassis -> known.computeIfAbsent(chassis, owners::owns);
     var checked = unchecked.stream().limit(PORTS_AT_ONCE).toList();
     checked.forEach(unchecked::remove);
+    checked.forEach(leftToOthers::remove);
     var edits = new ArrayList<io.heddle.v1.Operation>();
     for (var uuid : checked) {
       var port = snapshot.get(LogicalSwitchPort.class, uuid);
@@ -276,20 +282,22 @@ public final class PortStatus implements AutoCloseable {
   /** Returns whether the port is up; empty if its status stays the same. */
   private Optional<Boolean> up(
       Snapshot snapshot, long epoch, Predicate<String> isOwn, UUID uuid, LogicalSwitchPort port) {
+    Function<Boolean, Optional<Boolean>> written =
+        up -> isOwn.test(NOWHERE) ? Optional.of(up) : leave(uuid, port, up);
     if (Set.of("router", "switch", ProviderPort.LOCALNET).contains(port.getType())) {
       // Links and physical networks exist on several chassis, so no confirmation is needed.
-      return Optional.of(true).filter(up -> isOwn.test(NOWHERE));
+      return written.apply(true);
     } else if (ServedMachines.is(port)) {
       boolean served = ServedMachines.chassis(port, snapshot).isPresent();
-      return Optional.of(served).filter(up -> isOwn.test(NOWHERE));
+      return written.apply(served);
     }
     var binding = PortClaims.of(port, snapshot).holder();
     if (binding.isEmpty()) {
-      return Optional.of(false).filter(up -> isOwn.test(NOWHERE));
+      return written.apply(false);
     }
     if (RemoteChassis.is(
         UUID.fromString(binding.get().as(PortBinding.class).getChassis()), snapshot)) {
-      return Optional.of(true).filter(up -> isOwn.test(NOWHERE));
+      return written.apply(true);
     }
     return up(snapshot, epoch, isOwn, uuid, port, binding.get());
   }
@@ -307,11 +315,12 @@ public final class PortStatus implements AutoCloseable {
     long needed = Math.max(Math.max(claimed, created), movedBy.getOrDefault(uuid, 0L));
     var chassis = UUID.fromString(binding.as(PortBinding.class).getChassis());
     var name = snapshot.get(Chassis.class, chassis).map(Chassis::getName).orElse("");
+    boolean local = port.getType().equals("localport");
     if (!isOwn.test(name)) {
       movedBy.remove(uuid);
-      return Optional.empty();
+      return leave(uuid, port, !local);
     }
-    if (port.getType().equals("localport")) {
+    if (local) {
       // As in OVN. Neutron would wait five seconds for a binding of each such port that is up.
       return Optional.of(false);
     }
@@ -330,6 +339,14 @@ public final class PortStatus implements AutoCloseable {
         needed > Math.max(startedAt, epoch)
             && !(port.getUp() && RemoteChassis.speaksOvn(chassis, snapshot));
     return bound || !port.hasUp() ? Optional.of(false) : Optional.empty();
+  }
+
+  /** Leaves a port to the member that will give it the expected status. */
+  private Optional<Boolean> leave(UUID uuid, LogicalSwitchPort port, boolean expected) {
+    if (!port.hasUp() || port.getUp() != expected) {
+      leftToOthers.add(uuid);
+    }
+    return Optional.empty();
   }
 
   /** A chassis confirms no revision that leaves its flows unchanged. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Work;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.FormatVersion;
@@ -13,16 +14,20 @@ import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.Division;
 import io.heddle.v1.HaChassis;
 import io.heddle.v1.HaChassisGroup;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import io.heddle.v1.PortBinding;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +40,7 @@ class PortStatusTest {
   private final MemoryStore store = new MemoryStore();
   private final Progress progress = new Progress();
   private PortStatus status;
+  private String owner = "m1";
 
   @BeforeEach
   void start() {
@@ -47,7 +53,7 @@ class PortStatusTest {
         new PortStatus(
             store,
             progress,
-            snapshot -> Ownership.sole("m1", 1),
+            snapshot -> Ownership.divided("m1", 1, Map.of(owner, 100)),
             (host, revision) -> CompletableFuture.completedFuture(null),
             scheduler);
   }
@@ -77,6 +83,54 @@ class PortStatusTest {
 
   private static LogicalSwitchPort.Builder named(String name) {
     return LogicalSwitchPort.newBuilder().setName(name).setLogicalSwitch("s");
+  }
+
+  @Test
+  void aNewOwnerWritesWhatTheFormerOneHasLeft() {
+    divide("m2");
+    commit(
+        Edit.put(named("vm").build()),
+        TestNetwork.bind("vm", "hv1", 1),
+        Edit.put(named("ln").setType("localnet").build()),
+        Edit.put(named("unplugged").setUp(true).build()));
+    long revision = store.snapshot().revision();
+    time.runFor(Duration.ofSeconds(1));
+    assertEquals(revision, store.snapshot().revision());
+
+    divide("m1");
+    store
+        .snapshot()
+        .rows(Chassis.class)
+        .keySet()
+        .forEach(chassis -> progress.installed(chassis, revision + 100));
+    await("vm", true);
+    await("ln", true);
+    await("unplugged", false);
+  }
+
+  @Test
+  void aTakeoverCostsNothingForPortsWithTheRightStatus() {
+    long few = takeover();
+    commit(
+        IntStream.range(0, 2_000)
+            .mapToObj(n -> Edit.put(named("p" + n).build()))
+            .toArray(Operation[]::new));
+    long many = takeover();
+    assertTrue(many < 2 * few, few + " and " + many + " bytes");
+  }
+
+  private long takeover() {
+    divide("m2");
+    divide("m3");
+    var work = new Work();
+    work.run(() -> divide("m1"));
+    return work.take();
+  }
+
+  private void divide(String member) {
+    owner = member;
+    commit(Edit.put(Ownership.ROW, Division.newBuilder().putShares(member, 100).build()));
+    time.runFor(Duration.ofSeconds(1));
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.heddle.ovsdb;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.host.RemoteChassis;
@@ -273,10 +275,17 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     /** Runs on the store's thread, so it only schedules work. */
     private synchronized void committed(Snapshot after, List<Change> changes) {
       var concerned = ConcernedHosts.of(newest, after, changes);
+      var before = newest;
       newest = after;
       context.changes().committed(after.revision(), concerned.parts());
       if (changes.stream().anyMatch(change -> Ownership.dependsOn(change.kind()))) {
-        context.pending().unknown(after.revision(), concerned.parts().keySet());
+        // The comparisons of hosts that stay with this member remain valid.
+        var former = ownership.apply(before);
+        var foreign = Maps.filterValues(after.rows(Chassis.class), row -> !former.owns(row.name()));
+        context
+            .pending()
+            .unknown(after.revision(), Sets.union(concerned.parts().keySet(), foreign.keySet()));
+        context.later(Duration.ZERO, () -> context.sessions().forEach(HostSession::check));
       } else {
         context.pending().committed(after.revision(), concerned.parts().keySet());
       }

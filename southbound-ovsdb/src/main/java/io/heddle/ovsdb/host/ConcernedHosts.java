@@ -1,6 +1,5 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.model.cluster.Ownership;
 import io.heddle.model.gateway.WatchTimers;
 import io.heddle.model.host.Encryption;
 import io.heddle.model.host.HostNotes;
@@ -16,6 +15,7 @@ import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.Controller;
 import io.heddle.v1.Encap;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.HaChassis;
@@ -47,7 +47,7 @@ import java.util.stream.Stream;
 public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
   /** Kinds of row that the configuration of every host depends on. */
   private static final Set<Class<?>> OF_ALL =
-      Set.of(Encap.class, SharedTunnel.class, ClusterVersion.class);
+      Set.of(Encap.class, SharedTunnel.class, ClusterVersion.class, Controller.class);
 
   /** Kinds of row that the infrastructure of their chassis depends on. */
   private static final Set<Class<?>> OF_ONE =
@@ -221,8 +221,7 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
     return (type.equals(LogicalSwitchPort.class)
             && rows(change).anyMatch(row -> ProviderPort.is(row.as(LogicalSwitchPort.class))))
         || MirrorTunnels.concernsAllHosts(change)
-        || OF_ALL.contains(type)
-        || Ownership.dependsOn(change.kind());
+        || OF_ALL.contains(type);
   }
 
   /** The settings of the network that tunnels and the sessions over them depend on. */
