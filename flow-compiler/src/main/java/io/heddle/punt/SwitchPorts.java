@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 public final class SwitchPorts implements AutoCloseable {
   private final Predicate<LogicalSwitchPort> wanted;
   private final Store.Subscription subscription;
-  private final Map<Integer, UUID> switches = new HashMap<>();
+  private Snapshot snapshot;
 
   /** By switch and key. */
   private final Map<UUID, Map<Integer, UUID>> ports = new HashMap<>();
@@ -36,32 +36,16 @@ public final class SwitchPorts implements AutoCloseable {
   }
 
   private void begin(Snapshot from) {
-    from.rows(LogicalSwitch.class)
-        .forEach((uuid, row) -> switches.put(row.as(LogicalSwitch.class).getTunnelKey(), uuid));
+    snapshot = from;
     from.rows(LogicalSwitchPort.class)
         .forEach((uuid, row) -> add(uuid, row.as(LogicalSwitchPort.class)));
   }
 
   private synchronized void committed(Snapshot after, List<Change> changes) {
+    snapshot = after;
     for (var change : changes) {
-      var type = change.kind().type();
-      if (type == LogicalSwitch.class) {
-        change
-            .before()
-            .ifPresent(
-                row -> switches.remove(row.as(LogicalSwitch.class).getTunnelKey(), change.uuid()));
-      } else if (type == LogicalSwitchPort.class) {
+      if (change.kind().type() == LogicalSwitchPort.class) {
         change.before().ifPresent(row -> remove(change.uuid(), row.as(LogicalSwitchPort.class)));
-      }
-    }
-    for (var change : changes) {
-      var type = change.kind().type();
-      if (type == LogicalSwitch.class) {
-        change
-            .after()
-            .ifPresent(
-                row -> switches.put(row.as(LogicalSwitch.class).getTunnelKey(), change.uuid()));
-      } else if (type == LogicalSwitchPort.class) {
         change.after().ifPresent(row -> add(change.uuid(), row.as(LogicalSwitchPort.class)));
       }
     }
@@ -79,19 +63,23 @@ public final class SwitchPorts implements AutoCloseable {
     ports.computeIfPresent(
         UUID.fromString(port.getLogicalSwitch()),
         (s, keys) -> {
+          // Another port may have got the key in the same commit.
           keys.remove(port.getTunnelKey(), uuid);
           return keys.isEmpty() ? null : keys;
         });
   }
 
   /** The switch with this key. */
-  public synchronized Optional<UUID> logicalSwitch(long datapath) {
-    return Optional.ofNullable(switches.get((int) datapath));
+  public static Optional<UUID> logicalSwitch(long datapath, Snapshot snapshot) {
+    return snapshot
+        .index(LogicalSwitch.class, "tunnel_key", String.valueOf((int) datapath))
+        .stream()
+        .findFirst();
   }
 
   /** The port with these keys, if it is one of the wanted ones. */
   public synchronized Optional<UUID> port(long datapath, long port) {
-    return logicalSwitch(datapath)
+    return logicalSwitch(datapath, snapshot)
         .map(found -> ports.getOrDefault(found, Map.of()).get((int) port));
   }
 

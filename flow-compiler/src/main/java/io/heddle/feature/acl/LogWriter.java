@@ -8,6 +8,7 @@ import io.heddle.model.store.Store;
 import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.punt.SwitchPorts;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LogicalSwitch;
 import java.util.HashMap;
@@ -30,9 +31,6 @@ public final class LogWriter implements PacketInHandler {
   /** Rules that log their packets, by acl_key. */
   private final Map<Integer, UUID> rules = new HashMap<>();
 
-  /** Switches by tunnel_key. */
-  private final Map<Integer, UUID> switches = new HashMap<>();
-
   LogWriter(Store store) {
     this(store, line -> LOG.info("{}", line));
   }
@@ -47,8 +45,6 @@ public final class LogWriter implements PacketInHandler {
       this.subscription = this.store.subscribe(this::committed);
       var from = subscription.from();
       from.rows(Acl.class).forEach((uuid, row) -> add(uuid, row.as(Acl.class)));
-      from.rows(LogicalSwitch.class)
-          .forEach((uuid, row) -> switches.put(row.as(LogicalSwitch.class).getTunnelKey(), uuid));
     }
   }
 
@@ -58,33 +54,18 @@ public final class LogWriter implements PacketInHandler {
     }
   }
 
-  /** Removes old versions first, because another row may have got the number in the same commit. */
   private synchronized void committed(Snapshot after, List<Change> changes) {
     for (var change : changes) {
-      var before = change.before();
       if (change.kind().type() == Acl.class) {
-        before.ifPresent(row -> rules.remove(row.as(Acl.class).getAclKey(), row.uuid()));
-      } else if (change.kind().type() == LogicalSwitch.class) {
-        before.ifPresent(
-            row -> switches.remove(row.as(LogicalSwitch.class).getTunnelKey(), row.uuid()));
-      }
-    }
-    for (var change : changes) {
-      var now = change.after();
-      if (change.kind().type() == Acl.class) {
-        now.ifPresent(row -> add(row.uuid(), row.as(Acl.class)));
-      } else if (change.kind().type() == LogicalSwitch.class) {
-        now.ifPresent(row -> switches.put(row.as(LogicalSwitch.class).getTunnelKey(), row.uuid()));
+        // Another row may have got the number in the same commit.
+        change.before().ifPresent(row -> rules.remove(row.as(Acl.class).getAclKey(), row.uuid()));
+        change.after().ifPresent(row -> add(row.uuid(), row.as(Acl.class)));
       }
     }
   }
 
   private synchronized Optional<UUID> rule(PuntedPacket packet) {
     return Optional.ofNullable(rules.get(packet.why().subject()));
-  }
-
-  private synchronized Optional<UUID> place(PuntedPacket packet) {
-    return Optional.ofNullable(switches.get((int) packet.register(Field.DATAPATH).low()));
   }
 
   @Override
@@ -99,7 +80,7 @@ public final class LogWriter implements PacketInHandler {
         .ifPresent(
             rule -> {
               var logicalSwitch =
-                  place(packet)
+                  SwitchPorts.logicalSwitch(packet.register(Field.DATAPATH).low(), snapshot)
                       .flatMap(uuid -> snapshot.get(LogicalSwitch.class, uuid))
                       .map(LogicalSwitch::getName)
                       .orElse("");

@@ -38,7 +38,6 @@ final class DesiredSessions {
   private final Set<UUID> outdated = new HashSet<>();
 
   void begin(Snapshot snapshot) {
-    links.begin(snapshot);
     outdated.addAll(snapshot.rows(Bfd.class).keySet());
   }
 

@@ -90,7 +90,6 @@ final class PrefixRequests implements PacketInHandler {
     synchronized (this) {
       this.subscription = store.valid().subscribe(this::committed);
       this.snapshot = subscription.from();
-      links.begin(snapshot);
       snapshot.rows(LogicalRouterPort.class).values().forEach(this::add);
     }
     loop.every(TICK, this::tick);

@@ -74,8 +74,7 @@ final class DhcpReplies implements Replies {
   }
 
   private Optional<Relay> relay(Bits datapath, Snapshot snapshot) {
-    return ports
-        .logicalSwitch(datapath.low())
+    return SwitchPorts.logicalSwitch(datapath.low(), snapshot)
         .flatMap(uuid -> snapshot.get(LogicalSwitch.class, uuid))
         .flatMap(row -> Relay.of(row, snapshot));
   }

@@ -30,7 +30,6 @@ final class DnsReplies implements Replies {
   private record Cached(Dns row, DnsNames names) {}
 
   private final Store store;
-  private final SwitchPorts switches;
   private final Map<UUID, Cached> cache = new ConcurrentHashMap<>();
   private final BusyPorts busy;
   private final Scheduler scheduler;
@@ -39,12 +38,6 @@ final class DnsReplies implements Replies {
     this.scheduler = scheduler;
     this.busy = new BusyPorts(scheduler.nanos());
     this.store = store;
-    this.switches = new SwitchPorts(store, port -> false);
-  }
-
-  @Override
-  public void close() {
-    switches.close();
   }
 
   @Override
@@ -94,8 +87,7 @@ final class DnsReplies implements Replies {
   }
 
   private List<DnsNames> names(PuntedPacket packet, Snapshot snapshot) {
-    return switches
-        .logicalSwitch(packet.register(Field.DATAPATH).low())
+    return SwitchPorts.logicalSwitch(packet.register(Field.DATAPATH).low(), snapshot)
         .flatMap(uuid -> snapshot.get(LogicalSwitch.class, uuid))
         .map(row -> row.getDnsRecordsList().stream().map(UUID::fromString).toList())
         .orElse(List.of())

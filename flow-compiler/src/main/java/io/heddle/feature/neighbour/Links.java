@@ -82,19 +82,10 @@ public final class Links {
   private static final Comparator<Row> OLDEST =
       Comparator.comparingLong(Row::created).thenComparing(Row::uuid);
 
-  /** Switch ports that lead to routers, by the name of the router's port. */
-  private final Map<String, Set<UUID>> switchPorts = new HashMap<>();
-
   private final Map<End, Link> byRouterPort = new HashMap<>();
   private final Map<End, Link> byMac = new HashMap<>();
   private final Map<Integer, List<Link>> bySwitch = new HashMap<>();
   private boolean changed = true;
-
-  public void begin(Snapshot snapshot) {
-    snapshot.rows(LogicalSwitchPort.class).values().stream()
-        .filter(Links::isRouterLink)
-        .forEach(this::add);
-  }
 
   private static boolean isRouterLink(Row port) {
     return port.as(LogicalSwitchPort.class).getType().equals("router");
@@ -115,33 +106,19 @@ public final class Links {
         : Optional.empty();
   }
 
-  private void add(Row port) {
-    switchPorts.computeIfAbsent(leadsTo(port), name -> new HashSet<>()).add(port.uuid());
-    changed = true;
-  }
-
-  private void remove(Row port) {
-    switchPorts.computeIfPresent(
-        leadsTo(port),
-        (name, ports) -> {
-          ports.remove(port.uuid());
-          return ports.isEmpty() ? null : ports;
-        });
-    changed = true;
-  }
-
   public void follow(Change change) {
     var type = change.kind().type();
     if (type == LogicalRouter.class || type == LogicalRouterPort.class) {
       changed = true;
     } else if (type == LogicalSwitchPort.class) {
-      change.before().filter(Links::isRouterLink).ifPresent(this::remove);
-      change.after().filter(Links::isRouterLink).ifPresent(this::add);
+      changed |=
+          change.before().filter(Links::isRouterLink).isPresent()
+              || change.after().filter(Links::isRouterLink).isPresent();
     }
   }
 
   public Optional<Link> named(Snapshot snapshot, String routerPort) {
-    return rows(snapshot, switchPorts.getOrDefault(routerPort, Set.of()).stream())
+    return rows(snapshot, snapshot.addresses.switchPorts(routerPort).stream())
         .flatMap(row -> link(snapshot, row.as(LogicalSwitchPort.class)).stream())
         .findFirst();
   }
@@ -197,7 +174,7 @@ public final class Links {
     bySwitch.clear();
     var names = new HashSet<String>();
     var switched =
-        rows(snapshot, switchPorts.values().stream().flatMap(Set::stream))
+        rows(snapshot, snapshot.addresses.switchPorts().values().stream().flatMap(Set::stream))
             .flatMap(row -> link(snapshot, row.as(LogicalSwitchPort.class)).stream());
     var remote =
         snapshot.index(LogicalRouterPort.class, DerivedIndexes.TRANSIT, "").stream()

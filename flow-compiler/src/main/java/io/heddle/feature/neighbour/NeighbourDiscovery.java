@@ -98,7 +98,6 @@ public final class NeighbourDiscovery implements PacketInHandler {
     synchronized (this) {
       this.subscription = services.store().valid().subscribe(this::committed);
       this.snapshot = subscription.from();
-      links.begin(snapshot);
       snapshot.rows(MacBinding.class).values().forEach(this::written);
     }
     this.listening =

@@ -47,9 +47,6 @@ public final class Advertisers implements AutoCloseable {
 
   private final Store.Subscription subscription;
 
-  /** The switch ports that lead to a router port, by its name. */
-  private final Map<String, Set<UUID>> switchPorts = new HashMap<>();
-
   private final Map<String, Advertiser> byName = new LinkedHashMap<>();
   private final Map<Integer, Map<String, Advertiser>> byDatapath = new HashMap<>();
   private Snapshot snapshot;
@@ -97,8 +94,6 @@ public final class Advertisers implements AutoCloseable {
 
   private void begin(Snapshot from) {
     snapshot = from;
-    from.rows(LogicalSwitchPort.class)
-        .forEach((uuid, row) -> routerPort(row).ifPresent(name -> link(name, uuid)));
     from.rows(LogicalRouterPort.class).values().forEach(row -> update(from, name(row)));
   }
 
@@ -108,14 +103,8 @@ public final class Advertisers implements AutoCloseable {
     for (var change : changes) {
       var type = change.kind().type();
       if (type == LogicalSwitchPort.class) {
-        var before = change.before().flatMap(Advertisers::routerPort);
-        var now = change.after().flatMap(Advertisers::routerPort);
-        if (before.isPresent() || now.isPresent()) {
-          before.ifPresent(name -> unlink(name, change.uuid()));
-          now.ifPresent(name -> link(name, change.uuid()));
-          before.ifPresent(names::add);
-          now.ifPresent(names::add);
-        }
+        change.before().flatMap(Advertisers::routerPort).ifPresent(names::add);
+        change.after().flatMap(Advertisers::routerPort).ifPresent(names::add);
       } else if (type == LogicalRouterPort.class) {
         versions(change).map(Advertisers::name).forEach(names::add);
       } else if (type == LogicalRouter.class) {
@@ -147,19 +136,6 @@ public final class Advertisers implements AutoCloseable {
       return Optional.empty();
     }
     return Optional.of(port.getOptionsOrDefault("router-port", "")).filter(n -> !n.isEmpty());
-  }
-
-  private void link(String name, UUID switchPort) {
-    switchPorts.computeIfAbsent(name, n -> new HashSet<>()).add(switchPort);
-  }
-
-  private void unlink(String name, UUID switchPort) {
-    switchPorts.computeIfPresent(
-        name,
-        (n, ports) -> {
-          ports.remove(switchPort);
-          return ports.isEmpty() ? null : ports;
-        });
   }
 
   private void update(Snapshot snapshot, String name) {
@@ -207,8 +183,9 @@ public final class Advertisers implements AutoCloseable {
 
   /** The switch of the oldest port that leads to the router port. */
   private Optional<UUID> switchOf(Snapshot snapshot, String name) {
-    return switchPorts.getOrDefault(name, Set.of()).stream()
+    return snapshot.addresses.switchPorts(name).stream()
         .flatMap(uuid -> snapshot.row(LogicalSwitchPort.class, uuid).stream())
+        .filter(row -> routerPort(row).isPresent())
         .min(FIRST)
         .map(row -> UUID.fromString(row.as(LogicalSwitchPort.class).getLogicalSwitch()));
   }

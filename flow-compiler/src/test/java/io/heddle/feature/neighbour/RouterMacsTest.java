@@ -47,7 +47,6 @@ class RouterMacsTest {
       ROUTER.formatted(router).lines().forEach(scene::perform);
     }
     SERVICES.lines().forEach(scene::perform);
-    links.begin(scene.snapshot());
   }
 
   @ParameterizedTest
