@@ -281,10 +281,14 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
       if (changes.stream().anyMatch(change -> Ownership.dependsOn(change.kind()))) {
         // The comparisons of hosts that stay with this member remain valid.
         var former = ownership.apply(before);
-        var foreign = Maps.filterValues(after.rows(Chassis.class), row -> !former.owns(row.name()));
+        var present = ownership.apply(after);
+        var gained =
+            Maps.filterValues(
+                after.rows(Chassis.class),
+                row -> present.owns(row.name()) && !former.owns(row.name()));
         context
             .pending()
-            .unknown(after.revision(), Sets.union(concerned.parts().keySet(), foreign.keySet()));
+            .unknown(after.revision(), Sets.union(concerned.parts().keySet(), gained.keySet()));
         context.later(Duration.ZERO, () -> context.sessions().forEach(HostSession::check));
       } else {
         context.pending().committed(after.revision(), concerned.parts().keySet());

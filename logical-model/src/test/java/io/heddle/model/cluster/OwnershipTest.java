@@ -44,6 +44,23 @@ class OwnershipTest {
     assertEquals(expected, count, 4 * Math.sqrt(expected), "of " + CHASSIS);
   }
 
+  /** The digits are the members that release 0.3.0 computes for this row. */
+  @Test
+  void membersOfTwoReleasesAgreeAboutAStoredDivision() {
+    var row =
+        Division.newBuilder()
+            .putAllShares(Map.of("m1", 100, "m2", 100, "m3", 50))
+            .putDiscounts("m1", 60)
+            .putAllGateways(Map.of("hv0", "m1", "hv1", "m9"));
+    var ownership = Ownership.divided("m1", 7, row.build());
+    assertEquals(
+        "1232111322222333123232122333221222221312",
+        NAMES.stream()
+            .limit(40)
+            .map(name -> ownership.owner(name).orElseThrow().substring(1))
+            .collect(Collectors.joining()));
+  }
+
   @Test
   void chassisAreDividedByWeight() {
     var even = counts(owners(shares("m1", "m2", "m3")));

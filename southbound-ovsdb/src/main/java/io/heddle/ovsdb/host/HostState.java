@@ -105,7 +105,7 @@ public record HostState(
 
   /** The bridge's ports that are not those of VMs ({@link PortIndex#isOfVm}), ordered by name. */
   List<Port> infrastructureOf(Bridge bridge) {
-    return portsOf(bridge, index.infrastructure().values().flatMap(uuids -> uuids));
+    return portsOf(bridge, index.infrastructure().valuesIterator().flatMap(uuids -> uuids));
   }
 
   /** The bridge's ports on which Heddle's mark has this value, ordered by name. */

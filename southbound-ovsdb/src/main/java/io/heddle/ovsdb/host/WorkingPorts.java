@@ -30,15 +30,15 @@ final class WorkingPorts {
   /** Returns the edits that add missing keys to an interface, and remove outdated ones. */
   static List<HostEdit> edits(Row chassis, Interface one, Snapshot snapshot) {
     var wanted = new HashMap<String, String>();
-    port(chassis, one, snapshot)
-        .ifPresent(
-            port -> {
-              wanted.putAll(HostNotes.of(port, snapshot));
-              if (port.getUp()) {
-                wanted.put(MARK, WORKS);
-              }
-            });
-    var additional = additional(chassis, one, snapshot);
+    var held = port(chassis, one, snapshot);
+    held.ifPresent(
+        port -> {
+          wanted.putAll(HostNotes.of(port, snapshot));
+          if (port.getUp()) {
+            wanted.put(MARK, WORKS);
+          }
+        });
+    var additional = held.isPresent() ? Optional.<Long>empty() : additional(chassis, one, snapshot);
     additional.ifPresent(revision -> wanted.put(MARK, WORKS));
     var keys = new TreeSet<>(wanted.keySet());
     keys.addAll(HostNotes.in(one.externalIds()).keySet());

@@ -13,6 +13,7 @@ import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.Operation;
 import io.heddle.v1.Transaction;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -27,10 +28,13 @@ import java.util.UUID;
  */
 public final class HostingChassis extends LeaderWriter {
 
-  /** Limit on ports per transaction. */
+  /**
+   * Limit on ports that are checked at once. A new leader checks all, and commits wait meanwhile.
+   */
   private static final int PORTS_AT_ONCE = 1_000;
 
   private final Store store;
+  private final Scheduler scheduler;
 
   // Guarded by this.
   private final Set<UUID> unchecked = new LinkedHashSet<>();
@@ -39,6 +43,7 @@ public final class HostingChassis extends LeaderWriter {
   public HostingChassis(Store store, Membership membership, Scheduler scheduler) {
     super(store.valid(), membership, "the gateways of router ports", scheduler);
     this.store = store.valid();
+    this.scheduler = scheduler;
     Store.Subscription commits;
     synchronized (this) {
       commits = this.store.subscribe(this::committed);
@@ -87,9 +92,12 @@ public final class HostingChassis extends LeaderWriter {
       return Optional.empty();
     }
     var edits = new ArrayList<Operation>();
-    for (var ports = unchecked.iterator(); ports.hasNext() && edits.size() < PORTS_AT_ONCE; ) {
-      edit(ports.next(), snapshot).ifPresent(edits::add);
-      ports.remove();
+    for (var port : unchecked.stream().limit(PORTS_AT_ONCE).toList()) {
+      edit(port, snapshot).ifPresent(edits::add);
+      unchecked.remove(port);
+    }
+    if (edits.isEmpty() && !unchecked.isEmpty()) {
+      scheduler.after(Duration.ofMillis(1), this::write);
     }
     return edits.isEmpty() ? Optional.empty() : Optional.of(Edit.observation(edits));
   }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -63,8 +64,8 @@ class HostingChassisTest {
   }
 
   private Map<String, String> status() {
-    var port = store.snapshot().rows(LogicalRouterPort.class).values().iterator().next();
-    return port.as(LogicalRouterPort.class).getStatusMap();
+    var port = store.snapshot().index(LogicalRouterPort.class, "name", "p").iterator().next();
+    return store.snapshot().get(LogicalRouterPort.class, port).orElseThrow().getStatusMap();
   }
 
   private static Map<String, String> at(String chassis) {
@@ -98,6 +99,26 @@ class HostingChassisTest {
     assertEquals(Map.of(), status());
     members.set(new View("m1", all, all, Optional.of("m1"), 3));
     assertEquals(at("a"), status());
+  }
+
+  @Test
+  void aNewLeaderContinuesAfterManyCorrectPorts() {
+    hosting.close();
+    commit(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build());
+    network();
+    var others =
+        IntStream.range(0, 5_000)
+            .mapToObj(
+                n ->
+                    LogicalRouterPort.newBuilder()
+                        .setName("q" + n)
+                        .setLogicalRouter("r")
+                        .setMac("0a:00:00:00:00:02")
+                        .build());
+    store.commit(Edit.observation(others.map(Edit::put).toList())).join();
+    assertEquals(5_001, store.snapshot().rows(LogicalRouterPort.class).size());
+    hosting = new HostingChassis(store, members, time.process());
+    time.becomes(at("a"), this::status);
   }
 
   @Test
