@@ -275,6 +275,14 @@ public sealed interface ArrivalTables permits Table {
     Band LOOKUP = Band.of(10, 20);
   }
 
+  /** Finds frames that another gateway could not send into the physical network. */
+  Table GATEWAY_COPY =
+      Table.at(Stage.TUNNEL_ARRIVAL, 1)
+          .matching(Field.GATEWAY_LIST)
+          .branch()
+          .otherwise(Stage.DELIVERY)
+          .dropping(DropCause.NONE);
+
   /** Finds the VLAN of frames from a port that has only some of its switch's VLANs. */
   Table VLAN_IN =
       Table.at(Stage.VLAN_ARRIVAL, 0).matching(DATAPATH, INPORT, VLAN_TCI).dropping(DropCause.VLAN);
@@ -282,6 +290,6 @@ public sealed interface ArrivalTables permits Table {
   /** Sends heartbeats and frames of other gateways into the physical network. */
   Table LINK_HEARTBEAT =
       Table.at(Stage.HEARTBEATS, 0)
-          .matching(DATAPATH, ETH_SRC, ETH_DST, CHASSIS)
+          .matching(Field.GATEWAY_LIST, ETH_SRC, ETH_DST, CHASSIS)
           .dropping(DropCause.NONE);
 }

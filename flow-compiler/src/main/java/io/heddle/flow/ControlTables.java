@@ -41,6 +41,10 @@ public sealed interface ControlTables permits Table {
     Band PORTS = Band.at(100);
   }
 
+  /** Finds the list of gateways of the router's port that has a frame's source address. */
+  Table GATEWAY_LIST =
+      Table.at(Stage.GATEWAY_LISTS, 0).matching(DATAPATH, ETH_SRC).dropping(DropCause.NONE);
+
   /** Sends packets to the controller. */
   Table CONTROL =
       Table.at(Stage.CONTROL, 0)

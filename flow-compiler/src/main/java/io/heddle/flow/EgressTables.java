@@ -325,11 +325,13 @@ public sealed interface EgressTables permits Table {
 
   /** Finds another gateway for frames whose own link to the physical network may be broken. */
   Table OTHER_LINK =
-      Table.at(Stage.OTHER_LINKS, 0).matching(DATAPATH, ETH_SRC).dropping(DropCause.NONE);
+      Table.at(Stage.OTHER_LINKS, 0).matching(Field.GATEWAY_LIST).dropping(DropCause.NONE);
 
   /** Finds the next gateway if none answers over the physical network. */
   Table NO_LINK =
-      Table.at(Stage.OTHER_LINKS, 2).matching(DATAPATH, ETH_SRC, LINK).dropping(DropCause.NONE);
+      Table.at(Stage.OTHER_LINKS, 2)
+          .matching(Field.GATEWAY_LIST, Field.LINK)
+          .dropping(DropCause.NONE);
 
   /** Sends a copy there. */
   Table TO_OTHER_LINK = Table.at(Stage.OTHER_LINKS, 4).matching(LINK).dropping(DropCause.NONE);

@@ -19,6 +19,8 @@ public enum Field {
   INPORT("reg14", 0x0001, 14, 32),
   /** The gateway that has sent an announcement or a claim: its chassis_key. */
   ANNOUNCER(INPORT),
+  /** The list of gateways of such a frame's source address; 0 for a claim. */
+  ANNOUNCED_LIST(INPORT),
   /**
    * The logical port that a packet goes to: its tunnel_key, or the number of a {@link ReservedPorts
    * group}; 0 if it is not known yet.
@@ -99,6 +101,15 @@ public enum Field {
   OWNER_MAC("reg11", 0x0001, 11, 32),
   /** The rule that accepted a frame when it entered the switch: a hash of the rule. */
   RULE("reg11", 0x0001, 11, 32),
+  /** The number of the list of gateways that a router's port has; 0 unless it has several. */
+  GATEWAY_LIST("reg11", 0x0001, 11, 32),
+  /** The gateway for hosts that cannot watch any yet: its chassis_key. */
+  FIRST_GATEWAY(GATEWAY_LIST),
+  /**
+   * The conntrack zone of a router's translations in bits 0 to 15. Bit 16 is set if an ICMP error
+   * must not leave untranslated.
+   */
+  NAT_ZONE("reg12", 0x0001, 12, 32),
   /**
    * The same port: the upper 16 bits of its MAC address in bits 0 to 15, its tunnel_key in bits 16
    * to 30, and bit 31 set if it leads to a router.

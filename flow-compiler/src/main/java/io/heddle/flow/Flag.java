@@ -9,7 +9,7 @@ import static com.google.common.base.Preconditions.checkElementIndex;
  */
 public enum Flag {
   /** The packet came by a tunnel: it may be delivered here but not sent on to another chassis. */
-  FROM_TUNNEL(0, Table.PHYSICAL_IN, Table.LOCATE),
+  FROM_TUNNEL(0, Table.PHYSICAL_IN, Table.GATEWAY_ENTRANCE),
   /**
    * The packet came by VXLAN or GRE, which carry the network but not the ports: its MAC address is
    * looked up again. The same holds for a packet that has returned from a network function.
@@ -63,7 +63,13 @@ public enum Flag {
   /** The packet may be a reply of a back end beyond the gateway port by which it has entered. */
   FROM_BACK_END(20, Table.ROUTER_IN_SERVICE_TRACK, Table.ROUTER_OUT),
   /** The frame enters a physical network with load balancers on its way to another chassis. */
-  BETWEEN_HOSTS(21, Table.UPLINK, Table.SWITCH_OUT_REPLIES);
+  BETWEEN_HOSTS(21, Table.UPLINK, Table.SWITCH_OUT_REPLIES),
+  /** A standby gateway passes the frame to the active one, which may be itself. */
+  FROM_STANDBY(22, Table.GATEWAY_ENTRANCE, Table.UPLINK),
+  /** The announcement is followed by one of the port's second MAC address. */
+  SECOND_MAC(23, Table.ANNOUNCE_BATCH, Table.SPEAK),
+  /** The packet is in a router with a gateway, which does not answer for closed ports. */
+  SILENT_ROUTER(24, Table.PHYSICAL_IN, Table.PORT_OUT);
 
   private final int number;
   private final Lifetime lifetime;

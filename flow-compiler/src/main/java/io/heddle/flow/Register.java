@@ -117,6 +117,11 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
       case CLASS -> life(Table.SWITCH_IN_CLASSIFY, Table.SWITCH_OUT_QOS, Table.SWITCH_IN_STATELESS);
       case RULE -> life(Table.SWITCH_IN_CLASSIFY, Table.SWITCH_IN_SESSION, Table.SWITCH_IN_FILTER);
       case RULE_OUT -> life(Table.PHYSICAL_OUT, Table.SWITCH_OUT_SESSION, Table.SWITCH_OUT_FILTER);
+      case GATEWAY_LIST ->
+          Optional.of(
+              Lifetime.of(Table.TUNNEL_IN, Table.GATEWAY_LIST)
+                  .without(Table.SWITCH_IN_CLASSIFY, Table.SWITCH_IN_ANSWER));
+      case NAT_ZONE -> life(Table.ROUTER_IN_NAT, Table.GATEWAY_TRACK, Table.ROUTER_IN_TRACK);
       case LINK -> life(Table.OTHER_LINK, Table.TO_OTHER_LINK, Table.NO_LINK);
       case TUNNEL_ID,
           TUNNEL_PORTS,
@@ -136,6 +141,10 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
         switch (scratch) {
           case FORWARDING_MEMBER -> Lifetime.of(Table.SWITCH_IN_LOOKUP, Table.FORWARDING_LIVE);
           case GATEWAY_STATE -> Lifetime.of(Table.PHYSICAL_IN, Table.REPLACED);
+          case FIRST_GATEWAY ->
+              Lifetime.of(Table.GATEWAY_CHOICE, Table.UPLINK)
+                  .without(Table.GATEWAY, Table.MULTICAST_RELAY);
+          case ANNOUNCED_LIST -> Lifetime.of(Table.SWITCH_IN_ADMISSION, Table.GATEWAY_CLAIM);
           case ANNOUNCER -> Lifetime.of(Table.SWITCH_IN_ADMISSION, Table.RETURN);
           case SWAP_IPV4 ->
               Lifetime.of(Table.ROUTER_IN_OWN, Table.SWITCH_IN_NEIGHBOURS)

@@ -163,6 +163,14 @@ public sealed interface RouterInTables permits Table {
     Band UNTRANSLATED = Band.at(1);
   }
 
+  /** Applies the translations of known connections to entering packets. */
+  Table ROUTER_IN_TRACK =
+      Table.at(Stage.ROUTER_ADMISSION, 11)
+          .matching(ETH_TYPE, Field.IP_PROTO, Field.ICMPV4_TYPE, Field.ICMPV6_TYPE)
+          .branch()
+          .recirculating()
+          .dropping(DropCause.NONE);
+
   /**
    * Finds packets whose source has to be translated because their destination was, and replies that
    * have to be translated back twice.
@@ -203,6 +211,14 @@ public sealed interface RouterInTables permits Table {
     /** Replies that return to the gateway, which they do not enter the router by. */
     Band RETURNING = Band.at(80);
   }
+
+  /** Applies those of connections to an external address that no service shares. */
+  Table ROUTER_IN_RETURN =
+      Table.at(Stage.ROUTER_ADMISSION, 13)
+          .matching(ETH_TYPE, Field.IP_PROTO, Field.ICMPV4_TYPE, Field.ICMPV6_TYPE)
+          .branch()
+          .recirculating()
+          .dropping(DropCause.NONE);
 
   /** Separates packets to the router itself, and drops those that no router may forward. */
   Table ROUTER_IN_LOCAL =
@@ -246,26 +262,20 @@ public sealed interface RouterInTables permits Table {
      */
     Band QUOTING_ERRORS = Band.at(115);
 
-    /** TCP segments whose connection another gateway may know; above the flows that drop them. */
+    /** Packets whose connection another gateway may know; above the flows that drop them. */
     Band OTHER_GATEWAYS = Band.at(113);
-
-    /**
-     * Transport protocols at a translated source address, which get no answer; above the flows that
-     * answer there.
-     */
-    Band CLOSED_PORTS = Band.of(111, 112);
 
     /**
      * Packets to a translated source address, which the router answers; above addresses that it
      * only holds.
      */
-    Band SOURCE_ADDRESSES = Band.of(109, 110);
+    Band SOURCE_ADDRESSES = Band.at(109);
 
     /**
      * Addresses that the router holds for translations; above those of its ports, which they may
      * equal.
      */
-    Band HELD_ADDRESSES = Band.of(103, 106);
+    Band HELD_ADDRESSES = Band.of(103, 104);
 
     /** The addresses of the router's ports. */
     Band OWN_ADDRESSES = Band.at(100);
@@ -280,6 +290,14 @@ public sealed interface RouterInTables permits Table {
     Band OTHER_ARP = Band.at(90);
   }
 
+  /** Finds pings from inside to an address that the router shares with translated connections. */
+  Table ROUTER_IN_SHARED =
+      Table.at(Stage.ROUTER_ADMISSION, 15)
+          .matching(ETH_TYPE, IP_PROTO, ICMPV4_TYPE, ICMPV6_TYPE)
+          .branch()
+          .otherwiseNext()
+          .dropping(DropCause.NONE);
+
   /**
    * Refuses packets whose TTL has expired, and finds the connections of packets whose replies have
    * to return the way they came.
@@ -290,6 +308,16 @@ public sealed interface RouterInTables permits Table {
           .otherwise(Stage.ROUTING)
           .recirculating()
           .dropping(DropCause.NOT_ANSWERED);
+
+  /**
+   * Drops segments from outside whose connection is unknown, or passes them to the next gateway.
+   */
+  Table ROUTER_IN_UNKNOWN =
+      Table.at(Stage.ROUTER_ADMISSION, 17)
+          .matching(Field.GATEWAY_LIST, ETH_TYPE, IP_PROTO, Field.TCP_FLAGS)
+          .branch()
+          .otherwiseNext()
+          .dropping(DropCause.NOT_ROUTABLE);
 
   /** Answers packets to the router itself, such as pings. */
   Table ROUTER_IN_OWN =

@@ -181,15 +181,25 @@ public sealed interface RoutingTables permits Table {
      */
     Band ROUTING_HOSTS = Band.at(30);
 
-    /** The choice on a gateway of the port; above that of other hosts, which it has too. */
+    /** Packets that leave a router on this chassis for its peer. */
     Band GATEWAYS = Band.at(20);
 
-    /** The choice on all other hosts. */
-    Band OTHER_HOSTS = Band.at(10);
+    /** Packets of a port with at most one gateway. */
+    Band ONE_GATEWAY = Band.at(10);
+
+    /** Other packets in a switch where ports have several gateways. */
+    Band SEVERAL_GATEWAYS = Band.at(5);
 
     /** Packets that leave by other ports, which skip the tables for gateways. */
     Band NO_GATEWAY = Band.at(1);
   }
+
+  /** Chooses the active one of several gateways. */
+  Table GATEWAY_CHOICE =
+      Table.at(Stage.NEXT_HOP, 1)
+          .matching(Field.GATEWAY_LIST)
+          .branch()
+          .dropping(DropCause.NO_GATEWAY);
 
   /** Sends these packets to the gateway. */
   Table TO_GATEWAY =
@@ -358,6 +368,14 @@ public sealed interface RoutingTables permits Table {
      */
     Band SERVICE_CONNECTIONS = Band.of(145, 146);
   }
+
+  /** Applies the translations of known connections to leaving packets. */
+  Table GATEWAY_TRACK =
+      Table.at(Stage.NEXT_HOP, 5)
+          .matching(Field.NAT_ZONE, ETH_TYPE, Field.IP_PROTO, Field.ICMPV4_TYPE, Field.ICMPV6_TYPE)
+          .branch()
+          .recirculating()
+          .dropping(DropCause.NONE);
 
   /** Drops packets that a gateway should have translated but could not. */
   Table TRANSLATED =

@@ -82,7 +82,9 @@ public enum Stage {
   /** Only one gateway speaks for a router in the physical network. */
   SPEECH(4),
   /** Gateways know at once that their tunnels work again. */
-  ANSWERED(2),
+  ANSWERED(1),
+  /** Frames for a router go to the active one of its gateways. */
+  GATEWAY_ENTRANCES(1),
   /** Frames enter a linked switch. */
   LINKS(2),
   /** Gateways notice at once that one before them is back. */
@@ -117,7 +119,9 @@ public enum Stage {
   DNS_READER(1),
 
   /** Routers choose the source address of ICMP errors. */
-  ROUTER_ERRORS(2),
+  ROUTER_ERRORS(1),
+  /** Finds the gateways of the router that has sent a frame. */
+  GATEWAY_LISTS(1),
   /** Packets go to the controller, limited by meters. */
   CONTROL(1),
   /** Copies of new connections and of dropped packets are sampled. */

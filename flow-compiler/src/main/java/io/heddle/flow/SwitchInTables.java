@@ -157,14 +157,8 @@ public sealed interface SwitchInTables permits Table {
      */
     Band FORGED_REJECTIONS = Band.at(200);
 
-    /**
-     * Announcements of other gateways; above their claims, and above the flow that drops such
-     * frames.
-     */
+    /** Announcements and claims of other gateways; above the flow that drops such frames. */
     Band ANNOUNCEMENTS = Band.at(170);
-
-    /** Claims of other gateways, from any address. */
-    Band CLAIMS = Band.at(160);
 
     /**
      * Answers to health checks, and frames from a physical network for a router whose gateway is
@@ -203,6 +197,13 @@ public sealed interface SwitchInTables permits Table {
      */
     Band FROM_GATEWAYS = Band.at(10);
   }
+
+  /** Receives the announcements and claims of the other gateways of a port. */
+  Table GATEWAY_CLAIM =
+      Table.at(Stage.SWITCH_ADMISSION, 1)
+          .matching(Field.GATEWAY_LIST, Field.ANNOUNCED_LIST, ETH_DST)
+          .branch()
+          .dropping(DropCause.INVALID_FRAME);
 
   /** Learns the ports of unknown senders. */
   Table SWITCH_IN_LEARN =

@@ -32,6 +32,7 @@ public final class Table
   private enum Trait {
     RECIRCULATES,
     LEARNED,
+    BRANCH,
     /** Its flows without actions end copies and frames of hosts. */
     DROPS_ONLY_UNMATCHED
   }
@@ -104,7 +105,12 @@ public final class Table
 
   /** The table to which packets go that no flow matches; empty if they are dropped. */
   public Optional<Table> miss() {
-    return miss.map(to -> to == stage ? all().get(ordinal() + 1) : first(to));
+    return miss.map(to -> to == stage ? following() : first(to));
+  }
+
+  private Table following() {
+    var next = all().get(ordinal() + 1);
+    return next.traits.contains(Trait.BRANCH) ? next.following() : next;
   }
 
   /**
@@ -216,6 +222,11 @@ public final class Table
    */
   Table droppingUnmatched(DropCause cause) {
     return dropping(cause).with(Trait.DROPS_ONLY_UNMATCHED);
+  }
+
+  /** Lets packets skip the table unless a flow names it. */
+  Table branch() {
+    return with(Trait.BRANCH);
   }
 
   /** See {@link #recirculates}. */

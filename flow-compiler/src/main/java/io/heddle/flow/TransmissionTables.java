@@ -35,7 +35,7 @@ public sealed interface TransmissionTables permits Table {
      * Replies to the whole physical network, which only one gateway may send; above the port of
      * that network.
      */
-    Band GATEWAY_REPLIES = Band.at(310);
+    Band GATEWAY_REPLIES = Band.of(310, 311);
 
     /**
      * Frames for a router whose services this chassis balances; above the flow that sends them to
@@ -81,17 +81,28 @@ public sealed interface TransmissionTables permits Table {
 
   /** Finds out whether another gateway speaks for a router in the physical network. */
   Table SPEAKER =
-      Table.at(Stage.SPEECH, 0).matching(DATAPATH, ETH_SRC, CHASSIS).dropping(DropCause.NONE);
+      Table.at(Stage.SPEECH, 0)
+          .matching(Field.GATEWAY_LIST, CHASSIS)
+          .otherwise(Stage.EGRESS)
+          .dropping(DropCause.NONE);
 
   /** Lets frames pass if none does. */
   Table SPEAK =
-      Table.at(Stage.SPEECH, 2).matching(DATAPATH, ETH_DST, CHASSIS).dropping(DropCause.NONE);
+      Table.at(Stage.SPEECH, 2)
+          .matching(DATAPATH, ETH_SRC, ETH_DST, CHASSIS, FLAGS)
+          .dropping(DropCause.NONE);
 
   /**
    * Has a flow while another gateway answers although its session is still down. The switch learns
    * it by itself; the controller writes none here.
    */
   Table ANSWERED = Table.at(Stage.ANSWERED, 0).filledBySwitch();
+
+  /** Chooses the gateway on which a frame enters a router. */
+  Table GATEWAY_ENTRANCE =
+      Table.at(Stage.GATEWAY_ENTRANCES, 0)
+          .matching(Field.GATEWAY_LIST, FLAGS)
+          .dropping(DropCause.PORT_DOWN);
 
   /** Sends frames out of a link's port, into the switch at its other end. */
   Table SWITCH_LINK =
@@ -355,7 +366,7 @@ public sealed interface TransmissionTables permits Table {
   /** Finds the router that answers for packets that fit through no tunnel. */
   Table TUNNEL_ERROR =
       Table.at(Stage.TUNNELS, 6)
-          .matching(DATAPATH, INPORT, ETH_TYPE, IPV4_SRC, IPV6_SRC)
+          .matching(DATAPATH, INPORT, OUTPORT, ETH_SRC, ETH_TYPE, IPV4_SRC, IPV6_SRC)
           .banded(TunnelErrorBands.class)
           .dropping(DropCause.TOO_LARGE);
 
@@ -366,6 +377,9 @@ public sealed interface TransmissionTables permits Table {
 
     /** Packets of a router's port or of a network function. */
     Band PORTS = Band.at(100);
+
+    /** Segments on their way to the next gateway; below packets for a peer, which look alike. */
+    Band FORMER_GATEWAYS = Band.at(50);
 
     /** All other packets, whose error comes from their destination. */
     Band SWITCH = Band.at(0);

@@ -5,6 +5,7 @@ import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
+import java.util.List;
 import java.util.UUID;
 
 /** A set of flows that a chassis needs either completely or not at all. Chassis share layers. */
@@ -33,6 +34,17 @@ public sealed interface Layer {
 
   /** Flows for packets that pass a router's port with a gateway, for the chassis where they do. */
   record GatewayPort(UUID routerPort) implements Layer {}
+
+  /** Flows that only the gateways of a router's port have. */
+  record Gateways(UUID routerPort) implements Layer {}
+
+  /**
+   * Flows that choose among gateways into a switch, for the chassis in the domains of their
+   * routers.
+   *
+   * @param gateways their names; empty for the flows that all lists of the switch share
+   */
+  record Choice(UUID logicalSwitch, List<String> gateways) implements Layer {}
 
   /**
    * Flows for VMs' ports that are in the same port groups. Every chassis with such ports has them.

@@ -13,7 +13,6 @@ import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.ConnectedDatapaths.DomainOf;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -40,7 +39,10 @@ public final class Presence {
   /** Further layers that these chassis need. */
   public static final Relation<Layer, Layer> DOMAIN_LAYERS = Relation.union("LAYERS_OF_DOMAINS");
 
-  /** The routers' ports whose addresses a chassis has in a switch, as one of their gateways. */
+  /** The layers that a chassis needs as a gateway. */
+  public static final Relation<UUID, Layer> GATEWAY_LAYERS = Relation.union("LAYERS_OF_GATEWAYS");
+
+  /** The switches in which a chassis is a gateway, each with that chassis. */
   public static final Relation<Site, UUID> GATEWAYS = Relation.union("GATEWAYS_IN_SWITCHES");
 
   /**
@@ -76,7 +78,22 @@ public final class Presence {
   private static final Relation<Layer, UUID> DIRECT =
       Relation.derived(
           "CHASSIS_IN_LAYERS",
-          List.of(Derivation.join(BY_SWITCH, IN_SWITCH, Pair::new), Derivation.inverse(LAYERS)));
+          List.of(
+              Derivation.join(BY_SWITCH, IN_SWITCH, Pair::new),
+              Derivation.inverse(LAYERS),
+              Derivation.inverse(GATEWAY_LAYERS)));
+
+  /** The hosts that translate or balance at a router's port for their own VMs. */
+  private static final Relation<UUID, UUID> PASSING =
+      Relation.derived(
+          "HOSTS_AT_GATEWAY_PORTS",
+          List.of(
+              Derivation.each(
+                  LAYERS,
+                  (chassis, layer) ->
+                      layer instanceof Layer.GatewayPort at
+                          ? List.of(new Pair<>(at.routerPort(), chassis))
+                          : List.of())));
 
   private static final Relation<Layer, Layer> BY_DOMAIN =
       new Relation<>(
@@ -84,7 +101,8 @@ public final class Presence {
           Domain.keys(DOMAIN_SWITCHES),
           (domain, network) ->
               network.related(DOMAIN_SWITCHES, domain).stream()
-                  .flatMap(uuid -> layers(uuid, network).stream())
+                  .flatMap(
+                      uuid -> Stream.concat(layers(uuid, network).stream(), choices(uuid, network)))
                   .map(layer -> new Pair<>(domain, layer))
                   .toList());
 
@@ -132,7 +150,7 @@ public final class Presence {
           "CHASSIS_WITH_ROUTERS",
           Domain.keys(HOLDERS),
           (holder, network) ->
-              network.related(ASKING, holder).isEmpty()
+              network.related(ASKING, holder).isEmpty() && isNeeded(holder, network)
                   ? List.of(new Pair<>(holder.part(), holder.chassis()))
                   : List.of());
 
@@ -188,6 +206,7 @@ public final class Presence {
           IN_SWITCH,
           BY_SWITCH,
           DIRECT,
+          PASSING,
           BY_DOMAIN,
           DIVIDED,
           HOLDERS,
@@ -214,26 +233,26 @@ public final class Presence {
     }
     var part = new Layer.Routers(whole, port.logicalSwitch());
     return network.ask(new IsDivided(part)) && network.ask(new Nodes.AtGateway(port.uuid()))
-        ? network.ask(new AboutRouter(port.uuid(), part))
+        ? aboutRouter(port.uuid(), part, network)
         : List.of(whole);
   }
 
-  /** The answer of {@link #about} in a divided layer, which several rules need for each port. */
-  private record AboutRouter(UUID port, Layer.Routers part) implements Query<List<Layer>> {
-    @Override
-    public List<Layer> answer(Reads network) {
-      var behind = network.ask(new Routing.RouterPortBehind(port)).orElseThrow();
-      var hosts = new ArrayList<UUID>();
-      for (var chassis : network.related(CHASSIS, new Layer.GatewayPort(behind.uuid()))) {
-        if (!network.related(ASKING, new Holder(part, chassis)).isEmpty()) {
-          hosts.add(chassis);
-        }
-      }
-      return hosts.isEmpty()
-          ? List.of(part)
-          : Stream.<Layer>concat(Stream.of(part), hosts.stream().sorted().map(Layer.Host::new))
-              .toList();
+  /** The layer for flows about the ports with gateways in a switch, in place of the given one. */
+  public static Layer aboutRouters(UUID logicalSwitch, Layer whole, Reads network) {
+    var part = new Layer.Routers(whole, logicalSwitch);
+    return network.ask(new IsDivided(part)) ? part : whole;
+  }
+
+  private static List<Layer> aboutRouter(UUID port, Layer.Routers part, Reads network) {
+    var behind = network.ask(new Routing.RouterPortBehind(port)).orElseThrow();
+    var passing = network.related(PASSING, behind.uuid());
+    if (passing.isEmpty()) {
+      return List.of(part);
     }
+    var asking =
+        passing.stream()
+            .filter(chassis -> !network.related(ASKING, new Holder(part, chassis)).isEmpty());
+    return Stream.<Layer>concat(Stream.of(part), asking.sorted().map(Layer.Host::new)).toList();
   }
 
   /** The same for an IP address of the port. Gateways answer only for those of their routers. */
@@ -258,5 +277,18 @@ public final class Presence {
     }
     layers.add(network.ask(new DomainOf(logicalSwitch)));
     return layers;
+  }
+
+  private static Stream<Layer> choices(UUID logicalSwitch, Reads network) {
+    return network.related(DOMAIN_LAYERS, network.ask(new DomainOf(logicalSwitch))).stream()
+        .filter(Layer.Choice.class::isInstance);
+  }
+
+  /** The part of a switch's own layer replies to local ports, which a gateway may not have. */
+  private static boolean isNeeded(Holder holder, Reads network) {
+    var in = holder.part().logicalSwitch();
+    return holder.part().whole() instanceof Layer.Domain
+        || !network.related(BoundPorts.PORTS_AT, new Site(in, holder.chassis())).isEmpty()
+        || !network.related(Topology.LOCAL_PORTS, in).isEmpty();
   }
 }

@@ -31,6 +31,7 @@ public final class Relations {
           Presence.LAYERS,
           Presence.DOMAIN_SWITCHES,
           Presence.DOMAIN_LAYERS,
+          Presence.GATEWAY_LAYERS,
           Presence.GATEWAYS);
 
   public static final List<Partition<?>> PARTITIONS =

@@ -68,9 +68,11 @@ class TenantCostTest {
   void aTenantWithOneVmOnAHostCostsAtMost100FlowsThere() {
     others(0, 1, false);
     int first = costOfOneVm(1);
+    // Further tenants with the same gateways share the flows that choose one.
+    int next = costOfOneVm(25);
     others(2, 20, false);
-    assertEquals(first, costOfOneVm(22));
-    assertTrue(first <= 100, first + " flows");
+    assertEquals(next, costOfOneVm(22));
+    assertTrue(next <= first && first <= 100, first + " and " + next + " flows");
   }
 
   @Test

@@ -246,6 +246,8 @@ class FlowTest {
     refused(() -> Flow.of(Table.SWITCH_IN_STATELESS, 1, ip, look));
     Flow.of(Table.SWITCH_IN_TRACK, 1, ip, look);
     var known = new HashSet<>(List.of(Table.SWITCH_IN_CHOOSE));
+    // These track in place of ROUTER_IN_NAT or GATEWAY.
+    known.addAll(List.of(Table.ROUTER_IN_TRACK, Table.ROUTER_IN_RETURN, Table.GATEWAY_TRACK));
     for (var way : WAYS) {
       assertTrue(way.size() <= Bounds.RECIRCULATIONS, way::toString);
       known.addAll(way);

@@ -1,8 +1,13 @@
 package io.heddle.packets;
 
+import static io.heddle.flow.Action.load;
+import static io.heddle.flow.Action.move;
+import static io.heddle.flow.Action.resubmit;
+
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
+import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
 import io.heddle.flow.Register;
@@ -16,6 +21,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The register values that a flow matches, reads and writes. Flows that differ only in header
@@ -49,6 +56,18 @@ record FlowShape(
   private static final Set<Field> DECIDING =
       EnumSet.of(
           Field.DATAPATH, Field.INPORT, Field.OUTPORT, Field.CHASSIS, Field.FLAGS, Field.PUNT);
+
+  /** Flags that are treated as unknown too, because no register depends on them. */
+  private static final Set<Register> UNKNOWN_FLAGS =
+      Stream.of(
+              Flag.TRANSLATES,
+              Flag.TRANSLATED_EARLY,
+              Flag.ASKED_ALL,
+              Flag.FROM_STANDBY,
+              Flag.SECOND_MAC,
+              Flag.SILENT_ROUTER)
+          .map(Register::of)
+          .collect(Collectors.toSet());
 
   /** A read or write of registers by an action. */
   sealed interface Step {}
@@ -168,7 +187,9 @@ record FlowShape(
 
   /** Whether {@link Liveness} keeps track of the register's values. */
   static boolean follows(Register register) {
-    return register.flag() || DECIDING.contains(register.field());
+    return register.flag()
+        ? !UNKNOWN_FLAGS.contains(register)
+        : DECIDING.contains(register.field());
   }
 
   /**

@@ -64,7 +64,7 @@ final class Answers {
 
   /** Clears the flag where a gateway passes the replies of its own VMs to an earlier gateway. */
   static void emitStandbys(Port toRouter, Reads network, Emission.Sink out) {
-    var gateways = place(toRouter, network).map(Place::chassis).orElse(List.of());
+    var gateways = place(toRouter, network).map(place -> place.chassis(network)).orElse(List.of());
     if (gateways.size() < 2 || !StrictFilters.in(network)) {
       return;
     }

@@ -58,7 +58,7 @@ final class RouterPortZones {
         .filter(
             uuid -> {
               var row = network.get(LogicalRouterPort.class, uuid).orElseThrow();
-              return !GatewayChoice.of(uuid, row, network).isOfPort();
+              return !GatewayChoice.written(uuid, row, network).isOfPort();
             })
         .isPresent();
   }

@@ -141,7 +141,7 @@ public final class LocalBackends {
 
   private static boolean isGateway(UUID port, Reads network) {
     var row = network.get(LogicalRouterPort.class, port).orElseThrow();
-    return GatewayChoice.of(port, row, network).isOfPort();
+    return GatewayChoice.written(port, row, network).isOfPort();
   }
 
   private static boolean connected(UUID port, UUID chassis, Reads network) {
@@ -159,7 +159,7 @@ public final class LocalBackends {
 
   /** Whether a chassis is one of a port's gateways as well. */
   public static boolean isGateway(At at, Reads network) {
-    return network.ask(new PlaceOf(at.port())).chassis().contains(at.chassis());
+    return network.ask(new PlaceOf(at.port())).chassis(network).contains(at.chassis());
   }
 
   /** Switches of gateway ports at which a chassis balances connections to its back ends. */

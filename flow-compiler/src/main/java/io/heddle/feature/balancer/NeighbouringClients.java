@@ -90,8 +90,7 @@ final class NeighbouringClients {
   private static void emitBetweenNetworks(Gate gate, Own own, Match from, Emission.Sink out) {
     var band = GatewayBands.UNTRANSLATED_CLIENTS;
     var others = to(own, gate.leaving()).and(Flag.BALANCED, true);
-    gate.existing(Table.GATEWAY, band.plus(1), others, Table.TRANSLATED)
-        .forEach(flow -> out.flow(gate.layer(), flow));
+    out.flow(gate.layer(), gate.existing(Table.GATEWAY, band.plus(1), others, Table.TRANSLATED));
     ServiceSources.emitForced(gate, band.top(), to(own, from), own.ip(), out);
   }
 

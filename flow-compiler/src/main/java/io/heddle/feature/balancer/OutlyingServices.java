@@ -100,7 +100,7 @@ final class OutlyingServices {
     var family = held.ip().family();
     var source = ServiceSources.first(port, family).orElseThrow();
     var gates =
-        network.ask(new PlaceOf(held.port())).chassis().stream()
+        network.ask(new PlaceOf(held.port())).chassis(network).stream()
             .flatMap(chassis -> Gate.of(new At(held.port(), chassis), network).stream())
             .toList();
     if (gates.isEmpty()) {

@@ -270,7 +270,7 @@ final class OutsideBackends {
   }
 
   private static List<Gate> gates(UUID port, Reads network) {
-    return network.ask(new PlaceOf(port)).chassis().stream()
+    return network.ask(new PlaceOf(port)).chassis(network).stream()
         .flatMap(chassis -> Gate.of(new At(port, chassis), network).stream())
         .toList();
   }

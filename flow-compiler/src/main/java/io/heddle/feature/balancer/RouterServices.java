@@ -215,12 +215,13 @@ public final class RouterServices implements Feature {
         emitLookUps(gate, here, lookUps, out);
       }
       for (var family : Family.values()) {
-        gate.existing(
+        out.flow(
+            gate.layer(),
+            gate.existing(
                 Table.GATEWAY,
                 GatewayBands.SERVICE_CONNECTIONS,
                 family.of(gate.leaving()),
-                Table.TRANSLATED)
-            .forEach(flow -> out.flow(gate.layer(), flow));
+                Table.TRANSLATED));
       }
     }
   }

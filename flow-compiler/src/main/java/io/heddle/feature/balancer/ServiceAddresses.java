@@ -283,7 +283,7 @@ final class ServiceAddresses {
     boolean replies = needs.stream().anyMatch(Need::replies);
     held.emitNextHop(replies, network, out);
     if (replies) {
-      held.emitReplies(place.chassis(), network, out);
+      held.emitReplies(Optional.empty(), network, out);
     }
   }
 
@@ -293,7 +293,7 @@ final class ServiceAddresses {
     if (!place.isGateway()) {
       return;
     }
-    for (var chassis : place.chassis()) {
+    for (var chassis : place.chassis(network)) {
       Gate.of(new At(held.port(), chassis), network)
           .ifPresent(
               gate -> {

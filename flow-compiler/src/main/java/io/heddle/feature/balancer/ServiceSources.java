@@ -1,10 +1,11 @@
 package io.heddle.feature.balancer;
 
+import static io.heddle.flow.Action.load;
+
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
-import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.nat.Gate;
 import io.heddle.feature.nat.HeldAddress;
 import io.heddle.feature.nat.HeldAddress.Reason;
@@ -241,7 +242,7 @@ final class ServiceSources {
     var port = Routing.owner(network, HOLDERS, address, out::problem);
     var at = Gate.attached(port, network).orElseThrow();
     new HeldAddress(address.ip(), port.mac(), port.router(), at, Reason.SOURCE)
-        .emit(network.ask(new PlaceOf(port.uuid())).chassis(), network, out);
+        .emit(Optional.empty(), network, out);
   }
 
   /**
@@ -266,13 +267,16 @@ final class ServiceSources {
         emitClients(gate, to, out);
         out.flow(
             gate.layer(),
-            Flow.of(Table.ROUTER_IN_LOCAL, RouterLocalBands.SOURCE_ADDRESSES, to)
-                .then(Table.ROUTER_IN_OWN));
-        Gate.silent(to, RouterLocalBands.CLOSED_PORTS)
-            .forEach(flow -> out.flow(gate.layer(), flow));
+            Flow.of(
+                    Table.ROUTER_IN_LOCAL,
+                    RouterLocalBands.SOURCE_ADDRESSES,
+                    to,
+                    load(Field.GATEWAY_LIST, 0))
+                .then(Table.ROUTER_IN_UNKNOWN));
+
         var address = new RouterAddress(port.router(), ip);
         if (shared.add(address)) {
-          HeldAddress.emitShared(address, Reason.SHARED, network, out);
+          HeldAddress.emitShared(address, network, out);
         }
         var inSwitch = new Address(gate.attached().logicalSwitch(), ip);
         var owner = Addressing.owner(network, Addressing.PORTS_WITH_IP, inSwitch);

@@ -100,7 +100,7 @@ final class StatelessServices {
 
     private static boolean isGateway(UUID port, Reads network) {
       var row = network.get(LogicalRouterPort.class, port).orElseThrow();
-      return GatewayChoice.of(port, row, network).isOfPort();
+      return GatewayChoice.written(port, row, network).isOfPort();
     }
   }
 

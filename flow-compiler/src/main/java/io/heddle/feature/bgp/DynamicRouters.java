@@ -161,7 +161,7 @@ final class DynamicRouters {
     /** Several gateways of one port replace each other, and its address stays. */
     private static boolean works(Entrance entrance, Reads network) {
       var to = Routing.switchBehind(entrance.port().uuid(), network).orElseThrow();
-      return network.ask(new Gateways.PlaceOf(entrance.port().uuid())).chassis().stream()
+      return network.ask(new Gateways.PlaceOf(entrance.port().uuid())).chassis(network).stream()
           .anyMatch(
               chassis ->
                   !network.ask(new Gateways.Failed(chassis))

@@ -110,7 +110,7 @@ public final class RouteAnnouncements implements Feature {
 
   private static boolean lacksGateway(Routing.RouterPort port, Reads network) {
     var place = network.ask(new Gateways.PlaceOf(port.uuid()));
-    return place.isGateway() && place.chassis().isEmpty();
+    return place.isGateway() && place.chassis(network).isEmpty();
   }
 
   private static void reportNextHop(

@@ -68,7 +68,7 @@ public final class MachineQueries implements Feature {
     var gateways =
         network.related(Nodes.ROUTER_PORTS_OF, logicalSwitch).stream()
             .flatMap(end -> network.ask(new RouterPortBehind(end)).stream())
-            .flatMap(port -> network.ask(new PlaceOf(port.uuid())).chassis().stream());
+            .flatMap(port -> network.ask(new PlaceOf(port.uuid())).chassis(network).stream());
     return Stream.concat(ServedMachines.chassis(row, network).stream(), gateways)
         .distinct()
         .sorted()

@@ -4,6 +4,7 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.bgp.SpareExits;
 import io.heddle.feature.gateway.Gateways;
+import io.heddle.feature.gateway.Passages;
 import io.heddle.model.gateway.Drain;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.Coverage;
@@ -81,7 +82,7 @@ public final class DrainedHosts implements Feature {
   }
 
   private static Stream<String> routerPorts(UUID chassis, Reads network) {
-    return network.related(Gateways.SWITCHES_BY_GATEWAY, chassis).stream()
+    return network.related(Passages.SWITCHES_BY_GATEWAY, chassis).stream()
         .flatMap(logicalSwitch -> network.related(Nodes.ROUTER_PORTS_OF, logicalSwitch).stream())
         .flatMap(link -> network.ask(new Routing.RouterPortBehind(link)).stream())
         .filter(port -> network.ask(new Gateways.Active(port.uuid())).equals(Optional.of(chassis)))

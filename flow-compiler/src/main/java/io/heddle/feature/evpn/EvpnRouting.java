@@ -165,7 +165,7 @@ public final class EvpnRouting implements Feature {
                   .filter(
                       port ->
                           place.apply(port).everywhere()
-                              || place.apply(port).chassis().contains(site.chassis())))
+                              || place.apply(port).chassis(network).contains(site.chassis())))
           .findFirst();
     }
   }

@@ -17,12 +17,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Actions that write the key of the active one of several gateways to {@link Field#CHASSIS}: the
  * first one that answers. The switch itself decides, so it needs no controller for a failover.
  */
 public final class ActiveGateway {
+  /** What remains of {@link Action.FirstLive#NONE} in place of a key. No chassis has it. */
+  static final Bits UNKNOWN = Bits.of(0x9fff);
+
   private ActiveGateway() {}
 
   /**
@@ -31,12 +35,21 @@ public final class ActiveGateway {
    * that has just started ({@link StartingGateways}).
    */
   public static Match unknown(Match packets) {
-    return packets.and(Field.CHASSIS, Bits.ones(WatchPort.KEY_BITS).low());
+    return packets.and(Field.CHASSIS, UNKNOWN);
   }
 
   /** For hosts that are none of the gateways. If no gateway answers, they use the first one. */
   public static List<Action> of(List<UUID> gateways, Reads network) {
-    return of(gateways, gateways.size(), 0, WatchPort::packets, network);
+    return orFirst(
+        of(gateways, gateways.size(), 0, WatchPort::packets, network), gateways, network);
+  }
+
+  /** Adds the gateway to which packets go if the active one is {@link #unknown}. */
+  static List<Action> orFirst(List<Action> choice, List<UUID> gateways, Reads network) {
+    var first = load(Field.FIRST_GATEWAY, network.ask(new ChassisKey(gateways.get(0))));
+    return gateways.size() == 1
+        ? choice
+        : Stream.concat(choice.stream(), Stream.of(first)).toList();
   }
 
   /** For one of the gateways, which is active unless an earlier one answers. */
@@ -60,8 +73,7 @@ public final class ActiveGateway {
     seat.earlier()
         .forEach(chassis -> ports.add(WatchPort.linkSession(network.ask(new ChassisKey(chassis)))));
     ports.add(WatchPort.session(network.ask(new ChassisKey(gateways.get(own)))));
-    return List.of(
-        new Action.FirstLive(ports, Field.CHASSIS), resubmit(Stage.RETURNED), keyOfPort());
+    return keyOfPort(new Action.FirstLive(ports, Field.CHASSIS), resubmit(Stage.RETURNED));
   }
 
   /**
@@ -80,7 +92,7 @@ public final class ActiveGateway {
     }
     var ports = new ArrayList<>(sessions(gateways.subList(0, watched), network));
     ports.add(port.applyAsInt(last));
-    return List.of(new Action.FirstLive(ports, Field.CHASSIS), keyOfPort());
+    return keyOfPort(new Action.FirstLive(ports, Field.CHASSIS));
   }
 
   private static List<Integer> sessions(List<UUID> gateways, Reads network) {
@@ -89,9 +101,12 @@ public final class ActiveGateway {
         .toList();
   }
 
-  /** The lower bits of each port's number contain the gateway's key. */
-  private static Action keyOfPort() {
-    int other = Field.CHASSIS.width() - WatchPort.KEY_BITS;
-    return load(Field.CHASSIS, WatchPort.KEY_BITS, other, 0);
+  /** The lower bits of each port's number contain the gateway's key, and the highest one is 0. */
+  private static List<Action> keyOfPort(Action... findPort) {
+    int width = Action.FirstLive.WIDTH;
+    var actions = new ArrayList<>(List.of(findPort));
+    actions.add(load(Field.CHASSIS, WatchPort.KEY_BITS, width - 1 - WatchPort.KEY_BITS, 0));
+    actions.add(load(Field.CHASSIS, width, width, 0));
+    return actions;
   }
 }

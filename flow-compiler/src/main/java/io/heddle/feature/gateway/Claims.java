@@ -1,5 +1,8 @@
 package io.heddle.feature.gateway;
 
+import static io.heddle.flow.Action.load;
+
+import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.IpAddress.Family;
@@ -23,8 +26,20 @@ final class Claims {
 
   private Claims() {}
 
-  static long of(Port at, int gateway) {
-    return PREFIX | (long) at.key() << GATEWAY_BITS | gateway;
+  static long of(int port, int gateway) {
+    return PREFIX | (long) port << GATEWAY_BITS | gateway;
+  }
+
+  /** Matches the frames of all gateways for one port. */
+  static Match about(Port at) {
+    var mask = Field.ETH_DST.all().and(Bits.ones(GATEWAY_BITS).not());
+    return heartbeats(Match.of(Field.DATAPATH, at.datapath()))
+        .and(Field.ETH_DST, Bits.of(of(at.key(), 0)), mask);
+  }
+
+  /** Makes a frame one of this gateway, for the same port. */
+  static Action adopt(int gateway) {
+    return load(Field.ETH_DST, 0, GATEWAY_BITS, gateway);
   }
 
   /** Restricts a match to BFD packets, from which gateways make all of their own frames. */

@@ -34,10 +34,10 @@ final class GatewayFaults {
    */
   static void report(RouterPort port, Place place, Reads network, Emission.Sink out) {
     var row = network.get(LogicalRouterPort.class, port.uuid()).orElseThrow();
-    var choice = GatewayChoice.of(port.uuid(), row, network);
+    var choice = GatewayChoice.written(port.uuid(), row, network);
     var faults = new ArrayList<String>();
     ignoredGateways(port, row, choice, network).ifPresent(faults::add);
-    if (place.chassis().isEmpty()) {
+    if (place.list().isEmpty(network)) {
       var fault = "has no gateway: " + noGateway(port, choice, network);
       out.problem(Impact.OUTAGE, KIND, port.name(), fault);
     } else {
@@ -138,7 +138,7 @@ final class GatewayFaults {
                 uuid ->
                     network
                         .get(LogicalRouterPort.class, uuid)
-                        .filter(other -> GatewayChoice.of(uuid, other, network).isOfPort())
+                        .filter(other -> GatewayChoice.written(uuid, other, network).isOfPort())
                         .isPresent())
             .count();
     return gateways > 1

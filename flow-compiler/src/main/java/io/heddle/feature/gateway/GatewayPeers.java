@@ -1,56 +1,83 @@
 package io.heddle.feature.gateway;
 
-import com.google.common.collect.Lists;
 import io.heddle.engine.Domain;
+import io.heddle.engine.Facts;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
-import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.Gateways.Watched;
+import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
+import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
+import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.net.WatchPort;
-import io.heddle.topology.Addressing;
+import io.heddle.plan.Feature;
+import io.heddle.plan.Layer;
 import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.Remotes;
-import io.heddle.topology.Routing.Attachment;
-import io.heddle.topology.Routing.RouterPortOf;
+import io.heddle.topology.Topology.AbilitiesOf;
 import io.heddle.topology.Topology.ChassisKey;
-import io.heddle.topology.Topology.Port;
-import io.heddle.topology.Topology.PortOf;
+import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Uplinks;
+import io.heddle.topology.Uplinks.Uplink;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.IntStream;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Gateways that can replace each other at ports into a physical network. */
 public final class GatewayPeers {
   private GatewayPeers() {}
 
   /**
-   * A gateway port with several gateways, seen from one of them.
+   * A list of several gateways, seen from one of them.
    *
    * @param gateways those with a link to the physical network, in the order of their priority
    * @param own position of this gateway
+   * @param number that of the list
+   * @param key chassis_key of this gateway
+   * @param secondMacs whether ports reply to probes from their {@link SecondMac}. The host that
+   *     asked sends there from then on
    */
-  public record Seat(List<UUID> gateways, int own) {
-    public Seat {
-      gateways = List.copyOf(gateways);
+  public record Seat(
+      GatewayList list,
+      long number,
+      List<UUID> gateways,
+      int own,
+      int key,
+      int datapath,
+      Uplink uplink,
+      boolean secondMacs) {
+    UUID chassis() {
+      return gateways.get(own);
+    }
+
+    Site site() {
+      return new Site(list.logicalSwitch().orElseThrow(), chassis());
+    }
+
+    Layer layer() {
+      return new Layer.Host(chassis());
+    }
+
+    /** The packets of the ports with this list. */
+    Match packets() {
+      return Match.of(Field.GATEWAY_LIST, number);
+    }
+
+    private Stream<UUID> partners() {
+      return Stream.concat(earlier().stream(), later().stream());
     }
 
     /** Keys of the other gateways. */
     private List<Integer> others(Reads network) {
-      return IntStream.range(0, gateways.size())
-          .filter(i -> i != own)
-          .mapToObj(i -> network.ask(new ChassisKey(gateways.get(i))))
-          .toList();
+      return partners().map(other -> network.ask(new ChassisKey(other))).toList();
     }
 
     /** The gateways before this one. */
@@ -61,11 +88,6 @@ public final class GatewayPeers {
     /** The gateways after this one. */
     public List<UUID> later() {
       return gateways.subList(own + 1, gateways.size());
-    }
-
-    /** See {@link GatewayPeers#reached}. */
-    public List<Action> reached(Field to, Reads network) {
-      return GatewayPeers.reached(gateways.get(own), to, network);
     }
 
     /**
@@ -127,52 +149,48 @@ public final class GatewayPeers {
     return first(ports, to);
   }
 
-  /** The place of a gateway at a router's port; empty if it has no other that can replace it. */
-  public record SeatOf(UUID routerPort, UUID chassis) implements Query<Optional<Seat>> {
+  /** The gateways of a list that can replace each other; none unless there are two. */
+  record SeatsOf(GatewayList list) implements Query<List<Seat>> {
     @Override
-    public Optional<Seat> answer(Reads network) {
-      var gateways = connected(routerPort, network);
-      int own = gateways.indexOf(chassis);
-      return own < 0 || gateways.size() < 2
-          ? Optional.empty()
-          : Optional.of(new Seat(gateways, own));
-    }
-  }
-
-  /** The switch port of a router's port; empty if an older port has its MAC address. */
-  private static Optional<Port> attached(UUID routerPort, Reads network) {
-    return network
-        .ask(new RouterPortOf(routerPort))
-        .flatMap(
-            port ->
-                network
-                    .ask(new Attachment(port.name()))
-                    .flatMap(to -> network.ask(new PortOf(to)))
-                    .filter(to -> Addressing.owns(to, port.mac(), network)));
-  }
-
-  /** The port's gateways with a link into its physical network. */
-  private static List<UUID> connected(UUID routerPort, Reads network) {
-    return network.ask(new PlaceOf(routerPort)).chassis().size() < 2
-        ? List.of()
-        : network.ask(new Connected(routerPort));
-  }
-
-  private record Connected(UUID routerPort) implements Query<List<UUID>> {
-    @Override
-    public List<UUID> answer(Reads network) {
-      var at = attached(routerPort, network);
-      return at.isEmpty()
-          ? List.of()
-          : network.ask(new PlaceOf(routerPort)).chassis().stream()
+    public List<Seat> answer(Reads network) {
+      var to = list.logicalSwitch().orElseThrow();
+      var gateways =
+          list.chassis(network).stream()
               .filter(c -> network.ask(new ChassisKey(c)) <= WatchPort.MOST_OVER_LINK)
-              .filter(
-                  c ->
-                      network
-                          .first(Uplinks.UPLINKS, new Site(at.get().logicalSwitch(), c))
-                          .isPresent())
+              .filter(c -> network.first(Uplinks.UPLINKS, new Site(to, c)).isPresent())
               .toList();
+      if (gateways.size() < 2) {
+        return List.of();
+      }
+      boolean secondMacs =
+          !gateways.stream()
+              .map(gateway -> network.ask(new AbilitiesOf(gateway)).capabilities())
+              .allMatch(capabilities -> capabilities.contains(DatapathCapability.ND_EXT));
+      long number = list.number(network);
+      int datapath = network.ask(new DatapathKey(to));
+      var seats = new ArrayList<Seat>();
+      for (var gateway : gateways) {
+        int key = network.ask(new ChassisKey(gateway));
+        var uplink = network.first(Uplinks.UPLINKS, new Site(to, gateway)).orElseThrow();
+        seats.add(
+            new Seat(list, number, gateways, seats.size(), key, datapath, uplink, secondMacs));
+      }
+      return List.copyOf(seats);
     }
+  }
+
+  private static final Facts<GatewayList, List<Seat>> FACTS =
+      new Facts<>(Domain.keys(Passages.CHOICES), SeatsOf::new);
+
+  static final Relation<GatewayList, Seat> SEATS =
+      ofSeats("GATEWAY_SEATS", seat -> Stream.of(new Pair<>(seat.list, seat)));
+
+  /** Returns a rule that emits flows for each seat. */
+  static Feature.Rule<?> forEachSeat(Feature.Emitter<Seat> emitter) {
+    return Feature.Rule.forEach(
+        Domain.keys(SEATS),
+        (list, network, out) ->
+            network.ask(new SeatsOf(list)).forEach(seat -> emitter.emit(seat, network, out)));
   }
 
   /** A chassis that is no gateway. */
@@ -196,29 +214,14 @@ public final class GatewayPeers {
                           new Pair<>(
                               new Domain.Once(), new Witness(network.ask(new ChassisKey(uuid)))))));
 
-  /** Ports of routers that a gateway shares with others, by the switch that they lead to. */
-  public static final Relation<Site, UUID> SHARED_PORTS =
-      new Relation<>("SHARED_PORTS", LogicalRouterPort.class, GatewayPeers::shared);
-
-  private static Collection<Pair<Site, UUID>> shared(UUID port, Reads network) {
-    var gateways = connected(port, network);
-    if (gateways.size() < 2) {
-      return List.of();
-    }
-    var logicalSwitch = attached(port, network).orElseThrow().logicalSwitch();
-    return Lists.transform(gateways, c -> new Pair<>(new Site(logicalSwitch, c), port));
-  }
+  /** The switches in which a gateway shares ports with others, each with that gateway. */
+  static final Relation<Site, UUID> SHARED_PORTS =
+      ofSeats("SHARED_PORTS", seat -> Stream.of(new Pair<>(seat.site(), seat.chassis())));
 
   /** The gateways that share ports with a gateway. */
   static final Relation<UUID, UUID> PARTNERS =
-      new Relation<>(
-          "GATEWAY_PARTNERS",
-          LogicalRouterPort.class,
-          (port, network) ->
-              links(port, network).stream()
-                  .map(Pair::key)
-                  .map(link -> new Pair<>(link.from(), link.to()))
-                  .toList());
+      ofSeats(
+          "GATEWAY_PARTNERS", seat -> seat.partners().map(to -> new Pair<>(seat.chassis(), to)));
 
   /** Two gateways of which the first one watches the second one over a physical network. */
   public record Link(UUID from, UUID to) {}
@@ -233,26 +236,19 @@ public final class GatewayPeers {
 
   /** The switches that connect two gateways with the same physical network. The first is used. */
   public static final Relation<Link, Way> LINKS =
-      Relation.inOrder(
-          new Relation<Link, Way>("GATEWAY_LINKS", LogicalRouterPort.class, GatewayPeers::links));
+      Relation.inOrder(ofSeats("GATEWAY_LINKS", GatewayPeers::links));
 
-  private static Collection<Pair<Link, Way>> links(UUID port, Reads network) {
-    var gateways = connected(port, network);
-    var pairs = new ArrayList<Pair<Link, Way>>();
-    if (gateways.isEmpty()) {
-      return pairs;
-    }
-    var at = attached(port, network).orElseThrow();
-    var way = new Way(at.datapath(), at.logicalSwitch());
-    for (var from : gateways) {
-      for (var to : gateways) {
-        if (!from.equals(to)) {
-          pairs.add(new Pair<>(new Link(from, to), way));
-        }
-      }
-    }
-    return pairs;
+  private static Stream<Pair<Link, Way>> links(Seat seat) {
+    var way = new Way(seat.datapath, seat.site().logicalSwitch());
+    return seat.partners().map(to -> new Pair<>(new Link(seat.chassis(), to), way));
   }
 
-  static final List<Relation<?, ?>> RELATIONS = List.of(WITNESSES, SHARED_PORTS, PARTNERS, LINKS);
+  private static <K, V> Relation<K, V> ofSeats(
+      String name, Function<Seat, Stream<Pair<K, V>>> pairs) {
+    return new Relation<>(
+        name, FACTS, (List<Seat> seats) -> seats.stream().flatMap(pairs).toList());
+  }
+
+  static final List<Relation<?, ?>> RELATIONS =
+      List.of(WITNESSES, SEATS, SHARED_PORTS, PARTNERS, LINKS);
 }

@@ -1,13 +1,16 @@
 package io.heddle.feature.gateway;
 
+import static io.heddle.flow.Action.clear;
 import static io.heddle.flow.Action.load;
+import static io.heddle.flow.Action.move;
+import static io.heddle.flow.Action.set;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.feature.fabric.NextHopMacs;
-import io.heddle.feature.gateway.GatewayPeers.SeatOf;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.gateway.Passages.Exit;
 import io.heddle.feature.neighbour.NeighbourReply;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
@@ -16,8 +19,6 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
-import io.heddle.flow.Priority;
-import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.RoutingTables.ActiveGatewayBands;
 import io.heddle.flow.RoutingTables.ToGatewayBands;
 import io.heddle.flow.Stage;
@@ -29,18 +30,14 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
-import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.ConnectedDatapaths;
-import io.heddle.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.topology.Presence;
 import io.heddle.topology.Remotes;
-import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.ChassisKey;
+import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Port;
-import io.heddle.topology.Topology.PortOf;
-import io.heddle.topology.Uplinks;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,10 +51,17 @@ import java.util.UUID;
  * port's addresses.
  */
 public final class GatewayPorts implements Feature {
+  // Priorities of the flows that choose a gateway. A host may have all three.
+  private static final int ON_GATEWAY = 30;
+  private static final int IN_ROUTER = 11;
+  private static final int IN_SWITCH = 10;
+
+  /** Only gateways pass frames on that came by a tunnel. */
+  private static final int FROM_TUNNELS = 20;
 
   @Override
   public List<Relation<?, ?>> exports() {
-    return Relation.all(Gateways.RELATIONS, Passages.RELATIONS, LocalRouting.RELATIONS);
+    return Relation.all(Passages.RELATIONS, LocalRouting.RELATIONS);
   }
 
   @Override
@@ -74,8 +78,29 @@ public final class GatewayPorts implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(new Domain.Once(), (once, network, out) -> emitDeparture(out)),
-        Rule.forEach(Domain.keys(Gateways.SWITCHES_BY_GATEWAY), GatewayPorts::emitGateway),
-        Rule.forEach(Domain.rows(LogicalRouterPort.class), GatewayPorts::emit));
+        Rule.forEach(Domain.keys(Passages.SWITCHES_BY_GATEWAY), GatewayPorts::emitGateway),
+        Rule.forEach(Domain.rows(LogicalRouterPort.class), GatewayPorts::emit),
+        Rule.forEach(Domain.keys(Passages.ANY_CHOICE), (once, network, out) -> emitChoice(out)),
+        Rule.forEach(Domain.keys(Passages.CHOICES_IN), GatewayPorts::emitSwitch),
+        Rule.forEach(Domain.keys(Passages.CHOICES), GatewayPorts::emitList));
+  }
+
+  private static void emitChoice(Emission.Sink out) {
+    var layer = new Layer.Pipeline();
+    out.flow(layer, Flow.of(Table.GATEWAY_LIST, 1, Match.ALL, load(Field.GATEWAY_LIST, 0)));
+    var none = Match.of(Field.GATEWAY_LIST, 0);
+    out.flow(layer, Flow.of(Table.GATEWAY_CHOICE, 1, none).then(Table.NEIGHBOUR));
+    var tunnelled = Match.ALL.and(Flag.FROM_TUNNEL, true);
+    out.flow(layer, Flow.of(Table.GATEWAY_ENTRANCE, FROM_TUNNELS, tunnelled).then(Stage.DELIVERY));
+    // By a tunnel, since the physical network may be where the frame came from.
+    var passed = Match.ALL.and(Flag.FROM_STANDBY, true);
+    out.flow(
+        layer,
+        Flow.of(Table.UPLINK, UplinkBands.ROUTED, passed, clear(Flag.FROM_STANDBY)).proceed());
+    // Hosts use the first gateway until they can watch several.
+    var unknown = ActiveGateway.unknown(Match.ALL);
+    var toFirst = move(Field.FIRST_GATEWAY, Field.CHASSIS);
+    out.flow(layer, Flow.of(Table.UPLINK, UplinkBands.FIRST_GATEWAY, unknown, toFirst).proceed());
   }
 
   private static void emitDeparture(Emission.Sink out) {
@@ -117,76 +142,114 @@ public final class GatewayPorts implements Feature {
       return;
     }
     GatewayFaults.report(port.get(), place, network, out);
-    if (place.chassis().isEmpty() && !place.isGateway()) {
-      return;
+    if (place.isGateway() || !place.list().isEmpty(network)) {
+      network
+          .ask(new Passages.ExitOf(uuid))
+          .filter(Exit::ownsMac)
+          .ifPresent(exit -> emit(exit, network, out));
     }
-    network
-        .ask(new Attachment(port.get().name()))
-        .flatMap(at -> network.ask(new PortOf(at)))
-        .filter(at -> Addressing.owns(at, port.get().mac(), network))
-        .ifPresent(at -> emit(port.get(), at, place.chassis(), network, out));
   }
 
-  private static void emit(
-      RouterPort port, Port at, List<UUID> gateways, Reads network, Emission.Sink out) {
-    var leaving = Match.of(Field.DATAPATH, at.datapath()).and(Field.ETH_SRC, port.mac());
-    var domain = network.ask(new RouterDomain(port.router()));
-    if (gateways.isEmpty()) {
+  private static void emit(Exit exit, Reads network, Emission.Sink out) {
+    var leaving =
+        Match.of(Field.DATAPATH, exit.at().datapath()).and(Field.ETH_SRC, exit.port().mac());
+    var domain = exit.passage().inside();
+    var list = exit.list();
+    if (list.isEmpty(network)) {
       // Only packets that the chassis of their VM translates can leave.
-      out.flow(
-          domain, chosen(ActiveGatewayBands.OTHER_HOSTS, leaving, List.of(load(Field.CHASSIS, 0))));
+      out.flow(domain, chosen(leaving, 0));
       out.flow(
           domain,
           Flow.of(Table.TO_GATEWAY, ToGatewayBands.NO_GATEWAY, leaving),
-          Decision.of(port.uuid(), "has no gateway"));
+          Decision.of(exit.port().uuid(), "has no gateway"));
+    } else if (list.isChoice()) {
+      out.flow(domain, Flow.of(Table.GATEWAY_LIST, 10, leaving, list.select(network)));
+    } else {
+      out.flow(domain, chosen(leaving, network.ask(new ChassisKey(list.chassis(network).get(0)))));
+    }
+    var layer = new Layer.Gateways(exit.port().uuid());
+    for (int uplink : list.uplinks(network)) {
+      emitReplies(exit.port(), exit.at(), uplink, layer, network, out);
+      if (list.isChoice()) {
+        out.flow(layer, SharedPorts.claimed(exit, uplink, network));
+      }
+    }
+  }
+
+  private static Flow chosen(Match leaving, int gateway) {
+    var actions = List.of(load(Field.CHASSIS, gateway), set(Flag.BY_GATEWAY));
+    return Flow.of(Table.ACTIVE_GATEWAY, ActiveGatewayBands.ONE_GATEWAY, leaving, actions)
+        .proceed();
+  }
+
+  private static void emitSwitch(UUID logicalSwitch, Reads network, Emission.Sink out) {
+    var here = Match.of(Field.DATAPATH, network.ask(new DatapathKey(logicalSwitch)));
+
+    out.flow(
+        new Layer.Choice(logicalSwitch, List.of()),
+        Flow.of(
+                Table.ACTIVE_GATEWAY,
+                ActiveGatewayBands.SEVERAL_GATEWAYS,
+                here,
+                GatewayList.OF_SENDER)
+            .then(Table.GATEWAY_CHOICE));
+  }
+
+  /** Chooses the gateway for packets that leave the routers, and for frames that enter them. */
+  private static void emitList(GatewayList list, Reads network, Emission.Sink out) {
+    var gateways = list.chassis(network);
+    if (gateways.isEmpty()) {
       return;
     }
+    var packets = list.packets(network);
+    var active = ActiveGateway.of(gateways, network);
+    var to = list.logicalSwitch().orElseThrow();
+    out.flow(list.layer(), leaving(IN_ROUTER, packets, active));
+    out.flow(list.layer(), entering(IN_ROUTER, packets, active));
     out.flow(
-        domain,
-        chosen(ActiveGatewayBands.OTHER_HOSTS, leaving, ActiveGateway.of(gateways, network)));
-    if (gateways.size() > 1) {
-      emitUnprepared(port, at, gateways.get(0), domain, network, out);
-    }
-    for (int i = 0; i < gateways.size(); i++) {
-      var layer = new Layer.Host(gateways.get(i));
-      if (gateways.size() > 1) {
-        var chosen = new ArrayList<>(active(i, gateways, port.uuid(), network));
-        if (i < gateways.size() - 1 && !Remotes.among(gateways, network)) {
-          chosen.addAll(ReplacedGateways.nobodyWhileWaiting());
-        }
-        out.flow(layer, chosen(ActiveGatewayBands.GATEWAYS, leaving, chosen));
+        Presence.aboutRouters(to, ConnectedDatapaths.ofFrames(to, network), network),
+        entering(IN_SWITCH, packets, active));
+    var here = clear(Flag.FROM_TUNNEL);
+    out.flow(
+        new Layer.Host(gateways.get(0)),
+        Flow.of(Table.GATEWAY_ENTRANCE, ON_GATEWAY, packets, here).then(Stage.EGRESS));
+    for (int own = 0; own < gateways.size(); own++) {
+      var layer = new Layer.Host(gateways.get(own));
+      out.flow(layer, leaving(ON_GATEWAY, packets, active(own, list, network)));
+      if (own > 0) {
+        // The frame may go back to the chassis that it came from.
+        var actions = new ArrayList<>(List.of(here, Action.mayReturn(), set(Flag.FROM_STANDBY)));
+        actions.addAll(ActiveGateway.at(own, gateways, network));
+        out.flow(
+            layer,
+            entering(ON_GATEWAY, packets, ActiveGateway.orFirst(actions, gateways, network)));
       }
-      var uplink = network.first(Uplinks.UPLINKS, new Site(at.logicalSwitch(), gateways.get(i)));
-      if (uplink.isPresent()) {
-        emitReplies(port, at, uplink.get().key(), layer, network, out);
-      }
     }
   }
 
-  private static List<Action> active(int own, List<UUID> gateways, UUID port, Reads network) {
-    var seat = network.ask(new SeatOf(port, gateways.get(own)));
-    return own == 0 || seat.isEmpty()
-        ? ActiveGateway.at(own, gateways, network)
-        : ActiveGateway.at(own, gateways, seat.get(), network);
-  }
-
-  /** Hosts use the first gateway until they can watch several. */
-  private static void emitUnprepared(
-      RouterPort port, Port at, UUID first, Layer domain, Reads network, Emission.Sink out) {
-    var here = ActiveGateway.unknown(Match.of(Field.DATAPATH, at.datapath()));
-    var leaving = here.and(Field.OUTPORT, ReservedPorts.NEXTHOP).and(Field.ETH_SRC, port.mac());
-    var entering = here.and(Field.OUTPORT, at.key());
-    var toFirst = load(Field.CHASSIS, network.ask(new ChassisKey(first)));
-    out.flow(domain, Flow.of(Table.UPLINK, UplinkBands.FIRST_GATEWAY, leaving, toFirst).proceed());
-    var flow = Flow.of(Table.UPLINK, UplinkBands.FIRST_GATEWAY, entering, toFirst).proceed();
-    Presence.about(at, ConnectedDatapaths.layer(network, at), network)
-        .forEach(layer -> out.flow(layer, flow));
-  }
-
-  private static Flow chosen(Priority priority, Match leaving, List<Action> active) {
+  private static Flow leaving(int priority, Match packets, List<Action> active) {
     var actions = new ArrayList<>(active);
-    actions.add(Action.set(Flag.BY_GATEWAY));
-    return Flow.of(Table.ACTIVE_GATEWAY, priority, leaving, actions).proceed();
+    actions.add(set(Flag.BY_GATEWAY));
+    return Flow.of(Table.GATEWAY_CHOICE, priority, packets, actions).then(Table.TO_GATEWAY);
+  }
+
+  private static Flow entering(int priority, Match frames, List<Action> active) {
+    return Flow.of(Table.GATEWAY_ENTRANCE, priority, frames, active).then(Stage.TRANSMISSION);
+  }
+
+  private static List<Action> active(int own, GatewayList list, Reads network) {
+    var gateways = list.chassis(network);
+    var actions =
+        new ArrayList<>(
+            network.ask(new GatewayPeers.SeatsOf(list)).stream()
+                .filter(seat -> own > 0 && seat.chassis().equals(gateways.get(own)))
+                .findFirst()
+                .map(seat -> ActiveGateway.at(own, gateways, seat, network))
+                .orElseGet(() -> ActiveGateway.at(own, gateways, network)));
+    if (own < gateways.size() - 1 && !Remotes.among(gateways, network)) {
+      actions.addAll(ReplacedGateways.nobodyWhileWaiting());
+    }
+    return ActiveGateway.orFirst(actions, gateways, network);
   }
 
   /** Replies to hosts of the physical network; for an address of several ports, only the oldest. */

@@ -1,12 +1,7 @@
 package io.heddle.feature.gateway;
 
-import com.google.common.collect.Lists;
-import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.engine.Relation;
-import io.heddle.engine.Relation.Pair;
-import io.heddle.feature.gateway.Passages.Passage;
 import io.heddle.model.gateway.Drain;
 import io.heddle.model.gateway.ExitState;
 import io.heddle.model.gateway.GatewayChoice;
@@ -16,28 +11,20 @@ import io.heddle.model.gateway.TranslatingPorts;
 import io.heddle.model.net.WatchPort;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.pipeline.StrictFilters;
-import io.heddle.topology.BoundPorts.Site;
-import io.heddle.topology.Presence;
-import io.heddle.topology.Remotes;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.Attachment;
-import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.ChassisName;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Uplinks;
-import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Nat;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * Router ports that packets pass on one chassis only, the gateway. The others are on every chassis.
@@ -49,14 +36,16 @@ public final class Gateways {
    * Where packets pass a router's port.
    *
    * @param scope whether they pass it on the chassis where they are
-   * @param chassis the gateways, of which the first one that works is active, or the one that has
-   *     the port's address in a physical network; empty if there is none
    */
-  public record Place(Scope scope, List<UUID> chassis) {
-    private static final Place EVERYWHERE = new Place(Scope.EVERYWHERE, List.of());
+  public record Place(Scope scope, GatewayList list) {
+    private static final Place EVERYWHERE = new Place(Scope.EVERYWHERE, GatewayList.NONE);
 
-    public Place {
-      chassis = List.copyOf(chassis);
+    /**
+     * The gateways, of which the first one that works is active, or the chassis that has the port's
+     * address in a physical network; empty if there is none.
+     */
+    public List<UUID> chassis(Reads network) {
+      return list.chassis(network);
     }
 
     public boolean everywhere() {
@@ -71,10 +60,6 @@ public final class Gateways {
     /** Whether the port leads into a physical network without a gateway. */
     public boolean routesIntoNetwork() {
       return scope == Scope.CONNECTED || scope == Scope.ONE;
-    }
-
-    private static Place of(Stream<UUID> chassis) {
-      return new Place(Scope.GATEWAYS, chassis.toList());
     }
   }
 
@@ -100,23 +85,23 @@ public final class Gateways {
     @Override
     public Place answer(Reads network) {
       var row = network.get(LogicalRouterPort.class, routerPort).orElseThrow();
-      var choice = GatewayChoice.of(routerPort, row, network);
-      if (choice.isOfPort() || choice.origin() == Origin.ROUTER) {
-        return Place.of(watched(choice.candidates(), network));
-      }
-      var physical =
+      var choice = GatewayChoice.written(routerPort, row, network);
+      var to =
           network
               .ask(new Attachment(row.getName()))
-              .map(uuid -> network.ask(new PortOf(uuid)).orElseThrow().logicalSwitch())
-              .filter(to -> !network.related(Uplinks.NETWORK_PORTS, to).isEmpty());
-      if (physical.isEmpty()) {
+              .map(uuid -> network.ask(new PortOf(uuid)).orElseThrow().logicalSwitch());
+      var named = new Place(Scope.GATEWAYS, new GatewayList(to, choice.candidates(), false));
+      if (choice.isOfPort() || choice.origin() == Origin.ROUTER) {
+        return named;
+      }
+      if (to.isEmpty() || network.related(Uplinks.NETWORK_PORTS, to.get()).isEmpty()) {
         return Place.EVERYWHERE;
       }
       return choice.origin() == Origin.OTHER_PORT
-          ? Place.of(watched(choice.candidates(), network))
+          ? named
           : new Place(
-              scope(UUID.fromString(row.getLogicalRouter()), physical.get(), network),
-              network.ask(new Designated(physical.get())).stream().toList());
+              scope(UUID.fromString(row.getLogicalRouter()), to.get(), network),
+              new GatewayList(to, List.of(), true));
     }
 
     private Scope scope(UUID router, UUID logicalSwitch, Reads network) {
@@ -132,18 +117,6 @@ public final class Gateways {
         return Scope.GATEWAYS;
       }
       return PhysicalNetworks.isTracked(logicalSwitch, network) ? Scope.ONE : Scope.CONNECTED;
-    }
-
-    private static Stream<UUID> named(String chassis, Reads network) {
-      return network.index(Chassis.class, "name", chassis).stream().limit(1);
-    }
-
-    /** The existing ones; only the first of them if it cannot be watched. */
-    private static Stream<UUID> watched(List<String> names, Reads network) {
-      var all = names.stream().flatMap(name -> named(name, network)).toList();
-      boolean watched =
-          all.stream().allMatch(c -> network.ask(new ChassisKey(c)) <= WatchPort.MOST);
-      return all.stream().limit(watched ? all.size() : 1);
     }
   }
 
@@ -221,7 +194,7 @@ public final class Gateways {
   public record Active(UUID routerPort) implements Query<Optional<UUID>> {
     @Override
     public Optional<UUID> answer(Reads network) {
-      var all = network.ask(new PlaceOf(routerPort)).chassis();
+      var all = network.ask(new PlaceOf(routerPort)).chassis(network);
       return all.size() < 2
           ? all.stream().findFirst()
           : GatewayChoice.of(
@@ -231,63 +204,4 @@ public final class Gateways {
               .active(network);
     }
   }
-
-  /**
-   * The chassis with the least key among those that are connected to a switch's network; drained
-   * and then remote ones come last.
-   */
-  private record Designated(UUID logicalSwitch) implements Query<Optional<UUID>> {
-    @Override
-    public Optional<UUID> answer(Reads network) {
-      return network.related(Uplinks.CONNECTED_CHASSIS, logicalSwitch).stream()
-          .min(
-              Comparator.comparing((UUID chassis) -> Remotes.isRemote(chassis, network))
-                  .thenComparing(chassis -> network.ask(new Drained(chassis)))
-                  .thenComparingInt(chassis -> network.ask(new ChassisKey(chassis))));
-    }
-  }
-
-  /** The ports of routers on their gateways. */
-  private static final Relation<Passage, UUID> PASSAGES =
-      Passages.ALL.part(
-          new Relation<>("PASSAGES_OF_GATEWAYS", LogicalRouterPort.class, Gateways::passages));
-
-  private static Collection<Pair<Passage, UUID>> passages(UUID port, Reads network) {
-    var gateways = network.ask(new PlaceOf(port)).chassis();
-    return gateways.isEmpty()
-        ? List.of()
-        : network
-            .ask(new RouterPortOf(port))
-            .flatMap(p -> network.ask(new Attachment(p.name())))
-            .map(at -> network.ask(new PortOf(at)).orElseThrow().logicalSwitch())
-            .map(
-                to -> Lists.transform(gateways, one -> new Pair<>(new Passage(port, to, one), one)))
-            .orElse(List.of());
-  }
-
-  /** Switches that a chassis is a gateway to, or from. */
-  public static final Relation<UUID, UUID> SWITCHES_BY_GATEWAY =
-      new Relation<>(
-          "SWITCHES_BY_GATEWAY",
-          Domain.keys(PASSAGES),
-          (at, network) -> List.of(new Pair<>(at.chassis(), at.logicalSwitch())));
-
-  /** The gateways of the routers' ports in a switch. */
-  public static final Relation<UUID, UUID> GATEWAYS_OF =
-      new Relation<>(
-          "GATEWAYS_OF",
-          Domain.keys(PASSAGES),
-          (at, network) -> List.of(new Pair<>(at.logicalSwitch(), at.chassis())));
-
-  private static final Relation<Site, UUID> PORTS_AT =
-      Presence.GATEWAYS.part(
-          new Relation<>(
-              "PORTS_OF_GATEWAYS",
-              Domain.keys(PASSAGES),
-              (at, network) ->
-                  List.of(
-                      new Pair<>(new Site(at.logicalSwitch(), at.chassis()), at.routerPort()))));
-
-  static final List<Relation<?, ?>> RELATIONS =
-      List.of(PASSAGES, SWITCHES_BY_GATEWAY, GATEWAYS_OF, PORTS_AT);
 }

@@ -112,7 +112,7 @@ public final class LocalRouting {
       var place = network.ask(new PlaceOf(routerPort));
       return place.scope() == Scope.CONNECTED
           ? network.ask(new SendersAt(routerPort)).stream()
-              .filter(chassis -> !place.chassis().contains(chassis))
+              .filter(chassis -> !place.chassis(network).contains(chassis))
               .toList()
           : List.of();
     }
@@ -123,7 +123,7 @@ public final class LocalRouting {
     @Override
     public Boolean answer(Reads network) {
       var place = network.ask(new PlaceOf(routerPort));
-      if (place.everywhere() || place.chassis().equals(List.of(chassis))) {
+      if (place.everywhere() || place.chassis(network).equals(List.of(chassis))) {
         return true;
       }
       return place.scope() == Scope.CONNECTED
@@ -142,7 +142,7 @@ public final class LocalRouting {
     public List<UUID> answer(Reads network) {
       var row = network.get(LogicalRouterPort.class, routerPort).orElseThrow();
       boolean bridged = row.getOptionsOrDefault("redirect-type", "").equalsIgnoreCase("bridged");
-      if (!bridged || !GatewayChoice.of(routerPort, row, network).isOfPort()) {
+      if (!bridged || !GatewayChoice.written(routerPort, row, network).isOfPort()) {
         return List.of();
       }
       return attached(routerPort, network).stream()

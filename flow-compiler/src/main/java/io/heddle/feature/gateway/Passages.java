@@ -1,17 +1,35 @@
 package io.heddle.feature.gateway;
 
+import com.google.common.collect.Lists;
+import io.heddle.engine.Derivation;
 import io.heddle.engine.Domain;
+import io.heddle.engine.Facts;
+import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.plan.Layer;
+import io.heddle.topology.Addressing;
+import io.heddle.topology.Addressing.Mac;
 import io.heddle.topology.BoundPorts;
+import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.ConnectedDatapaths.DomainOf;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.topology.Presence;
+import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing.RouterPort;
+import io.heddle.topology.Routing.RouterPortOf;
+import io.heddle.topology.Topology.Port;
+import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The chassis on which packets pass a router's port that not all chassis have. They need the flows
@@ -21,20 +39,198 @@ public final class Passages {
   private Passages() {}
 
   /**
-   * A router's port on one chassis.
+   * A router's port into a switch.
    *
-   * @param logicalSwitch the switch that it leads to
+   * @param inside the domain of the router
+   * @param outside the domain of the switch
    */
-  public record Passage(UUID routerPort, UUID logicalSwitch, UUID chassis) {}
+  public record Passage(UUID routerPort, UUID logicalSwitch, Layer inside, Layer outside) {
+    public static Passage of(UUID routerPort, UUID logicalSwitch, Reads network) {
+      return new Passage(
+          routerPort,
+          logicalSwitch,
+          domain(routerPort, network),
+          network.ask(new DomainOf(logicalSwitch)));
+    }
+  }
 
-  /** The passages on gateways and on the hosts of floating addresses, each with its chassis. */
-  public static final Relation<Passage, UUID> ALL = Relation.union("PASSAGES");
+  /**
+   * A working port that not all chassis have.
+   *
+   * @param at the switch's port at the other end
+   * @param ownsMac whether no older port of the switch has its MAC address
+   * @param secondMac whether it has a {@link SecondMac}
+   */
+  record Exit(
+      RouterPort port,
+      Port at,
+      GatewayList list,
+      Passage passage,
+      boolean ownsMac,
+      boolean secondMac) {}
+
+  record ExitOf(UUID routerPort) implements Query<Optional<Exit>> {
+    @Override
+    public Optional<Exit> answer(Reads network) {
+      var list = network.ask(new PlaceOf(routerPort)).list();
+      return list.logicalSwitch()
+          .flatMap(to -> network.ask(new RouterPortOf(routerPort)))
+          .map(port -> exit(port, list, network));
+    }
+
+    private Exit exit(RouterPort port, GatewayList list, Reads network) {
+      var at =
+          network
+              .ask(new Attachment(port.name()))
+              .flatMap(to -> network.ask(new PortOf(to)))
+              .orElseThrow();
+      return new Exit(
+          port,
+          at,
+          list,
+          Passage.of(routerPort, at.logicalSwitch(), network),
+          Addressing.owns(at, port.mac(), network),
+          network.ask(new SecondMac.Free(new Mac(at.logicalSwitch(), port.mac()))));
+    }
+  }
+
+  private static final Facts<UUID, Optional<Exit>> FACTS =
+      new Facts<>(Domain.rows(LogicalRouterPort.class), ExitOf::new);
+
+  /** The working ports into switches that not all chassis have. */
+  public static final Domain<UUID> PORTS =
+      Domain.of(FACTS, found -> found.map(exit -> exit.port.uuid()));
+
+  private static final Relation<GatewayList, Exit> EXITS =
+      new Relation<>(
+          "GATEWAY_PORTS",
+          FACTS,
+          (Optional<Exit> found) ->
+              found.stream().map(exit -> new Pair<>(exit.list, exit)).toList());
+
+  /** The lists of several gateways that ports have, each with its switch. */
+  public static final Relation<GatewayList, UUID> CHOICES =
+      ofChoices("GATEWAY_CHOICES", exit -> List.of(new Pair<>(exit.list, exit.at.logicalSwitch())));
+
+  static final Relation<UUID, GatewayList> CHOICES_IN =
+      Relation.derived("GATEWAY_CHOICES_IN", List.of(Derivation.inverse(CHOICES)));
+
+  static final Relation<Domain.Once, UUID> ANY_CHOICE =
+      derived(
+          "ANY_GATEWAY_CHOICE", CHOICES, (list, to) -> List.of(new Pair<>(new Domain.Once(), to)));
+
+  static final Relation<Long, String> LISTS_BY_HASH =
+      new Relation<>(
+          "GATEWAY_LISTS_BY_HASH",
+          Domain.keys(CHOICES),
+          (list, network) -> {
+            var text = list.text(network);
+            return List.of(new Pair<>(GatewayList.hash(text), text));
+          });
+
+  private static final Relation<Layer, Layer> CHOOSING =
+      Presence.DOMAIN_LAYERS.part(
+          ofChoices(
+              "LAYERS_OF_CHOICES",
+              exit ->
+                  List.of(
+                      new Pair<>(exit.passage.inside, exit.list.layer()),
+                      new Pair<>(
+                          exit.passage.inside,
+                          new Layer.Choice(exit.at.logicalSwitch(), List.of())))));
+
+  private static final Relation<GatewayList, UUID> MEMBERS =
+      new Relation<>(
+          "GATEWAYS_OF_LISTS",
+          Domain.keys(EXITS),
+          (list, network) ->
+              Lists.transform(list.chassis(network), chassis -> new Pair<>(list, chassis)));
+
+  /** The gateways of the routers' ports in a switch. */
+  public static final Relation<UUID, UUID> GATEWAYS_OF =
+      derived(
+          "GATEWAYS_OF",
+          MEMBERS,
+          (list, chassis) -> List.of(new Pair<>(list.logicalSwitch().orElseThrow(), chassis)));
+
+  /** Switches that a chassis is a gateway to, or from. */
+  public static final Relation<UUID, UUID> SWITCHES_BY_GATEWAY =
+      Presence.SWITCHES.part(
+          Relation.derived("SWITCHES_BY_GATEWAY", List.of(Derivation.inverse(GATEWAYS_OF))));
+
+  private static final Relation<UUID, Passage> ON_GATEWAYS =
+      Relation.derived(
+          "PASSAGES_OF_GATEWAYS",
+          List.of(
+              Derivation.join(
+                  MEMBERS, EXITS, (chassis, exit) -> new Pair<>(chassis, exit.passage))));
+
+  /** The passages on each host of floating addresses. */
+  public static final Relation<UUID, Passage> ON_HOSTS = Relation.union("PASSAGES_OF_HOSTS");
+
+  private static final Relation<UUID, Layer> DOMAINS =
+      new Relation<>(
+          "DOMAINS_WITH_PORTS",
+          Domain.keys(BoundPorts.CHASSIS_OF),
+          (uuid, network) -> List.of(new Pair<>(uuid, network.ask(new DomainOf(uuid)))));
+
+  /** The chassis that have ports of VMs or passages in a domain. */
+  static final Relation<Layer, UUID> CHASSIS_IN =
+      Relation.derived(
+          "CHASSIS_IN_DOMAINS",
+          List.of(
+              Derivation.join(DOMAINS, BoundPorts.CHASSIS_OF, Pair::new),
+              Derivation.each(ON_GATEWAYS, Passages::sides),
+              Derivation.each(ON_HOSTS, Passages::sides)));
+
+  static final List<Relation<?, ?>> RELATIONS =
+      List.of(
+          EXITS,
+          CHOICES,
+          CHOOSING,
+          CHOICES_IN,
+          ANY_CHOICE,
+          LISTS_BY_HASH,
+          MEMBERS,
+          GATEWAYS_OF,
+          SWITCHES_BY_GATEWAY,
+          ON_GATEWAYS,
+          Presence.GATEWAYS.part(
+              derived(
+                  "SITES_OF_GATEWAYS",
+                  GATEWAYS_OF,
+                  (to, chassis) -> List.of(new Pair<>(new Site(to, chassis), chassis)))),
+          Presence.GATEWAY_LAYERS.part(
+              derived(
+                  "LAYERS_BY_GATEWAY",
+                  ON_GATEWAYS,
+                  (chassis, at) ->
+                      on(
+                          chassis,
+                          at.inside,
+                          new Layer.GatewayPort(at.routerPort),
+                          new Layer.Gateways(at.routerPort)))),
+          ON_HOSTS,
+          Presence.SWITCHES.part(
+              derived(
+                  "SWITCHES_BY_PASSAGE",
+                  ON_HOSTS,
+                  (chassis, at) -> List.of(new Pair<>(chassis, at.logicalSwitch)))),
+          Presence.LAYERS.part(
+              derived(
+                  "LAYERS_BY_PASSAGE",
+                  ON_HOSTS,
+                  (chassis, at) -> on(chassis, at.inside, new Layer.GatewayPort(at.routerPort)))),
+          DOMAINS,
+          CHASSIS_IN);
 
   /** The layers that a chassis needs for a router's port, besides those of its switch. */
   public static List<Pair<UUID, Layer>> layers(UUID routerPort, UUID chassis, Reads network) {
-    return List.of(
-        new Pair<>(chassis, new Layer.GatewayPort(routerPort)),
-        new Pair<>(chassis, domain(routerPort, network)));
+    return on(chassis, domain(routerPort, network), new Layer.GatewayPort(routerPort));
+  }
+
+  private static List<Pair<UUID, Layer>> on(UUID chassis, Layer... layers) {
+    return Stream.of(layers).map(layer -> new Pair<>(chassis, layer)).toList();
   }
 
   private static Layer domain(UUID routerPort, Reads network) {
@@ -42,43 +238,21 @@ public final class Passages {
     return network.ask(new RouterDomain(UUID.fromString(row.getLogicalRouter())));
   }
 
-  private static final Relation<UUID, UUID> SWITCHES =
-      Presence.SWITCHES.part(
-          new Relation<>(
-              "SWITCHES_BY_PASSAGE",
-              Domain.keys(ALL),
-              (at, network) -> List.of(new Pair<>(at.chassis(), at.logicalSwitch()))));
+  private static List<Pair<Layer, UUID>> sides(UUID chassis, Passage at) {
+    return List.of(new Pair<>(at.inside, chassis), new Pair<>(at.outside, chassis));
+  }
 
-  private static final Relation<UUID, Layer> LAYERS =
-      Presence.LAYERS.part(
-          new Relation<>(
-              "LAYERS_BY_PASSAGE",
-              Domain.keys(ALL),
-              (at, network) -> layers(at.routerPort(), at.chassis(), network)));
+  /** Derives pairs from each port with several gateways. */
+  static <K, V> Relation<K, V> ofChoices(String name, Function<Exit, List<Pair<K, V>>> pairs) {
+    return new Relation<>(
+        name,
+        FACTS,
+        (Optional<Exit> found) ->
+            found.filter(exit -> exit.list.isChoice()).map(pairs).orElse(List.of()));
+  }
 
-  /** The chassis that have ports of VMs or passages in a domain. */
-  static final Relation<Layer, UUID> CHASSIS_IN = Relation.union("CHASSIS_IN_DOMAINS");
-
-  private static final Relation<Layer, UUID> WITH_PORTS =
-      CHASSIS_IN.part(
-          new Relation<>(
-              "CHASSIS_WITH_PORTS",
-              Domain.keys(BoundPorts.PORTS_AT),
-              (site, network) ->
-                  List.of(
-                      new Pair<>(
-                          network.ask(new DomainOf(site.logicalSwitch())), site.chassis()))));
-
-  private static final Relation<Layer, UUID> WITH_PASSAGES =
-      CHASSIS_IN.part(
-          new Relation<>(
-              "CHASSIS_WITH_PASSAGES",
-              Domain.keys(ALL),
-              (at, network) ->
-                  List.of(
-                      new Pair<>(domain(at.routerPort(), network), at.chassis()),
-                      new Pair<>(network.ask(new DomainOf(at.logicalSwitch())), at.chassis()))));
-
-  static final List<Relation<?, ?>> RELATIONS =
-      List.of(ALL, SWITCHES, LAYERS, WITH_PORTS, WITH_PASSAGES, CHASSIS_IN);
+  private static <A, B, K, V> Relation<K, V> derived(
+      String name, Relation<A, B> source, BiFunction<A, B, List<Pair<K, V>>> pairs) {
+    return Relation.derived(name, List.of(Derivation.each(source, pairs)));
+  }
 }

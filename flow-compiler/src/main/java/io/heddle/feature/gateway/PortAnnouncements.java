@@ -1,16 +1,21 @@
 package io.heddle.feature.gateway;
 
+import static io.heddle.flow.Action.clear;
 import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.resubmit;
+import static io.heddle.flow.Action.set;
 
 import com.google.common.hash.Hashing;
+import io.heddle.engine.Derivation;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.gateway.GatewayPeers.Seat;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
+import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Limit;
@@ -23,11 +28,7 @@ import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
-import io.heddle.topology.BoundPorts.Site;
-import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.ChassisName;
-import io.heddle.topology.Uplinks;
-import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -66,34 +67,40 @@ public final class PortAnnouncements implements Feature {
    * The frame for one port.
    *
    * @param uplink key of the switch's port into the physical network
+   * @param list the number of the port's {@link GatewayList}
    */
-  private record Frame(int datapath, int uplink, long source, long destination) {
+  private record Frame(
+      int datapath, int uplink, long list, long source, long destination, boolean secondMac) {
     private Action send() {
       return Action.clone(
           Action.ctClear(),
           load(Field.DATAPATH, datapath),
           load(Field.OUTPORT, uplink),
+          load(Field.GATEWAY_LIST, list),
+          secondMac ? set(Flag.SECOND_MAC) : clear(Flag.SECOND_MAC),
           load(Field.ETH_SRC, source),
           load(Field.ETH_DST, destination),
           resubmit(Stage.SPEECH));
     }
   }
 
+  private static final Relation<GatewayList, Passages.Exit> PORTS =
+      Passages.ofChoices(
+          "ANNOUNCED_PORTS",
+          exit -> exit.ownsMac() ? List.of(new Pair<>(exit.list(), exit)) : List.of());
+
   private static final Relation<Batch, Frame> FRAMES =
-      new Relation<>("ANNOUNCED_PORTS", LogicalRouterPort.class, PortAnnouncements::frames);
+      Relation.derived(
+          "ANNOUNCEMENTS",
+          List.of(Derivation.join(PORTS, GatewayPeers.SEATS, PortAnnouncements::frame)));
 
-  /** The number of ports in each batch of a gateway. */
-  private record Size(int batch, int ports) {}
-
-  private static final Relation<UUID, Size> SIZES =
-      new Relation<>(
+  /** The batches of each gateway, counted once for each of their ports. */
+  private static final Relation<UUID, Integer> SIZES =
+      Relation.derived(
           "ANNOUNCED_BATCHES",
-          Domain.keys(FRAMES),
-          (batch, network) ->
-              List.of(
-                  new Pair<>(
-                      batch.gateway(),
-                      new Size(batch.number(), network.related(FRAMES, batch).size()))));
+          List.of(
+              Derivation.each(
+                  FRAMES, (batch, frame) -> List.of(new Pair<>(batch.gateway(), batch.number())))));
 
   /** A relation, so that a new port does not concern all readers of {@link Paced}. */
   private static final Relation<UUID, Boolean> PACED =
@@ -101,7 +108,8 @@ public final class PortAnnouncements implements Feature {
           "PACED_GATEWAYS",
           Domain.keys(SIZES),
           (gateway, network) -> {
-            int ports = network.related(SIZES, gateway).stream().mapToInt(Size::ports).sum();
+            int ports =
+                network.counts(SIZES, gateway).values().stream().mapToInt(size -> size).sum();
             return List.of(new Pair<>(gateway, ports > AT_ONCE));
           });
 
@@ -117,28 +125,18 @@ public final class PortAnnouncements implements Feature {
     return Math.floorMod(Hashing.farmHashFingerprint64().hashUnencodedChars(port).asInt(), BATCHES);
   }
 
-  private static List<Pair<Batch, Frame>> frames(UUID uuid, Reads network) {
-    var frames = new ArrayList<Pair<Batch, Frame>>();
-    SharedPorts.forEachSeat(
-        uuid,
-        network,
-        (port, at, seat) -> {
-          var gateway = seat.gateways().get(seat.own());
-          var site = new Site(at.logicalSwitch(), gateway);
-          int uplink = network.first(Uplinks.UPLINKS, site).orElseThrow().key();
-          long claim = Claims.of(at, network.ask(new ChassisKey(gateway)));
-
-          frames.add(
-              new Pair<>(
-                  new Batch(gateway, batch(port.name())),
-                  new Frame(at.datapath(), uplink, port.mac(), claim)));
-        });
-    return frames;
+  private static Pair<Batch, Frame> frame(Passages.Exit exit, Seat seat) {
+    long claim = Claims.of(exit.at().key(), seat.key());
+    boolean second = exit.secondMac() && seat.secondMacs();
+    return new Pair<>(
+        new Batch(seat.chassis(), batch(exit.port().name())),
+        new Frame(
+            seat.datapath(), seat.uplink().key(), seat.number(), exit.port().mac(), claim, second));
   }
 
   @Override
   public List<Relation<?, ?>> relations() {
-    return List.of(FRAMES, SIZES, PACED);
+    return List.of(PORTS, FRAMES, SIZES, PACED);
   }
 
   @Override
@@ -154,16 +152,15 @@ public final class PortAnnouncements implements Feature {
   }
 
   private static void emitGateway(UUID gateway, Reads network, Emission.Sink out) {
-    var sizes = network.related(SIZES, gateway);
-    int ports = sizes.stream().mapToInt(Size::ports).sum();
+    var sizes = network.counts(SIZES, gateway);
+    int ports = sizes.values().stream().mapToInt(size -> size).sum();
     boolean many = network.ask(new Paced(gateway));
     var actions = new ArrayList<Action>();
     if (many) {
       actions.add(new Action.Police(PACE));
     }
     actions.addAll(GatewayPeers.reached(gateway, Field.CHASSIS, network));
-    sizes.stream()
-        .map(Size::batch)
+    sizes.keySet().stream()
         .sorted()
         .map(
             batch ->
@@ -175,7 +172,7 @@ public final class PortAnnouncements implements Feature {
     var layer = new Layer.Host(gateway);
     out.flow(layer, StartingGateways.atTick(gateway, network));
     out.flow(layer, Flow.of(Table.ANNOUNCE, 10, Family.IPV4.packets(), actions));
-    int announced = sizes.stream().mapToInt(size -> Math.min(size.ports(), AT_ONCE)).sum();
+    int announced = sizes.values().stream().mapToInt(size -> Math.min(size, AT_ONCE)).sum();
     if (announced < ports) {
       out.problem(
           Impact.DEGRADED,

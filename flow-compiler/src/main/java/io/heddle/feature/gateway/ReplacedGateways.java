@@ -12,25 +12,19 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.GroupActions.FirstLive;
-import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.StatefulActions.Spec;
-import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.BoundPorts.Site;
-import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.DatapathKey;
-import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Uplinks;
-import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 
 /**
  * The steps by which a gateway returns without losing packets. When it receives the announcements
@@ -81,7 +75,7 @@ public final class ReplacedGateways implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(Domain.rows(LogicalRouterPort.class), ReplacedGateways::emit),
+        GatewayPeers.forEachSeat(ReplacedGateways::emit),
         Rule.forEach(Domain.keys(GatewayPeers.SHARED_PORTS), ReplacedGateways::emitClaims));
   }
 
@@ -120,30 +114,15 @@ public final class ReplacedGateways implements Feature {
         output(uplink));
   }
 
-  private static void emit(UUID uuid, Reads network, Emission.Sink out) {
-    SharedPorts.forEachSeat(uuid, network, (port, at, seat) -> emit(port, at, seat, network, out));
-  }
-
   /** Receives the announcements of the gateways after this one. */
-  private static void emit(RouterPort port, Port at, Seat seat, Reads network, Emission.Sink out) {
-    var chassis = seat.gateways().get(seat.own());
-    var uplink =
-        network.first(Uplinks.UPLINKS, new Site(at.logicalSwitch(), chassis)).orElseThrow();
-    int own = network.ask(new ChassisKey(chassis));
+  private static void emit(Seat seat, Reads network, Emission.Sink out) {
+    var actions = new ArrayList<>(List.of(Claims.adopt(seat.key())));
+    actions.add(GatewayPeers.inSession(seat.chassis(), Field.CHASSIS, network));
+    actions.addAll(markSilence(Field.CHASSIS, WAITS));
     for (var other : seat.later()) {
-      var announced =
-          Claims.heartbeats(Match.of(Field.DATAPATH, at.datapath()))
-              .and(Field.INPORT, uplink.key())
-              .and(Field.ETH_DST, Claims.of(at, network.ask(new ChassisKey(other))));
-      var actions = new ArrayList<Action>();
-      actions.add(load(Field.ETH_SRC, port.mac()));
-      actions.add(load(Field.ETH_DST, Claims.of(at, own)));
-      actions.add(GatewayPeers.inSession(chassis, Field.CHASSIS, network));
-      actions.addAll(markSilence(Field.CHASSIS, WAITS));
+      var announced = seat.packets().and(Claims.by(network.ask(new ChassisKey(other))));
       out.flow(
-          new Layer.Host(chassis),
-          Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.ANNOUNCEMENTS, announced, actions)
-              .then(Stage.RETURN));
+          seat.layer(), Flow.of(Table.GATEWAY_CLAIM, 10, announced, actions).then(Stage.RETURN));
     }
   }
 

@@ -2,7 +2,6 @@ package io.heddle.feature.gateway;
 
 import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.output;
-import static io.heddle.flow.Action.resubmit;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
@@ -14,10 +13,8 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.GroupActions.FirstLive;
-import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.StatefulActions.Spec;
-import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.model.net.WatchPort;
 import io.heddle.plan.Coverage;
@@ -25,16 +22,9 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
-import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.GlobalOptions;
-import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Topology.ChassisKey;
-import io.heddle.topology.Topology.Port;
-import io.heddle.topology.Uplinks;
-import io.heddle.v1.LogicalRouterPort;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 
 /**
  * Lets a gateway return at one moment, although BFD sessions take up to two seconds to come up. If
@@ -65,16 +55,6 @@ public final class ReturningGateways implements Feature {
   /** Source MAC that marks returned heartbeats. */
   private static final long RETURNED = 0x0afe_0000_0005L;
 
-  /**
-   * Actions that find a gateway for the router whose MAC address is the packet's source, and write
-   * it to {@link Field#CHASSIS}. One that has just returned replaces what these actions find.
-   */
-  static List<Action> first(List<Action> found) {
-    var actions = new ArrayList<>(found);
-    actions.add(resubmit(Stage.RETURNED));
-    return actions;
-  }
-
   @Override
   public Coverage coverage() {
     return Coverage.NO_WAY;
@@ -85,7 +65,7 @@ public final class ReturningGateways implements Feature {
     return List.of(
         Rule.forEach(new Domain.Once(), (once, network, out) -> emitLearning(network, out)),
         Rule.forEach(Domain.keys(GatewayPeers.LINKS), ReturningGateways::emitHeartbeats),
-        Rule.forEach(Domain.rows(LogicalRouterPort.class), ReturningGateways::emit));
+        GatewayPeers.forEachSeat(ReturningGateways::emit));
   }
 
   private static void emitLearning(Reads network, Emission.Sink out) {
@@ -171,44 +151,21 @@ public final class ReturningGateways implements Feature {
             .then(Stage.HEARTBEATS));
   }
 
-  private static void emit(UUID uuid, Reads network, Emission.Sink out) {
-    SharedPorts.forEachSeat(uuid, network, (port, at, seat) -> emit(port, at, seat, network, out));
-  }
-
   /** Receives the announcements of the gateways before this one. */
-  private static void emit(RouterPort port, Port at, Seat seat, Reads network, Emission.Sink out) {
-    var chassis = seat.gateways().get(seat.own());
-    var uplink =
-        network.first(Uplinks.UPLINKS, new Site(at.logicalSwitch(), chassis)).orElseThrow();
+  private static void emit(Seat seat, Reads network, Emission.Sink out) {
     for (var other : seat.earlier()) {
       int key = network.ask(new ChassisKey(other));
-      var claimed =
-          Claims.heartbeats(Match.of(Field.DATAPATH, at.datapath()))
-              .and(Field.INPORT, uplink.key())
-              .and(Field.ETH_DST, Claims.of(at, key));
-      var announced = claimed.and(Field.ETH_SRC, port.mac());
+      var claimed = seat.packets().and(Claims.by(key));
+      var announced = claimed.and(Field.ANNOUNCED_LIST, seat.number());
       var session = new FirstLive(List.of(WatchPort.linkSession(key)), Field.CHASSIS);
-      var layer = new Layer.Host(chassis);
+      var by = load(Field.ANNOUNCER, key);
       out.flow(
-          layer,
-          Flow.of(
-                  Table.SWITCH_IN_ADMISSION,
-                  AdmissionBands.ANNOUNCEMENTS,
-                  announced,
-                  session,
-                  load(Field.ANNOUNCER, key))
-              .then(Stage.RETURN));
+          seat.layer(),
+          Flow.of(Table.GATEWAY_CLAIM, 20, announced, session, by).then(Stage.RETURN));
       // From another address while this gateway speaks in its place (ReplacedGateways).
       out.flow(
-          layer,
-          Flow.of(
-                  Table.SWITCH_IN_ADMISSION,
-                  AdmissionBands.CLAIMS,
-                  claimed,
-                  load(Field.ETH_SRC, port.mac()),
-                  SharedPorts.NOBODY,
-                  load(Field.ANNOUNCER, key))
-              .then(Stage.RETURN));
+          seat.layer(),
+          Flow.of(Table.GATEWAY_CLAIM, 10, claimed, SharedPorts.NOBODY, by).then(Stage.RETURN));
     }
   }
 }

@@ -1,12 +1,12 @@
 package io.heddle.feature.gateway;
 
 import static io.heddle.flow.Action.load;
+import static io.heddle.flow.Action.move;
 import static io.heddle.flow.Action.resubmit;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.GatewayPeers.Seat;
-import io.heddle.feature.gateway.GatewayPeers.SeatOf;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.mirror.Mirroring;
 import io.heddle.feature.neighbour.ArpProxy;
@@ -20,13 +20,12 @@ import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.GroupActions.FirstLive;
 import io.heddle.flow.Match;
+import io.heddle.flow.Priority;
 import io.heddle.flow.Stage;
 import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.LocateBands;
-import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.net.WatchPort;
-import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -36,21 +35,12 @@ import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Mac;
 import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.Remotes;
-import io.heddle.topology.Routing.Attachment;
-import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortBehind;
-import io.heddle.topology.Routing.RouterPortOf;
-import io.heddle.topology.Topology.AbilitiesOf;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.DatapathKey;
-import io.heddle.topology.Topology.Port;
-import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Uplinks;
-import io.heddle.topology.Uplinks.Uplink;
-import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -82,9 +72,30 @@ public final class SharedPorts implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(new Domain.Once(), (once, network, out) -> emitSpeech(out)),
-        Rule.forEach(Domain.rows(LogicalRouterPort.class), SharedPorts::emit),
+        GatewayPeers.forEachSeat(SharedPorts::emit),
         Rule.forEach(Domain.keys(ArpProxy.MACS), SharedPorts::emitProxy),
-        Rule.forEach(Domain.keys(GatewayPeers.SHARED_PORTS), SharedPorts::emitAnnounced));
+        Rule.forEach(Domain.keys(GatewayPeers.SHARED_PORTS), SharedPorts::emitSite));
+  }
+
+  /** The flow that sends frames into a physical network; a gateway may use a second link too. */
+  public static Flow exit(Table table, Match frames, Action send, Site site, Reads network) {
+    return network.related(GatewayPeers.SHARED_PORTS, site).isEmpty()
+        ? Flow.of(table, ExitBands.PORTS, frames, send)
+        : Flow.of(table, ExitBands.PORTS, frames, send, GatewayList.OF_SENDER)
+            .then(Stage.OTHER_LINKS);
+  }
+
+  /** Receives other gateways' frames about a port, and gives them the port's MAC address. */
+  static Flow claimed(Passages.Exit exit, int uplink, Reads network) {
+    return Flow.of(
+            Table.SWITCH_IN_ADMISSION,
+            AdmissionBands.ANNOUNCEMENTS,
+            Claims.about(exit.at()).and(Field.INPORT, uplink),
+            GatewayList.OF_SENDER,
+            move(Field.GATEWAY_LIST, Field.ANNOUNCED_LIST),
+            load(Field.ETH_SRC, exit.port().mac()),
+            exit.list().select(network))
+        .then(Table.GATEWAY_CLAIM);
   }
 
   private static void emitSpeech(Emission.Sink out) {
@@ -101,41 +112,19 @@ public final class SharedPorts implements Feature {
         Flow.of(Table.SPEAK, 10, FirstLive.none(Field.CHASSIS)).then(Stage.EGRESS));
   }
 
-  /** Takes a router's port, its switch port, and the place of one of its gateways. */
-  interface SeatConsumer {
-    void accept(RouterPort port, Port at, Seat seat);
-  }
-
-  /** Passes on the places of a port's gateways. */
-  static void forEachSeat(UUID uuid, Reads network, SeatConsumer consumer) {
-    for (var chassis : network.ask(new PlaceOf(uuid)).chassis()) {
-      network
-          .ask(new SeatOf(uuid, chassis))
-          .ifPresent(
-              seat -> {
-                var port = network.ask(new RouterPortOf(uuid)).orElseThrow();
-                var at = network.ask(new Attachment(port.name())).orElseThrow();
-                consumer.accept(port, network.ask(new PortOf(at)).orElseThrow(), seat);
-              });
-    }
-  }
-
-  private static void emit(UUID uuid, Reads network, Emission.Sink out) {
-    forEachSeat(uuid, network, (port, at, seat) -> emit(port, at, seat, network, out));
-  }
-
-  private static void emit(RouterPort port, Port at, Seat seat, Reads network, Emission.Sink out) {
-    var chassis = seat.gateways().get(seat.own());
-    var layer = new Layer.Host(chassis);
-    var uplink =
-        network.first(Uplinks.UPLINKS, new Site(at.logicalSwitch(), chassis)).orElseThrow();
-    var leaving = Match.of(Field.DATAPATH, at.datapath()).and(Field.ETH_SRC, port.mac());
-    var toNetwork = leaving.and(Field.OUTPORT, uplink.key());
-    emitReplies(leaving, uplink.key(), seat, layer, network, out);
-    if (usesSecondMac(port, at, seat, network)) {
-      emitSecondMac(port, at, seat, uplink, layer, network, out);
-    }
-    emitLinks(leaving, toNetwork, at, uplink, seat, layer, network, out);
+  private static void emit(Seat seat, Reads network, Emission.Sink out) {
+    emitSpeaker(seat, network, out);
+    var leaving = seat.packets();
+    out.flow(
+        seat.layer(),
+        Flow.of(Table.OTHER_LINK, 10, leaving, seat.anyOverLink(Field.LINK, network))
+            .then(Table.NO_LINK));
+    var alone = leaving.and(FirstLive.none(Field.LINK));
+    out.flow(
+        seat.layer(),
+        Flow.of(Table.NO_LINK, 10, alone, seat.next(Field.LINK, network))
+            .then(Table.TO_OTHER_LINK));
+    emitCopies(seat, network, out);
   }
 
   /** Only the gateway that speaks for a router's port replies from the MAC address of its proxy. */
@@ -144,135 +133,60 @@ public final class SharedPorts implements Feature {
       return;
     }
     var proxy = Addressing.owner(network, ArpProxy.MACS, mac).orElseThrow();
-    forEachSeat(
-        network.ask(new RouterPortBehind(proxy.uuid())).orElseThrow().uuid(),
-        network,
-        (port, at, seat) -> {
-          var chassis = seat.gateways().get(seat.own());
-          var uplink =
-              network.first(Uplinks.UPLINKS, new Site(at.logicalSwitch(), chassis)).orElseThrow();
-          var leaving = Match.of(Field.DATAPATH, at.datapath()).and(Field.ETH_SRC, mac.address());
-          emitReplies(leaving, uplink.key(), seat, new Layer.Host(chassis), network, out);
-        });
-  }
-
-  private static void emitReplies(
-      Match leaving, int uplink, Seat seat, Layer layer, Reads network, Emission.Sink out) {
-    // A question to the MAC address alone reaches one gateway only, whose reply is the only one.
-    var reply = leaving.and(Field.OUTPORT, uplink).and(Flag.ASKED_ALL, true);
-    var actions = new ArrayList<>(seat.reached(Field.CHASSIS, network));
-    if (!seat.earlier().isEmpty() && !Remotes.among(seat.gateways(), network)) {
-      int own = network.ask(new ChassisKey(seat.gateways().get(seat.own())));
-      actions.addAll(StartingGateways.markReply(own, uplink));
+    var port = network.ask(new RouterPortBehind(proxy.uuid())).orElseThrow();
+    var list = network.ask(new PlaceOf(port.uuid())).list();
+    var frames = Match.of(Field.DATAPATH, proxy.datapath()).and(Field.ETH_SRC, mac.address());
+    for (var seat : network.related(GatewayPeers.SEATS, list)) {
+      out.flow(
+          seat.layer(),
+          replies(
+              LocateBands.GATEWAY_REPLIES.top(),
+              frames,
+              list.select(network),
+              seat.site(),
+              network));
     }
-    out.flow(
-        layer,
-        Flow.of(Table.LOCATE, LocateBands.GATEWAY_REPLIES, reply, actions).then(Stage.SPEECH));
-    emitSpeaker(leaving, uplink, seat, layer, network, out);
   }
 
-  private static void emitSpeaker(
-      Match leaving, int uplink, Seat seat, Layer layer, Reads network, Emission.Sink out) {
+  private static Flow replies(
+      Priority priority, Match frames, Action findList, Site site, Reads network) {
+    int uplink = network.first(Uplinks.UPLINKS, site).orElseThrow().key();
+    // A question to the MAC address alone reaches one gateway only, whose reply is the only one.
+    var replies = frames.and(Field.OUTPORT, uplink).and(Flag.ASKED_ALL, true);
+    var actions = new ArrayList<>(List.of(findList));
+    actions.addAll(GatewayPeers.reached(site.chassis(), Field.CHASSIS, network));
+    actions.addAll(StartingGateways.markReply(network.ask(new ChassisKey(site.chassis())), uplink));
+    return Flow.of(Table.LOCATE, priority, replies, actions).then(Stage.SPEECH);
+  }
+
+  private static void emitSpeaker(Seat seat, Reads network, Emission.Sink out) {
+    var layer = seat.layer();
+    var leaving = seat.packets();
     if (Remotes.among(seat.gateways(), network)) {
       // OVN's gateways watch each other only by tunnel.
       var earlier = TunnelSessions.first(seat.earlier(), network);
       out.flow(layer, Flow.of(Table.SPEAKER, 10, leaving, earlier).then(Table.SPEAK));
       return;
     }
+    if (!seat.earlier().isEmpty()) {
+      out.flow(layer, StartingGateways.dropReplies(leaving));
+    }
     var cutOff = leaving.and(FirstLive.none(Field.CHASSIS));
+    out.flow(layer, speaker(20, cutOff, seat.anyOverLink(Field.CHASSIS, network), seat));
     out.flow(
         layer,
-        Flow.of(
-                Table.SPEAKER,
-                20,
-                cutOff,
-                speaker(seat.anyOverLink(Field.CHASSIS, network), seat, uplink))
-            .then(Table.SPEAK));
-    out.flow(
-        layer,
-        Flow.of(
-                Table.SPEAKER,
-                10,
-                leaving,
-                speaker(seat.earlierOverLink(Field.CHASSIS, network).orElse(NOBODY), seat, uplink))
-            .then(Table.SPEAK));
+        speaker(10, leaving, seat.earlierOverLink(Field.CHASSIS, network).orElse(NOBODY), seat));
   }
 
-  /**
-   * Whether the port replies to probes from its {@link SecondMac}. The host that asked sends there
-   * from then on.
-   */
-  private static boolean usesSecondMac(RouterPort port, Port at, Seat seat, Reads network) {
-    return network.ask(new SecondMac.Free(new Mac(at.logicalSwitch(), port.mac())))
-        && !seat.gateways().stream()
-            .map(gateway -> network.ask(new AbilitiesOf(gateway)).capabilities())
-            .allMatch(capabilities -> capabilities.contains(DatapathCapability.ND_EXT));
-  }
-
-  /** Lets each announcement of the port's MAC address be followed by one of the second address. */
-  private static void emitSecondMac(
-      RouterPort port,
-      Port at,
-      Seat seat,
-      Uplink uplink,
-      Layer layer,
-      Reads network,
-      Emission.Sink out) {
-    int own = network.ask(new ChassisKey(seat.gateways().get(seat.own())));
-    var announced =
-        Match.of(Field.DATAPATH, at.datapath())
-            .and(Field.ETH_DST, Claims.of(at, own))
-            .and(FirstLive.none(Field.CHASSIS));
-    var actions = new ArrayList<>(ReplacedGateways.announce(uplink.ofport()));
-    actions.add(load(Field.ETH_SRC, SecondMac.of(port.mac())));
-    actions.add(load(Field.ETH_DST, UNUSED));
-    actions.addAll(ReplacedGateways.announce(uplink.ofport()));
-    out.flow(layer, Flow.of(Table.SPEAK, 30, announced, actions));
-  }
-
-  private static List<Action> speaker(Action found, Seat seat, int uplink) {
-    var actions = new ArrayList<Action>();
-    actions.add(found);
+  private static Flow speaker(int priority, Match frames, Action found, Seat seat) {
+    var actions = new ArrayList<>(List.of(found));
     if (!seat.earlier().isEmpty()) {
       actions.add(resubmit(Stage.RETURNED));
     }
     if (!seat.later().isEmpty()) {
-      actions.addAll(ReplacedGateways.unlessWaiting(Field.CHASSIS, uplink));
+      actions.addAll(ReplacedGateways.unlessWaiting(Field.CHASSIS, seat.uplink().key()));
     }
-    return actions;
-  }
-
-  private static void emitLinks(
-      Match leaving,
-      Match toNetwork,
-      Port at,
-      Uplink uplink,
-      Seat seat,
-      Layer layer,
-      Reads network,
-      Emission.Sink out) {
-    boolean filtered = Need.LEAVING.in(at.logicalSwitch(), network);
-    out.flow(
-        layer,
-        Flow.of(
-                filtered ? Table.PORT_OUT : Table.PHYSICAL_OUT,
-                ExitBands.SPECIAL_FRAMES,
-                toNetwork,
-                Mirroring.output(uplink, network))
-            .then(Stage.OTHER_LINKS));
-    out.flow(
-        layer,
-        Flow.of(Table.OTHER_LINK, 10, leaving, seat.anyOverLink(Field.LINK, network))
-            .then(Table.NO_LINK));
-    out.flow(
-        layer,
-        Flow.of(
-                Table.NO_LINK,
-                10,
-                leaving.and(FirstLive.none(Field.LINK)),
-                seat.next(Field.LINK, network))
-            .then(Table.TO_OTHER_LINK));
-    emitCopies(leaving, toNetwork, Mirroring.output(uplink, network), seat, layer, network, out);
+    return Flow.of(Table.SPEAKER, priority, frames, actions).then(Table.SPEAK);
   }
 
   /**
@@ -280,46 +194,52 @@ public final class SharedPorts implements Feature {
    * while its session over the link is only starting. So they are dropped if this gateway hears an
    * earlier one there.
    */
-  private static void emitCopies(
-      Match leaving,
-      Match toNetwork,
-      Action send,
-      Seat seat,
-      Layer layer,
-      Reads network,
-      Emission.Sink out) {
+  private static void emitCopies(Seat seat, Reads network, Emission.Sink out) {
+    var send = Mirroring.output(seat.uplink(), network);
     if (seat.earlier().isEmpty()) {
-      out.flow(layer, Flow.of(Table.TUNNEL_IN, TunnelInBands.FOR_GATEWAYS, toNetwork, send));
-    } else {
-      var keys =
-          seat.earlier().stream().map(chassis -> network.ask(new ChassisKey(chassis))).toList();
-      int silent = WatchPort.linkPackets(keys.get(0));
-      var ports =
-          Stream.concat(keys.stream().map(WatchPort::linkSession), Stream.of(silent)).toList();
-      out.flow(
-          layer,
-          Flow.of(
-                  Table.TUNNEL_IN,
-                  TunnelInBands.FOR_GATEWAYS,
-                  toNetwork,
-                  ReturningGateways.first(List.of(new FirstLive(ports, Field.CHASSIS))))
-              .then(Stage.HEARTBEATS));
-      var needed = leaving.and(FirstLive.found(Field.CHASSIS, silent));
-      out.flow(layer, Flow.of(Table.LINK_HEARTBEAT, 10, needed, send));
+      out.flow(seat.layer(), Flow.of(Table.GATEWAY_COPY, 10, seat.packets(), send));
+      return;
     }
+    var keys =
+        seat.earlier().stream().map(chassis -> network.ask(new ChassisKey(chassis))).toList();
+    int silent = WatchPort.linkPackets(keys.get(0));
+    var ports =
+        Stream.concat(keys.stream().map(WatchPort::linkSession), Stream.of(silent)).toList();
+    var heard = List.of(new FirstLive(ports, Field.CHASSIS), resubmit(Stage.RETURNED));
+    out.flow(
+        seat.layer(),
+        Flow.of(Table.GATEWAY_COPY, 10, seat.packets(), heard).then(Stage.HEARTBEATS));
+    var needed = seat.packets().and(FirstLive.found(Field.CHASSIS, silent));
+    out.flow(seat.layer(), Flow.of(Table.LINK_HEARTBEAT, 10, needed, send));
+  }
+
+  private static void emitSite(Site site, Reads network, Emission.Sink out) {
+    var layer = new Layer.Host(site.chassis());
+    var here = Match.of(Field.DATAPATH, network.ask(new DatapathKey(site.logicalSwitch())));
+    var uplink = network.first(Uplinks.UPLINKS, site).orElseThrow();
+    out.flow(
+        layer, replies(LocateBands.GATEWAY_REPLIES, here, GatewayList.OF_SENDER, site, network));
+    var copies = here.and(Field.INPORT, 0).and(Field.OUTPORT, uplink.key());
+    out.flow(
+        layer,
+        Flow.of(Table.TUNNEL_IN, TunnelInBands.FOR_GATEWAYS, copies, GatewayList.OF_SENDER)
+            .then(Table.GATEWAY_COPY));
+    var own = here.and(Claims.by(network.ask(new ChassisKey(site.chassis()))));
+    emitAnnounced(own.and(FirstLive.none(Field.CHASSIS)), uplink.ofport(), layer, out);
   }
 
   /** Sends the announcements for which this gateway speaks into the physical network. */
-  private static void emitAnnounced(Site site, Reads network, Emission.Sink out) {
-    int datapath = network.ask(new DatapathKey(site.logicalSwitch()));
-    out.flow(new Layer.Host(site.chassis()), StartingGateways.dropReplies(datapath));
-    var speaking =
-        Claims.by(network.ask(new ChassisKey(site.chassis())))
-            .and(FirstLive.none(Field.CHASSIS))
-            .and(Field.DATAPATH, datapath);
-    int uplink = network.first(Uplinks.UPLINKS, site).orElseThrow().ofport();
-    out.flow(
-        new Layer.Host(site.chassis()),
-        Flow.of(Table.SPEAK, 20, speaking, ReplacedGateways.announce(uplink)));
+  private static void emitAnnounced(Match speaking, int uplink, Layer layer, Emission.Sink out) {
+    var announce = ReplacedGateways.announce(uplink);
+    out.flow(layer, Flow.of(Table.SPEAK, 20, speaking, announce));
+    for (long bit = 0; bit < 2; bit++) {
+      var first =
+          speaking.and(Field.ETH_SRC, Bits.of(bit << SecondMac.BIT), Bits.of(1L << SecondMac.BIT));
+      var both = new ArrayList<>(announce);
+      both.add(load(Field.ETH_SRC, SecondMac.BIT, 1, 1 - bit));
+      both.add(load(Field.ETH_DST, UNUSED));
+      both.addAll(announce);
+      out.flow(layer, Flow.of(Table.SPEAK, 30, first.and(Flag.SECOND_MAC, true), both));
+    }
   }
 }

@@ -30,9 +30,6 @@ final class StartingGateways {
   /** The other sessions send one heartbeat a second, and the other hosts may get flows later. */
   private static final int SECONDS = 2;
 
-  /** Differs from {@link FirstLive#none}, and leads to {@link ActiveGateway#unknown}. */
-  private static final Bits UNKNOWN = Bits.ones(WatchPort.KEY_BITS);
-
   /** Set in the field of chassis of a reply while the gateway's own session is down. */
   private static final int TOO_EARLY = FirstLive.WIDTH + 1;
 
@@ -54,7 +51,7 @@ final class StartingGateways {
     var specs =
         List.<Spec>of(
             new Spec.MatchField(Field.CHASSIS, Field.CHASSIS, FirstLive.WIDTH),
-            new Spec.LoadValue(UNKNOWN, Field.CHASSIS));
+            new Spec.LoadValue(ActiveGateway.UNKNOWN, Field.CHASSIS));
     int seconds = ReturningGateways.stretched(SECONDS, network);
     var actions = new ArrayList<Action>();
     for (int result : results) {
@@ -75,10 +72,9 @@ final class StartingGateways {
         load(Field.OUTPORT, outport));
   }
 
-  /** The flow that drops the marked replies in a switch. */
-  static Flow dropReplies(int datapath) {
+  /** The flow that drops the marked replies among some packets. */
+  static Flow dropReplies(Match packets) {
     var bit = Bits.of(1L << TOO_EARLY);
-    return Flow.of(
-        Table.SPEAKER, 30, Match.of(Field.DATAPATH, datapath).and(Field.CHASSIS, bit, bit));
+    return Flow.of(Table.SPEAKER, 30, packets.and(Field.CHASSIS, bit, bit));
   }
 }

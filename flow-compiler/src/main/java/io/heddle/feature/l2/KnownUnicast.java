@@ -7,6 +7,7 @@ import io.heddle.engine.Reads;
 import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.flow.Action;
 import io.heddle.flow.ArrivalTables.TunnelInBands;
+import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.LookupTables.LookupBands;
@@ -61,7 +62,8 @@ public final class KnownUnicast implements Feature {
     int datapath = network.ask(new DatapathKey(mac.logicalSwitch()));
     var layer = ConnectedDatapaths.layer(network, owner);
     if (owner.lookup() == Lookup.PORT) {
-      var flow = to(owner, datapath, mac.address());
+      boolean both = owner.router() && network.ask(new SecondMac.Free(mac));
+      var flow = to(owner, datapath, mac.address(), both ? 1L << SecondMac.BIT : 0);
       Presence.about(owner, layer, network).forEach(where -> out.flow(where, flow));
     } else if (owner.lookup() == Lookup.CLONED) {
       emitCloned(owner, mac.address(), layer, network, out);
@@ -118,23 +120,26 @@ public final class KnownUnicast implements Feature {
   private static void emitSecond(
       Mac mac, Port owner, int datapath, Layer layer, Reads network, Emission.Sink out) {
     long second = SecondMac.of(mac.address());
-    if (network.ask(new SecondMac.Free(mac))) {
-      var flow = to(owner, datapath, second);
-      Presence.about(owner, layer, network).forEach(where -> out.flow(where, flow));
-    } else {
+    if (!network.ask(new SecondMac.Free(mac))) {
       out.problem(
           Impact.DEGRADED,
           "LogicalSwitchPort",
           owner.name(),
           SECOND_TAKEN.formatted(DuplicateAddresses.macText(second)));
+    } else if (owner.lookup() != Lookup.PORT) {
+      var flow = to(owner, datapath, second, 0);
+      Presence.about(owner, layer, network).forEach(where -> out.flow(where, flow));
     }
   }
 
-  private static Flow to(Port owner, int datapath, long mac) {
+  private static Flow to(Port owner, int datapath, long mac, long ignoredBits) {
+    var mask =
+        ignoredBits == 0 ? Field.ETH_DST.all() : Field.ETH_DST.all().and(Bits.of(~ignoredBits));
     return Flow.of(
             Table.SWITCH_IN_LOOKUP,
             LookupBands.PORTS,
-            Match.of(Field.DATAPATH, datapath).and(Field.ETH_DST, mac),
+            Match.of(Field.DATAPATH, datapath)
+                .and(Field.ETH_DST, Bits.of(mac & ~ignoredBits), mask),
             load(Field.OUTPORT, owner.key()))
         .then(Stage.AFTER_LOOKUP);
   }

@@ -6,10 +6,12 @@ import static io.heddle.flow.Action.load;
 import io.heddle.engine.Reads;
 import io.heddle.feature.fabric.NextHopMacs;
 import io.heddle.flow.Action;
+import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
+import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.RoutingTables.NeighbourBands;
 import io.heddle.flow.Table;
 import io.heddle.topology.Routing.RouterPort;
@@ -27,6 +29,20 @@ import java.util.UUID;
 public record Passage(RouterPort from) {
   /** A locally administered MAC address, whose last bits are the key of the port. */
   private static final long PORTS = 0x0afc_0000_0000L;
+
+  private static final int KEY_BITS = 16;
+
+  /** Matches the packets of all ports while they go to another chassis. */
+  public static final Match SENT =
+      Match.of(Field.OUTPORT, ReservedPorts.NEXTHOP)
+          .and(Field.ETH_SRC, Bits.of(PORTS), Field.ETH_SRC.all().and(Bits.ones(KEY_BITS).not()));
+
+  /** Puts a packet on the way from the port by which it has entered its router. */
+  public static final List<Action> FROM_INPORT =
+      List.of(
+          ctClear(),
+          load(Field.ETH_SRC, PORTS),
+          new Action.Move(Field.INPORT, 0, Field.ETH_SRC, 0, KEY_BITS));
 
   /** Matches the packets on this way. */
   public Match packets() {

@@ -41,7 +41,8 @@ public final class PeerLinks {
           .ask(new PeerOf(routerPort))
           .flatMap(peer -> network.ask(new RouterPortOf(routerPort)))
           .filter(port -> network.ask(new Translates(port.router())))
-          .flatMap(port -> network.ask(new PlaceOf(routerPort)).chassis().stream().findFirst());
+          .flatMap(
+              port -> network.ask(new PlaceOf(routerPort)).chassis(network).stream().findFirst());
     }
   }
 

@@ -95,7 +95,7 @@ public final class RemoteNextHops implements Feature {
                     hop.nexthop(), hop.packets(), here.and(Field.INPORT, attached.get().key())),
                 NextHopMacs.search(key))
             .then(Table.LOCATE_NETWORK));
-    if (!network.ask(new PlaceOf(hop.routerPort())).chassis().isEmpty()) {
+    if (!network.ask(new PlaceOf(hop.routerPort())).list().isEmpty(network)) {
       var leaving =
           MixedHops.to(hop.nexthop(), hop.packets(), here.and(Field.ETH_SRC, port.mac()))
               .and(Flag.BY_GATEWAY, true);

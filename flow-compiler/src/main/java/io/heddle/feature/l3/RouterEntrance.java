@@ -46,6 +46,7 @@ public final class RouterEntrance {
             load(Field.INPORT, port.key()),
             clear(Flag.FROM_TUNNEL),
             load(Register.ROUTE_TABLE, table),
+            SilentGateways.mark(port.router(), network),
             // A packet may leave the router by the port it came from.
             Action.mayReturn(),
             resubmit(port.mtu().isPresent() ? Stage.ROUTER_LENGTH : Stage.ROUTER_ADMISSION));

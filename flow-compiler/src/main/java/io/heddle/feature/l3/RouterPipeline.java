@@ -73,9 +73,15 @@ public final class RouterPipeline implements Feature {
 
   private static void emit(Emission.Sink out) {
     var layer = new Layer.Pipeline();
-    out.flow(layer, echo(Family.IPV4, ICMP, Field.ICMPV4_TYPE, ECHO_REQUEST, ECHO_REPLY));
-    out.flow(
-        layer, echo(Family.IPV6, ICMPV6, Field.ICMPV6_TYPE, ECHO_REQUEST_IPV6, ECHO_REPLY_IPV6));
+    var echoes =
+        List.of(
+            echo(Family.IPV4, ICMP, Field.ICMPV4_TYPE, ECHO_REQUEST, ECHO_REPLY),
+            echo(Family.IPV6, ICMPV6, Field.ICMPV6_TYPE, ECHO_REQUEST_IPV6, ECHO_REPLY_IPV6));
+    // Other packets for a shared address go to the gateway, which tracks the connections.
+    for (var echo : echoes) {
+      out.flow(layer, echo);
+      out.flow(layer, Flow.of(Table.ROUTER_IN_SHARED, 10, echo.match()).then(Table.ROUTER_IN_OWN));
+    }
     emitErrors(layer, IPV4_ERRORS, out);
     emitErrors(layer, IPV6_ERRORS, out);
     out.flow(layer, NextHops.withoutNextHop());

@@ -4,15 +4,16 @@ import static io.heddle.flow.Action.clear;
 import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.move;
 
-import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
 import io.heddle.feature.gateway.ActiveGateway;
+import io.heddle.feature.gateway.GatewayList;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.LocalRouting.RoutersAt;
 import io.heddle.flow.Action;
 import io.heddle.flow.ArrivalTables.TunnelInBands;
+import io.heddle.flow.Bits;
 import io.heddle.flow.ControlTables.ErrorBands;
 import io.heddle.flow.EgressTables.ExitBands;
 import io.heddle.flow.Field;
@@ -26,7 +27,6 @@ import io.heddle.flow.RoutingTables.RouteBands;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.LocateBands;
-import io.heddle.flow.TransmissionTables.UplinkBands;
 import io.heddle.pipeline.RouterExit;
 import io.heddle.pipeline.SwitchNeeds.Need;
 import io.heddle.plan.Coverage;
@@ -50,7 +50,7 @@ import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalRouterPort;
-import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.UUID;
@@ -61,6 +61,19 @@ import java.util.UUID;
  * its networks leave by it, with its MAC address as their source.
  */
 public final class RouterPorts implements Feature {
+  /**
+   * Addresses that routers share with translated connections, each with the gateway ports that
+   * translate them. Only rules can read this union.
+   */
+  public static final Relation<RouterAddress, UUID> SHARED =
+      Relation.union("SHARED_ROUTER_ADDRESSES");
+
+  /** fe80::/64, which every port has. */
+  private static final IpAddress LINK =
+      new IpAddress(IpAddress.Family.IPV6, Bits.of(0xfe80).shiftLeft(112));
+
+  private static final int LINK_LENGTH = 64;
+
   @Override
   public Coverage coverage() {
     return Coverage.MODELLED;
@@ -69,6 +82,12 @@ public final class RouterPorts implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
+        Rule.forEach(
+            new Domain.Once(),
+            (once, network, out) ->
+                out.flow(
+                    new Layer.Pipeline(),
+                    route(LINK, LINK_LENGTH, Match.ALL, move(Field.INPORT, Field.OUTPORT)))),
         Rule.forEach(Domain.keys(Topology.ROUTER_ENDS), RouterPorts::emitEntry),
         Rule.forEach(Domain.rows(LogicalRouterPort.class), RouterPorts::emit),
         Rule.forEach(Domain.keys(Routing.ROUTER_ADDRESSES), RouterPorts::emitOwn),
@@ -89,8 +108,8 @@ public final class RouterPorts implements Feature {
               var entry = new Entry(from, match, RouterEntrance.by(port, network));
               if (place.everywhere()) {
                 entry.emit(ConnectedDatapaths.layer(network, from), network, out);
-              } else if (!place.chassis().isEmpty()) {
-                emitToGateways(entry, place.chassis(), network, out);
+              } else if (!place.list().isEmpty(network)) {
+                emitToGateways(entry, new Layer.Gateways(port.uuid()), place.list(), network, out);
                 for (var chassis : network.ask(new RoutersAt(port.uuid()))) {
                   entry.emit(new Layer.Host(chassis), network, out);
                 }
@@ -113,22 +132,6 @@ public final class RouterPorts implements Feature {
       }
     }
 
-    /**
-     * For a gateway that is active only if those before it fail; otherwise it sends frames there.
-     */
-    void emit(Layer layer, List<Action> active, Reads network, Emission.Sink out) {
-      // The frame may go back to the chassis that it came from.
-      var actions = new ArrayList<>(List.of(NOT_FROM_TUNNEL, Action.mayReturn()));
-      actions.addAll(active);
-      out.flow(
-          layer,
-          Flow.of(Table.LOCATE, LocateBands.CROSSING, match, actions).then(Stage.TRANSMISSION));
-      // By a tunnel, since the physical network may be where the frame came from.
-      out.flow(layer, Flow.of(Table.UPLINK, UplinkBands.ROUTED, match).proceed());
-      var table = filtered(network) ? Table.PORT_OUT : Table.PHYSICAL_OUT;
-      out.flow(layer, Flow.of(table, ExitBands.PORTS, match, later()));
-    }
-
     private boolean filtered(Reads network) {
       return Need.LEAVING.in(from.logicalSwitch(), network);
     }
@@ -141,28 +144,26 @@ public final class RouterPorts implements Feature {
 
   /** Sends frames for a gateway port to its active gateway, like those for a VM. */
   private static void emitToGateways(
-      Entry entry, List<UUID> gateways, Reads network, Emission.Sink out) {
-    var toActive =
-        Flow.of(Table.LOCATE, LocateBands.PORTS, entry.match(), ActiveGateway.of(gateways, network))
-            .then(Stage.TRANSMISSION);
+      Entry entry, Layer gateways, GatewayList list, Reads network, Emission.Sink out) {
+    var frames = entry.match();
+    Flow toActive;
+    if (list.isChoice()) {
+      toActive =
+          Flow.of(Table.LOCATE, LocateBands.CROSSING, frames, list.select(network))
+              .then(Stage.GATEWAY_ENTRANCES);
+      var table = entry.filtered(network) ? Table.PORT_OUT : Table.PHYSICAL_OUT;
+      out.flow(gateways, Flow.of(table, ExitBands.PORTS, frames, entry.later()));
+    } else {
+      var only = ActiveGateway.of(list.chassis(network), network);
+      toActive = Flow.of(Table.LOCATE, LocateBands.PORTS, frames, only).then(Stage.TRANSMISSION);
+      entry.emit(gateways, network, out);
+    }
     Presence.about(entry.from(), ConnectedDatapaths.layer(network, entry.from()), network)
         .forEach(layer -> out.flow(layer, toActive));
-    for (int i = 0; i < gateways.size(); i++) {
-      var layer = new Layer.Host(gateways.get(i));
-      if (i == 0) {
-        entry.emit(layer, network, out);
-      } else {
-        entry.emit(layer, ActiveGateway.at(i, gateways, network), network, out);
-      }
-      out.flow(
-          layer,
-          Flow.of(
-                  Table.TUNNEL_IN,
-                  TunnelInBands.FOR_ROUTERS,
-                  entry.match(),
-                  clear(Flag.FROM_TUNNEL))
-              .then(Stage.AFTER_LOOKUP));
-    }
+    out.flow(
+        gateways,
+        Flow.of(Table.TUNNEL_IN, TunnelInBands.FOR_ROUTERS, frames, clear(Flag.FROM_TUNNEL))
+            .then(Stage.AFTER_LOOKUP));
   }
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
@@ -212,7 +213,9 @@ public final class RouterPorts implements Feature {
       links.add(new RouterNetwork(port.router(), ip.network(own.length()), own.length()));
     }
     addresses.forEach(own -> emitAddress(layer, own.in(Field.IPV6_DST, here), out));
-    links.forEach(link -> emitNetwork(layer, port, link.ip(), link.length(), here, out));
+    links.remove(new RouterNetwork(port.router(), LINK, LINK_LENGTH));
+    var back = load(Field.OUTPORT, port.key());
+    links.forEach(link -> out.flow(layer, route(link.ip(), link.length(), here, back)));
   }
 
   /**
@@ -221,24 +224,31 @@ public final class RouterPorts implements Feature {
    */
   private static void emitErrors(RouterPort port, Layer layer, Emission.Sink out) {
     var here = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
-    var ips = Lists.transform(port.addresses().ips(), Addressing::ip);
-    for (var family : IpAddress.Family.values()) {
-      Iterables.tryFind(ips, ip -> ip.family() == family)
-          .toJavaUtil()
-          .ifPresent(
-              ip ->
-                  out.flow(
-                      layer,
-                      Flow.of(Table.ROUTER_ERROR, ErrorBands.PORTS, family.of(here), ip.asNexthop())
-                          .then(Stage.CONTROL)));
-    }
+    var sources = new EnumMap<IpAddress.Family, IpAddress>(IpAddress.Family.class);
+    port.addresses().ips().stream()
+        .map(Addressing::ip)
+        .forEach(ip -> sources.putIfAbsent(ip.family(), ip));
+    // Every port has an IPv6 address, and each version has its own register.
+    var packets =
+        sources.containsKey(IpAddress.Family.IPV4) ? here : IpAddress.Family.IPV6.of(here);
+    var actions = sources.values().stream().flatMap(ip -> ip.asNexthop().stream()).toList();
+    out.flow(
+        layer, Flow.of(Table.ROUTER_ERROR, ErrorBands.PORTS, packets, actions).then(Stage.CONTROL));
   }
 
   private static void emitOwn(RouterAddress own, Reads network, Emission.Sink out) {
     var port = Routing.owner(network, Routing.ROUTER_ADDRESSES, own, out::problem);
     var here = Match.of(Field.DATAPATH, port.datapath());
     var layer = network.ask(new RouterDomain(own.router()));
-    emitAddress(layer, own.ip().in(own.ip().family().destination(), here), out);
+    var to = own.ip().in(own.ip().family().destination(), here);
+    if (network.related(SHARED, own).isEmpty()) {
+      emitAddress(layer, to, out);
+    } else {
+      out.flow(
+          layer,
+          Flow.of(Table.ROUTER_IN_LOCAL, RouterLocalBands.HELD_ADDRESSES.top(), to)
+              .then(Table.ROUTER_IN_SHARED));
+    }
   }
 
   private static void emitAddress(Layer layer, Match own, Emission.Sink out) {
@@ -252,21 +262,19 @@ public final class RouterPorts implements Feature {
     var port = Routing.owner(network, Routing.ROUTER_NETWORKS, connected, out::problem);
     var here = Match.of(Field.DATAPATH, port.datapath());
     var layer = network.ask(new RouterDomain(connected.router()));
-    emitNetwork(layer, port, connected.ip(), connected.length(), here, out);
+    out.flow(
+        layer, route(connected.ip(), connected.length(), here, load(Field.OUTPORT, port.key())));
   }
 
-  private static void emitNetwork(
-      Layer layer, RouterPort port, IpAddress ip, int length, Match here, Emission.Sink out) {
+  private static Flow route(IpAddress ip, int length, Match here, Action toPort) {
     var family = ip.family();
-    out.flow(
-        layer,
-        Flow.of(
-                Table.ROUTER_IN_ROUTING,
-                RouteBands.connected(length),
-                ip.in(family.destination(), length, here),
-                move(family.destination(), family.nexthop()),
-                load(Field.OUTPORT, port.key()),
-                Action.decTtl())
-            .then(Stage.AFTER_ROUTING));
+    return Flow.of(
+            Table.ROUTER_IN_ROUTING,
+            RouteBands.connected(length),
+            ip.in(family.destination(), length, here),
+            move(family.destination(), family.nexthop()),
+            toPort,
+            Action.decTtl())
+        .then(Stage.AFTER_ROUTING);
   }
 }

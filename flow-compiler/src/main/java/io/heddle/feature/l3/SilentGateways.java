@@ -1,8 +1,12 @@
 package io.heddle.feature.l3;
 
+import static io.heddle.flow.Action.clear;
+import static io.heddle.flow.Action.set;
+
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
+import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
@@ -13,8 +17,7 @@ import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
-import io.heddle.topology.ConnectedDatapaths.RouterDomain;
-import io.heddle.topology.Routing;
+import io.heddle.plan.Layer;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.List;
 import java.util.UUID;
@@ -25,15 +28,15 @@ import java.util.UUID;
  * still refuse their clients.
  */
 public final class SilentGateways implements Feature {
-  /** The ports of each router for which rows name a gateway. */
-  private static final Relation<UUID, UUID> PORTS =
+  /** The routers for whose ports rows name a gateway, as keys. */
+  private static final Relation<UUID, Boolean> ROUTERS =
       new Relation<>(
-          "SILENT_GATEWAY_PORTS",
+          "SILENT_ROUTERS",
           LogicalRouterPort.class,
           (uuid, network) -> {
             var row = network.get(LogicalRouterPort.class, uuid).orElseThrow();
             return GatewayChoice.namesGateways(uuid, row, network)
-                ? List.of(new Relation.Pair<>(UUID.fromString(row.getLogicalRouter()), uuid))
+                ? List.of(new Relation.Pair<>(UUID.fromString(row.getLogicalRouter()), true))
                 : List.of();
           });
 
@@ -44,21 +47,29 @@ public final class SilentGateways implements Feature {
 
   @Override
   public List<Relation<?, ?>> relations() {
-    return List.of(PORTS);
+    return List.of(ROUTERS);
   }
 
   @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.forEach(Domain.keys(PORTS), SilentGateways::emit));
+    return List.of(Rule.forEach(new Domain.Once(), (once, network, out) -> emit(out)));
   }
 
-  private static void emit(UUID uuid, Reads network, Emission.Sink out) {
-    var router = network.ask(new Routing.RouterOf(uuid));
-    if (router.enabled()) {
-      var packets = Match.of(Field.DATAPATH, router.datapath()).and(Flag.NO_BACK_END, false);
-      out.flow(
-          network.ask(new RouterDomain(uuid)),
-          Flow.of(Table.ROUTER_IN_OWN, RouterOwnBands.SILENT_GATEWAYS, packets));
-    }
+  /** The action for packets that enter a router. */
+  static Action mark(UUID router, Reads network) {
+    return network.related(ROUTERS, router).isEmpty()
+        ? clear(Flag.SILENT_ROUTER)
+        : set(Flag.SILENT_ROUTER);
+  }
+
+  private static void emit(Emission.Sink out) {
+    var packets =
+        Match.ALL.and(
+            Field.ROUTE_TABLE,
+            Flag.SILENT_ROUTER.bit(),
+            Flag.SILENT_ROUTER.bit().or(Flag.NO_BACK_END.bit()));
+    out.flow(
+        new Layer.Pipeline(),
+        Flow.of(Table.ROUTER_IN_OWN, RouterOwnBands.SILENT_GATEWAYS, packets));
   }
 }

@@ -217,7 +217,7 @@ public final class SymmetricReplies implements Feature {
 
   /** The router's only chassis, if it exists. */
   private static Optional<Layer> layer(RouterPort port, Reads network) {
-    return network.ask(new PlaceOf(port.uuid())).chassis().stream()
+    return network.ask(new PlaceOf(port.uuid())).chassis(network).stream()
         .findFirst()
         .map(Layer.Host::new);
   }

@@ -96,7 +96,7 @@ final class Relays {
     public Optional<Side> answer(Reads network) {
       return network
           .ask(new RouterPortBehind(switchPort))
-          .filter(port -> exists(network.ask(new PlaceOf(port.uuid()))))
+          .filter(port -> exists(network.ask(new PlaceOf(port.uuid())), network))
           .map(
               port -> {
                 var row = network.get(LogicalRouterPort.class, port.uuid()).orElseThrow();
@@ -105,13 +105,15 @@ final class Relays {
                 boolean physical =
                     !network.related(Uplinks.NETWORK_PORTS, at.logicalSwitch()).isEmpty();
                 var gateways =
-                    physical ? network.ask(new PlaceOf(port.uuid())).chassis() : List.<UUID>of();
+                    physical
+                        ? network.ask(new PlaceOf(port.uuid())).chassis(network)
+                        : List.<UUID>of();
                 return Side.of(port, at, floods, gateways);
               });
     }
 
-    private static boolean exists(Place place) {
-      return place.everywhere() || !place.chassis().isEmpty();
+    private static boolean exists(Place place, Reads network) {
+      return place.everywhere() || !place.list().isEmpty(network);
     }
   }
 

@@ -15,7 +15,6 @@ import io.heddle.feature.nat.NatKeys.Entrance;
 import io.heddle.feature.nat.NatKeys.Inside;
 import io.heddle.feature.nat.NatKeys.Own;
 import io.heddle.feature.nat.Nats.PlacesOf;
-import io.heddle.feature.nat.Nats.RuleOf;
 import io.heddle.feature.nat.Translations.Scope;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
@@ -24,10 +23,8 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IcmpErrors;
-import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.Punt;
-import io.heddle.flow.RouterInTables.RouterLocalBands;
 import io.heddle.flow.RouterInTables.RouterNatBands;
 import io.heddle.flow.RoutingTables.GatewayBands;
 import io.heddle.flow.Table;
@@ -44,6 +41,7 @@ import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.Nat;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -110,12 +108,10 @@ public final class AddressTranslation implements Feature {
                 Rule.forEach(Domain.keys(NatKeys.INSIDES), AddressTranslation::emitInside),
                 Rule.forEach(Domain.keys(NatKeys.OWN), AddressTranslation::emitOwn),
                 Rule.forEach(Domain.keys(NatKeys.ENTRANCES), AddressTranslation::emitEntrance)),
-            EarlyTranslations.RULES,
             ExternalAddresses.RULES,
             ForcedSources.RULES,
             FormerGateways.RULES,
             GatewayRouters.RULES,
-            QuotedPackets.RULES,
             FloatingAddresses.RULES,
             FloatingDetours.RULES,
             GatewayConnections.RULES,
@@ -129,7 +125,7 @@ public final class AddressTranslation implements Feature {
 
   private static void report(UUID uuid, Reads network, Emission.Sink out) {
     var row = network.get(Nat.class, uuid).orElseThrow();
-    var read = network.ask(new RuleOf(uuid));
+    var read = Nats.read(uuid, network);
     var name = row.getType() + " " + row.getExternalIp() + " " + row.getLogicalIp();
     var faults = new LinkedHashSet<>(read.faults());
     for (var router : read.rule().isPresent() ? Nats.routers(uuid, network) : List.<UUID>of()) {
@@ -164,7 +160,7 @@ public final class AddressTranslation implements Feature {
       }
       for (boolean leaving : List.of(true, false)) {
         faults.addAll(
-            network.ask(new Selection.Of(uuid, port, leaving, Optional.empty())).faults());
+            Selection.at(new At(port, Optional.empty()), uuid, leaving, network).faults());
       }
     }
     faults.forEach(fault -> out.problem("Nat", name, fault));
@@ -174,6 +170,8 @@ public final class AddressTranslation implements Feature {
    * Drops packets that a gateway should have translated but could not, and lets the others leave.
    */
   private static void emitTranslated(Emission.Sink out) {
+    KnownConnections.emit(out);
+    EarlyTranslations.emitLeaving(out);
     var layer = new Layer.Pipeline();
     // Skips a table in which only packets from connection tracking can match, to save a look-up.
     out.flow(
@@ -213,12 +211,18 @@ public final class AddressTranslation implements Feature {
     Gate.of(at, network)
         .ifPresent(
             gate -> {
-              for (var family : Family.values()) {
+              for (var family : EnumSet.copyOf(network.related(NatKeys.GATEWAYS, at))) {
                 var match = family.of(gate.leaving());
-                gate.existing(
-                        Table.GATEWAY, GatewayBands.TRANSLATED_CONNECTIONS, match, Table.TRANSLATED)
-                    .forEach(flow -> out.flow(gate.layer(), flow));
+                out.flow(
+                    gate.layer(),
+                    gate.existing(
+                        Table.GATEWAY,
+                        GatewayBands.TRANSLATED_CONNECTIONS,
+                        match,
+                        Table.TRANSLATED));
               }
+              EarlyTranslations.emitEntering(gate, out);
+              FormerGateways.emitArrival(gate, network, out);
             });
   }
 
@@ -236,7 +240,7 @@ public final class AddressTranslation implements Feature {
                 var stays = Flow.of(Table.TO_GATEWAY, selected.priority(), match);
                 out.flow(gate.layer(), stays.proceed());
               }
-              var rule = network.ask(new RuleOf(nat)).rule().orElseThrow();
+              var rule = Nats.read(nat, network).rule().orElseThrow();
               var table = leaving ? Table.GATEWAY : Table.ROUTER_IN_NAT;
               var next = leaving ? Table.TRANSLATED : Table.ROUTER_IN_LOCAL;
               boolean rewritten =
@@ -316,6 +320,7 @@ public final class AddressTranslation implements Feature {
    */
   private static void emitInside(Inside inside, Reads network, Emission.Sink out) {
     Gate.of(inside.at(), network)
+        .filter(gate -> !isInLargerNetwork(inside, network))
         .ifPresent(
             gate -> {
               var ip = inside.logical();
@@ -330,6 +335,13 @@ public final class AddressTranslation implements Feature {
             });
   }
 
+  private static boolean isInLargerNetwork(Inside inside, Reads network) {
+    return network.related(NatKeys.LENGTHS, inside.at()).stream()
+        .filter(length -> length < inside.length())
+        .map(length -> new Inside(inside.at(), inside.logical().network(length), length))
+        .anyMatch(larger -> !network.related(NatKeys.INSIDES, larger).isEmpty());
+  }
+
   /**
    * Applies only existing translations to the router's own packets, such as replies to pings. An
    * ICMP error that is about no connection must not leave from an address of an inner port.
@@ -339,19 +351,15 @@ public final class AddressTranslation implements Feature {
         .ifPresent(
             gate -> {
               var from = own.ip().in(own.ip().family().source(), gate.leaving());
-              var actions = gate.existing(Table.TRANSLATED);
               out.flow(
-                  gate.layer(), Flow.of(Table.GATEWAY, GatewayBands.OWN_PACKETS, from, actions));
-              var translation = new ArrayList<Action>();
-              if (isPrivate(own, gate, network)) {
-                translation.add(set(Flag.TRANSLATES));
-              }
-              translation.addAll(gate.ofError(Table.TRANSLATED));
-              for (var error : IcmpErrors.among(from)) {
-                out.flow(
-                    gate.layer(),
-                    Flow.of(Table.GATEWAY, GatewayBands.OWN_PACKETS.plus(1), error, translation));
-              }
+                  gate.layer(),
+                  KnownConnections.of(
+                      gate.zone(),
+                      isPrivate(own, gate, network),
+                      Table.GATEWAY,
+                      GatewayBands.OWN_PACKETS,
+                      from,
+                      Table.TRANSLATED));
             });
   }
 
@@ -363,39 +371,40 @@ public final class AddressTranslation implements Feature {
   }
 
   private static void emitEntrance(Entrance entrance, Reads network, Emission.Sink out) {
-    Gate.of(entrance.at(), network)
-        .ifPresent(
-            gate -> {
-              var ip = entrance.external();
-              var entered = GatewayRouters.entered(gate, network);
-              var to = ip.in(ip.family().destination(), entered);
-              boolean own = network.ask(new OwnAddress(gate.port().router(), ip));
-              // Connections to services may share the router's own addresses.
-              boolean shared = own || GatewayRouters.is(gate, network);
-              var next = shared ? Table.ROUTER_IN_TRANSLATED : Table.ROUTER_IN_LOCAL;
-              var nats = network.related(NatKeys.ENTRANCES, entrance);
-              SecondZones.emitEntrance(gate, to, nats, network, out);
-              for (var flow :
-                  gate.existing(Table.ROUTER_IN_NAT, RouterNatBands.EXTERNAL_ADDRESSES, to, next)) {
-                out.flow(gate.layer(), flow, replies(nats));
-              }
-              if (own) {
-                out.flow(
-                    gate.layer(),
-                    Flow.of(Table.ROUTER_IN_LOCAL, RouterLocalBands.SOURCE_ADDRESSES.plus(1), to)
-                        .then(Table.ROUTER_IN_OWN));
-                Gate.silent(to, RouterLocalBands.CLOSED_PORTS.top())
-                    .forEach(flow -> out.flow(gate.layer(), flow));
-              } else if (nats.stream().noneMatch(nat -> keepsAddress(nat, network))) {
-                out.flow(
-                    gate.layer(),
-                    Flow.of(Table.ROUTER_IN_LOCAL, RouterLocalBands.UNCLAIMED.plus(2), to));
-              }
-            });
+    Gate.of(entrance.at(), network).ifPresent(gate -> emitEntrance(entrance, gate, network, out));
+    QuotedPackets.emit(entrance, network, out);
+    FloatingAddresses.emitSender(entrance, network, out);
+  }
+
+  private static void emitEntrance(Entrance entrance, Gate gate, Reads network, Emission.Sink out) {
+    var ip = entrance.external();
+    var to = ip.in(ip.family().destination(), GatewayRouters.entered(gate, network));
+    boolean own = network.ask(new OwnAddress(gate.port().router(), ip));
+    var nats = network.related(NatKeys.ENTRANCES, entrance);
+    SecondZones.emitEntrance(gate, to, nats, network, out);
+    if (nats.stream().noneMatch(nat -> tracksAllEntering(nat, network))) {
+      // Connections to services may share the router's own addresses.
+      boolean shared = own || GatewayRouters.is(gate, network);
+      var next = shared ? Table.ROUTER_IN_TRANSLATED : Table.ROUTER_IN_LOCAL;
+      out.flow(
+          gate.layer(),
+          gate.existing(Table.ROUTER_IN_NAT, RouterNatBands.EXTERNAL_ADDRESSES, to, next),
+          replies(nats));
+    }
+    if (own || nats.stream().noneMatch(nat -> keepsAddress(nat, network))) {
+      FormerGateways.emitUnknown(gate, to, own, nats, network, out);
+    }
+  }
+
+  private static boolean tracksAllEntering(UUID nat, Reads network) {
+    var read = Nats.read(nat, network);
+    return read.faults().isEmpty()
+        && read.rule().filter(rule -> rule.ofDestinations() && !rule.stateless()).isPresent()
+        && !Selection.isConditional(network.get(Nat.class, nat).orElseThrow());
   }
 
   private static boolean keepsAddress(UUID nat, Reads network) {
-    return network.ask(new RuleOf(nat)).rule().filter(Nats.Rule::keepsAddress).isPresent();
+    return Nats.read(nat, network).rule().filter(Nats.Rule::keepsAddress).isPresent();
   }
 
   /**

@@ -37,7 +37,7 @@ final class DeclaredRules {
   /** Adds the declaration to the flows of a row. */
   static List<Flow> ofRow(
       List<Flow> flows, NatKeys.Case decided, UUID nat, Gate gate, Reads network) {
-    var rule = network.ask(new Nats.RuleOf(nat)).rule().orElseThrow();
+    var rule = Nats.read(nat, network).rule().orElseThrow();
     var selected = decided.packets();
     if (rule.stateless()
         || selected.effect() == Selection.Effect.REFUSE

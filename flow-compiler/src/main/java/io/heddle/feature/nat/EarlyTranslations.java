@@ -4,7 +4,6 @@ import static io.heddle.flow.Action.clear;
 import static io.heddle.flow.Action.ctClear;
 import static io.heddle.flow.Action.set;
 
-import io.heddle.engine.Domain;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
@@ -18,7 +17,6 @@ import io.heddle.flow.RouterInTables.RouterNatBands;
 import io.heddle.flow.RoutingTables.GatewayBands;
 import io.heddle.flow.Table;
 import io.heddle.plan.Emission;
-import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,13 +30,6 @@ import java.util.List;
  * second connection without a translation, which would get the replies of the first one.
  */
 final class EarlyTranslations {
-  static final List<Rule<?>> RULES =
-      List.of(
-          Rule.forEach(new Domain.Once(), (once, network, out) -> emitLeaving(out)),
-          Rule.forEach(
-              Domain.keys(NatKeys.GATEWAYS),
-              (at, network, out) ->
-                  Gate.of(at, network).ifPresent(gate -> emitEntering(gate, out))));
 
   private static final Bits TRANSLATED =
       Bits.of(ConnectionState.TRACKED.bit() | ConnectionState.DESTINATION_TRANSLATED.bit());
@@ -63,13 +54,13 @@ final class EarlyTranslations {
         .forEach(flow -> out.flow(gate.layer(), flow));
   }
 
-  private static void emitLeaving(Emission.Sink out) {
+  static void emitLeaving(Emission.Sink out) {
     var requests = Match.ALL.and(Field.CT_STATE, TRANSLATED, TRANSLATED.or(REPLY));
     var actions = List.<Action>of(ctClear(), clear(Flag.TRANSLATES), set(Flag.TRANSLATED_EARLY));
     out.flow(new Layer.Pipeline(), Flow.of(Table.TRANSLATED, LEAVING, requests, actions).proceed());
   }
 
-  private static void emitEntering(Gate gate, Emission.Sink out) {
+  static void emitEntering(Gate gate, Emission.Sink out) {
     var returned =
         gate.entered().and(Field.ETH_SRC, gate.port().mac()).and(Flag.TRANSLATED_EARLY, true);
     out.flow(

@@ -3,7 +3,6 @@ package io.heddle.feature.nat;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.nat.NatKeys.Inside;
-import io.heddle.feature.nat.Nats.RuleOf;
 import io.heddle.flow.ControlTables.ErrorBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
@@ -37,7 +36,7 @@ final class ErrorSources {
 
   private static void emit(Inside inside, Reads network, Emission.Sink out) {
     var nat = Nats.first(network.related(NatKeys.ANSWERED, inside), network);
-    var rule = network.ask(new RuleOf(nat)).rule().orElseThrow();
+    var rule = Nats.read(nat, network).rule().orElseThrow();
     Gate.of(inside.at(), network).ifPresent(gate -> emit(gate, rule, network, out));
   }
 

@@ -2,7 +2,6 @@ package io.heddle.feature.nat;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
-import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.HeldAddress.Reason;
 import io.heddle.feature.nat.NatKeys.External;
 import io.heddle.feature.nat.Nats.PlacesOf;
@@ -32,15 +31,13 @@ import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 /** Makes external addresses reachable at gateway ports. */
 final class ExternalAddresses {
   static final List<Rule<?>> RULES =
       List.of(
           Rule.forEach(Domain.keys(NatKeys.EXTERNALS), ExternalAddresses::emit),
-          Rule.forEach(
-              Domain.keys(NatKeys.SHARED),
-              (own, network, out) -> HeldAddress.emitShared(own, Reason.TRANSLATION, network, out)),
           Rule.forEach(
               Domain.keys(NatKeys.OUTLYING),
               (to, network, out) ->
@@ -69,9 +66,12 @@ final class ExternalAddresses {
     var nat = Nats.first(network.related(NatKeys.EXTERNALS, external), network);
     var places = network.ask(new PlacesOf(nat, port.router()));
     long mac = places.scope() instanceof Scope.OfPort own ? own.mac() : port.mac();
-    var chassis = places.all().stream().map(At::chassis).toList();
+    var host =
+        places.scope() instanceof Scope.OfPort own
+            ? Optional.of(own.chassis())
+            : Optional.<UUID>empty();
     var held = new HeldAddress(external.ip(), mac, port.router(), at, Reason.TRANSLATION);
-    held.emit(chassis, network, out);
+    held.emit(host, network, out);
     if (!network.related(NatKeys.OUTLYING, new RouterAddress(port.router(), held.ip())).isEmpty()) {
       held.emitReturn(port, held.ip().family().destination(), network, out);
       out.flow(network.ask(new RouterDomain(port.router())), withoutNextHop(port, at, held.ip()));

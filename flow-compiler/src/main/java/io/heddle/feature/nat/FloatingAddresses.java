@@ -11,7 +11,6 @@ import io.heddle.feature.mirror.Mirroring;
 import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.NatKeys.Entrance;
 import io.heddle.feature.nat.Nats.PlacesOf;
-import io.heddle.feature.nat.Nats.RuleOf;
 import io.heddle.feature.nat.Translations.Scope;
 import io.heddle.feature.neighbour.NeighbourReply;
 import io.heddle.feature.neighbour.SecondMac;
@@ -64,7 +63,6 @@ final class FloatingAddresses {
   static final List<Rule<?>> RULES =
       List.of(
           Rule.forEach(Domain.keys(NatKeys.MACS), FloatingAddresses::emitMac),
-          Rule.forEach(Domain.keys(NatKeys.ENTRANCES), FloatingAddresses::emitSender),
           Rule.forEach(Domain.keys(NatKeys.FLOATING), FloatingAddresses::emitChassis));
 
   private FloatingAddresses() {}
@@ -167,7 +165,7 @@ final class FloatingAddresses {
               gate -> {
                 var to = gate.attached().logicalSwitch();
                 boolean filtered = Need.LEAVING.in(to, network);
-                var gateways = network.ask(new PlaceOf(at.port())).chassis();
+                var gateways = network.ask(new PlaceOf(at.port())).chassis(network);
                 return network
                     .first(Uplinks.UPLINKS, new Site(to, at.chassis()))
                     .map(
@@ -206,7 +204,7 @@ final class FloatingAddresses {
    * Packets of a VM with a floating address leave with the MAC address of this address, even if a
    * row exempts them from translation.
    */
-  private static void emitSender(Entrance entrance, Reads network, Emission.Sink out) {
+  static void emitSender(Entrance entrance, Reads network, Emission.Sink out) {
     var nat = Nats.first(network.related(NatKeys.ENTRANCES, entrance), network);
     var mac = mac(nat, entrance.at(), network);
     if (mac.isPresent()) {
@@ -232,7 +230,7 @@ final class FloatingAddresses {
   }
 
   private static Nats.Rule rule(UUID nat, Reads network) {
-    return network.ask(new RuleOf(nat)).rule().orElseThrow();
+    return Nats.read(nat, network).rule().orElseThrow();
   }
 
   /** The oldest floating address of a chassis for an IP version. */

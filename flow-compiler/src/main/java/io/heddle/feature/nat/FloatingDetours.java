@@ -7,7 +7,6 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.nat.NatKeys.Entrance;
 import io.heddle.feature.nat.Nats.PlacesOf;
-import io.heddle.feature.nat.Nats.RuleOf;
 import io.heddle.feature.nat.Translations.Scope;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
@@ -42,7 +41,7 @@ final class FloatingDetours {
     var nat = Nats.first(network.related(NatKeys.DETOURS, detour), network);
     var own = (Scope.OfPort) network.ask(new PlacesOf(nat, gate.port().router())).scope();
     var actions = new ArrayList<Action>();
-    if (network.ask(new RuleOf(nat)).rule().orElseThrow().logical().equals(ip)) {
+    if (Nats.read(nat, network).rule().orElseThrow().logical().equals(ip)) {
       // Replies return this way if the row does not select them.
       actions.addAll(gate.remember());
     } else {

@@ -5,7 +5,6 @@ import static io.heddle.flow.Action.set;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
-import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.l3.RouterZones;
 import io.heddle.feature.nat.HeldAddress.Reason;
 import io.heddle.flow.Action;
@@ -48,7 +47,12 @@ final class ForcedSources {
   private static final Bits REPLY = Bits.of(ConnectionState.REPLY.bit());
 
   static final List<Rule<?>> RULES =
-      List.of(Rule.forEach(Domain.rows(LogicalRouter.class), ForcedSources::emit));
+      List.of(
+          Rule.forEach(
+              Domain.rows(
+                  LogicalRouter.class,
+                  row -> row.containsOptions(OPTION) || row.containsOptions(RouterZones.OPTION)),
+              ForcedSources::emit));
 
   private ForcedSources() {}
 
@@ -148,8 +152,7 @@ final class ForcedSources {
               var holder =
                   new HeldAddress(
                       ip, gate.port().mac(), router, gate.attached(), Reason.TRANSLATION);
-              var chassis = network.ask(new PlaceOf(gate.port().uuid())).chassis();
-              holder.emit(chassis, network, out);
+              holder.emit(Optional.empty(), network, out);
             });
   }
 }

@@ -1,14 +1,17 @@
 package io.heddle.feature.nat;
 
+import static io.heddle.flow.Action.load;
+
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.gateway.GatewayList;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.gateway.Passages;
 import io.heddle.feature.l3.Passage;
-import io.heddle.feature.nat.Gate.At;
-import io.heddle.feature.nat.NatKeys.Entrance;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.RouterInTables.RouterLocalBands;
 import io.heddle.flow.Stage;
@@ -17,8 +20,11 @@ import io.heddle.flow.TransmissionTables.TunnelErrorBands;
 import io.heddle.packet.HeaderOffsets;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
+import io.heddle.plan.Layer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.UUID;
 
 /**
  * Lets TCP connections with a translated source continue when a gateway with a higher priority
@@ -31,53 +37,78 @@ final class FormerGateways {
 
   static final List<Rule<?>> RULES =
       List.of(
-          Rule.forEach(Domain.keys(NatKeys.ENTRANCES), FormerGateways::emitAddress),
-          Rule.forEach(Domain.keys(NatKeys.GATEWAYS), FormerGateways::emitGateway));
+          Rule.forEach(new Domain.Once(), (once, network, out) -> emitEnd(out)),
+          Rule.forEach(Domain.keys(Passages.CHOICES), FormerGateways::emitList));
 
   private FormerGateways() {}
 
-  private static void emitAddress(Entrance entrance, Reads network, Emission.Sink out) {
-    var gateways = network.ask(new PlaceOf(entrance.at().port())).chassis();
-    int next = gateways.indexOf(entrance.at().chassis()) + 1;
-    if (next == 0 || next == gateways.size() || !isOnlySource(entrance, network)) {
-      return;
+  /**
+   * Emits the flows for packets that still have an external address after connection tracking.
+   *
+   * @param own whether the router has the address, and so answers pings
+   */
+  static void emitUnknown(
+      Gate gate, Match to, boolean own, Set<UUID> nats, Reads network, Emission.Sink out) {
+    var list = network.ask(new PlaceOf(gate.port().uuid())).list();
+    boolean passes = list.isChoice() && isOnlySource(nats, network);
+    if (own || passes) {
+      var packets = own ? to : to.and(Field.IP_PROTO, HeaderOffsets.TCP);
+      var others = passes ? list.select(network) : load(Field.GATEWAY_LIST, 0);
+      out.flow(
+          gate.layer(),
+          Flow.of(Table.ROUTER_IN_LOCAL, RouterLocalBands.OTHER_GATEWAYS, packets, others)
+              .then(Table.ROUTER_IN_UNKNOWN));
     }
-    var ip = entrance.external();
-    Gate.of(entrance.at(), network)
-        .ifPresent(
-            gate -> {
-              var segments =
-                  ip.in(ip.family().destination(), gate.entered())
-                      .and(Field.IP_PROTO, HeaderOffsets.TCP)
-                      .and(Field.TCP_FLAGS, ACK, ACK);
-              var actions = new ArrayList<>(new Passage(gate.port()).begin());
-              actions.addAll(Passage.to(gateways.get(next), ip.family(), network));
-              out.flow(
-                  gate.layer(),
-                  Flow.of(Table.ROUTER_IN_LOCAL, RouterLocalBands.OTHER_GATEWAYS, segments, actions)
-                      .then(Stage.TRANSMISSION));
-            });
+    if (!own) {
+      out.flow(gate.layer(), Flow.of(Table.ROUTER_IN_LOCAL, RouterLocalBands.UNCLAIMED.top(), to));
+    }
   }
 
-  /** Whether a row can translate packets to the address only by their connection. */
-  private static boolean isOnlySource(Entrance entrance, Reads network) {
-    return network.related(NatKeys.ENTRANCES, entrance).stream()
-        .flatMap(nat -> network.ask(new Nats.RuleOf(nat)).rule().stream())
+  /** Lets segments from another gateway enter the router again. */
+  static void emitArrival(Gate gate, Reads network, Emission.Sink out) {
+    if (network.ask(new PlaceOf(gate.port().uuid())).list().isChoice()) {
+      out.flow(gate.layer(), new Passage(gate.port()).end(gate.port(), network));
+    }
+  }
+
+  /** Whether a row can translate packets to its address only by their connection. */
+  private static boolean isOnlySource(Set<UUID> nats, Reads network) {
+    return nats.stream()
+        .flatMap(nat -> Nats.read(nat, network).rule().stream())
         .anyMatch(rule -> !rule.ofDestinations() && !rule.keepsAddress());
   }
 
-  private static void emitGateway(At at, Reads network, Emission.Sink out) {
-    if (network.ask(new PlaceOf(at.port())).chassis().size() < 2) {
-      return;
+  private static void emitList(GatewayList list, Reads network, Emission.Sink out) {
+    var gateways = list.chassis(network);
+    for (var family : Family.values()) {
+      var segments =
+          family
+              .of(list.packets(network))
+              .and(Field.IP_PROTO, HeaderOffsets.TCP)
+              .and(Field.TCP_FLAGS, ACK, ACK);
+      for (int next = 1; next < gateways.size(); next++) {
+        var actions = new ArrayList<>(Passage.FROM_INPORT);
+        actions.addAll(Passage.to(gateways.get(next), family, network));
+        out.flow(
+            new Layer.Host(gateways.get(next - 1)),
+            Flow.of(Table.ROUTER_IN_UNKNOWN, 20, segments, actions).then(Stage.TRANSMISSION));
+      }
     }
-    Gate.of(at, network)
-        .ifPresent(
-            gate -> {
-              var port = gate.port();
-              out.flow(gate.layer(), new Passage(port).end(port, network));
-              // An error would answer a segment that may belong to no connection.
-              var tooLong = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
-              out.flow(gate.layer(), Flow.of(Table.TUNNEL_ERROR, TunnelErrorBands.PORTS, tooLong));
-            });
+  }
+
+  /**
+   * Drops the other segments. Their connection may have begun at the gateway that this one
+   * replaces, and the host outside would end it after an error.
+   */
+  private static void emitEnd(Emission.Sink out) {
+    var layer = new Layer.Pipeline();
+    for (var family : Family.values()) {
+      for (int protocol : List.of(HeaderOffsets.TCP, HeaderOffsets.SCTP)) {
+        out.flow(
+            layer,
+            Flow.of(Table.ROUTER_IN_UNKNOWN, 10, family.packets().and(Field.IP_PROTO, protocol)));
+      }
+    }
+    out.flow(layer, Flow.of(Table.TUNNEL_ERROR, TunnelErrorBands.FORMER_GATEWAYS, Passage.SENT));
   }
 }

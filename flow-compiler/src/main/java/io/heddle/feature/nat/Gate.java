@@ -5,6 +5,7 @@ import static io.heddle.flow.Action.set;
 import com.google.common.hash.Hashing;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
+import io.heddle.feature.gateway.GatewayList;
 import io.heddle.feature.gateway.Gateways;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.l3.Passage;
@@ -22,7 +23,6 @@ import io.heddle.flow.Table;
 import io.heddle.flow.Translation;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.migration.KeptZones;
-import io.heddle.packet.HeaderOffsets;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;
@@ -30,9 +30,11 @@ import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.UserspaceDatapath;
+import io.heddle.v1.KeptZone;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -40,15 +42,57 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * A working gateway port on one chassis that translates packets there.
+ * A working gateway port on the chassis that translate packets there.
  *
  * @param inSwitch the switch's port at the other end; empty for a port with a peer
  * @param userspace whether the chassis has the {@link UserspaceDatapath}
  */
-public record Gate(
-    RouterPort port, Optional<Port> inSwitch, Zone zone, UUID chassis, boolean userspace) {
-  /** A gateway port of a router, on a chassis that translates packets there. */
-  public record At(UUID port, UUID chassis) {}
+public record Gate(RouterPort port, Optional<Port> inSwitch, Zone zone, At at, boolean userspace) {
+  /**
+   * A gateway port of a router, where packets are translated.
+   *
+   * @param host the chassis; empty for all gateways of the port
+   */
+  public record At(UUID port, Optional<UUID> host) {
+    public At(UUID port, UUID chassis) {
+      this(port, Optional.of(chassis));
+    }
+
+    public UUID chassis() {
+      return host.orElseThrow();
+    }
+  }
+
+  /**
+   * The gateways of a port: as one place if they need the same flows for its NAT rules, or else one
+   * by one.
+   */
+  record GatewaysOf(UUID port) implements Query<List<At>> {
+    @Override
+    public List<At> answer(Reads network) {
+      var list = network.ask(new PlaceOf(port)).list();
+      var special = network.related(Translations.SPECIAL_HOSTS, port);
+      return list.isChoice()
+              && network.ask(new CommonDatapath(list)).isPresent()
+              && (special.isEmpty() || Collections.disjoint(special, list.chassis(network)))
+          ? List.of(new At(port, Optional.empty()))
+          : list.chassis(network).stream().map(chassis -> new At(port, chassis)).toList();
+    }
+  }
+
+  /** Whether gateways have the userspace datapath; empty if they differ, or have zones of OVN. */
+  private record CommonDatapath(GatewayList list) implements Query<Optional<Boolean>> {
+    @Override
+    public Optional<Boolean> answer(Reads network) {
+      var all = list.chassis(network);
+      var kinds =
+          all.stream().map(one -> UserspaceDatapath.isUsedBy(one, network)).distinct().toList();
+      boolean kept =
+          all.stream()
+              .anyMatch(one -> !network.index(KeptZone.class, "chassis", one.toString()).isEmpty());
+      return kinds.size() == 1 && !kept ? Optional.of(kinds.get(0)) : Optional.empty();
+    }
+  }
 
   /** The ports of a router on the chassis where packets pass them, ordered by their keys. */
   public record GatesOf(UUID router) implements Query<List<At>> {
@@ -62,7 +106,7 @@ public record Gate(
               port ->
                   Stream.of(network.ask(new PlaceOf(port)))
                       .filter(Gateways.Place::isGateway)
-                      .flatMap(place -> place.chassis().stream())
+                      .flatMap(place -> place.chassis(network).stream())
                       .map(chassis -> new At(port, chassis)))
           .toList();
     }
@@ -145,22 +189,32 @@ public record Gate(
     var port = network.ask(new RouterPortOf(at.port()));
     var attached = port.flatMap(p -> attached(p, network));
     var zone = port.flatMap(p -> network.ask(new ZoneOf(p.router())));
-    boolean linked = network.ask(new PeerLinks.GatewayOf(at.port())).isPresent();
+    boolean linked =
+        port.filter(p -> !p.peer().isEmpty()).isPresent()
+            && network.ask(new PeerLinks.GatewayOf(at.port())).isPresent();
     return (attached.isEmpty() && !linked) || zone.isEmpty()
         ? Optional.empty()
         : Optional.of(
             new Gate(
                 port.get(),
                 attached.filter(any -> !linked),
-                zone.get().at(port.get().router(), at.chassis(), network),
-                at.chassis(),
-                UserspaceDatapath.isUsedBy(at.chassis(), network)));
+                at.host()
+                    .map(host -> zone.get().at(port.get().router(), host, network))
+                    .orElse(zone.get()),
+                at,
+                isInUserspace(at, network)));
+  }
+
+  private static boolean isInUserspace(At at, Reads network) {
+    return at.host().isPresent()
+        ? UserspaceDatapath.isUsedBy(at.chassis(), network)
+        : network.ask(new CommonDatapath(network.ask(new PlaceOf(at.port())).list())).orElseThrow();
   }
 
   /** Whether a port names its gateways, and does not only follow its router or another port. */
   public static boolean hasOwnGateway(UUID port, Reads network) {
     var row = network.get(LogicalRouterPort.class, port).orElseThrow();
-    return GatewayChoice.of(port, row, network).isOfPort();
+    return GatewayChoice.written(port, row, network).isOfPort();
   }
 
   public static Optional<Port> attached(RouterPort port, Reads network) {
@@ -173,7 +227,12 @@ public record Gate(
   }
 
   public Layer layer() {
-    return new Layer.Host(chassis);
+    return at.host().isPresent() ? new Layer.Host(chassis()) : new Layer.Gateways(port.uuid());
+  }
+
+  /** The chassis of a gate that is on only one. */
+  public UUID chassis() {
+    return at.chassis();
   }
 
   /** Packets that leave the router by the port. If it leads to a switch, they are there already. */
@@ -188,17 +247,6 @@ public record Gate(
     return Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
   }
 
-  /**
-   * Drops packets that belong to no connection and are for an address that the router shares with
-   * translated connections. Their connection may have begun at the gateway that this one replaces.
-   * The host outside would end the connection if the router answered with an error.
-   */
-  public static List<Flow> silent(Match to, Priority priority) {
-    return Stream.of(HeaderOffsets.TCP, HeaderOffsets.SCTP)
-        .map(protocol -> Flow.of(Table.ROUTER_IN_LOCAL, priority, to.and(Field.IP_PROTO, protocol)))
-        .toList();
-  }
-
   /** Translates the source of connections that leave here, and drops packets if that fails. */
   public List<Action> translateSource(IpAddress to) {
     var actions = new ArrayList<Action>(List.of(set(Flag.TRANSLATES)));
@@ -206,9 +254,11 @@ public record Gate(
     return actions;
   }
 
-  /** Returns flows that apply the translation of the packets' connection, also to ICMP errors. */
-  public List<Flow> existing(Table table, Priority priority, Match packets, Table next) {
-    return IcmpErrors.including(table, priority, packets, existing(next));
+  /**
+   * Returns a flow that applies the translation of the packets' connection, also to ICMP errors.
+   */
+  public Flow existing(Table table, Priority priority, Match packets, Table next) {
+    return KnownConnections.of(zone, false, table, priority, packets, next);
   }
 
   /**

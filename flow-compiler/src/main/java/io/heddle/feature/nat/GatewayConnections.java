@@ -52,6 +52,9 @@ public final class GatewayConnections {
   /** The rows of such floating addresses, with the routers that have the other translation. */
   static final Relation<UUID, UUID> ROWS = Relation.union("FLOATING_WITH_GATEWAY_CONNECTIONS");
 
+  private static final Domain<UUID> CANDIDATES =
+      Domain.rows(Nat.class, row -> row.hasExternalMac() || row.containsOptions("stateless"));
+
   /** Rows that translate the destinations of connections, by their logical address. */
   private static final Relation<RouterAddress, UUID> TARGETS =
       new Relation<>(
@@ -76,7 +79,7 @@ public final class GatewayConnections {
           ROWS.part(
               new Relation<>(
                   "FLOATING_WITH_OTHER_ROWS",
-                  Nat.class,
+                  CANDIDATES,
                   (nat, network) ->
                       routers(nat, (target, reads) -> hasOther(target, nat, reads), network))));
 
@@ -106,7 +109,7 @@ public final class GatewayConnections {
    */
   public static Relation<UUID, UUID> of(String name, BiPredicate<RouterAddress, Reads> translated) {
     return ROWS.part(
-        new Relation<>(name, Nat.class, (nat, network) -> routers(nat, translated, network)));
+        new Relation<>(name, CANDIDATES, (nat, network) -> routers(nat, translated, network)));
   }
 
   private static List<Pair<UUID, UUID>> routers(

@@ -44,7 +44,9 @@ final class GatewayRouters {
 
   static final List<Rule<?>> RULES =
       List.of(
-          Rule.forEach(Domain.rows(LogicalRouter.class), GatewayRouters::emitReplies),
+          Rule.forEach(
+              Domain.rows(LogicalRouter.class, row -> row.containsOptions("chassis")),
+              GatewayRouters::emitReplies),
           Rule.forEach(Domain.keys(NatKeys.STORING), GatewayRouters::emitOthers));
 
   private GatewayRouters() {}
@@ -95,7 +97,7 @@ final class GatewayRouters {
    * because other rows have to recognise the replies.
    */
   static List<Way> rewritten(Gate gate, List<Action> rewrite, Reads network) {
-    boolean stores = network.ask(new Stores(new At(gate.port().uuid(), gate.chassis())));
+    boolean stores = network.ask(new Stores(gate.at()));
     var stored = new ArrayList<>(stores ? gate.remember() : List.of());
     stored.addAll(rewrite);
     return ways(gate, stored, rewrite, network);

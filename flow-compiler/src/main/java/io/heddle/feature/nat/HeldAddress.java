@@ -6,6 +6,7 @@ import static io.heddle.flow.Action.move;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.feature.fabric.NextHopMacs;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.LocalRouting.RedirectingAt;
 import io.heddle.feature.l3.DisabledPorts;
 import io.heddle.feature.neighbour.NeighbourReply;
@@ -15,7 +16,6 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
-import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.LookupTables.ReplyBands;
 import io.heddle.flow.Match;
 import io.heddle.flow.Priority;
@@ -29,6 +29,7 @@ import io.heddle.pipeline.MixedHops;
 import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
+import io.heddle.topology.Addressing;
 import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
@@ -44,6 +45,7 @@ import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Uplinks;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -68,27 +70,22 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
     SOURCE
   }
 
-  private static final int ICMP = 1;
-  private static final int ICMPV6 = 58;
-  private static final int ECHO = 8;
-  private static final int ECHO_IPV6 = 128;
-
   /**
    * Makes the address reachable.
    *
-   * @param chassis those that reply to hosts of the physical network
+   * @param host the chassis that replies to the physical network in place of the port's gateways
    */
-  public void emit(List<UUID> chassis, Reads network, Emission.Sink out) {
+  public void emit(Optional<UUID> host, Reads network, Emission.Sink out) {
     emitNextHop(true, network, out);
-    emitReplies(chassis, network, out);
+    emitReplies(host, network, out);
   }
 
   /**
    * Replies to hosts that ask for the address, unless it is one of the port's own.
    *
-   * @param chassis those that reply to hosts of the physical network
+   * @param host the chassis that replies to the physical network in place of the port's gateways
    */
-  public void emitReplies(List<UUID> chassis, Reads network, Emission.Sink out) {
+  public void emitReplies(Optional<UUID> host, Reads network, Emission.Sink out) {
     if (network.ask(new OwnAddress(router, ip))) {
       return;
     }
@@ -97,14 +94,18 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
     for (var layer : Presence.about(at, new Layer.Datapath(at.logicalSwitch()), network)) {
       out.flow(layer, reply.flow(priority, ip, ip.family().width()));
     }
-    for (var one : chassis) {
+    int below = 1 + reason.ordinal();
+    if (host.isPresent()) {
       network
-          .first(Uplinks.UPLINKS, new Site(at.logicalSwitch(), one))
+          .first(Uplinks.UPLINKS, new Site(at.logicalSwitch(), host.get()))
           .ifPresent(
               uplink ->
-                  out.flow(
-                      new Layer.Host(one),
-                      reply.toNetwork(ip, uplink.key(), 1 + reason.ordinal())));
+                  out.flow(new Layer.Host(host.get()), reply.toNetwork(ip, uplink.key(), below)));
+      return;
+    }
+    var port = network.ask(new RouterPortBehind(at.uuid())).orElseThrow().uuid();
+    for (int uplink : network.ask(new PlaceOf(port)).list().uplinks(network)) {
+      out.flow(new Layer.Gateways(port), reply.toNetwork(ip, uplink, below));
     }
   }
 
@@ -120,7 +121,8 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
             ? Presence.about(at, whole, network)
             : Presence.about(at, ip, whole, network);
     var here = Match.of(Field.DATAPATH, at.datapath());
-    for (var match : MixedHops.to(ip, at.logicalSwitch(), here, network)) {
+    for (var match :
+        isKnown(network) ? List.<Match>of() : MixedHops.to(ip, at.logicalSwitch(), here, network)) {
       var flow = toMac(NeighbourBands.HELD_ADDRESSES, match, network);
       layers.forEach(layer -> out.flow(layer, flow));
     }
@@ -160,6 +162,13 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
         .forEach(layer -> out.flow(layer, flow));
   }
 
+  /** Whether the flow for an address of the port leads other routers here already. */
+  private boolean isKnown(Reads network) {
+    var address = new Addressing.Address(at.logicalSwitch(), ip);
+    return network.ask(new ConnectedDatapaths.Transit(at.logicalSwitch()))
+        && Addressing.owner(network, Addressing.PORTS_WITH_IP, address).equals(Optional.of(at));
+  }
+
   private Flow toMac(Band band, Match packets, Reads network) {
     return Flow.of(
             Table.NEIGHBOUR,
@@ -175,22 +184,13 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
    * Sends packets from inside to an address that the router shares with translated connections to
    * the gateway, which tracks the connections. The router itself answers pings.
    */
-  public static void emitShared(
-      RouterAddress own, Reason reason, Reads network, Emission.Sink out) {
-    // Two priorities for each reason.
-    var priority = RouterLocalBands.HELD_ADDRESSES.top().plus(-1 - 2 * reason.ordinal());
-    var ip = own.ip();
+  public static void emitShared(RouterAddress own, Reads network, Emission.Sink out) {
     var router = Match.of(Field.DATAPATH, network.ask(new RouterOf(own.router())).datapath());
-    var to = ip.in(ip.family().destination(), router);
-    var domain = network.ask(new RouterDomain(own.router()));
-    out.flow(domain, Flow.of(Table.ROUTER_IN_LOCAL, priority, to).proceed());
-    boolean ipv4 = ip.family() == Family.IPV4;
-    var ping =
-        ipv4
-            ? to.and(Field.IP_PROTO, ICMP).and(Field.ICMPV4_TYPE, ECHO)
-            : to.and(Field.IP_PROTO, ICMPV6).and(Field.ICMPV6_TYPE, ECHO_IPV6);
+    var to = own.ip().in(own.ip().family().destination(), router);
     out.flow(
-        domain, Flow.of(Table.ROUTER_IN_LOCAL, priority.plus(1), ping).then(Table.ROUTER_IN_OWN));
+        network.ask(new RouterDomain(own.router())),
+        Flow.of(Table.ROUTER_IN_LOCAL, RouterLocalBands.HELD_ADDRESSES, to)
+            .then(Table.ROUTER_IN_SHARED));
   }
 
   /**

@@ -2,17 +2,18 @@ package io.heddle.feature.nat;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Lists;
+import io.heddle.engine.Derivation;
 import io.heddle.engine.Domain;
+import io.heddle.engine.Facts;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
-import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.l3.RouterPorts;
 import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.Nats.Places;
 import io.heddle.feature.nat.Nats.PlacesOf;
 import io.heddle.feature.nat.Nats.Rule;
-import io.heddle.feature.nat.Nats.RuleOf;
 import io.heddle.feature.nat.Translations.Scope;
 import io.heddle.flow.IpAddress;
 import io.heddle.model.host.VirtualPort;
@@ -23,13 +24,17 @@ import io.heddle.topology.Nodes;
 import io.heddle.topology.Routing.OwnAddress;
 import io.heddle.topology.Routing.PortTowards;
 import io.heddle.topology.Routing.RouterAddress;
+import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -38,6 +43,12 @@ import java.util.stream.Stream;
  * if they select the same packets.
  */
 public final class NatKeys {
+  /** The functions of all relations below, which one query applies to a row. */
+  private static final List<Pairs<?, ?>> KINDS = new ArrayList<>();
+
+  private static final Facts<UUID, Map<Pairs<?, ?>, List<?>>> FACTS =
+      new Facts<>(Domain.rows(Nat.class), KeysOf::new);
+
   private NatKeys() {}
 
   /**
@@ -101,61 +112,48 @@ public final class NatKeys {
 
   /** External addresses of distributed routers that are in none of their networks. */
   static final Relation<RouterAddress, UUID> OUTLYING =
-      new Relation<>(
+      ofExternals(
           "NAT_OUTLYING",
-          Domain.keys(EXTERNALS),
-          (external, network) ->
-              network
-                  .ask(new RouterPortOf(external.port()))
-                  .filter(port -> network.ask(new Gate.OnOneChassis(port.router())).isEmpty())
-                  .map(port -> new RouterAddress(port.router(), external.ip()))
-                  .filter(to -> network.ask(new PortTowards(to.router(), to.ip())).isEmpty())
-                  .map(to -> List.of(new Pair<>(to, external.port())))
-                  .orElse(List.of()));
+          (port, ip, network) ->
+              Optional.of(new RouterAddress(port.router(), ip))
+                  .filter(to -> network.ask(new Gate.OnOneChassis(port.router())).isEmpty())
+                  .filter(to -> network.ask(new PortTowards(port.router(), ip)).isEmpty()));
 
   /** The router ports that have an external address in a switch, normally one. */
   static final Relation<Address, UUID> HOLDERS =
-      new Relation<>(
+      ofExternals(
           "NAT_HOLDERS",
-          Domain.keys(EXTERNALS),
-          (external, network) ->
-              network
-                  .ask(new RouterPortOf(external.port()))
-                  .flatMap(port -> Gate.attached(port, network))
-                  .map(
-                      to ->
-                          new Pair<>(
-                              new Address(to.logicalSwitch(), external.ip()), external.port()))
-                  .stream()
-                  .toList());
+          (port, ip, network) ->
+              Gate.attached(port, network).map(to -> new Address(to.logicalSwitch(), ip)));
 
   /** Own addresses of routers that are external addresses as well. */
   static final Relation<RouterAddress, UUID> SHARED =
-      new Relation<>(
-          "NAT_SHARED",
-          Domain.keys(EXTERNALS),
-          (external, network) ->
-              network
-                  .ask(new RouterPortOf(external.port()))
-                  .map(port -> new RouterAddress(port.router(), external.ip()))
-                  .filter(own -> network.ask(new OwnAddress(own.router(), own.ip())))
-                  .map(own -> new Pair<>(own, external.port()))
-                  .stream()
-                  .toList());
+      RouterPorts.SHARED.part(
+          ofExternals(
+              "NAT_SHARED",
+              (port, ip, network) ->
+                  Optional.of(new RouterAddress(port.router(), ip))
+                      .filter(own -> network.ask(new OwnAddress(port.router(), ip)))));
 
   /**
    * Ports by which other routers in the same switch reach an external address, because a row adds a
    * route to it ({@code add_route}).
    */
   static final Relation<RouterAddress, UUID> ROUTES =
-      new Relation<>("NAT_ROUTES", Domain.keys(EXTERNALS), NatKeys::routes);
+      ofPairs(
+          "NAT_ROUTES",
+          (uuid, places, rule, network) ->
+              addsRoute(uuid, network)
+                  ? holders(uuid, places, rule, network).stream()
+                      .flatMap(
+                          at -> routes(new External(at.port(), rule.external()), network).stream())
+                      .toList()
+                  : List.of());
 
   private static List<Pair<RouterAddress, UUID>> routes(External external, Reads network) {
     var port = network.ask(new RouterPortOf(external.port()));
     var attached = port.flatMap(p -> Gate.attached(p, network));
-    boolean added =
-        network.related(EXTERNALS, external).stream().anyMatch(nat -> addsRoute(nat, network));
-    if (!added || attached.isEmpty()) {
+    if (attached.isEmpty()) {
       return List.of();
     }
     return network.related(Nodes.ROUTER_PORTS_OF, attached.get().logicalSwitch()).stream()
@@ -168,7 +166,7 @@ public final class NatKeys {
   private static boolean addsRoute(UUID nat, Reads network) {
     var options = network.get(Nat.class, nat).orElseThrow();
     return options.getOptionsOrDefault("add_route", "").equalsIgnoreCase("true")
-        && network.ask(new RuleOf(nat)).rule().filter(Rule::ofDestinations).isPresent();
+        && Nats.read(nat, network).rule().filter(Rule::ofDestinations).isPresent();
   }
 
   /** Logical addresses that hosts outside may also reach untranslated. */
@@ -181,6 +179,14 @@ public final class NatKeys {
               places.ofRouter().isEmpty() && rule.ofSources() && !rule.stateless()
                   ? insides(places.all(), rule)
                   : List.of());
+
+  /** The prefix lengths among them. */
+  static final Relation<At, Integer> LENGTHS =
+      Relation.derived(
+          "NAT_LENGTHS",
+          List.of(
+              Derivation.each(
+                  INSIDES, (inside, nat) -> List.of(new Pair<>(inside.at(), inside.length())))));
 
   /** Logical addresses for which the router's ICMP errors may need another source. */
   static final Relation<Inside, UUID> ANSWERED =
@@ -248,18 +254,18 @@ public final class NatKeys {
   }
 
   /**
-   * Gateways that translate packets. If a router is on one chassis, replies may leave it by any
-   * port, although their connection began at another one.
+   * Gateways that translate packets, with their IP versions. If a router is on one chassis, replies
+   * may leave it by any port, although their connection began at another one.
    */
-  static final Relation<At, UUID> GATEWAYS =
-      ofPlaces(
+  static final Relation<At, IpAddress.Family> GATEWAYS =
+      ofPairs(
           "NAT_GATEWAYS",
           (uuid, places, rule, network) ->
-              rule.ofDestinations() && !places.ofRouter().isEmpty()
-                  ? Stream.concat(
-                          central(places, places.all()).stream(), places.ofRouter().stream())
-                      .toList()
-                  : central(places, places.all()));
+              Stream.concat(
+                      central(places, places.all()).stream(),
+                      places.ofRouter().stream().filter(any -> rule.ofDestinations()))
+                  .map(at -> new Pair<>(at, rule.external().family()))
+                  .toList());
 
   /** Chassis that translate the addresses of their VMs. */
   static final Relation<At, UUID> FLOATING =
@@ -275,9 +281,8 @@ public final class NatKeys {
                   : places.all().stream()
                       .flatMap(
                           own ->
-                              network.ask(new PlaceOf(own.port())).chassis().stream()
-                                  .filter(gateway -> !gateway.equals(own.chassis()))
-                                  .map(gateway -> new At(own.port(), gateway)))
+                              network.ask(new Gate.GatewaysOf(own.port())).stream()
+                                  .filter(gateway -> !gateway.equals(own)))
                       .flatMap(
                           at ->
                               Stream.of(rule.external(), rule.logical())
@@ -351,7 +356,8 @@ public final class NatKeys {
           DETOURS,
           RETURNING,
           MACS,
-          SHARED_SOURCES);
+          SHARED_SOURCES,
+          LENGTHS);
 
   private static List<At> central(Places places, List<At> all) {
     return places.scope() instanceof Scope.Gateways ? all : List.of();
@@ -365,36 +371,63 @@ public final class NatKeys {
     List<K> of(UUID nat, Places places, Rule rule, Reads network);
   }
 
+  private interface Pairs<K, V> extends Keys<Pair<K, V>> {}
+
+  private interface ExternalKey<K> {
+    Optional<K> of(RouterPort port, IpAddress external, Reads network);
+  }
+
+  /** Maps keys to their rows. */
   private static <K> Relation<K, UUID> ofPlaces(String name, Keys<K> keys) {
-    return new Relation<>(
+    return ofPairs(
         name,
-        Nat.class,
-        (uuid, network) -> {
-          var rule = network.ask(new RuleOf(uuid)).rule();
+        (nat, places, rule, network) ->
+            Lists.transform(keys.of(nat, places, rule, network), key -> new Pair<>(key, nat)));
+  }
+
+  /** Maps keys to the ports that have an external address. */
+  private static <K> Relation<K, UUID> ofExternals(String name, ExternalKey<K> keys) {
+    return ofPairs(
+        name,
+        (nat, places, rule, network) -> {
           var pairs = new ArrayList<Pair<K, UUID>>();
-          var all = rule.isEmpty() ? List.<Places>of() : network.ask(new AllPlaces(uuid));
-          for (int i = 0; i < all.size(); i++) {
-            var found = keys.of(uuid, all.get(i), rule.get(), network);
-            for (int k = 0; k < found.size(); k++) {
-              pairs.add(new Pair<>(found.get(k), uuid));
-            }
+          for (var at : holders(nat, places, rule, network)) {
+            network
+                .ask(new RouterPortOf(at.port()))
+                .flatMap(port -> keys.of(port, rule.external(), network))
+                .ifPresent(key -> pairs.add(new Pair<>(key, at.port())));
           }
           return pairs;
         });
   }
 
-  /** The places of a rule in each router where it has a port. */
-  private record AllPlaces(UUID nat) implements Query<List<Places>> {
+  @SuppressWarnings("unchecked") // An answer has the results of each function under that function.
+  private static <K, V> Relation<K, V> ofPairs(String name, Pairs<K, V> pairs) {
+    KINDS.add(pairs);
+    return new Relation<>(
+        name,
+        FACTS,
+        (Map<Pairs<?, ?>, List<?>> all) -> (List<Pair<K, V>>) all.getOrDefault(pairs, List.of()));
+  }
+
+  private record KeysOf(UUID nat) implements Query<Map<Pairs<?, ?>, List<?>>> {
     @Override
-    public List<Places> answer(Reads network) {
-      var all = new ArrayList<Places>(1);
-      for (var router : Nats.routers(nat, network)) {
-        var places = network.ask(new PlacesOf(nat, router));
-        if (places.port().isPresent()) {
-          all.add(places);
+    public Map<Pairs<?, ?>, List<?>> answer(Reads network) {
+      var rule = Nats.read(nat, network).rule();
+      var all =
+          Nats.routers(nat, network).stream()
+              .map(router -> network.ask(new PlacesOf(nat, router)))
+              .filter(places -> places.port().isPresent())
+              .toList();
+      var found = new HashMap<Pairs<?, ?>, List<?>>();
+      for (var kind : KINDS) {
+        var pairs = new ArrayList<Pair<?, ?>>();
+        all.forEach(places -> pairs.addAll(kind.of(nat, places, rule.orElseThrow(), network)));
+        if (!pairs.isEmpty()) {
+          found.put(kind, List.copyOf(pairs));
         }
       }
-      return List.copyOf(all);
+      return Map.copyOf(found);
     }
   }
 }

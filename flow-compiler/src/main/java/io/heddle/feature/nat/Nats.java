@@ -3,7 +3,6 @@ package io.heddle.feature.nat;
 import inet.ipaddr.IPAddress;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.Translations.GatewayPortOf;
 import io.heddle.feature.nat.Translations.Scope;
@@ -84,15 +83,12 @@ public final class Nats {
   public record Read(Optional<Rule> rule, List<String> faults) {}
 
   /** The translation that applies: a stateless row may have to track connections. */
-  record RuleOf(UUID nat) implements Query<Read> {
-    @Override
-    public Read answer(Reads network) {
-      var read = network.ask(new Written(nat));
-      boolean tracks =
-          read.rule().filter(Rule::stateless).isPresent()
-              && !network.related(GatewayConnections.ROWS, nat).isEmpty();
-      return tracks ? new Read(read.rule().map(Rule::tracking), read.faults()) : read;
-    }
+  static Read read(UUID nat, Reads network) {
+    var read = network.ask(new Written(nat));
+    boolean tracks =
+        read.rule().filter(Rule::stateless).isPresent()
+            && !network.related(GatewayConnections.ROWS, nat).isEmpty();
+    return tracks ? new Read(read.rule().map(Rule::tracking), read.faults()) : read;
   }
 
   /** The translation as the row has it. */
@@ -221,8 +217,7 @@ public final class Nats {
   record PlacesOf(UUID nat, UUID router) implements Query<Places> {
     @Override
     public Places answer(Reads network) {
-      return network
-          .ask(new RuleOf(nat))
+      return Nats.read(nat, network)
           .rule()
           .flatMap(rule -> network.ask(new GatewayPortOf(nat, router)))
           .map(port -> places(port, network.ask(new ScopeOf(nat, port)), network))
@@ -234,8 +229,7 @@ public final class Nats {
       if (scope instanceof Scope.OfPort one) {
         all.add(new At(port, one.chassis()));
       } else if (scope instanceof Scope.Gateways) {
-        network.ask(new PlaceOf(port)).chassis().stream()
-            .forEach(chassis -> all.add(new At(port, chassis)));
+        all.addAll(network.ask(new Gate.GatewaysOf(port)));
       }
       return new Places(
           Optional.of(port),

@@ -2,10 +2,9 @@ package io.heddle.feature.nat;
 
 import static io.heddle.flow.Action.load;
 
-import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
-import io.heddle.feature.nat.Gate.At;
+import io.heddle.feature.gateway.Passages;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
@@ -17,8 +16,6 @@ import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.TunnelErrorBands;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
-import io.heddle.topology.Addressing;
-import io.heddle.v1.LogicalRouterPort;
 import java.util.List;
 import java.util.UUID;
 
@@ -29,20 +26,21 @@ import java.util.UUID;
  */
 final class OwnSources {
 
-  static final List<Rule<?>> RULES =
-      List.of(Rule.forEach(Domain.rows(LogicalRouterPort.class), OwnSources::emit));
+  static final List<Rule<?>> RULES = List.of(Rule.forEach(Passages.PORTS, OwnSources::emit));
 
   private OwnSources() {}
 
   private static void emit(UUID port, Reads network, Emission.Sink out) {
-    var place = network.ask(new PlaceOf(port));
-    for (var chassis : place.isGateway() ? place.chassis() : List.<UUID>of()) {
-      Gate.of(new At(port, chassis), network)
+    if (!network.ask(new PlaceOf(port)).isGateway()) {
+      return;
+    }
+    for (var at : network.ask(new Gate.GatewaysOf(port))) {
+      Gate.of(at, network)
           .filter(gate -> gate.inSwitch().isPresent())
           .ifPresent(
               gate ->
-                  gate.port().addresses().ips().stream()
-                      .map(Addressing::ip)
+                  gate.port().networks().stream()
+                      .map(own -> IpAddress.of(own.address().getBytes()))
                       .distinct()
                       .forEach(ip -> out.flow(gate.layer(), answered(gate, ip))));
     }

@@ -1,11 +1,9 @@
 package io.heddle.feature.nat;
 
-import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.NatKeys.Entrance;
 import io.heddle.feature.nat.Nats.Rule;
-import io.heddle.feature.nat.Nats.RuleOf;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
@@ -23,7 +21,6 @@ import io.heddle.flow.Table;
 import io.heddle.pipeline.StrictFilters;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
-import io.heddle.plan.Feature;
 import io.heddle.v1.Nat;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,19 +37,16 @@ final class QuotedPackets {
   static final int ICMP = 1;
   static final int ICMPV6 = 58;
 
-  static final List<Feature.Rule<?>> RULES =
-      List.of(Feature.Rule.forEach(Domain.keys(NatKeys.ENTRANCES), QuotedPackets::emit));
-
   private QuotedPackets() {}
 
-  private static void emit(Entrance entrance, Reads network, Emission.Sink out) {
+  static void emit(Entrance entrance, Reads network, Emission.Sink out) {
     var all = network.related(NatKeys.ENTRANCES, entrance);
     var stateless = all.stream().filter(nat -> translatesErrors(nat, network)).toList();
     if (stateless.isEmpty()) {
       return;
     }
     var nat = Nats.first(stateless, network);
-    var logical = network.ask(new RuleOf(nat)).rule().orElseThrow().logical();
+    var logical = Nats.read(nat, network).rule().orElseThrow().logical();
     var family = logical.family();
     Gate.of(entrance.at(), network)
         .ifPresent(
@@ -138,8 +132,7 @@ final class QuotedPackets {
   static boolean translatesErrors(UUID nat, Reads network) {
     var options = network.get(Nat.class, nat).orElseThrow();
     return !options.getOptionsOrDefault("stateless_icmp_helper", "").equalsIgnoreCase("false")
-        && network
-            .ask(new RuleOf(nat))
+        && Nats.read(nat, network)
             .rule()
             .filter(Rule::stateless)
             .filter(rule -> !rule.keepsAddress())

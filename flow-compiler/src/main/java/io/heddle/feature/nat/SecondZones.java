@@ -58,14 +58,18 @@ final class SecondZones {
     var zone = gate.zone();
     if (zone.destinations() == zone.number()
         || nats.stream()
-            .flatMap(nat -> network.ask(new Nats.RuleOf(nat)).rule().stream())
+            .flatMap(nat -> Nats.read(nat, network).rule().stream())
             .noneMatch(rule -> rule.ofDestinations() && !rule.stateless())) {
       return;
     }
     // Services have looked for the connections of ICMP errors.
     var tracked = to.and(Field.CT_STATE, TRACKED, TRACKED).and(Field.CT_ZONE, zone.destinations());
     for (var packets : List.of(to.and(Field.CT_STATE, Bits.ZERO, TRACKED), tracked)) {
-      gate.existing(Table.ROUTER_IN_NAT, RouterNatBands.OTHER_ZONE, packets, Table.ROUTER_IN_NAT)
+      IcmpErrors.including(
+              Table.ROUTER_IN_NAT,
+              RouterNatBands.OTHER_ZONE,
+              packets,
+              gate.existing(Table.ROUTER_IN_NAT))
           .forEach(flow -> out.flow(gate.layer(), flow));
     }
   }

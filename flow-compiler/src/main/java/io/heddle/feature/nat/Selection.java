@@ -4,9 +4,9 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.expression.BadExpression;
 import io.heddle.expression.Expression;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.Nats.Rule;
-import io.heddle.feature.nat.Nats.RuleOf;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.IpAddress.Family;
@@ -70,10 +70,15 @@ public record Selection(Priority priority, Match packets, Effect effect) {
 
   /** Returns what a row selects at one gateway. */
   static All at(At gateway, UUID nat, boolean leaving, Reads network) {
-    var match = network.get(Nat.class, nat).orElseThrow().getMatch();
-    var chassis =
-        Optional.of(gateway.chassis()).filter(at -> match.contains("is_chassis_resident"));
-    return network.ask(new Of(nat, gateway.port(), leaving, chassis));
+    var row = network.get(Nat.class, nat).orElseThrow();
+    var chassis = gateway.host().filter(at -> dependsOnChassis(row));
+    var selected = new Of(nat, gateway.port(), leaving, chassis);
+    // Only answers from an expression are worth keeping.
+    return isConditional(row) ? network.ask(selected) : selected.answer(network);
+  }
+
+  static boolean dependsOnChassis(Nat row) {
+    return row.getMatch().contains("is_chassis_resident");
   }
 
   /** Whether a row selects only some of the packets with its addresses. */
@@ -82,7 +87,13 @@ public record Selection(Priority priority, Match packets, Effect effect) {
   }
 
   /** Returns the leaving packets that a row selects at a gateway, but does not translate. */
-  public static List<Match> unchanged(At gateway, UUID nat, Reads network) {
+  public static List<Match> unchanged(At one, UUID nat, Reads network) {
+    var all = new At(one.port(), Optional.empty());
+    var gateway =
+        network.ask(new Gate.GatewaysOf(one.port())).contains(all)
+                && network.ask(new PlaceOf(one.port())).chassis(network).contains(one.chassis())
+            ? all
+            : one;
     return at(gateway, nat, true, network).selections().stream()
         .filter(some -> some.effect == Effect.EXEMPT || some.effect == Effect.KEEP)
         .filter(
@@ -107,7 +118,7 @@ public record Selection(Priority priority, Match packets, Effect effect) {
   record Of(UUID nat, UUID port, boolean leaving, Optional<UUID> chassis) implements Query<All> {
     @Override
     public All answer(Reads network) {
-      var rule = network.ask(new RuleOf(nat)).rule();
+      var rule = Nats.read(nat, network).rule();
       var at = network.ask(new RouterPortOf(port));
       if (rule.filter(r -> leaving ? r.ofSources() : r.ofDestinations()).isEmpty()
           || at.isEmpty()) {
@@ -115,9 +126,7 @@ public record Selection(Priority priority, Match packets, Effect effect) {
       }
       var row = network.get(Nat.class, nat).orElseThrow();
       var unusable =
-          network.ask(new RuleOf(nat)).faults().stream()
-              .findFirst()
-              .or(() -> unusableSet(row, network));
+          Nats.read(nat, network).faults().stream().findFirst().or(() -> unusableSet(row, network));
       if (unusable.isPresent()) {
         return refused(rule.get(), unusable.get());
       }

@@ -1,5 +1,7 @@
 package io.heddle.feature.nat;
 
+import io.heddle.engine.Derivation;
+import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -34,6 +36,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** The places at which routers translate addresses. */
 public final class Translations {
@@ -106,7 +109,10 @@ public final class Translations {
    * physical network, because the data centre sends them packets on the host that has the address.
    */
   private static final Relation<UUID, UUID> EDGES =
-      new Relation<>("EDGE_ROUTERS", LogicalRouter.class, Translations::edges);
+      new Relation<>(
+          "EDGE_ROUTERS",
+          Domain.rows(LogicalRouter.class, row -> RoutingOptions.of(row).isPresent()),
+          Translations::edges);
 
   private static Collection<Pair<UUID, UUID>> edges(UUID router, Reads network) {
     var options = RoutingOptions.of(network.get(LogicalRouter.class, router).orElseThrow());
@@ -232,7 +238,7 @@ public final class Translations {
   /** What lets the chassis of a VM have a router's port that another chassis has. */
   private static String remedy(RouterPort port, UUID chassis, Reads network) {
     var row = network.get(LogicalRouterPort.class, port.uuid()).orElseThrow();
-    return switch (GatewayChoice.of(port.uuid(), row, network).origin()) {
+    return switch (GatewayChoice.written(port.uuid(), row, network).origin()) {
       case ROUTER, PORT -> "remove the gateway of that port";
       case OTHER_PORT -> "remove options:reside-on-redirect-chassis of that port";
       case NONE ->
@@ -243,28 +249,48 @@ public final class Translations {
   }
 
   /** Gateway ports at which a chassis translates addresses of its VMs. */
-  private static final Relation<Passage, UUID> PASSAGES =
-      Passages.ALL.part(
+  private static final Relation<UUID, Passage> PASSAGES =
+      Passages.ON_HOSTS.part(
           new Relation<>(
               "PASSAGES_OF_ADDRESSES",
-              Nat.class,
-              (uuid, network) ->
-                  network.get(Nat.class, uuid).orElseThrow().getRoutersList().stream()
-                      .flatMap(
-                          router ->
-                              network
-                                  .ask(new GatewayPortOf(uuid, UUID.fromString(router)))
-                                  .flatMap(port -> place(uuid, port, network))
-                                  .stream())
-                      .distinct()
+              Domain.rows(Nat.class, Nat::hasExternalMac),
+              (nat, network) ->
+                  ports(nat, network)
+                      .flatMap(port -> place(nat, port, network).stream())
                       .toList()));
 
-  private static Optional<Pair<Passage, UUID>> place(UUID nat, UUID port, Reads network) {
+  private static final Relation<UUID, UUID> RESIDENTS =
+      new Relation<>(
+          "NAT_RESIDENTS",
+          Domain.rows(Nat.class, Selection::dependsOnChassis),
+          (nat, network) ->
+              ports(nat, network)
+                  .flatMap(
+                      port ->
+                          network.ask(new PlaceOf(port)).chassis(network).stream()
+                              .map(chassis -> new Pair<>(port, chassis)))
+                  .toList());
+
+  /** The chassis that may apply other rows at a gateway port than its other gateways do. */
+  static final Relation<UUID, UUID> SPECIAL_HOSTS =
+      Relation.derived(
+          "NAT_SPECIAL_HOSTS",
+          List.of(
+              Derivation.all(RESIDENTS),
+              Derivation.each(
+                  PASSAGES, (chassis, at) -> List.of(new Pair<>(at.routerPort(), chassis)))));
+
+  private static Stream<UUID> ports(UUID nat, Reads network) {
+    return Nats.routers(nat, network).stream()
+        .flatMap(router -> network.ask(new GatewayPortOf(nat, router)).stream());
+  }
+
+  private static Optional<Pair<UUID, Passage>> place(UUID nat, UUID port, Reads network) {
     return network.ask(new ScopeOf(nat, port)) instanceof Scope.OfPort at
         ? Routing.switchBehind(port, network)
-            .map(to -> new Pair<>(new Passage(port, to, at.chassis()), at.chassis()))
+            .map(to -> new Pair<>(at.chassis(), Passage.of(port, to, network)))
         : Optional.empty();
   }
 
-  static final List<Relation<?, ?>> RELATIONS = List.of(EDGES, PASSAGES);
+  static final List<Relation<?, ?>> RELATIONS = List.of(EDGES, PASSAGES, RESIDENTS, SPECIAL_HOSTS);
 }

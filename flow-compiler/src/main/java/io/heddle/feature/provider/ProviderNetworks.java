@@ -4,12 +4,12 @@ import static io.heddle.flow.Action.load;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
-import io.heddle.feature.gateway.Gateways;
 import io.heddle.feature.gateway.LocalRouting;
+import io.heddle.feature.gateway.Passages;
+import io.heddle.feature.gateway.SharedPorts;
 import io.heddle.feature.mirror.Mirroring;
 import io.heddle.flow.Action;
 import io.heddle.flow.ArrivalTables.PhysicalInBands;
-import io.heddle.flow.EgressTables.ExitBands;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
@@ -99,11 +99,12 @@ public final class ProviderNetworks implements Feature {
     boolean filtered = Need.LEAVING.in(site.logicalSwitch(), network);
     out.flow(
         layer,
-        Flow.of(
+        SharedPorts.exit(
             filtered ? Table.PORT_OUT : Table.PHYSICAL_OUT,
-            ExitBands.PORTS,
             here.and(Field.OUTPORT, uplink.key()),
-            Mirroring.output(uplink, network)));
+            Mirroring.output(uplink, network),
+            site,
+            network));
     out.flow(
         layer,
         Flow.of(
@@ -189,7 +190,7 @@ public final class ProviderNetworks implements Feature {
   private static void reportAbsence(
       UUID logicalSwitch, SortedMap<String, String> names, Reads network, Emission.Sink out) {
     var present = new TreeSet<>(network.related(BoundPorts.CHASSIS_OF, logicalSwitch));
-    present.addAll(network.related(Gateways.GATEWAYS_OF, logicalSwitch));
+    present.addAll(network.related(Passages.GATEWAYS_OF, logicalSwitch));
     for (var chassis : present) {
       if (network.first(Uplinks.UPLINKS, new Site(logicalSwitch, chassis)).isEmpty()) {
         out.problem(

@@ -81,7 +81,7 @@ public final class ProxyReplies implements Feature {
           new Layer.Datapath(proxied.logicalSwitch()),
           unanswered(priority, questions.and(Field.INPORT, key)));
     }
-    for (var chassis : network.ask(new PlaceOf(router.uuid())).chassis()) {
+    for (var chassis : network.ask(new PlaceOf(router.uuid())).chassis(network)) {
       var uplink = network.first(Uplinks.UPLINKS, new Site(proxied.logicalSwitch(), chassis));
       if (uplink.isPresent()) {
         var layer = new Layer.Host(chassis);

@@ -110,7 +110,9 @@ public final class RoutingHosts implements Feature {
     }
     var place = network.ask(new PlaceOf(uuid));
     if (place.routesIntoNetwork() && port.get().peer().isEmpty()) {
-      place.chassis().forEach(chassis -> emitHolder(port.get(), at.get(), chassis, network, out));
+      place
+          .chassis(network)
+          .forEach(chassis -> emitHolder(port.get(), at.get(), chassis, network, out));
     }
     for (var chassis : network.ask(new RedirectingAt(uuid))) {
       emitRedirection(port.get(), at.get(), chassis, network, out);

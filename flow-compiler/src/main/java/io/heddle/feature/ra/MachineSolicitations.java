@@ -49,7 +49,7 @@ public final class MachineSolicitations implements Feature {
   private static void emit(UUID logicalSwitch, Reads network, Emission.Sink out) {
     network.related(AdvertisementQueries.ADVERTISERS_IN, logicalSwitch).stream()
         .flatMap(port -> network.ask(new RouterPortBehind(port)).stream())
-        .flatMap(port -> network.ask(new PlaceOf(port.uuid())).chassis().stream())
+        .flatMap(port -> network.ask(new PlaceOf(port.uuid())).chassis(network).stream())
         .distinct()
         .sorted()
         .forEach(

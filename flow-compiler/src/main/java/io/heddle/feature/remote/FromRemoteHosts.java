@@ -169,8 +169,8 @@ public final class FromRemoteHosts implements Feature {
   /** Packets that leave a router for another one that is on this chassis. */
   private static void emitPeer(RouterPort port, RouterPort peer, Reads network, Emission.Sink out) {
     var keys = keys(port.key(), GatewayPort.redirect(port.uuid(), network));
-    var chassis = new TreeSet<>(network.ask(new PlaceOf(peer.uuid())).chassis());
-    chassis.addAll(network.ask(new PlaceOf(port.uuid())).chassis());
+    var chassis = new TreeSet<>(network.ask(new PlaceOf(peer.uuid())).chassis(network));
+    chassis.addAll(network.ask(new PlaceOf(port.uuid())).chassis(network));
     for (var gateway : chassis) {
       for (int key : keys) {
         var packets = Match.of(Field.DATAPATH, port.datapath()).and(Field.OUTPORT, key);

@@ -26,7 +26,7 @@ import java.util.UUID;
  */
 record GatewayPort(RouterPort port, Port at, List<UUID> gateways, OptionalInt redirect) {
   static Optional<GatewayPort> of(UUID uuid, Reads network) {
-    var gateways = network.ask(new PlaceOf(uuid)).chassis();
+    var gateways = network.ask(new PlaceOf(uuid)).chassis(network);
     var redirect = redirect(uuid, network);
     return network
         .ask(new RouterPortOf(uuid))

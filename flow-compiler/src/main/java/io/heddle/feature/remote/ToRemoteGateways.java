@@ -92,7 +92,7 @@ public final class ToRemoteGateways implements Feature {
 
   private static boolean isRemote(UUID port, Reads network) {
     var there = network.ask(new PeerOf(port)).map(RouterPort::uuid).orElse(port);
-    return Remotes.among(network.ask(new PlaceOf(there)).chassis(), network);
+    return Remotes.among(network.ask(new PlaceOf(there)).chassis(network), network);
   }
 
   private static <K, V> Relation<K, V> ofRedirecting(

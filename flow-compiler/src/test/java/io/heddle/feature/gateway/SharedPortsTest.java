@@ -22,11 +22,13 @@ import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -268,5 +270,40 @@ class SharedPortsTest {
               + " assign some to other gateways";
       assertTrue(problems.contains(problem), problems.toString());
     }
+  }
+
+  @Test
+  void listsWithTheSameHashKeepTheirOwnGateways() {
+    ports(2);
+    int key =
+        scene
+            .snapshot()
+            .rows(LogicalSwitch.class)
+            .values()
+            .iterator()
+            .next()
+            .as(LogicalSwitch.class)
+            .getTunnelKey();
+    // The last gateway of each list does not exist, and only makes the hashes equal.
+    var ofFirst = new HashMap<Long, String>();
+    IntStream.range(0, 2_000).forEach(i -> ofFirst.put(hash(key, "gw1", "gw2", "x" + i), "x" + i));
+    var second =
+        Stream.iterate(0, i -> i + 1)
+            .map(i -> "y" + i)
+            .filter(name -> ofFirst.containsKey(hash(key, "gw2", "gw1", name)))
+            .findFirst()
+            .orElseThrow();
+    var first = ofFirst.get(hash(key, "gw2", "gw1", second));
+    scene.perform("row GatewayChassis name=a router_ports=r-0 priority=1 chassis_name=" + first);
+    scene.perform("row GatewayChassis name=b router_ports=r-1 priority=1 chassis_name=" + second);
+    scene.perform("row GatewayChassis name=c router_ports=r-1 priority=30 chassis_name=gw2");
+    assertEquals(1, tick("gw1").size());
+    assertEquals(1, tick("gw2").size());
+    assertEquals(1, replies("gw1", LearnedState.NOTHING));
+    assertEquals(0, replies("gw2", LearnedState.NOTHING));
+  }
+
+  private static long hash(int datapath, String... gateways) {
+    return GatewayList.hash(GatewayList.text(datapath, List.of(gateways)));
   }
 }

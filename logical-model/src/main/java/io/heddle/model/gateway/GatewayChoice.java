@@ -16,7 +16,6 @@ import io.heddle.v1.LostGateway;
 import io.heddle.v1.Nat;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -66,6 +65,12 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
 
   /** As in OVN, {@code gateway_chassis} has no effect beside {@code ha_chassis_group}. */
   public static GatewayChoice of(UUID uuid, LogicalRouterPort port, RowSource rows) {
+    var written = written(uuid, port, rows);
+    return new GatewayChoice(written.origin, drainedLast(written.candidates, rows));
+  }
+
+  /** The choice without regard to drains. Reads no chassis. */
+  public static GatewayChoice written(UUID uuid, LogicalRouterPort port, RowSource rows) {
     var ofRouter = ofRouter(UUID.fromString(port.getLogicalRouter()), rows);
     if (ofRouter.isPresent()) {
       return new GatewayChoice(Origin.ROUTER, List.of(ofRouter.get()));
@@ -79,10 +84,10 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
 
   private static GatewayChoice own(UUID uuid, LogicalRouterPort port, RowSource rows) {
     if (port.hasHaChassisGroup()) {
-      return ofGroup(port.getHaChassisGroup(), rows);
+      return among(members(port.getHaChassisGroup(), rows));
     }
     var candidates = ofPort(uuid, rows);
-    return candidates.isEmpty() ? NONE : among(candidates, rows);
+    return candidates.isEmpty() ? NONE : among(candidates);
   }
 
   /** Whether the origin of a port's choice is the port or its router. Reads no candidate. */
@@ -94,20 +99,21 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
 
   /** The choice among the chassis of a group. */
   public static GatewayChoice ofGroup(String group, RowSource rows) {
-    return among(members(group, rows), rows);
+    return new GatewayChoice(
+        Origin.PORT, drainedLast(among(members(group, rows)).candidates, rows));
   }
 
-  private static GatewayChoice among(List<Candidate> candidates, RowSource rows) {
-    var names = new LinkedHashSet<String>();
-    var drained = new ArrayList<String>();
-    var sorted = new ArrayList<>(candidates);
-    sorted.sort(PREFERRED_FIRST);
-    for (var candidate : sorted) {
-      (isDrained(candidate.chassis(), rows) ? drained : names).add(candidate.chassis());
-    }
-    // Drained chassis keep their order at the end.
-    names.addAll(drained);
-    return new GatewayChoice(Origin.PORT, List.copyOf(names));
+  private static GatewayChoice among(List<Candidate> candidates) {
+    return new GatewayChoice(
+        Origin.PORT,
+        candidates.stream().sorted(PREFERRED_FIRST).map(Candidate::chassis).distinct().toList());
+  }
+
+  /** Moves the names of drained chassis to the end, where they keep their order. */
+  public static List<String> drainedLast(List<String> names, RowSource rows) {
+    return names.size() < 2
+        ? names
+        : names.stream().sorted(Comparator.comparing(name -> isDrained(name, rows))).toList();
   }
 
   private static boolean isDrained(String name, RowSource rows) {
