@@ -5,6 +5,7 @@ import io.heddle.model.schema.Row;
 import io.heddle.punt.PacketInReceiver;
 import io.heddle.v1.Controller;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
@@ -28,20 +29,25 @@ final class Deputies {
   private final ChassisDirectory directory;
   private final PacketInReceiver receiver;
   private volatile boolean exist;
-  private volatile boolean pulses;
+  private volatile OptionalLong pulses = OptionalLong.empty();
 
   Deputies(ChassisDirectory directory, PacketInReceiver receiver) {
     this.directory = directory;
     this.receiver = receiver;
   }
 
-  /** To be called several times a second, and when members or their version change. */
-  void update() {
+  /** Follows the rows; returns whether {@link #pulses} begin now. */
+  boolean update(long now) {
     var network = directory.network();
     exist =
         network.rows(Controller.class).size() > 1
             && FormatVersion.of(network) >= FormatVersion.DEPUTIES;
-    pulses = exist && receiver.sendsHeartbeats();
+    var before = pulses;
+    pulses =
+        exist && receiver.sendsHeartbeats()
+            ? OptionalLong.of(before.orElse(now))
+            : OptionalLong.empty();
+    return before.isEmpty() && pulses.isPresent();
   }
 
   /** Whether there are other members, and all send receipts. */
@@ -49,8 +55,8 @@ final class Deputies {
     return exist;
   }
 
-  /** Whether receipts are sent also without packets. */
-  boolean pulses() {
+  /** Since when receipts are sent also without packets; empty if they are not. */
+  OptionalLong pulses() {
     return pulses;
   }
 

@@ -8,7 +8,7 @@ import java.time.Duration;
  */
 final class Dialogue {
   private final Outbox outbox;
-  private final Scheduler scheduler;
+  private final Alarm alarm;
   private final Duration replyLimit;
   private SessionStage stage = SessionStage.ROLE;
   private int xid;
@@ -22,8 +22,8 @@ final class Dialogue {
   /**
    * @param xid last transaction ID used on the connection
    */
-  Dialogue(Outbox outbox, Duration replyLimit, Scheduler scheduler, int xid) {
-    this.scheduler = scheduler;
+  Dialogue(Outbox outbox, Duration replyLimit, Alarm alarm, int xid) {
+    this.alarm = alarm;
     this.outbox = outbox;
     this.replyLimit = replyLimit;
     this.xid = xid;
@@ -73,7 +73,7 @@ final class Dialogue {
   /** Enters a stage that ends after some time. */
   void pause(SessionStage next, long nanos) {
     stage = next;
-    deadline = scheduler.nanos() + nanos;
+    deadline = alarm.after(Duration.ofNanos(nanos));
   }
 
   /** Gives the switch the whole time for its reply again, because it has made progress. */
@@ -81,7 +81,7 @@ final class Dialogue {
     pause(stage, replyLimit.toNanos());
   }
 
-  boolean isOverdue(long now) {
-    return now - deadline > 0;
+  boolean isOverdue() {
+    return alarm.isDue(deadline);
   }
 }

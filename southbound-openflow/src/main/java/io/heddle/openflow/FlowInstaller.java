@@ -53,6 +53,9 @@ final class FlowInstaller {
 
   private long confirmed;
 
+  /** Counts periodic comparisons from any number, so that not all switches are read at once. */
+  private long comparisons;
+
   /** Whether the next session may be using {@link #plan}. */
   private boolean ended;
 
@@ -64,6 +67,7 @@ final class FlowInstaller {
       SwitchProblems switchProblems) {
     this.session = session;
     this.chassis = session.chassis();
+    this.comparisons = chassis.hashCode();
     this.dialogue = dialogue;
     this.outbox = outbox;
     this.board = board;
@@ -118,16 +122,19 @@ final class FlowInstaller {
     }
   }
 
-  /** Whether the switch has the whole plan, and no deletion of connections has to be repeated. */
-  boolean isQuiet() {
-    return dialogue.isIn(SessionStage.CURRENT) && !update.repeats();
-  }
-
-  /** Does periodic work while the switch has the whole plan. */
-  void tick(long now) {
-    if (!update.repeat(now, confirmed, reconciler.zones().backends())
-        && inventory.isDue(board.shared().settings().resync(), now)) {
-      readBack();
+  /** Does what is due while the switch has the whole plan. */
+  void check() {
+    if (update.repeat(
+        board.shared().scheduler().nanos(), confirmed, reconciler.zones().backends())) {
+      return;
+    }
+    update.nextRepetition().ifPresent(session.alarm()::set);
+    if (inventory.isDue(board.shared().settings().resync(), session.alarm())) {
+      if (++comparisons % OpenflowSettings.COMPARISONS == 0) {
+        readBack();
+      } else {
+        readSummary();
+      }
     }
   }
 
@@ -271,6 +278,9 @@ final class FlowInstaller {
       bundle.keepConnections();
       inventory.meters().none(setupXid).ifPresent(outbox::send);
     }
+    if (inventory.lastCompared().isPresent() && !bundle.isEmpty()) {
+      switchProblems.noted("its flows differed from the plan by " + bundle.count());
+    }
     compared(inventory.flows().size(), bundle);
     return bundle;
   }
@@ -282,9 +292,6 @@ final class FlowInstaller {
         found,
         reconciler.flows(),
         bundle.count());
-    if (inventory.lastCompared().isPresent() && !bundle.isEmpty()) {
-      switchProblems.noted("its flows differed from the plan by " + bundle.count());
-    }
     inventory.compared(board.shared().scheduler());
   }
 
@@ -312,6 +319,7 @@ final class FlowInstaller {
   private void complete() {
     if (!update.endConnections()) {
       dialogue.enter(SessionStage.CURRENT);
+      update.nextRepetition().ifPresent(session.alarm()::set);
       confirm(update.delivery().revision());
       finish();
     }

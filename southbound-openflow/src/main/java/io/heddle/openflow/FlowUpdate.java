@@ -15,6 +15,7 @@ import io.heddle.openflow.wire.ByteSlice;
 import io.heddle.punt.Injection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -112,9 +113,9 @@ final class FlowUpdate {
     repeated.add(ended, now);
   }
 
-  /** Whether a deletion of connections waits to be repeated. */
-  boolean repeats() {
-    return !repeated.isEmpty();
+  /** When a deletion of connections has to be repeated. */
+  Optional<Long> nextRepetition() {
+    return repeated.next();
   }
 
   /**

@@ -90,12 +90,12 @@ final class MasterRole {
   private void send(State next, int role) {
     state = next;
     awaited = xids.getAsInt();
-    deadline = scheduler.nanos() + session.replyLimit().toNanos();
+    deadline = session.alarm().after(session.replyLimit());
     outbox.send(Requests.role(awaited, role, generation));
   }
 
-  void tick(long now) {
-    if (granted() || now - deadline <= 0) {
+  void check() {
+    if (granted() || !session.alarm().isDue(deadline)) {
       return;
     }
     if (state == State.RESTING) {
@@ -161,7 +161,7 @@ final class MasterRole {
 
   private void pause(Duration time) {
     state = State.RESTING;
-    deadline = scheduler.nanos() + time.toNanos();
+    deadline = session.alarm().after(time);
     session.outranked(++refusals);
   }
 }

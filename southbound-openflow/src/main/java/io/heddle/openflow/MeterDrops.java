@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 
 /**
@@ -26,6 +27,9 @@ final class MeterDrops {
 
   /** Value of a counter that the switch does not have. */
   private static final long UNKNOWN = -1;
+
+  /** Intervals after which the meters are read without any sign of drops. */
+  private static final int QUIET_INTERVALS = 40;
 
   private final Outbox outbox;
   private final Duration interval;
@@ -56,7 +60,7 @@ final class MeterDrops {
   private Map<Meter, Long> total = Map.of();
 
   /**
-   * @param interval time between two readings
+   * @param interval shortest time between two readings
    * @param unsampled receives the number of further packets that meters kept from being sampled
    */
   MeterDrops(Outbox outbox, Duration interval, LongConsumer unsampled, long now) {
@@ -66,9 +70,15 @@ final class MeterDrops {
     this.askedAt = now - interval.toNanos();
   }
 
-  /** Whether it is time to {@link #ask}. */
-  boolean isDue(long now) {
-    return possible && now - askedAt >= interval.toNanos();
+  /**
+   * Whether it is time to {@link #ask}. A meter drops packets only soon after it has passed some,
+   * so a switch without packet-ins or samples has nothing to report.
+   */
+  boolean isDue(Meters meters, OptionalLong lastPacket, Alarm alarm) {
+    long nanos = interval.toNanos();
+    boolean used = lastPacket.isPresent() && askedAt - lastPacket.getAsLong() < nanos;
+    long pause = !begun || used || meters.limitSamples() ? nanos : QUIET_INTERVALS * nanos;
+    return possible && meters.possible() && alarm.isDue(askedAt + pause);
   }
 
   void ask(int xid, long now) {

@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * One OpenFlow connection. Does the handshake, reads the datapath ID and keeps the connection
@@ -42,7 +41,7 @@ final class OpenflowConnection implements ChannelReceiver {
   private final OpenflowSettings settings;
   private final Scheduler scheduler;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
-  private final AtomicBoolean ticking = new AtomicBoolean();
+  private final Alarm alarm;
   private Greeting greeting = Greeting.HELLO;
   private Optional<UUID> chassis = Optional.empty();
 
@@ -64,12 +63,6 @@ final class OpenflowConnection implements ChannelReceiver {
 
   private volatile SwitchState state;
 
-  /** Whether the connection is established and waits for nothing, so that few ticks are enough. */
-  private volatile boolean quiet;
-
-  /** When a tick was last scheduled. Used only by the caller of {@link #tick()}. */
-  private long ticked;
-
   OpenflowConnection(OpenflowChannel channel, Switchboard board) {
     this.channel = channel;
     this.outbox = new Outbox(channel);
@@ -79,13 +72,20 @@ final class OpenflowConnection implements ChannelReceiver {
     this.since = scheduler.nanos();
     this.heard = since;
     this.askedAt = since;
-    this.ticked = since;
+    this.alarm =
+        board.shared().alarm(() -> channel.executor().execute(channel.guarded(this::check)));
     publish(true);
   }
 
   void start() {
     channel.divert(this::takesUrgent);
     channel.sendNow(Requests.hello());
+    alarm.soon();
+  }
+
+  /** For the deadlines of the connection and its session. */
+  Alarm alarm() {
+    return alarm;
   }
 
   OpenflowChannel channel() {
@@ -160,7 +160,7 @@ final class OpenflowConnection implements ChannelReceiver {
     if (standby.isEmpty()) {
       session.ifPresent(this::giveUp);
       session = Optional.empty();
-      standby = Optional.of(new SlaveSession(outbox, packets(), settings, scheduler, xid));
+      standby = Optional.of(new SlaveSession(outbox, packets(), settings, alarm, xid));
     }
     standby.get().ask(generation);
   }
@@ -220,6 +220,7 @@ final class OpenflowConnection implements ChannelReceiver {
       standby.get().received(message);
     } else {
       greet(message);
+      alarm.soon();
     }
     publish(true);
   }
@@ -273,78 +274,72 @@ final class OpenflowConnection implements ChannelReceiver {
     buffer.position(Math.min(buffer.limit(), buffer.position() + bytes));
   }
 
-  /**
-   * Does periodic work, less often while the connection is quiet. To be called by one thread;
-   * skipped while the previous call's work is still pending.
-   */
-  void tick() {
-    long now = scheduler.nanos();
-    packets.ifPresent(duty -> duty.tick(now));
-    boolean due = !quiet || now - ticked >= settings.quietTick().toNanos();
-    if (due && ticking.compareAndSet(false, true)) {
-      ticked = now;
-      channel
-          .executor()
-          .execute(
-              channel.guarded(
-                  () -> {
-                    ticking.set(false);
-                    tick(scheduler.nanos());
-                  }));
-    }
+  /** Called when receipts are needed also without packets. */
+  void beginPulses() {
+    packets.ifPresent(PacketDuty::check);
   }
 
-  private void tick(long now) {
+  /** Does what is due. Because of the echoes, it runs at least once in each keepalive time. */
+  private void check() {
+    if (ended.isDone()) {
+      return;
+    }
     if (greeting == Greeting.HELLO) {
       since = channel.greetedAt();
     } else {
-      keepAlive(now);
+      keepAlive();
     }
     if (session.isPresent()) {
-      session.get().tick(now);
+      session.get().check();
       publish(true);
-      return;
+    } else if (standby.isEmpty()) {
+      checkGreeting();
+    } else if (standby.get().due()) {
+      divided();
     }
-    if (standby.isPresent()) {
-      if (standby.get().due(now)) {
-        divided();
-      }
-      return;
-    }
-    var waited = Duration.ofNanos(now - since);
+  }
+
+  private void checkGreeting() {
     switch (greeting) {
       case HELLO, FEATURES -> {
-        if (waited.compareTo(settings.handshakeLimit()) > 0 && !channel.hasUnread()) {
+        if (channel.hasUnread()) {
+          alarm.soon();
+        } else if (hasWaited(settings.handshakeLimit())) {
           channel.failForNow(
               "it did not complete the handshake within "
                   + Durations.text(settings.handshakeLimit()));
         }
       }
       case HELD -> {
-        if (waited.compareTo(settings.retry()) > 0) {
+        if (hasWaited(settings.retry())) {
           channel.close("to try again");
         }
       }
-      case DONE -> handleUnknownSwitch(waited);
+      case DONE -> handleUnknownSwitch();
     }
+  }
+
+  private boolean hasWaited(Duration time) {
+    return alarm.isDue(since + time.toNanos());
   }
 
   /** The switch has its time to answer even if a busy member asks late. */
-  private void keepAlive(long now) {
-    if (askedAt - heard > 0) {
-      if (now - askedAt > settings.silenceLimit().minus(settings.keepalive()).toNanos()) {
-        channel.failForNow("it sent nothing for " + Durations.text(settings.silenceLimit()));
-      }
-    } else if (now - heard > settings.keepalive().toNanos()) {
-      askedAt = now;
+  private void keepAlive() {
+    if (askedAt - heard <= 0 && alarm.isDue(heard + settings.keepalive().toNanos())) {
+      askedAt = scheduler.nanos();
       channel.sendNow(Requests.echo(0));
+    }
+    alarm.after(settings.keepalive());
+    long patience = settings.silenceLimit().minus(settings.keepalive()).toNanos();
+    if (askedAt - heard > 0 && alarm.isDue(askedAt + patience)) {
+      channel.failForNow("it sent nothing for " + Durations.text(settings.silenceLimit()));
     }
   }
 
-  private void handleUnknownSwitch(Duration waited) {
-    if (waited.compareTo(settings.strangerLimit()) > 0) {
+  private void handleUnknownSwitch() {
+    if (hasWaited(settings.strangerLimit())) {
       channel.close("no chassis has its datapath id");
-    } else if (waited.compareTo(settings.strangerGrace()) > 0 && !reported) {
+    } else if (!reported && hasWaited(settings.strangerGrace())) {
       reported = true;
       board.report(remote(), board.directory().whyUnknown(datapathId.orElseThrow()));
     }
@@ -352,6 +347,7 @@ final class OpenflowConnection implements ChannelReceiver {
 
   @Override
   public void closed(ChannelEnd ending) {
+    alarm.end();
 
     session.ifPresent(driving -> driving.end(true));
     publish(false);
@@ -371,10 +367,10 @@ final class OpenflowConnection implements ChannelReceiver {
             0,
             0,
             0,
-            packets.flatMap(PacketDuty::counts).orElse(PuntCounts.NONE),
+            // Until the end, state() has newer counts.
+            packets.filter(any -> !connected).flatMap(PacketDuty::counts).orElse(PuntCounts.NONE),
             Optional.empty(),
             Optional.empty());
-    quiet = session.map(SwitchSession::isQuiet).orElse(role() == Role.SLAVE);
     state = session.map(controlling -> controlling.state(now)).orElse(now);
   }
 

@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param strangerLimit time after which the connection of an unknown switch is closed
  * @param retry how long an unusable connection is held before it is closed and the switch
  *     reconnects
- * @param resync how often a switch's flows are read back and compared; zero for only at connect
+ * @param resync how often a switch's flows are compared with its plan; zero for only at connect
  * @param absence how long a missing switch is waited for before a problem is reported. Longer than
  *     Open vSwitch's longest pause between connection attempts (8 s by default)
  * @param waitingConnections limit on open connections without a chassis
@@ -42,17 +42,19 @@ public record OpenflowSettings(
   /** OpenFlow port assigned by IANA. */
   public static final int PORT = 6653;
 
-  /** How often a connection that waits for nothing is checked. */
-  Duration quietTick() {
-    boolean sooner = !resync.isZero() && resync.compareTo(keepalive) < 0;
-    return (sooner ? resync : keepalive).dividedBy(2);
+  /** Of so many periodic comparisons of a switch, one reads all flows, and the others a summary. */
+  static final int COMPARISONS = 6;
+
+  /** The shortest time between two readings of a switch's meters. */
+  Duration meterReadings() {
+    return keepalive.multipliedBy(3).dividedBy(2);
   }
 
   public static OpenflowSettings defaults() {
     return new OpenflowSettings(
         new InetSocketAddress(PORT),
         Optional.empty(),
-        Duration.ofSeconds(5),
+        Duration.ofSeconds(10),
         Duration.ofSeconds(20),
         Duration.ofSeconds(10),
         Duration.ofSeconds(60),

@@ -28,7 +28,6 @@ import java.util.function.Function;
  * refused flows.
  */
 public final class OpenflowSouthbound implements OpenflowSessions, CounterReader, AutoCloseable {
-  private static final Duration TICK = Duration.ofMillis(250);
   private static final Duration TIME_TO_END = Duration.ofSeconds(5);
 
   /** Threads that encode and compare flows; they never wait for a switch. */
@@ -95,6 +94,7 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
     }
     var pool = scheduler.pool("heddle-openflow", WORKERS);
     var puntPool = scheduler.pool("heddle-openflow-punt", PUNT_WORKERS);
+    var clock = scheduler.loop("heddle-openflow-clock");
     var board =
         new Switchboard(
             new GenerationIds(store),
@@ -106,16 +106,16 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
             settings,
             pool.serial(),
             puntPool,
+            clock,
             scheduler);
     var subscription = store.subscribe(board::committed);
     board.begin(subscription.from());
     try {
       var listening = sockets.listen(settings.listen(), settings.tls(), pool, board::opened);
-      var clock = scheduler.loop("heddle-openflow-clock");
-      clock.every(TICK, board::tick);
       progress.hosts().listening(ConnectedHosts.Protocol.OPENFLOW, board.connected());
       service = Optional.of(new Service(pool, puntPool, clock, board, listening, subscription));
     } catch (ListenException | RuntimeException fault) {
+      clock.close();
       subscription.close();
       finish(pool, puntPool);
       throw fault;

@@ -1,5 +1,6 @@
 package io.heddle.openflow;
 
+import com.google.common.collect.Sets;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.problem.Impact;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * The chassis that this member owns, and how they count in {@link Progress}. A chassis whose switch
@@ -175,11 +177,22 @@ final class OwnedChassis {
     }
   }
 
-  /** Updates missing chassis and their problems. To be called several times a second. */
+  /** Records the end of a switch's connection, whichever member owns it. */
+  void disconnected(UUID chassis, long now) {
+    seen.put(chassis, now);
+  }
+
+  /** When progress stops to wait for the missing chassis. */
+  LongStream deadlines() {
+    return Sets.difference(away.keySet(), gone).stream()
+        .mapToLong(chassis -> away.get(chassis) + absenceLimit.toNanos());
+  }
+
+  /** Updates missing chassis and their problems. */
   void tick(Snapshot network, Ownership ownership, Set<UUID> connected, long now) {
     begun = begun.or(() -> Optional.of(now));
     seen.values().removeIf(at -> isGone(at, now));
-    connected.forEach(chassis -> seen.put(chassis, now));
+
     away.forEach(
         (chassis, since) -> {
           if (isGone(since, now) && gone.add(chassis)) {

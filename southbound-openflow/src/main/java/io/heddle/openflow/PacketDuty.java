@@ -1,5 +1,6 @@
 package io.heddle.openflow;
 
+import io.heddle.flow.Meter;
 import io.heddle.openflow.message.PacketIn;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Receipt;
@@ -8,9 +9,10 @@ import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.openflow.wire.OpenflowMessage;
 import io.heddle.punt.PacketInReceiver;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
-import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -46,6 +48,7 @@ final class PacketDuty {
       Deputies deputies,
       PacketInReceiver receiver,
       Executor pool,
+      Loop clock,
       Scheduler scheduler) {}
 
   private final OpenflowChannel channel;
@@ -56,7 +59,9 @@ final class PacketDuty {
   private final Receipts receipts;
   private final UnconfirmedPackets unconfirmed;
   private final Scheduler scheduler;
+  private final Alarm alarm;
   private Duty duty = Duty.NONE;
+  private volatile OptionalLong lastPacket = OptionalLong.empty();
 
   /**
    * Whether the switch has refused or read all messages of an earlier session. Before that, the
@@ -76,6 +81,7 @@ final class PacketDuty {
     this.scheduler = shared.scheduler();
     this.deputies = shared.deputies();
     this.resigned = resigned;
+    this.alarm = new Alarm(shared.clock(), scheduler, this::check);
     this.receipts = new Receipts(channel, scheduler);
     this.unconfirmed = new UnconfirmedPackets(scheduler.nanos());
   }
@@ -84,10 +90,16 @@ final class PacketDuty {
     return served.map(SwitchPackets::counts);
   }
 
+  /** When the master got the last packet-in, apart from the probes of tunnels. */
+  OptionalLong lastPacket() {
+    return lastPacket;
+  }
+
   /** Called when the switch has answered a role request that did not make this member master. */
   synchronized void watch() {
     if (!watching) {
       watching = true;
+      alarm.soon();
       unconfirmed.excuse(scheduler.nanos());
     }
   }
@@ -121,7 +133,7 @@ final class PacketDuty {
   /** Called when this member is not the master, or soon no longer. */
   synchronized void demoted() {
     if (duty == Duty.MASTER) {
-      sendReceipts(scheduler.nanos());
+      sendReceipts();
       stop();
     }
   }
@@ -130,12 +142,14 @@ final class PacketDuty {
   synchronized void end() {
     stop();
     duty = Duty.ENDED;
+    alarm.end();
   }
 
   private SwitchPackets serve() {
     var packets =
         new SwitchPackets(channel, chassis, shared.receiver(), shared.pool(), this::handled);
     served = Optional.of(packets);
+    alarm.soon();
     return packets;
   }
 
@@ -143,6 +157,7 @@ final class PacketDuty {
     served.ifPresent(SwitchPackets::end);
     served = Optional.empty();
     duty = Duty.NONE;
+    alarm.soon();
   }
 
   private boolean isShared(PuntedPacket packet) {
@@ -152,6 +167,7 @@ final class PacketDuty {
   private void handled(PuntedPacket packet) {
     if (isShared(packet)) {
       receipts.add(packet);
+      alarm.soon();
     }
   }
 
@@ -173,10 +189,14 @@ final class PacketDuty {
     if (duty == Duty.MASTER) {
       var packets = served.orElseThrow();
       read.ifPresentOrElse(packets::add, packets::unreadable);
+      if (read.filter(packet -> packet.why().reason().meter() != Meter.TUNNEL_PROBES).isPresent()) {
+        lastPacket = OptionalLong.of(scheduler.nanos());
+      }
     } else if (duty == Duty.DEPUTY) {
       read.filter(this::isShared).ifPresent(served.orElseThrow()::add);
-    } else {
-      read.filter(this::isShared).ifPresent(packet -> unconfirmed.add(packet, scheduler.nanos()));
+    } else if (read.filter(this::isShared).isPresent()) {
+      unconfirmed.add(read.get(), scheduler.nanos());
+      alarm.after(Deputies.PATIENCE);
     }
   }
 
@@ -201,7 +221,7 @@ final class PacketDuty {
     if (duty != Duty.ASKED) {
       return;
     }
-    if (!isOverdue(scheduler.nanos())) {
+    if (!isOverdue()) {
       resign();
       return;
     }
@@ -214,27 +234,25 @@ final class PacketDuty {
     unconfirmed.take().forEach(packets::add);
   }
 
-  /** To be called several times a second. */
-  synchronized void tick(long now) {
+  /** Does what is due, and sets the alarm for the rest. */
+  synchronized void check() {
     if (duty == Duty.MASTER || duty == Duty.DEPUTY) {
-      sendReceipts(now);
-      return;
-    }
-    if (!deputies.pulses()) {
-      unconfirmed.excuse(now);
-    }
-    if (duty == Duty.NONE && watching && isOverdue(now)) {
+      sendReceipts();
+      deputies.pulses().ifPresent(since -> alarm.set(receipts.nextPulse()));
+    } else if (duty == Duty.NONE && watching && isOverdue()) {
       duty = Duty.ASKED;
       channel.sendNow(Requests.role(XID, Protocol.ROLE_EQUAL, 0));
     }
   }
 
-  private void sendReceipts(long now) {
-    receipts.sendDue(deputies.pulses(), now);
+  private void sendReceipts() {
+    receipts.sendDue(deputies.pulses().isPresent(), scheduler.nanos());
   }
 
-  private boolean isOverdue(long now) {
-    return unconfirmed.areOverdue(Duration.ZERO, now)
-        && unconfirmed.areOverdue(deputies.delay(chassis), now);
+  /** The delay is costly, and rarely needed. */
+  private boolean isOverdue() {
+    return unconfirmed
+        .deadlines(deputies.pulses())
+        .anyMatch(due -> alarm.isDue(due) && alarm.isDue(due + deputies.delay(chassis).toNanos()));
   }
 }

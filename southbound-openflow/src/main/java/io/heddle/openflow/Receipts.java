@@ -41,9 +41,13 @@ final class Receipts {
    * @param pulses whether a receipt is also due without packets
    */
   synchronized void sendDue(boolean pulses, long now) {
-    if (!keys.isEmpty() || (pulses && now - sentAt >= Deputies.PULSE.toNanos())) {
+    if (!keys.isEmpty() || (pulses && now - nextPulse() >= 0)) {
       send();
     }
+  }
+
+  synchronized long nextPulse() {
+    return sentAt + Deputies.PULSE.toNanos();
   }
 
   private void send() {

@@ -35,6 +35,10 @@ final class SessionResources {
     return scheduler;
   }
 
+  Alarm alarm(Runnable task) {
+    return new Alarm(packets.clock(), scheduler, task);
+  }
+
   Plans plans() {
     return plans;
   }

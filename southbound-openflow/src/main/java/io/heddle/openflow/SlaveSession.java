@@ -11,7 +11,7 @@ import io.heddle.runtime.Scheduler;
  */
 final class SlaveSession {
   private final Outbox outbox;
-  private final Scheduler scheduler;
+  private final Alarm alarm;
   private final PacketDuty packets;
   private final OpenflowSettings settings;
   private int xid;
@@ -24,9 +24,8 @@ final class SlaveSession {
   /**
    * @param xid last transaction ID used on the connection
    */
-  SlaveSession(
-      Outbox outbox, PacketDuty packets, OpenflowSettings settings, Scheduler scheduler, int xid) {
-    this.scheduler = scheduler;
+  SlaveSession(Outbox outbox, PacketDuty packets, OpenflowSettings settings, Alarm alarm, int xid) {
+    this.alarm = alarm;
     this.outbox = outbox;
     this.packets = packets;
     this.settings = settings;
@@ -54,7 +53,7 @@ final class SlaveSession {
   void ask(long generation) {
     if (!slave) {
       awaited = ++xid;
-      deadline = scheduler.nanos() + settings.retry().toNanos();
+      deadline = alarm.after(settings.retry());
       packets.unlessDeputy(() -> outbox.send(Requests.role(xid, Protocol.ROLE_SLAVE, generation)));
     }
   }
@@ -63,8 +62,8 @@ final class SlaveSession {
    * Whether to request the role again. A switch refuses the generation ID of a member that lags
    * behind.
    */
-  boolean due(long now) {
-    return !slave && now - deadline > 0;
+  boolean due() {
+    return !slave && alarm.isDue(deadline);
   }
 
   void received(OpenflowMessage message) {

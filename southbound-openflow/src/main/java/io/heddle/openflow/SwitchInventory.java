@@ -12,8 +12,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What a switch reports, read in this order: on a new connection a summary of its flows; its
- * meters; its flows, unless the summary proves which they are.
+ * What a switch reports, read in this order: a summary of its flows; its meters; its flows, unless
+ * the summary proves which they are.
  */
 final class SwitchInventory {
   private final Meters meters = new Meters();
@@ -73,13 +73,12 @@ final class SwitchInventory {
   }
 
   /**
-   * Whether it is time to read the switch again.
+   * Whether it is time to compare the switch again.
    *
    * @param every interval; zero for never
-   * @param now time by {@link Scheduler#nanos}
    */
-  boolean isDue(Duration every, long now) {
-    return !every.isZero() && now - comparedNanos > every.toNanos();
+  boolean isDue(Duration every, Alarm alarm) {
+    return !every.isZero() && alarm.isDue(comparedNanos + every.toNanos());
   }
 
   /**

@@ -67,7 +67,7 @@ final class SwitchSession {
     this.directory = board.directory();
     this.settings = board.shared().settings();
     this.chassis = chassis;
-    this.dialogue = new Dialogue(outbox, settings.replyLimit(), board.shared().scheduler(), xid);
+    this.dialogue = new Dialogue(outbox, settings.replyLimit(), connection.alarm(), xid);
     this.masterRole =
         new MasterRole(
             this,
@@ -83,7 +83,7 @@ final class SwitchSession {
     this.meterDrops =
         new MeterDrops(
             outbox,
-            settings.keepalive().multipliedBy(3),
+            settings.meterReadings(),
             board.shared().unsampled()::add,
             board.shared().scheduler().nanos());
   }
@@ -153,26 +153,27 @@ final class SwitchSession {
                     .lastError(switchProblems.lastError()));
   }
 
-  /** Whether nothing is due for a while. */
-  boolean isQuiet() {
-    return masterRole.granted() && flows.isQuiet();
+  Alarm alarm() {
+    return connection.alarm();
   }
 
-  void tick(long now) {
-    masterRole.tick(now);
+  /** Does what is due. */
+  void check() {
+    masterRole.check();
     if (dialogue.isIn(SessionStage.CURRENT)) {
-      flows.tick(now);
+      flows.check();
     } else if (dialogue.isIn(SessionStage.BUNDLE) && outbox.progressed()) {
       dialogue.extend();
-    } else if (dialogue.isOverdue(now)) {
+    } else if (dialogue.isOverdue()) {
       overdue();
     }
-    countDrops(now);
+    countDrops();
   }
 
-  private void countDrops(long now) {
-    if (dialogue.isIn(SessionStage.CURRENT) && flows.meters().possible() && meterDrops.isDue(now)) {
-      meterDrops.ask(dialogue.nextXid(), now);
+  private void countDrops() {
+    if (dialogue.isIn(SessionStage.CURRENT)
+        && meterDrops.isDue(flows.meters(), connection.packets().lastPacket(), alarm())) {
+      meterDrops.ask(dialogue.nextXid(), board.shared().scheduler().nanos());
     }
   }
 
@@ -238,7 +239,7 @@ final class SwitchSession {
   /** Reports that the switch has the flows of a revision. */
   void installed(long revision) {
     endTurn();
-    countDrops(board.shared().scheduler().nanos());
+    countDrops();
     board.installed(this, channel, revision);
   }
 

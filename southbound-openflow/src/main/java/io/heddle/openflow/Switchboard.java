@@ -12,6 +12,7 @@ import io.heddle.openflow.wire.ChannelEnd;
 import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.plan.Plans;
 import io.heddle.punt.PacketInReceiver;
+import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.tls.TlsPeer;
 import io.heddle.v1.Chassis;
@@ -37,6 +38,10 @@ import org.slf4j.LoggerFactory;
 final class Switchboard {
   private static final Logger LOG = LoggerFactory.getLogger(Switchboard.class);
 
+  /** Time between checks of the few facts that change without an event. */
+  private static final Duration CHECKS = Duration.ofSeconds(1);
+
+  private final Alarm alarm;
   private final GenerationIds generationIds;
   private final SessionResources shared;
   private final SwitchStates states;
@@ -68,6 +73,7 @@ final class Switchboard {
       OpenflowSettings settings,
       Executor executor,
       Executor puntPool,
+      Loop clock,
       Scheduler scheduler) {
     this.scheduler = scheduler;
     this.generationIds = generationIds;
@@ -82,12 +88,14 @@ final class Switchboard {
             new Deputies(directory, packetInReceiver),
             packetInReceiver,
             puntPool,
+            clock,
             scheduler);
     this.shared = new SessionResources(plans, packets, settings, scheduler);
     this.waiting = new WaitingConnections(settings.waitingConnections());
     this.own = new OwnedChassis(progress, problems, settings.absence());
     this.connectionProblems = new ConnectionProblems(problems, scheduler);
     this.executor = executor;
+    this.alarm = shared.alarm(() -> executor.execute(this::check));
   }
 
   SessionResources shared() {
@@ -141,7 +149,8 @@ final class Switchboard {
     var now = directory.ownership();
     appliedEpoch = now.epoch();
     hadOwners = now.agreed();
-    shared.packets().deputies().update();
+    updateDeputies();
+    alarm.soon();
     own.divided(directory.network(), now, assigned.keySet(), scheduler.nanos());
     assigned.forEach(
         (chassis, connection) -> {
@@ -286,6 +295,7 @@ final class Switchboard {
 
   private void released(UUID chassis, OpenflowConnection connection, ChannelEnd ending) {
     assigned.remove(chassis);
+    own.disconnected(chassis, scheduler.nanos());
     loseControl(chassis);
     if (directory.contains(chassis)) {
       states.lost(chassis, connection.state(), ending);
@@ -342,20 +352,23 @@ final class Switchboard {
         });
   }
 
-  /** Does periodic work. To be called several times a second. */
-  void tick() {
-    shared.packets().deputies().update();
-    open.forEach(OpenflowConnection::tick);
+  /** Its cost does not depend on the connected switches, which have alarms of their own. */
+  private void check() {
+    alarm.after(CHECKS);
+    updateDeputies();
+    // A member that diverges loses its chassis without a commit.
+    if (hadOwners && !directory.ownership().agreed()) {
+      divided();
+    }
+    connectionProblems.forgetOld();
+    checkAbsent();
+    own.deadlines().forEach(alarm::set);
+  }
 
-    executor.execute(
-        () -> {
-          // A member that diverges loses its chassis without a commit.
-          if (hadOwners && !directory.ownership().agreed()) {
-            divided();
-          }
-          connectionProblems.forgetOld();
-          checkAbsent();
-        });
+  private void updateDeputies() {
+    if (shared.packets().deputies().update(scheduler.nanos())) {
+      open.forEach(OpenflowConnection::beginPulses);
+    }
   }
 
   private void checkAbsent() {

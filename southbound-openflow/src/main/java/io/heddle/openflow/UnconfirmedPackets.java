@@ -3,10 +3,11 @@ package io.heddle.openflow;
 import io.heddle.openflow.message.Receipt;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.runtime.Scheduler;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
 
 /**
  * The packet-ins of one switch for which no other member has sent a receipt. Not thread-safe. Times
@@ -41,12 +42,17 @@ final class UnconfirmedPackets {
     lastReceipt = now;
   }
 
-  /** Whether a receipt is overdue by at least this delay. */
-  boolean areOverdue(Duration delay, long now) {
-    long late = now - delay.toNanos();
-    return late - lastReceipt >= Deputies.SILENCE.toNanos()
-        || (!held.isEmpty()
-            && late - held.values().iterator().next().since() >= Deputies.PATIENCE.toNanos());
+  /**
+   * When the next receipts are due.
+   *
+   * @param pulses see {@link Deputies#pulses}
+   */
+  LongStream deadlines(OptionalLong pulses) {
+    return LongStream.concat(
+        pulses.stream().map(since -> Math.max(since, lastReceipt) + Deputies.SILENCE.toNanos()),
+        held.values().stream()
+            .limit(1)
+            .mapToLong(one -> one.since() + Deputies.PATIENCE.toNanos()));
   }
 
   /** Removes and returns the packets. */

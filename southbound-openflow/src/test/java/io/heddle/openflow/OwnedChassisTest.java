@@ -137,7 +137,7 @@ class OwnedChassisTest {
     progress.reported("m2", new Progress.Report(2, 10));
     assertTrue(installed().isDone());
 
-    own.tick(network(), NOTHING, Set.of(hv2), at(25));
+    own.disconnected(hv2, at(25));
     own.divided(network(), AGAIN, Set.of(hv1), at(30));
     progress.reported("m2", new Progress.Report(3, 10));
     own.installed(hv1, 10);

@@ -60,6 +60,7 @@ public final class Meters {
 
   private final Set<Integer> refused = new HashSet<>();
   private boolean possible = true;
+  private boolean samples;
 
   /**
    * Takes the limit from the meter features.
@@ -73,6 +74,11 @@ public final class Meters {
   /** Whether the datapath supports meters. */
   public boolean possible() {
     return possible;
+  }
+
+  /** Whether some of the meters limit samples. */
+  public boolean limitSamples() {
+    return samples;
   }
 
   /** Returns the kind of packet-ins that a meter limits; empty if it limits other traffic. */
@@ -152,6 +158,7 @@ public final class Meters {
       }
     }
     installed.keySet().retainAll(all.keySet());
+    samples = false;
     kinds.clear();
     kinds.putAll(needed.kinds);
     all.values().forEach(limit -> install(out, xid, limit));
@@ -171,6 +178,7 @@ public final class Meters {
 
   /** Adds the meter, or changes it if it has another limit. */
   private void install(MessageBuffer out, int xid, Limit limit) {
+    samples |= Meter.limitsSamples(limit.id());
     var before = installed.put(limit.id(), Optional.of(limit));
     if (!Optional.of(limit).equals(before)) {
       Requests.meter(out, xid, before == null ? Protocol.METER_ADD : Protocol.METER_MODIFY, limit);

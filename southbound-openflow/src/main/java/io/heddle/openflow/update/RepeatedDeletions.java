@@ -33,8 +33,9 @@ public final class RepeatedDeletions {
     }
   }
 
-  public boolean isEmpty() {
-    return waiting.isEmpty();
+  /** When the next repetition is due. */
+  public Optional<Long> next() {
+    return Optional.ofNullable(waiting.peek()).map(Repetition::due);
   }
 
   /**
