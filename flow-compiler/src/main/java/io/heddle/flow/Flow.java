@@ -2,6 +2,9 @@ package io.heddle.flow;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.hash.Hashing;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -11,6 +14,9 @@ import java.util.function.Consumer;
  * equal, and a switch that has a cookie has the flow.
  */
 public final class Flow {
+  /** The length of an action as text. */
+  private static final int TYPICAL_ACTION = 40;
+
   private static final List<DropCause> CAUSES = List.of(DropCause.values());
   private static final byte UNDECLARED = -1;
 
@@ -229,9 +235,55 @@ public final class Flow {
 
   public long cookie() {
     if (cookie == 0) {
-      cookie = Cookie.of(this);
+      cookie = hash();
     }
     return cookie;
+  }
+
+  /**
+   * Hashes numbers directly, and actions as text. The result is the same in all releases, or an
+   * upgrade would replace every flow. Guava's own buffer would take each character singly.
+   */
+  private long hash() {
+    var text = new StringBuilder(TYPICAL_ACTION * actions.size());
+    actions.forEach(action -> text.append(action).append(','));
+    appendTables(actions, text);
+    var chars = new char[text.length()];
+    text.getChars(0, chars.length, chars, 0);
+    int numbers = 4 * Integer.BYTES + match.size() * (Integer.BYTES + 4 * Long.BYTES);
+    var out =
+        ByteBuffer.allocate(numbers + Character.BYTES * chars.length)
+            .order(ByteOrder.LITTLE_ENDIAN);
+    out.putInt(table.number()).putInt(priority).putInt(next == null ? -1 : next.number());
+    match.forEach(
+        (field, m) -> {
+          out.putInt(field.header());
+          out.putLong(m.value().high()).putLong(m.value().low());
+          out.putLong(m.mask().high()).putLong(m.mask().low());
+        });
+    // Marks the end of the match; no field has the header 0.
+    out.putInt(0).asCharBuffer().put(chars);
+    return Hashing.farmHashFingerprint64().hashBytes(out.array()).asLong();
+  }
+
+  /** The text of an action has the name of a table, but the switch gets its number. */
+  private static void appendTables(List<Action> actions, StringBuilder out) {
+    for (int i = 0; i < actions.size(); i++) {
+      var action = actions.get(i);
+      if (action instanceof Action.Resubmit resubmit) {
+        out.append((char) resubmit.table().number()).append((char) 0);
+      } else if (action instanceof Action.Ct ct && ct.next().isPresent()) {
+        out.append((char) ct.next().get().number()).append((char) 0);
+      } else if (action instanceof Action.Learn learn) {
+        out.append((char) learn.table().number()).append((char) 0);
+      } else if (action instanceof Action.Select select) {
+        out.append((char) select.next().number()).append((char) 0);
+      } else if (action instanceof Action.Apart apart) {
+        out.append((char) apart.next().number()).append((char) 0);
+      } else if (action instanceof Action.Clone clone) {
+        appendTables(clone.actions(), out);
+      }
+    }
   }
 
   /** Identifies a flow within a switch. */
