@@ -450,9 +450,10 @@
           <configuration>
             <argLine>${test.jvm} ${unit.jvm} ${unit.agent}</argLine>
             <groups>${unit.groups}</groups>
-            <!-- Tests expect the English messages of the C library. -->
+            <!-- Tests expect the English messages of the C library, and pass UTF-8 to programs. -->
             <environmentVariables>
               <LANGUAGE>en</LANGUAGE>
+              <LC_ALL>C.UTF-8</LC_ALL>
             </environmentVariables>
             <trimStackTrace>false</trimStackTrace>
             <properties>
@@ -484,6 +485,7 @@
             <classesDirectory>${project.build.outputDirectory}</classesDirectory>
             <environmentVariables>
               <LANGUAGE>en</LANGUAGE>
+              <LC_ALL>C.UTF-8</LC_ALL>
             </environmentVariables>
             <excludedGroups>${it.skipped}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
