@@ -89,7 +89,10 @@ class AbandonedCommitsTest {
     var store = new Recording();
     try (var grpc = new TestServer(store);
         var ovsdb =
-            OvsdbServer.of(store, raft.membership(), new OvsdbServerSettings("127.0.0.1", 0))) {
+            OvsdbServer.of(
+                store,
+                raft.membership(),
+                new OvsdbServerSettings("127.0.0.1", 0).withProbe(86_400))) {
       if (delay == Delay.GUARDS) {
         var guard =
             Guard.newBuilder().setName("g").setRule("isolated").setFrom("outside").setTo("port:p");

@@ -34,7 +34,7 @@ class AgentsTest {
   @Test
   void agentsCanOnlyWriteHeartbeats() throws Exception {
     var access = AccessControl.of(Files.writeString(folder.resolve("access"), "agent loopback\n"));
-    var settings = new OvsdbServerSettings("127.0.0.1", 0).withAccess(access);
+    var settings = new OvsdbServerSettings("127.0.0.1", 0).withProbe(86_400).withAccess(access);
     try (var store = RaftStore.open(StoreSettings.alone(folder.resolve("data")))) {
       var host =
           List.of(

@@ -6,6 +6,7 @@ import com.google.gson.JsonParser;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
+import io.heddle.model.Eventually;
 import io.heddle.northbound.ovsdb.json.Json;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -18,9 +19,6 @@ import java.util.List;
 
 /** A client that sends JSON over a plain socket. */
 final class JsonClient implements AutoCloseable {
-  /** Longer than any answer takes, even on a busy machine. */
-  private static final int PATIENCE_MILLISECONDS = 60_000;
-
   private final Socket socket;
   private final JsonReader reader;
   private volatile int requests;
@@ -31,7 +29,7 @@ final class JsonClient implements AutoCloseable {
 
   JsonClient(Socket socket) throws IOException {
     this.socket = socket;
-    socket.setSoTimeout(PATIENCE_MILLISECONDS);
+    socket.setSoTimeout(Eventually.PATIENCE_MILLIS);
     this.reader =
         new JsonReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
     // Allows several JSON values in one stream.

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.northbound.ovsdb.database.MemoryDatabase;
-import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +24,7 @@ class MessageOrderTest {
   @Test
   void updatesPrecedeTheReplyToTheirTransaction() throws Exception {
     var late = CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS);
-    var limits = OvsdbLimits.DEFAULT;
+    var limits = TestOvsdbServers.LIMITS;
     var schema = OvnSchema.database();
     var database = new MemoryDatabase(schema, limits.commits(), late);
     try (var server = TestOvsdbServers.open(0, limits, database);
@@ -40,7 +39,7 @@ class MessageOrderTest {
   @Test
   void pipelinedRequestsAreExecutedInOrder() throws Exception {
     int requests = 500;
-    try (var server = TestOvsdbServers.open(0, OvsdbLimits.DEFAULT);
+    try (var server = TestOvsdbServers.open(0, TestOvsdbServers.LIMITS);
         var peer = new JsonClient(server.address().getPort())) {
       for (int i = 0; i < requests; i++) {
         peer.send("transact", insert("s" + i));
@@ -58,7 +57,7 @@ class MessageOrderTest {
   @Test
   void resumedMonitorGetsOnlyMissedChanges() throws Exception {
     var since = "[\"OVN_Northbound\",1,{\"Logical_Switch\":[{\"columns\":[\"name\"]}]},\"%s\"]";
-    try (var server = TestOvsdbServers.open(0, OvsdbLimits.DEFAULT)) {
+    try (var server = TestOvsdbServers.open(0, TestOvsdbServers.LIMITS)) {
       String last;
       try (var peer = new JsonClient(server.address().getPort())) {
         peer.ask("transact", insert("before"));

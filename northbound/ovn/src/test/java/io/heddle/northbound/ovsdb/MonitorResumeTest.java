@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonArray;
-import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.StoreSettings;
@@ -33,7 +32,7 @@ class MonitorResumeTest {
         store,
         store.membership(),
         new OvsdbServerSettings(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), OvsdbLimits.DEFAULT));
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), TestOvsdbServers.LIMITS));
   }
 
   static JsonClient peer(OvsdbServer server) throws IOException {

@@ -53,7 +53,7 @@ class OvsdbTlsTest {
     access = AccessControl.of(file);
     access.watch(Duration.ofMillis(20), complaint -> {});
     store = RaftStore.open(StoreSettings.alone(folder.resolve("data")));
-    var settings = new OvsdbServerSettings("127.0.0.1", 0);
+    var settings = new OvsdbServerSettings("127.0.0.1", 0).withProbe(86_400);
     var tls = Optional.of(new Tls(pki.files("heddle")));
     server = OvsdbServer.of(store, store.membership(), settings.withTls(tls).withAccess(access));
   }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** Read-only transactions bypass the log, keep their order, and do not delay other clients. */
 class ReadOnlyQueriesTest {
-  private static final OvsdbLimits LIMITS = OvsdbLimits.DEFAULT;
+  private static final OvsdbLimits LIMITS = TestOvsdbServers.LIMITS;
   private static final String NAMES =
       "{\"op\":\"select\",\"table\":\"Logical_Switch\",\"where\":[],\"columns\":[\"name\"]}";
 

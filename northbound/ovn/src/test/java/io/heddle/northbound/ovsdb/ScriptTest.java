@@ -59,7 +59,7 @@ class ScriptTest {
         new MemoryDatabase(
             SchemaFile.read(SchemaFile.OVN_NORTHBOUND), OvsdbLimits.DEFAULT.commits());
     try (var reference = new ReferenceServer(folder);
-        var server = TestOvsdbServers.open(0, OvsdbLimits.DEFAULT, database)) {
+        var server = TestOvsdbServers.open(0, TestOvsdbServers.LIMITS, database)) {
       assertEquals(
           String.join("\n", messages(reference.port(), lines)),
           String.join("\n", messages(server.address().getPort(), lines)));

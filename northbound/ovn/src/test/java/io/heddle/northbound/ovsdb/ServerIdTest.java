@@ -3,7 +3,6 @@ package io.heddle.northbound.ovsdb;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -17,8 +16,8 @@ class ServerIdTest {
 
   @Test
   void eachServerHasItsOwnId() throws Exception {
-    try (var server = TestOvsdbServers.open(0, OvsdbLimits.DEFAULT);
-        var other = TestOvsdbServers.open(0, OvsdbLimits.DEFAULT)) {
+    try (var server = TestOvsdbServers.open(0, TestOvsdbServers.LIMITS);
+        var other = TestOvsdbServers.open(0, TestOvsdbServers.LIMITS)) {
       assertEquals(ask(server), ask(server));
       assertNotEquals(ask(server), ask(other));
     }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
-import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.StoreSettings;
@@ -88,7 +87,7 @@ class SlowClientTest {
 
   @Test
   void slowClientGetsMissedChangesInOneUpdate() throws Exception {
-    var limits = OvsdbLimits.DEFAULT.withCommits(REMEMBERED);
+    var limits = TestOvsdbServers.LIMITS.withCommits(REMEMBERED);
     var settings =
         new OvsdbServerSettings(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), limits);
     try (var store = RaftStore.open(StoreSettings.alone(data));

@@ -1,5 +1,6 @@
 package io.heddle.northbound.ovsdb;
 
+import io.heddle.model.Eventually;
 import io.heddle.model.SettableMembership;
 import io.heddle.model.cluster.Membership.View;
 import io.heddle.model.ovn.northbound.OvnSchema;
@@ -14,6 +15,9 @@ import java.util.List;
 
 /** Starts OVSDB servers with OVN's northbound schema and rows in memory. */
 final class TestOvsdbServers {
+  /** The default limits without probes, which a {@link JsonClient} does not answer. */
+  static final OvsdbLimits LIMITS = OvsdbLimits.DEFAULT.withProbe(Eventually.NEVER);
+
   private TestOvsdbServers() {}
 
   static OvsdbServer open(int port, OvsdbLimits limits) throws CannotListenException {

@@ -54,7 +54,7 @@ class TransactionQueueTest {
 
   @Test
   void manyTransactionsOfOneClientDoNotBlockOthers() throws Exception {
-    try (var server = TestOvsdbServers.open(0, OvsdbLimits.DEFAULT, database());
+    try (var server = TestOvsdbServers.open(0, TestOvsdbServers.LIMITS, database());
         var greedy = new JsonClient(server.address().getPort());
         // Connections are spread over two threads, so one of these clients shares the greedy
         // client's.

@@ -11,7 +11,6 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.LastCommits;
 import io.heddle.model.store.Store;
 import io.heddle.northbound.ovsdb.json.Json;
-import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.v1.Transaction;
 import java.net.InetAddress;
@@ -35,7 +34,7 @@ class WaitingTransactionsTest {
 
   @Test
   void cancelledWaitIsAnsweredAndNotExecuted() throws Exception {
-    try (var server = TestOvsdbServers.open(0, OvsdbLimits.DEFAULT);
+    try (var server = TestOvsdbServers.open(0, TestOvsdbServers.LIMITS);
         var peer = new JsonClient(server.address().getPort())) {
       int waiting = peer.send("transact", WAIT);
       int other = peer.send("transact", WAIT);
@@ -66,7 +65,7 @@ class WaitingTransactionsTest {
             .substring(switches.indexOf(",{"))
             .replace("Logical_Switch", "Logical_Router")
             .replace("60000", "300");
-    try (var server = TestOvsdbServers.open(0, OvsdbLimits.DEFAULT);
+    try (var server = TestOvsdbServers.open(0, TestOvsdbServers.LIMITS);
         var peer = new JsonClient(server.address().getPort())) {
       int waiting = peer.send("transact", switches + routers + "]");
       peer.ask("transact", INSERT);
@@ -114,7 +113,7 @@ class WaitingTransactionsTest {
   void busyStoreIsReportedAndTheClientCanRetry() throws Exception {
     var settings =
         new OvsdbServerSettings(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), OvsdbLimits.DEFAULT);
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), TestOvsdbServers.LIMITS);
     try (var store = new Full();
         var server =
             OvsdbServer.of(store, new SettableMembership(View.alone("heddle", 1)), settings);
