@@ -55,8 +55,9 @@ final class Parts {
   }
 
   private static boolean active(Bundle bundle) {
-    var fragment = bundle.getHeaders().get(Constants.FRAGMENT_HOST) != null;
-    return bundle.getState() == (fragment ? Bundle.RESOLVED : Bundle.ACTIVE);
+    return bundle.getState() == Bundle.ACTIVE
+        || (bundle.getState() == Bundle.RESOLVED
+            && bundle.getHeaders("").get(Constants.FRAGMENT_HOST) != null);
   }
 
   /** Reports what keeps a component from working; returns how many of it work. */

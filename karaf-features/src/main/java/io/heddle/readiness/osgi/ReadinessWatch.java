@@ -175,7 +175,8 @@ public final class ReadinessWatch {
       log.debug("cannot check all components", e);
       report = new Report(0, List.of("components are starting or stopping"), List.of());
     }
-    return report.and(ports.check());
+    // Components open the ports, and each search for a missing one reads the kernel's tables.
+    return started || report.ready() ? report.and(ports.check()) : report;
   }
 
   private <T> Optional<T> service(Class<T> type) {
