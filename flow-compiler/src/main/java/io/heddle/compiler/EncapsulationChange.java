@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class EncapsulationChange implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EncapsulationChange.class);
 
-  /** Interval between two checks. */
+  /** Interval between two checks, while tunnels change. */
   static final Duration TURN = Duration.ofMillis(200);
 
   /**
@@ -58,6 +58,7 @@ public final class EncapsulationChange implements AutoCloseable {
   private final Function<Trial, CompletableFuture<Void>> start;
   private final Scheduler scheduler;
   private final PeriodicWriter writer;
+  private final Store.Subscription commits;
 
   /** When all switches were first seen to have the flows for a use. Used only by the writer. */
   private final Map<Begun, Long> installed = new HashMap<>();
@@ -92,6 +93,8 @@ public final class EncapsulationChange implements AutoCloseable {
             TURN,
             () -> write(store.snapshot()),
             fault -> LOG.warn("Cannot write the use of tunnels yet", fault));
+    this.commits = store.subscribe((after, changes) -> writer.wake());
+    writer.onlyWhile(() -> !isIdle(store.snapshot()));
   }
 
   private CompletableFuture<?> write(Snapshot snapshot) {
@@ -110,9 +113,14 @@ public final class EncapsulationChange implements AutoCloseable {
             });
   }
 
+  private boolean isIdle(Snapshot snapshot) {
+    return (snapshot.rows(SharedTunnel.class).isEmpty() && trials.isEmpty())
+        || snapshot.revision() == idle;
+  }
+
   private List<Operation> edits(Snapshot snapshot) {
     var rows = snapshot.rows(SharedTunnel.class).values();
-    if ((rows.isEmpty() && trials.isEmpty()) || snapshot.revision() == idle) {
+    if (isIdle(snapshot)) {
       return List.of();
     }
     waits = false;
@@ -203,6 +211,7 @@ public final class EncapsulationChange implements AutoCloseable {
 
   @Override
   public void close() {
+    commits.close();
     writer.close();
   }
 }

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** At most one deadline for each key. Times are nanoseconds of one clock. */
@@ -17,6 +18,11 @@ public final class Deadlines<K> {
     clear(key);
     times.put(key, at);
     order.computeIfAbsent(at, t -> new LinkedHashSet<>()).add(key);
+  }
+
+  /** The earliest deadline. */
+  public Optional<Long> first() {
+    return Optional.ofNullable(order.firstEntry()).map(Map.Entry::getKey);
   }
 
   public void clear(K key) {

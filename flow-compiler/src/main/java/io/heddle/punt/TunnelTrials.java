@@ -43,8 +43,15 @@ public final class TunnelTrials {
   private final Map<Trial, CompletableFuture<Void>> open = new ConcurrentHashMap<>();
   private final Map<UUID, Latest> first = new ConcurrentHashMap<>();
 
+  private volatile Runnable started = () -> {};
+
   TunnelTrials(Store store) {
     this.store = store;
+  }
+
+  /** Sets the only listener for new trials. It must not block. */
+  public void onStart(Runnable listener) {
+    started = listener;
   }
 
   /** Starts a trial. The future completes when it has passed; cancelling it ends the trial. */
@@ -52,6 +59,7 @@ public final class TunnelTrials {
     var passed = new CompletableFuture<Void>();
     open.put(trial, passed);
     BackgroundTasks.whenComplete(passed, (nothing, failure) -> open.remove(trial, passed));
+    started.run();
     return passed;
   }
 

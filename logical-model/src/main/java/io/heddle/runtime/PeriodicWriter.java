@@ -2,6 +2,8 @@ package io.heddle.runtime;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -14,6 +16,9 @@ public final class PeriodicWriter implements AutoCloseable {
   private final Duration pause;
   private final Supplier<CompletableFuture<?>> task;
   private final Consumer<Throwable> report;
+
+  private final AtomicBoolean planned = new AtomicBoolean(true);
+  private volatile BooleanSupplier needed = () -> true;
 
   /** Used only by the loop. */
   private boolean failing;
@@ -35,6 +40,18 @@ public final class PeriodicWriter implements AutoCloseable {
     loop.execute(this::run);
   }
 
+  /** Pauses until {@link #wake} whenever the condition does not hold after a run. */
+  public void onlyWhile(BooleanSupplier condition) {
+    needed = condition;
+  }
+
+  /** Any thread may call this after a change that can make the condition hold. */
+  public void wake() {
+    if (planned.compareAndSet(false, true)) {
+      loop.after(pause, this::run);
+    }
+  }
+
   private void run() {
     try {
       var run = task.get();
@@ -46,7 +63,10 @@ public final class PeriodicWriter implements AutoCloseable {
   }
 
   private void ended(Throwable failure) {
-    loop.after(pause, this::run);
+    planned.set(false);
+    if (failure != null || needed.getAsBoolean()) {
+      wake();
+    }
     if (failure != null && !failing) {
       report.accept(failure);
     }

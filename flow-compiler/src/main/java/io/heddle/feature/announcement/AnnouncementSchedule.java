@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.PriorityQueue;
 
 /**
@@ -69,6 +70,11 @@ final class AnnouncementSchedule {
 
   void cancel(Announcement what) {
     turns.remove(what);
+  }
+
+  /** Nothing is due before this time. */
+  Optional<Long> next() {
+    return Optional.ofNullable(order.peek()).map(Turn::at);
   }
 
   /** Returns what is due, and plans what follows. */

@@ -13,6 +13,7 @@ import io.heddle.punt.Injection;
 import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketSender;
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Assembly;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
@@ -60,6 +62,7 @@ final class Announcer implements PacketInHandler {
 
   private final Store.Subscription subscription;
   private final Assembly running = new Assembly();
+  private volatile Optional<Alarm> alarm = Optional.empty();
 
   /**
    * Sends nothing before {@link #start}.
@@ -79,12 +82,15 @@ final class Announcer implements PacketInHandler {
    * @param loop is closed with this object
    */
   Announcer start(Loop loop) {
-    running.add(loop).every(Duration.ofMillis(TICK_MILLIS), this::tick);
+    alarm =
+        Optional.of(new Alarm(running.add(loop), time, Duration.ofMillis(TICK_MILLIS), this::tick));
+    alarm.get().soon();
     return this;
   }
 
   private void committed(Snapshot after, List<Change> changes) {
     commits.add(new Commit(after, changes, time.getAsLong()));
+    alarm.ifPresent(Alarm::soon);
   }
 
   /**
@@ -114,6 +120,7 @@ final class Announcer implements PacketInHandler {
         .of(chassis)
         .collect(Collectors.groupingBy(this::schedule))
         .forEach((schedule, there) -> schedule.repeat(there, time.getAsLong()));
+    alarm.ifPresent(Alarm::soon);
   }
 
   /** Sends what is due. Routers come first, so that many new VMs delay no failover. */
@@ -124,6 +131,9 @@ final class Announcer implements PacketInHandler {
     var due = new ArrayList<>(routers.due(now, MOST_AT_ONCE));
     due.addAll(vms.due(now, MOST_AT_ONCE - due.size()));
     due.forEach(one -> send(one, segments));
+    for (var schedule : List.of(routers, vms)) {
+      alarm.ifPresent(started -> schedule.next().ifPresent(started::at));
+    }
   }
 
   /**

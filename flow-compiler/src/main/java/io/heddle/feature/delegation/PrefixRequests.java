@@ -24,6 +24,7 @@ import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
@@ -38,8 +39,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Requests and renews the prefixes of router ports, and writes them to {@code ipv6_prefix}. The
@@ -47,8 +46,6 @@ import org.slf4j.LoggerFactory;
  * its prefix if the lease expires.
  */
 final class PrefixRequests implements PacketInHandler {
-  private static final Logger LOG = LoggerFactory.getLogger(PrefixRequests.class);
-
   private static final String SOURCE = "prefixes";
   private static final Duration TICK = Duration.ofMillis(250);
 
@@ -71,6 +68,7 @@ final class PrefixRequests implements PacketInHandler {
   private final Store.Subscription subscription;
   private final Scheduler scheduler;
   private final Loop loop;
+  private final Alarm alarm;
 
   // Guarded by this.
   private final Links links = new Links();
@@ -84,6 +82,7 @@ final class PrefixRequests implements PacketInHandler {
   PrefixRequests(PacketInServices services) {
     this.scheduler = services.scheduler();
     this.loop = services.loop(SOURCE);
+    this.alarm = new Alarm(loop, scheduler::nanos, TICK, this::tick);
     this.store = services.store();
     this.problems = services.problems();
     this.switches = services.switches();
@@ -92,7 +91,6 @@ final class PrefixRequests implements PacketInHandler {
       this.snapshot = subscription.from();
       snapshot.rows(LogicalRouterPort.class).values().forEach(this::add);
     }
-    loop.every(TICK, this::tick);
   }
 
   private long now() {
@@ -102,6 +100,7 @@ final class PrefixRequests implements PacketInHandler {
   private void add(Row port) {
     if (DelegationPorts.receives(port.as(LogicalRouterPort.class))) {
       receivers.add(port.uuid());
+      alarm.soon();
     }
   }
 
@@ -135,19 +134,18 @@ final class PrefixRequests implements PacketInHandler {
   }
 
   private void tick() {
-    try {
-      var edits = step(now());
-      if (!edits.isEmpty()) {
-        BackgroundTasks.whenComplete(
-            store.commit(Edit.observation(edits)), (outcome, fault) -> written());
-      }
-    } catch (RuntimeException fault) {
-      LOG.error("could not request prefixes", fault);
+    var edits = step(now());
+    if (!edits.isEmpty()) {
+      BackgroundTasks.whenComplete(
+          store.commit(Edit.observation(edits)), (outcome, fault) -> written());
     }
   }
 
   /** Sends the messages that are due, and returns the edits to commit. */
   private synchronized List<Operation> step(long now) {
+    if (!receivers.isEmpty()) {
+      alarm.soon();
+    }
     if (changed) {
       changed = false;
       exits.clear();

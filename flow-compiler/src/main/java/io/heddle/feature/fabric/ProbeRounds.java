@@ -1,5 +1,6 @@
 package io.heddle.feature.fabric;
 
+import com.google.common.collect.Iterables;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -7,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -16,7 +18,8 @@ import java.util.stream.Stream;
 
 /**
  * Chooses the tunnels to probe next and decides which are broken. A tunnel whose probe was lost is
- * probed in each round until an answer comes. Not thread-safe.
+ * probed in each round until an answer comes. New chassis, and those that have just lost a probe,
+ * have the next turn. Not thread-safe.
  */
 final class ProbeRounds {
   private final int probes;
@@ -65,18 +68,25 @@ final class ProbeRounds {
     pairs.stream()
         .flatMap(p -> Stream.of(p.from(), p.to()))
         .forEach(c -> lost.merge(c, 1, Integer::sum));
+    unanswered.forEach(
+        (pair, times) -> {
+          if (times == 1 && sources.remove(pair.from())) {
+            sources.addFirst(pair.from());
+          }
+        });
     for (int i = Math.min(sources.size(), probes); i > 0; i--) {
       var source = sources.removeFirst();
       sources.addLast(source);
-      var target = after(source, last.get(source));
-      if (target != null) {
+      var next = nextTarget(source, exists);
+      if (next.isPresent()) {
+        var target = next.get();
         last.put(source, target);
         var pair = new ChassisPair(source, target);
         boolean known =
             unanswered.containsKey(pair)
                 || lost.getOrDefault(source, 0) >= TunnelCheckLimits.OF_ONE_CHASSIS
                 || lost.getOrDefault(target, 0) >= TunnelCheckLimits.OF_ONE_CHASSIS;
-        if (!known && exists.test(pair) && unanswered.size() < TunnelCheckLimits.SUSPECTS) {
+        if (!known && unanswered.size() < TunnelCheckLimits.SUSPECTS) {
           pairs.add(pair);
         }
       }
@@ -87,19 +97,13 @@ final class ProbeRounds {
     return pairs;
   }
 
-  /**
-   * The target after {@code previous}, in the order of UUIDs; null if there is no other chassis.
-   */
-  private UUID after(UUID source, UUID previous) {
-    var next = previous == null ? targets.higher(source) : targets.higher(previous);
-    if (next == null && !targets.isEmpty()) {
-      next = targets.first();
-    }
-    if (source.equals(next)) {
-      next = targets.higher(source);
-      next = next == null ? targets.first() : next;
-    }
-    return source.equals(next) ? null : next;
+  /** The next chassis to which the source has a tunnel, in the order of UUIDs. */
+  private Optional<UUID> nextTarget(UUID source, Predicate<ChassisPair> exists) {
+    var previous = last.getOrDefault(source, source);
+    return Iterables.tryFind(
+            Iterables.concat(targets.tailSet(previous, false), targets.headSet(previous, true)),
+            target -> !target.equals(source) && exists.test(new ChassisPair(source, target)))
+        .toJavaUtil();
   }
 
   void answered(ChassisPair pair) {

@@ -10,6 +10,8 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.punt.PacketInServices;
 import io.heddle.punt.TunnelTrials;
 import io.heddle.punt.TunnelTrials.Trial;
+import io.heddle.runtime.Alarm;
+import io.heddle.runtime.Loop;
 import io.heddle.v1.Chassis;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,6 +34,7 @@ final class TrialProbes {
   private record Running(CompletableFuture<Void> passed, long since, TrialRounds rounds) {}
 
   private final PacketInServices services;
+  private final Alarm alarm;
 
   /** In the order of their turns. */
   private final Map<Trial, Running> running = new LinkedHashMap<>();
@@ -45,12 +48,16 @@ final class TrialProbes {
   private final Map<Integer, UUID> byKey = new HashMap<>();
   private final Map<UUID, Set<TunnelProtocol>> protocols = new HashMap<>();
 
-  TrialProbes(PacketInServices services) {
+  TrialProbes(PacketInServices services, Loop loop) {
     this.services = services;
+    this.alarm =
+        new Alarm(loop, services.scheduler()::nanos, TunnelCheckLimits.TRIAL_TICK, this::run);
+    services.trials().onStart(alarm::soon);
+    alarm.soon();
   }
 
   /** Sends the probes of one round, and ends the trials that have passed. */
-  synchronized void run() {
+  private synchronized void run() {
     var open = services.trials().open();
     running.values().removeIf(state -> state.passed().isDone());
     if (open.isEmpty() && reported.isEmpty()) {
@@ -72,6 +79,7 @@ final class TrialProbes {
       }
     }
     report();
+    alarm.soon();
   }
 
   /**

@@ -30,18 +30,14 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds tunnels that carry nothing, because of a wrong address, a blocked port or a bad cable, and
- * those that lose long packets ({@link LongProbes}). Each chassis of this member probes one other
- * chassis at a time ({@link TunnelProbes}), so the work grows with the number of chassis and not
- * with that of tunnels. A chassis that no other one reaches is found within seconds, a single
- * broken tunnel when its turn comes.
+ * those that lose long packets ({@link LongProbes}). The chassis of this member take turns in
+ * probing one other chassis ({@link TunnelProbes}), within a budget that does not depend on their
+ * number.
  */
 final class TunnelCheck implements PacketInHandler {
-  private static final Logger LOG = LoggerFactory.getLogger(TunnelCheck.class);
   private static final String SOURCE = "tunnels";
 
   private static final int SHORT = TunnelProbes.SHORT;
@@ -76,8 +72,7 @@ final class TunnelCheck implements PacketInHandler {
     this.tunnels = services.tunnels();
     this.ownership = services.ownership();
     this.switches = services.switches();
-    this.trials = new TrialProbes(services);
-    loop.every(TunnelCheckLimits.TRIAL_TICK, trials::run);
+    this.trials = new TrialProbes(services, loop);
     loop.every(TunnelCheckLimits.TICK, this::run);
   }
 
@@ -101,22 +96,16 @@ final class TunnelCheck implements PacketInHandler {
   }
 
   private void run() {
-    try {
-      var snapshot = store.snapshot();
-      // Members of an older version install no flows that return probes.
-      if (FormatVersion.of(snapshot) >= FormatVersion.TUNNEL_PROBES) {
-        synchronized (this) {
-          follow(snapshot);
-          longProbes.suspects().forEach(pair -> probe(pair, SHORT, 0));
-          longProbes
-              .next(this::exists)
-              .forEach(pair -> probe(pair, mtu(pair) + Mtu.ETHERNET, LONG));
-          rounds.next(this::exists).forEach(pair -> probe(pair, SHORT, 0));
-        }
-        problems.replace(SOURCE, report(snapshot));
+    var snapshot = store.snapshot();
+    // Members of an older version install no flows that return probes.
+    if (FormatVersion.of(snapshot) >= FormatVersion.TUNNEL_PROBES) {
+      synchronized (this) {
+        follow(snapshot);
+        longProbes.suspects().forEach(pair -> probe(pair, SHORT, 0));
+        longProbes.next(this::exists).forEach(pair -> probe(pair, mtu(pair) + Mtu.ETHERNET, LONG));
+        rounds.next(this::exists).forEach(pair -> probe(pair, SHORT, 0));
       }
-    } catch (RuntimeException fault) {
-      LOG.error("could not check the tunnels", fault);
+      problems.replace(SOURCE, report(snapshot));
     }
   }
 

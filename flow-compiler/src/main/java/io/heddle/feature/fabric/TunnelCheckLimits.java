@@ -8,10 +8,10 @@ final class TunnelCheckLimits {
   static final Duration TICK = Duration.ofSeconds(2);
 
   /** Chassis that probe their next tunnel at a time; further chassis take turns. */
-  static final int PROBES = 400;
+  static final int PROBES = 50;
 
   /** The same for probes of full size, which are less urgent. */
-  static final int LONG_PROBES = 100;
+  static final int LONG_PROBES = 10;
 
   /** Maximum size in bytes of a probe, which must fit into an OpenFlow message. */
   static final int LENGTH = 60_000;

@@ -49,6 +49,11 @@ final class ActiveFunctions {
     }
   }
 
+  /** Whether {@link #write} must be called again. */
+  synchronized boolean isBusy() {
+    return writing || seen != store.snapshot().revision();
+  }
+
   private List<Operation> edits(Snapshot snapshot) {
     var edits = new ArrayList<Operation>();
     for (var row : snapshot.rows(NetworkFunctionGroup.class).values()) {

@@ -105,6 +105,11 @@ final class MonitorRows {
     }
   }
 
+  /** Whether {@link #write} must be called again. */
+  synchronized boolean isBusy() {
+    return !marked.isEmpty();
+  }
+
   /** The marked rows; none while a commit is under way. */
   private synchronized List<UUID> take() {
     return writing ? List.of() : List.copyOf(marked);

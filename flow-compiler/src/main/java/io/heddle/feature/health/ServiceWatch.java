@@ -18,6 +18,7 @@ import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.ChassisTemplateVar;
@@ -29,6 +30,7 @@ import io.heddle.v1.LogicalSwitchPortHealthCheck;
 import io.heddle.v1.Migration;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.NetworkFunction;
+import io.heddle.v1.NetworkFunctionGroup;
 import io.heddle.v1.NetworkFunctionHealthCheck;
 import io.heddle.v1.ServiceMonitor;
 import java.util.HashMap;
@@ -69,6 +71,7 @@ final class ServiceWatch implements PacketInHandler {
   private final Store.Subscription subscription;
   private final Scheduler scheduler;
   private final Loop loop;
+  private final Alarm alarm;
   private final RandomGenerator random;
 
   // Guarded by this.
@@ -84,6 +87,7 @@ final class ServiceWatch implements PacketInHandler {
   ServiceWatch(PacketInServices services) {
     this.scheduler = services.scheduler();
     this.loop = services.loop("health");
+    this.alarm = new Alarm(loop, scheduler::nanos, HealthLimits.TICK, this::run);
     this.random = scheduler.random();
     this.nextUpdate = scheduler.nanos();
     this.ownership = services.ownership();
@@ -95,7 +99,7 @@ final class ServiceWatch implements PacketInHandler {
       this.subscription = valid.subscribe(this::committed);
       this.snapshot = subscription.from();
     }
-    loop.every(HealthLimits.TICK, this::run);
+    alarm.soon();
   }
 
   private synchronized void committed(Snapshot after, List<Change> changes) {
@@ -104,6 +108,9 @@ final class ServiceWatch implements PacketInHandler {
       outdated = true;
       long settled = scheduler.nanos() + HealthLimits.SETTLING.toNanos();
       nextUpdate = settled - nextUpdate > 0 ? settled : nextUpdate;
+    }
+    if (outdated || !after.rows(NetworkFunctionGroup.class).isEmpty()) {
+      alarm.soon();
     }
   }
 
@@ -176,10 +183,12 @@ final class ServiceWatch implements PacketInHandler {
     one.check().note(result, scheduler.nanos());
     enqueue(row, one.check());
     rows.mark(row);
+    alarm.soon();
   }
 
   private void enqueue(UUID row, ServiceCheck check) {
     queue.add(new Due(check.due(), row, check));
+    alarm.at(check.due());
   }
 
   private void run() {
@@ -193,9 +202,16 @@ final class ServiceWatch implements PacketInHandler {
       while (!queue.isEmpty() && queue.peek().at() - now <= 0) {
         attend(queue.poll(), now);
       }
+      Optional.ofNullable(queue.peek()).map(Due::at).ifPresent(alarm::at);
+      if (outdated) {
+        alarm.at(nextUpdate);
+      }
     }
     rows.write(this::wanted);
     functions.write();
+    if (rows.isBusy() || functions.isBusy()) {
+      alarm.soon();
+    }
   }
 
   private void attend(Due due, long now) {

@@ -23,6 +23,7 @@ import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.topology.LinkedSwitches;
@@ -39,8 +40,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Learns from the messages of VMs which groups they belong to, and writes that to {@link IgmpGroup}
@@ -49,7 +48,6 @@ import org.slf4j.LoggerFactory;
  * survive a restart, a new owner of the chassis and the migration of the VM.
  */
 final class MembershipWatch implements PacketInHandler {
-  private static final Logger LOG = LoggerFactory.getLogger(MembershipWatch.class);
   private static final String SOURCE = "multicast";
 
   private final Problems problems;
@@ -60,6 +58,7 @@ final class MembershipWatch implements PacketInHandler {
   private final Store.Subscription subscription;
   private final Scheduler scheduler;
   private final Loop loop;
+  private final Alarm alarm;
 
   // Guarded by this.
   private final SnoopedSwitches switches = new SnoopedSwitches();
@@ -78,6 +77,7 @@ final class MembershipWatch implements PacketInHandler {
   MembershipWatch(PacketInServices services) {
     this.scheduler = services.scheduler();
     this.loop = services.loop(SOURCE);
+    this.alarm = new Alarm(loop, scheduler::nanos, MulticastLimits.TICK, this::run);
     this.nextSweep = scheduler.nanos() + MulticastLimits.SWEEP.toNanos();
     this.nextQueries = scheduler.nanos() + MulticastLimits.QUERY_TICK.toNanos();
     this.problems = services.problems();
@@ -92,7 +92,7 @@ final class MembershipWatch implements PacketInHandler {
       switches.begin(snapshot);
       snapshot.rows(IgmpGroup.class).values().forEach(row -> written(row.as(IgmpGroup.class)));
     }
-    loop.every(MulticastLimits.TICK, this::run);
+    alarm.soon();
   }
 
   private synchronized void committed(Snapshot after, List<io.heddle.model.state.Change> changes) {
@@ -139,6 +139,7 @@ final class MembershipWatch implements PacketInHandler {
               } else if (message instanceof Report report) {
                 sender(chassis, packet).ifPresent(port -> reported(report, port));
               }
+              alarm.soon();
             });
   }
 
@@ -242,22 +243,23 @@ final class MembershipWatch implements PacketInHandler {
   }
 
   private void run() {
-    try {
-      synchronized (this) {
-        long now = scheduler.nanos();
-        if (now - nextSweep >= 0) {
-          nextSweep = now + MulticastLimits.SWEEP.toNanos();
-          sweep(now);
-          reportFull();
-        }
-        if (now - nextQueries >= 0) {
-          nextQueries = now + MulticastLimits.QUERY_TICK.toNanos();
-          querier.tick(switches.all(), snapshot, now);
-        }
+    synchronized (this) {
+      long now = scheduler.nanos();
+      if (now - nextSweep >= 0) {
+        nextSweep = now + MulticastLimits.SWEEP.toNanos();
+        sweep(now);
+        reportFull();
       }
-      writer.flush();
-    } catch (RuntimeException fault) {
-      LOG.error("could not process multicast groups", fault);
+      if (now - nextQueries >= 0) {
+        nextQueries = now + MulticastLimits.QUERY_TICK.toNanos();
+        querier.tick(switches.all(), snapshot, now);
+      }
+      alarm.at(nextSweep);
+      alarm.at(nextQueries);
+    }
+    writer.flush();
+    if (writer.isBusy()) {
+      alarm.soon();
     }
   }
 

@@ -46,6 +46,11 @@ final class MembershipWriter {
     }
   }
 
+  /** Whether {@link #flush} must be called again. */
+  synchronized boolean isBusy() {
+    return writing || !unwritten.isEmpty();
+  }
+
   void flush() {
     var batch = take();
     if (!batch.isEmpty()) {

@@ -49,7 +49,9 @@ final class Querier {
   /** Sends the queries that are due. */
   void tick(Collection<Snooped> switches, Snapshot snapshot, long now) {
     due.keySet().retainAll(switches.stream().map(Snooped::uuid).toList());
-    connected.forEach(chassis -> askAt(chassis, switches, snapshot));
+    if (!switches.isEmpty()) {
+      connected.forEach(chassis -> askAt(chassis, switches, snapshot));
+    }
     connected.clear();
     switches.stream()
         .filter(one -> one.settings().queries().isPresent())

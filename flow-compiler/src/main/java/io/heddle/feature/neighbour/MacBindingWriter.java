@@ -40,6 +40,11 @@ final class MacBindingWriter {
     unwritten.put(neighbour, mac);
   }
 
+  /** Whether {@link #flush} must be called again. */
+  synchronized boolean isBusy() {
+    return writing || !unwritten.isEmpty();
+  }
+
   void flush() {
     var batch = take();
     if (!batch.isEmpty()) {

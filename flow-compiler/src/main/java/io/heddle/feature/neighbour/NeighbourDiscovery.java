@@ -30,6 +30,7 @@ import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.topology.LinkedSwitches;
@@ -45,8 +46,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the MAC addresses of routers' next hops that no port is known to have. It sends requests
@@ -57,7 +56,6 @@ import org.slf4j.LoggerFactory;
  * of the cluster may own. So each member sends the answers that it receives to all others.
  */
 public final class NeighbourDiscovery implements PacketInHandler {
-  private static final Logger LOG = LoggerFactory.getLogger(NeighbourDiscovery.class);
   static final String SOURCE = "neighbours";
 
   private final Problems problems;
@@ -85,10 +83,12 @@ public final class NeighbourDiscovery implements PacketInHandler {
   private final Store.Subscription subscription;
   private final Scheduler scheduler;
   private final Loop loop;
+  private final Alarm alarm;
 
   NeighbourDiscovery(PacketInServices services) {
     this.scheduler = services.scheduler();
     this.loop = services.loop(SOURCE);
+    this.alarm = new Alarm(loop, scheduler::nanos, NeighbourLimits.TICK, this::tick);
     this.searched = scheduler.nanos();
     this.problems = services.problems();
     this.memberMessenger = services.memberMessenger();
@@ -103,7 +103,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
     this.listening =
         memberMessenger.listen(
             SOURCE, (member, message) -> NeighbourReport.read(message).ifPresent(this::learn));
-    loop.every(NeighbourLimits.TICK, this::tick);
+    alarm.soon();
   }
 
   @Override
@@ -113,11 +113,13 @@ public final class NeighbourDiscovery implements PacketInHandler {
       case NEIGHBOUR_HEARD_ARP, NEIGHBOUR_HEARD_ND -> heard(packet);
       default -> announced(packet);
     }
+    alarm.soon();
   }
 
   @Override
   public synchronized void connected(UUID chassis, Injector back) {
     reconnected.add(chassis);
+    alarm.soon();
   }
 
   private synchronized void wanted(UUID chassis, PuntedPacket packet) {
@@ -177,26 +179,28 @@ public final class NeighbourDiscovery implements PacketInHandler {
   private synchronized void learn(NeighbourReport report) {
     if (!RouterMacs.contradict(report.neighbour(), report.mac(), links, snapshot)) {
       perform(table.heard(report.neighbour(), report.mac(), scheduler.nanos()));
+      alarm.soon();
     }
   }
 
   private void tick() {
-    try {
-      synchronized (this) {
-        long now = scheduler.nanos();
-        reconnected.take(snapshot, links).forEach(neighbour -> table.verify(neighbour, now));
-        if (now - searched >= NeighbourLimits.MONITORING.toNanos()) {
-          searched = now;
-          forgetContradicted();
-          MonitoredNextHops.forEach(
-              snapshot, links, (router, hop) -> perform(table.seek(router, hop, now)));
-        }
-        perform(table.tick(now));
-        reportProblems();
+    synchronized (this) {
+      long now = scheduler.nanos();
+      reconnected.take(snapshot, links).forEach(neighbour -> table.verify(neighbour, now));
+      if (now - searched >= NeighbourLimits.MONITORING.toNanos()) {
+        searched = now;
+        forgetContradicted();
+        MonitoredNextHops.forEach(
+            snapshot, links, (router, hop) -> perform(table.seek(router, hop, now)));
       }
-      macBindingWriter.flush();
-    } catch (RuntimeException fault) {
-      LOG.error("could not process neighbours", fault);
+      perform(table.tick(now));
+      reportProblems();
+      table.next().ifPresent(alarm::at);
+      alarm.at(searched + NeighbourLimits.MONITORING.toNanos());
+    }
+    macBindingWriter.flush();
+    if (macBindingWriter.isBusy()) {
+      alarm.soon();
     }
   }
 
@@ -235,6 +239,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
 
   private synchronized void committed(Snapshot after, List<Change> changes) {
     snapshot = after;
+    alarm.soon();
     for (var change : changes) {
       links.follow(change);
       routersChanged = routersChanged || RouterMacs.dependOn(change);

@@ -240,6 +240,11 @@ final class NeighbourTable {
                     }));
   }
 
+  /** When {@link #tick} has something to do. */
+  Optional<Long> next() {
+    return deadlines.first();
+  }
+
   /** Does what is due, up to a limit of requests. Routers take turns. */
   List<NeighbourAction> tick(long now) {
     var effects = new ArrayList<NeighbourAction>();

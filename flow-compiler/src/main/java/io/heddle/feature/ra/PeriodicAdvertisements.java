@@ -27,8 +27,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends unsolicited router advertisements (RFC 4861 section 6.2.4) on every chassis that has ports
@@ -38,8 +36,6 @@ import org.slf4j.LoggerFactory;
  * sent no unsolicited ones before. Ports that stopped before this was started are not noticed.
  */
 public final class PeriodicAdvertisements implements PacketInHandler {
-  private static final Logger LOG = LoggerFactory.getLogger(PeriodicAdvertisements.class);
-
   /** Number of advertisements of a new router with shorter intervals (RFC 4861 section 10). */
   static final int INITIAL = 3;
 
@@ -91,16 +87,8 @@ public final class PeriodicAdvertisements implements PacketInHandler {
   public PeriodicAdvertisements start(Scheduler scheduler) {
     running
         .add(scheduler.loop("heddle-advertisements"))
-        .every(Duration.ofSeconds(1), () -> run(scheduler.nanos()));
+        .every(Duration.ofSeconds(1), () -> tick(scheduler.nanos()));
     return this;
-  }
-
-  private void run(long now) {
-    try {
-      tick(now);
-    } catch (RuntimeException fault) {
-      LOG.error("could not send router advertisements", fault);
-    }
   }
 
   @Override

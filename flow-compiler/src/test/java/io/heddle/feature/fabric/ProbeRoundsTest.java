@@ -81,6 +81,16 @@ class ProbeRoundsTest {
   }
 
   @Test
+  void aNewChassisProbesOneOfItsPeersAtOnce() {
+    rounds.chassis(chassis(1000), chassis(1000));
+    turn(one(-1));
+    rounds.chassis(chassis(1001), chassis(1001));
+    var pairs = rounds.next(pair -> pair.to().equals(one(700)) || pair.from().equals(one(700)));
+    assertEquals(TunnelCheckLimits.PROBES, pairs.size());
+    assertTrue(pairs.contains(new ChassisPair(one(1000), one(700))));
+  }
+
+  @Test
   void aSingleChassisSendsNoProbes() {
     rounds.chassis(chassis(1), chassis(1));
     assertEquals(0, rounds.next(pair -> true).size());

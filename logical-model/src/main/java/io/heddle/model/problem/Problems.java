@@ -35,6 +35,7 @@ public final class Problems {
   private final Map<String, List<Problem>> others = new ConcurrentHashMap<>();
 
   private final AtomicLong changes = new AtomicLong();
+  private volatile Runnable changed = () -> {};
 
   /** Replaces the problems of a source that only this member has. */
   public void replace(String source, List<Problem> problems) {
@@ -42,6 +43,7 @@ public final class Problems {
     var before = limited.isEmpty() ? own.remove(source) : own.put(source, limited);
     if (!limited.equals(before == null ? List.of() : before)) {
       changes.incrementAndGet();
+      changed.run();
     }
   }
 
@@ -68,6 +70,11 @@ public final class Problems {
   /** Returns what the other members need to know, in {@link Problem#ORDER}. */
   public List<Problem> own() {
     return sorted(own.values().stream()).limit(PER_MEMBER).toList();
+  }
+
+  /** Sets the only listener for changes of {@link #own}. It must not block. */
+  public void onChange(Runnable listener) {
+    changed = listener;
   }
 
   /** Returns a number that grows when {@link #own} changes. */

@@ -11,6 +11,7 @@ import io.heddle.model.state.Change;
 import io.heddle.model.store.Store;
 import io.heddle.northbound.bgp.ReceivedRoutes.Received;
 import io.heddle.northbound.bgp.message.PeerSession;
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.BgpPeer;
@@ -46,11 +47,13 @@ final class ClusterRoutes implements AutoCloseable {
 
   private final Store store;
   private final Store.Subscription commits;
+  private final Membership.Subscription views;
   private final Membership membership;
   private final Speaker speaker;
   private final Problems problems;
   private final LongSupplier clock;
   private final Loop thread;
+  private final Alarm alarm;
   private final Set<Destination> ownChanges = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean scheduled = new AtomicBoolean();
 
@@ -66,6 +69,9 @@ final class ClusterRoutes implements AutoCloseable {
   /** The last time at which this member had no peer to connect to. */
   private long idleAt;
 
+  /** Whether that was so at the last merge, which may be long ago. */
+  private boolean idle = true;
+
   /** Whether it has the routes of all peers, or has waited long enough. Lasts while it leads. */
   private boolean started;
 
@@ -76,6 +82,7 @@ final class ClusterRoutes implements AutoCloseable {
     this.speaker = speaker;
     this.problems = problems;
     this.thread = speaker.scheduler().loop("heddle-bgp-members");
+    this.alarm = new Alarm(thread, speaker.scheduler()::nanos, TICK, this::tick);
     this.clock = links.clock();
     this.idleAt = clock.getAsLong();
     this.unshared = new UnsharedSessions(links.activity(), clock, speaker.scheduler());
@@ -104,7 +111,8 @@ final class ClusterRoutes implements AutoCloseable {
             });
     ownChanges.addAll(speaker.own().destinations());
     this.commits = store.subscribe((after, changes) -> committed(changes));
-    thread.repeat(Duration.ZERO, TICK, this::tick);
+    this.views = membership.subscribe(view -> alarm.soon());
+    thread.execute(this::tick);
   }
 
   /** A member that wins an election before its next tick must already know of a new peer. */
@@ -117,6 +125,7 @@ final class ClusterRoutes implements AutoCloseable {
   @Override
   public void close() {
     commits.close();
+    views.close();
     exchange.close();
     thread.close();
     synchronized (this) {
@@ -127,12 +136,19 @@ final class ClusterRoutes implements AutoCloseable {
   private void wake() {
     if (scheduled.compareAndSet(false, true)) {
       thread.execute(this::merge);
+      alarm.soon();
     }
   }
 
   private void tick() {
     merge();
     exchange.send();
+    if (!idle
+        || !peers.isEmpty()
+        || exchange.all().size() > 1
+        || !speaker.received().isComplete()) {
+      alarm.soon();
+    }
     var found = new SessionProblems(peers, exchange.all(), unshared).list();
     synchronized (this) {
       if (!thread.isClosed()) {
@@ -229,8 +245,9 @@ final class ClusterRoutes implements AutoCloseable {
     long now = clock.getAsLong();
     // The leader may write the routes of a new peer, and be lost before it has shared them.
     started &= membership.view().leads();
-    if (own.sessions().isEmpty()) {
-      idleAt = now;
+    idleAt = idle ? now : idleAt;
+    idle = own.sessions().isEmpty();
+    if (idle) {
       started |= settled;
     } else if (unknown.isEmpty() || now - idleAt > BgpLimits.SILENCE.toNanos()) {
       started |= uncovered.stream().allMatch(peer -> own.session(peer).getSettled());

@@ -7,6 +7,7 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.Schema;
 import io.heddle.northbound.problem.ProblemMessages;
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.api.ListProblemsResponse;
@@ -34,8 +35,10 @@ public final class ClusterProblems implements AutoCloseable {
   private final Membership membership;
   private final MemberMessenger messenger;
   private final MemberMessenger.Listening listening;
+  private final Membership.Subscription views;
   private final Scheduler scheduler;
   private final Loop thread;
+  private final Alarm alarm;
 
   // The last message. Used only by the thread.
   private Set<String> receivers = Set.of();
@@ -50,33 +53,36 @@ public final class ClusterProblems implements AutoCloseable {
     this.problems = problems;
     this.membership = membership;
     this.messenger = messenger;
+    this.alarm = new Alarm(thread, scheduler::nanos, TICK, this::check);
+    this.views = membership.subscribe(view -> alarm.soon());
     this.listening = messenger.listen(SUBJECT, this::received);
-    thread.repeat(Duration.ZERO, TICK, this::check);
+    problems.onChange(alarm::soon);
+    thread.execute(this::check);
   }
 
   private void check() {
-    try {
-      var view = membership.view();
-      var live = new TreeSet<>(view.live());
-      live.remove(view.self());
-      // Another member has taken over the hosts of a silent one.
-      problems.retainOthers(live);
-      long now = scheduler.nanos();
-      boolean due =
-          !live.equals(receivers)
-              || (changes != problems.changes() && now - sentAt >= sent * PAUSE.toNanos())
-              || now - sentAt >= AGAIN.toNanos();
-      if (due && !live.isEmpty()) {
-        changes = problems.changes();
-        sentAt = now;
-        var message = ListProblemsResponse.newBuilder();
-        problems.own().forEach(problem -> message.addProblems(ProblemMessages.of(problem)));
-        sent = message.getProblemsCount();
-        messenger.send(SUBJECT, message.build().toByteArray());
-      }
-      receivers = live;
-    } catch (RuntimeException fault) {
-      LOG.error("Cannot send the problems of this member to the others", fault);
+    var view = membership.view();
+    var live = new TreeSet<>(view.live());
+    live.remove(view.self());
+    // Another member has taken over the hosts of a silent one.
+    problems.retainOthers(live);
+    long now = scheduler.nanos();
+    boolean due =
+        !live.equals(receivers)
+            || (changes != problems.changes() && now - sentAt >= sent * PAUSE.toNanos())
+            || now - sentAt >= AGAIN.toNanos();
+    if (due && !live.isEmpty()) {
+      changes = problems.changes();
+      sentAt = now;
+      var message = ListProblemsResponse.newBuilder();
+      problems.own().forEach(problem -> message.addProblems(ProblemMessages.of(problem)));
+      sent = message.getProblemsCount();
+      messenger.send(SUBJECT, message.build().toByteArray());
+    }
+    receivers = live;
+    if (!live.isEmpty()) {
+      alarm.at(
+          sentAt + (changes == problems.changes() ? AGAIN : PAUSE.multipliedBy(sent)).toNanos());
     }
   }
 
@@ -87,6 +93,7 @@ public final class ClusterProblems implements AutoCloseable {
           ListProblemsResponse.parseFrom(message).getProblemsList().stream()
               .map(problem -> at(member, ProblemMessages.read(problem)))
               .toList());
+      alarm.soon();
     } catch (InvalidProtocolBufferException e) {
       LOG.warn("The problems of member {} are malformed", member, e);
     }
@@ -107,6 +114,7 @@ public final class ClusterProblems implements AutoCloseable {
   @Override
   public void close() {
     listening.close();
+    views.close();
     thread.close();
     problems.retainOthers(Set.of());
   }

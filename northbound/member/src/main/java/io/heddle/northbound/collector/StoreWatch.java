@@ -41,20 +41,14 @@ public final class StoreWatch implements AutoCloseable {
   }
 
   private void check() {
-    try {
-      var found = fault.get();
-      if (found.isPresent() && !faulty) {
-        LOG.warn("{}", found.get());
-      }
-      faulty = found.isPresent();
-      problems.replace(
-          SOURCE,
-          found.stream()
-              .map(why -> new Problem(Impact.OUTAGE, "Controller", member, why))
-              .toList());
-    } catch (RuntimeException failure) {
-      LOG.error("Cannot check the store", failure);
+    var found = fault.get();
+    if (found.isPresent() && !faulty) {
+      LOG.warn("{}", found.get());
     }
+    faulty = found.isPresent();
+    problems.replace(
+        SOURCE,
+        found.stream().map(why -> new Problem(Impact.OUTAGE, "Controller", member, why)).toList());
   }
 
   @Override

@@ -45,6 +45,7 @@ public final class OverdueCommits implements AutoCloseable {
   private final Clock clock;
   private final Loop thread;
   private final PeriodicWriter writer;
+  private final Store.Subscription commits;
   private final Map<Long, Blocked> blocked = new HashMap<>();
 
   public OverdueCommits(
@@ -60,12 +61,18 @@ public final class OverdueCommits implements AutoCloseable {
             TICK,
             this::check,
             fault -> LOG.error("Cannot roll overdue commits back", fault));
+    this.commits = store.subscribe((after, changes) -> writer.wake());
+    writer.onlyWhile(() -> !isIdle());
+  }
+
+  private boolean isIdle() {
+    return store.snapshot().rows(UnconfirmedCommit.class).isEmpty() && blocked.isEmpty();
   }
 
   private CompletableFuture<Void> check() {
     var done = CompletableFuture.<Void>completedFuture(null);
     var waiting = store.snapshot().rows(UnconfirmedCommit.class).values();
-    if (waiting.isEmpty() && blocked.isEmpty()) {
+    if (isIdle()) {
       return done;
     }
     // Newest first, because an earlier commit may be in conflict with a later one.
@@ -141,6 +148,7 @@ public final class OverdueCommits implements AutoCloseable {
 
   @Override
   public void close() {
+    commits.close();
     writer.close();
   }
 }
