@@ -187,6 +187,10 @@ final class GroupCommit {
    * threads.
    */
   private CompletableFuture<Batch> withStateDeltas(UnderWay next) {
+    if (unanswered.size() > 1) {
+      // A follower has not applied its last batch yet, so its state is outdated.
+      return CompletableFuture.completedFuture(next.batch);
+    }
     var messages = next.waiting.stream().map(Waiting::message).toList();
     if (next.batch.bytes() <= RaftLimits.FORESEEN_AT_ONCE_BYTES) {
       return CompletableFuture.completedFuture(speculativeExecution.execute(next.batch, messages));

@@ -1,6 +1,5 @@
 package io.heddle.northbound.raft;
 
-import io.atomix.cluster.messaging.ManagedMessagingService;
 import io.heddle.model.cluster.Cluster;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Membership;
@@ -26,6 +25,7 @@ import io.heddle.northbound.raft.state.Checkpoint;
 import io.heddle.northbound.raft.state.Checkpoints;
 import io.heddle.northbound.raft.state.Replica;
 import io.heddle.northbound.raft.state.SpeculativeExecution;
+import io.heddle.northbound.raft.transport.MemberTransport;
 import io.heddle.northbound.raft.transport.Transport;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
@@ -128,16 +128,12 @@ public final class RaftStore implements Store {
             .whenComplete((nothing, failure) -> lastAppendFailed = failure != null);
   }
 
-  /**
-   * Whether this member adds state deltas to its batches. Only the leader does, as most batches
-   * come from it.
-   */
+  /** Whether this member adds state deltas to its batches. */
   private boolean speculates() {
-    if (FormatVersion.of(snapshot()) < FormatVersion.EFFECTS) {
-      return false;
-    }
     var view = node.members().view();
-    return view.leads() && view.members().size() > 1;
+    return view.members().size() > 1
+        && FormatVersion.of(snapshot())
+            >= (view.leads() ? FormatVersion.EFFECTS : FormatVersion.ALL_EFFECTS);
   }
 
   /**
@@ -166,7 +162,7 @@ public final class RaftStore implements Store {
    */
   public static RaftStore start(
       StoreSettings settings,
-      Function<StoreSettings, ManagedMessagingService> transport,
+      Function<StoreSettings, MemberTransport> transport,
       Scheduler scheduler) {
     var begun = new ArrayDeque<Runnable>();
     try {

@@ -8,6 +8,7 @@ import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -18,6 +19,8 @@ import java.util.function.Supplier;
  * MemberLinks#thread}.
  */
 final class StoreStart {
+  private static final Duration RETRY = Duration.ofMillis(100);
+
   private final StoreSettings settings;
   private final RaftAdmission admission;
   private final RaftNode node;
@@ -134,7 +137,7 @@ final class StoreStart {
         nothing -> opened.isCompletedExceptionally() ? opened : step.get(), thread);
   }
 
-  /** Adds a step that is tried at each heartbeat until it succeeds. */
+  /** Adds a step that is tried until it succeeds. */
   private CompletableFuture<Void> until(
       CompletableFuture<Void> before, Supplier<CompletableFuture<Boolean>> attempt) {
     return then(
@@ -155,7 +158,7 @@ final class StoreStart {
           } else if (succeeded) {
             done.complete(null);
           } else if (!opened.isCompletedExceptionally()) {
-            thread.after(settings.heartbeat(), () -> repeat(attempt, done));
+            thread.after(RETRY, () -> repeat(attempt, done));
           }
         });
   }

@@ -5,6 +5,7 @@ import io.atomix.cluster.messaging.MessagingService;
 import io.atomix.utils.net.Address;
 import io.heddle.northbound.raft.message.MemberReport;
 import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.northbound.raft.transport.MemberTransport;
 import io.heddle.northbound.raft.transport.RefusedHandshakeException;
 import io.heddle.northbound.raft.transport.Transport;
 import io.heddle.runtime.BackgroundTasks;
@@ -37,7 +38,8 @@ import org.slf4j.LoggerFactory;
  * The failure detector. It sends a heartbeat request to every other member at each interval. A
  * member that has answered within two election timeouts is live: the answer shows that both
  * directions work and that the member runs. A member that accepts no connections is gone: when a
- * process ends, its connections and its port are closed at once.
+ * process ends, its connections and its port are closed at once. So the end of a connection causes
+ * a heartbeat too.
  */
 public final class FailureDetector implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FailureDetector.class);
@@ -66,6 +68,7 @@ public final class FailureDetector implements AutoCloseable {
   private final Map<String, Address> addresses = new ConcurrentHashMap<>();
   private final Map<String, Heard> lastReports = new ConcurrentHashMap<>();
   private final Set<String> awaitingReply = ConcurrentHashMap.newKeySet();
+  private final Map<String, Integer> suspected = new ConcurrentHashMap<>();
   private final Set<String> lost = ConcurrentHashMap.newKeySet();
   private final Set<String> diverged = ConcurrentHashMap.newKeySet();
   private final Map<String, String> refusals = new ConcurrentHashMap<>();
@@ -84,7 +87,7 @@ public final class FailureDetector implements AutoCloseable {
    */
   FailureDetector(
       StoreSettings settings,
-      MessagingService messaging,
+      MemberTransport messaging,
       Supplier<MemberReport> own,
       Executor answering,
       LongSupplier clock) {
@@ -99,6 +102,7 @@ public final class FailureDetector implements AutoCloseable {
     settings.peers().forEach((name, at) -> addresses.put(name, Transport.address(at)));
     BiFunction<Address, byte[], byte[]> answer = (from, bytes) -> answer(bytes);
     messaging.registerHandler(SUBJECT, answer, answering);
+    messaging.onClose(address -> answering.execute(() -> suspect(address)));
   }
 
   /** Replaces the source of this member's report. */
@@ -175,6 +179,17 @@ public final class FailureDetector implements AutoCloseable {
     }
   }
 
+  /** Only a few times after each answer, because a peer may close every connection. */
+  private void suspect(Address address) {
+    reachable()
+        .forEach(
+            (member, at) -> {
+              if (at.equals(address) && suspected.merge(member, 1, Integer::sum) <= ATTEMPTS) {
+                sendHeartbeat(member, at, report(), 1);
+              }
+            });
+  }
+
   private void sendHeartbeat(String member, Address address, byte[] bytes, int attempt) {
     BackgroundTasks.whenComplete(
         messaging.sendAndReceive(address, SUBJECT, bytes, true, patience.multipliedBy(SILENCE)),
@@ -232,6 +247,7 @@ public final class FailureDetector implements AutoCloseable {
     if (!report.getLeaving()) {
       lastReports.put(member, new Heard(report, now()));
       lost.remove(member);
+      suspected.remove(member);
     }
   }
 

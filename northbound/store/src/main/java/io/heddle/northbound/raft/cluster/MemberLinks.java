@@ -1,7 +1,6 @@
 package io.heddle.northbound.raft.cluster;
 
 import io.atomix.cluster.messaging.ClusterCommunicationService;
-import io.atomix.cluster.messaging.ManagedMessagingService;
 import io.atomix.cluster.messaging.UnicastService;
 import io.atomix.cluster.messaging.impl.DefaultClusterCommunicationService;
 import io.atomix.utils.net.Address;
@@ -10,6 +9,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.northbound.raft.message.MemberReport;
 import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.northbound.raft.transport.MemberTransport;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import java.time.Duration;
@@ -27,7 +27,7 @@ public final class MemberLinks implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberLinks.class);
   private static final Duration CLOSING = Duration.ofSeconds(10);
 
-  private final ManagedMessagingService messaging;
+  private final MemberTransport messaging;
   private final FormatVersion formatVersion;
   private final Scheduler scheduler;
   private final Loop thread;
@@ -42,8 +42,7 @@ public final class MemberLinks implements AutoCloseable {
   /**
    * @param messaging the transport; the caller starts it
    */
-  public MemberLinks(
-      StoreSettings settings, ManagedMessagingService messaging, Scheduler scheduler) {
+  public MemberLinks(StoreSettings settings, MemberTransport messaging, Scheduler scheduler) {
     this.messaging = messaging;
     this.formatVersion = settings.formatVersion();
     this.scheduler = scheduler;
@@ -72,7 +71,7 @@ public final class MemberLinks implements AutoCloseable {
     }
   }
 
-  public ManagedMessagingService messaging() {
+  public MemberTransport messaging() {
     return messaging;
   }
 

@@ -96,7 +96,7 @@ public record StoreSettings(
         Optional.empty(),
         Map.of(),
         Duration.ofSeconds(1),
-        Duration.ofMillis(100),
+        Duration.ofMillis(250),
         Duration.ofSeconds(30),
         Duration.ofSeconds(15),
         Duration.ofSeconds(30),

@@ -11,17 +11,29 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
 /** Common part of Heddle's transports: the handlers by message type. */
-abstract class MemberTransport implements ManagedMessagingService {
+public abstract class MemberTransport implements ManagedMessagingService {
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private final Address address;
   private final Map<String, BiFunction<Address, byte[], CompletableFuture<byte[]>>> handlers =
       new ConcurrentHashMap<>();
 
+  private volatile Consumer<Address> closeListener = to -> {};
+
   MemberTransport(Address address) {
     this.address = address;
+  }
+
+  /** Sets the listener for the end of connections to other members. It must not block. */
+  public final void onClose(Consumer<Address> listener) {
+    closeListener = listener;
+  }
+
+  final void closed(Address to) {
+    closeListener.accept(to);
   }
 
   /** Sends a message; completes with the reply. */

@@ -332,7 +332,13 @@ final class NetworkTransport extends MemberTransport {
         .handler(
             initializer(
                 channel -> {
-                  channel.closeFuture().addListener(closed -> connections.remove(to, connected));
+                  channel
+                      .closeFuture()
+                      .addListener(
+                          ended -> {
+                            connections.remove(to, connected);
+                            closed(to);
+                          });
                   open(channel, tls.map(t -> t.calling(to.host(), to.port())), connected);
                 }))
         .connect(to.host(), to.port())

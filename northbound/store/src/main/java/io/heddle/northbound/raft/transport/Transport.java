@@ -1,6 +1,5 @@
 package io.heddle.northbound.raft.transport;
 
-import io.atomix.cluster.messaging.ManagedMessagingService;
 import io.atomix.utils.net.Address;
 import io.heddle.northbound.raft.settings.StoreOpenException;
 import io.heddle.northbound.raft.settings.StoreOpenException.Reason;
@@ -25,7 +24,7 @@ public final class Transport {
    *
    * @throws StoreOpenException if this member cannot listen on its address
    */
-  public static ManagedMessagingService of(StoreSettings settings) {
+  public static MemberTransport of(StoreSettings settings) {
     if (settings.listen().isEmpty()) {
       return new LocalTransport(Address.from("127.0.0.1", UNUSED_PORT));
     }

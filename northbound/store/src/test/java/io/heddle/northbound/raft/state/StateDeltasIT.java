@@ -24,14 +24,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Followers apply the results that their leader has computed. */
+/** Members apply the results that another one has computed. */
 @Timeout(300)
 class StateDeltasIT {
   @TempDir Path folder;
 
   /** In the leader's log each name appears a second time, in the state delta. */
   @Test
-  void stateDeltasOfTheLeaderGiveEqualMembers() throws Exception {
+  void stateDeltasGiveEqualMembers() throws Exception {
     try (var members = new TestCluster(folder)) {
       members.open("m1", "m2", "m3");
       var leader = members.view("m1").leader().orElseThrow();
@@ -39,6 +39,12 @@ class StateDeltasIT {
       var version = ClusterVersion.newBuilder().setVersion(FormatVersion.EFFECTS).build();
       committed(members.store(leader).commit(Edit.observation(Edit.put(version))));
       committed(members.store(leader).commit(put("by-the-leader")));
+      var follower = members.store(leader.equals("m1") ? "m2" : "m1");
+      committed(follower.commit(put("by-an-early-follower")));
+      var row = follower.snapshot().rows(ClusterVersion.class).keySet().iterator().next();
+      var newer = ClusterVersion.newBuilder().setVersion(FormatVersion.ALL_EFFECTS).build();
+      committed(follower.commit(Edit.observation(Edit.put(row, newer))));
+      committed(follower.commit(put("by-a-follower")));
       var outcomes = new ArrayList<CompletableFuture<Outcome>>();
       for (int i = 0; i < 200; i++) {
         for (var member : members.stores.entrySet()) {
@@ -59,6 +65,8 @@ class StateDeltasIT {
       members.stores.forEach((name, store) -> all.put(name, rows(store)));
       assertEquals(1, all.values().stream().distinct().count(), () -> "" + all);
       assertEquals(1, count(folder.resolve(leader), "too-early"));
+      assertEquals(1, count(folder.resolve(leader), "by-an-early-follower"));
+      assertEquals(2, count(folder.resolve(leader), "by-a-follower"));
       assertEquals(2, count(folder.resolve(leader), "by-the-leader"));
     }
   }
